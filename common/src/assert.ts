@@ -13,6 +13,11 @@ export function assert(condition: boolean, message: string): asserts condition {
   if (!condition) throw new InvariantError(message);
 }
 
+/** Asserts that a value is a safe integer and not negative. Codecs call it for each number, so it makes no text unless it fails. */
+export function assertUnsigned(value: number, what: string): void {
+  if (!Number.isSafeInteger(value) || value < 0) throw new InvariantError(`${what} out of range: ${value}`);
+}
+
 /** Returns the value. @throws InvariantError when it is missing */
 export function defined<T>(value: T | undefined | null, what: string): T {
   if (value === undefined || value === null) throw new InvariantError(`${what} is missing`);

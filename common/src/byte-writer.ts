@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { assert } from './assert.ts';
+import { assert, assertUnsigned } from './assert.ts';
 import { newBytes } from './bytes.ts';
 
 const encoder = new TextEncoder();
@@ -44,13 +44,13 @@ export class ByteWriter {
 
   /** Writes eight bytes, big endian, so that bytes sort as the numbers do. Only for safe integers. */
   uint64(value: number): this {
-    assert(Number.isSafeInteger(value) && value >= 0, `uint64 out of range: ${value}`);
+    assertUnsigned(value, 'uint64');
     return this.uint32(Math.floor(value / 0x1_0000_0000)).uint32(value % 0x1_0000_0000);
   }
 
   /** Writes a safe non-negative integer as LEB128, like a varint of protobuf. */
   varint(value: number): this {
-    assert(Number.isSafeInteger(value) && value >= 0, `varint out of range: ${value}`);
+    assertUnsigned(value, 'varint');
     this.#reserve(8);
     let rest = value;
     // Remainders of doubles are slow, so they are used only until the rest fits into 31 bits.

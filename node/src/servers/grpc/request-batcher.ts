@@ -54,7 +54,7 @@ export class RequestBatcher<Request, Success extends Done, Outcome> {
     for (const { exchange } of rows) timeoutMs = Math.max(timeoutMs, exchange.timeoutMs);
     const requests = rows.map(({ request }) => request);
     const work = this.#handleMany(requests, { timeoutMs }, (index, answer) => {
-      const { exchange, request } = defined(rows[index], `row ${index} of a group`);
+      const { exchange, request } = defined(rows[index], 'a row of a group');
       if (answer.ok) exchange.succeed(this.#outcomeOf(answer, request));
       else exchange.fail(answer.error);
     });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds the keys of all rows of a shard in RocksDB, which decide their order.
-import { assert, defined } from '@shortlink/common/assert.ts';
+import { assert, assertUnsigned, defined } from '@shortlink/common/assert.ts';
 import { newBytes, prefixEnd, utf8 } from '@shortlink/common/bytes.ts';
 import type { Revision, ShardId } from '@shortlink/common/ids.ts';
 
@@ -75,7 +75,7 @@ function setUint32(bytes: Uint8Array, offset: number, value: number): void {
 
 /** Writes eight bytes, big endian. */
 export function setUint64(bytes: Uint8Array, offset: number, value: number): void {
-  assert(Number.isSafeInteger(value) && value >= 0, `uint64 in a key out of range: ${value}`);
+  assertUnsigned(value, 'uint64 in a key');
   setUint32(bytes, offset, Math.floor(value / 0x1_0000_0000));
   setUint32(bytes, offset + 4, value % 0x1_0000_0000);
 }
@@ -136,7 +136,7 @@ export function linkSuffix(code: string): Uint8Array {
 
 /** length (1) creator (…) create revision (8): a creator's links lie together, in the order of their creation. */
 export function creatorIndexSuffix(creator: Uint8Array, createRevision: Revision): Uint8Array {
-  assert(creator.length <= 0xff, `creator id of ${creator.length} bytes`);
+  assert(creator.length <= 0xff, 'a creator id has at most 255 bytes');
   const suffix = newBytes(1 + creator.length + 8);
   suffix[0] = creator.length;
   suffix.set(creator, 1);
@@ -214,7 +214,7 @@ export function generationRangesThrough(scope: ShardScope, generation: number): 
 
 /** Returns the key of the same row in another installed copy of the shard. */
 export function rebaseKey(key: Uint8Array, slot: number): Uint8Array {
-  assert(key.length >= keyPrefixBytes, `key of ${key.length} bytes is too short for a row of a shard`);
+  assert(key.length >= keyPrefixBytes, 'the key is too short for a row of a shard');
   const rebased = key.slice();
   setUint32(rebased, slotOffset, slot);
   return rebased;
