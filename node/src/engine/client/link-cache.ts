@@ -94,7 +94,14 @@ export class LinkCache {
   /** Caches the result of a complete read that began after `stamp` was taken. */
   keep(code: string, stamp: LinkStamp, { slot, resolution }: Pick<Entry, 'slot' | 'resolution'>): void {
     const characters = code.length + (resolution.kind === 'found' ? resolution.url.length : 0);
-    this.#links.set(code, { ...stamp, slot, resolution, bytes: entryBytes + characters });
+    // After a spread, V8 would keep the other fields in a second object, and each hit would wait for its memory, too.
+    this.#links.set(code, {
+      place: stamp.place,
+      version: stamp.version,
+      slot,
+      resolution,
+      bytes: entryBytes + characters,
+    });
   }
 
   /** Like `keep`, for a code that has never existed. */

@@ -29,7 +29,7 @@ it('is seen through the shared words, as another thread gets them', () => {
 it('goes on behind the largest number of a word', () => {
   const versions = new LinkVersions();
   const place = versions.placeOf(1, 'abc');
-  versions.words[place] = 0x7fff_ffff;
+  versions.words[2 * place] = 0x7fff_ffff;
   versions.raise(1, utf8('abc'));
   expect(versions.at(place)).toBe(-0x8000_0000);
 });

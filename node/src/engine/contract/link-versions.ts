@@ -12,7 +12,7 @@ const places = 2 ** 18;
  * only while the version is the same.
  *
  * Beside each version stands the number of changes that are not settled: from the moment when this replica has one in its
- * log, until it has applied it and knows it as released.
+ * log, until it has applied it and knows it as released. A redirect reads both, so they share a line of the processor's cache.
  */
 export class LinkVersions {
   /** The shared memory; it can be posted to other threads. */
@@ -26,22 +26,22 @@ export class LinkVersions {
   raise(shard: ShardId, code: Uint8Array): void {
     let hash = seedOf(shard);
     for (let i = 0; i < code.length; i++) hash = mix(hash, code[i] ?? 0);
-    Atomics.add(this.words, placeIn(hash), 1);
+    Atomics.add(this.words, 2 * placeIn(hash), 1);
   }
 
   /** Takes note of a change of the link at a place that is not settled yet. Only the engine calls this. */
   changing(place: number): void {
-    Atomics.add(this.words, places + place, 1);
+    Atomics.add(this.words, 2 * place + 1, 1);
   }
 
   /** The change is settled, or will never be. Only the engine calls this. */
   changed(place: number): void {
-    Atomics.sub(this.words, places + place, 1);
+    Atomics.sub(this.words, 2 * place + 1, 1);
   }
 
   /** Returns whether the link at a place has a change that is not settled. */
   isChanging(place: number): boolean {
-    return Atomics.load(this.words, places + place) !== 0;
+    return Atomics.load(this.words, 2 * place + 1) !== 0;
   }
 
   /** Returns the place of a code's version, which never changes. */
@@ -53,7 +53,7 @@ export class LinkVersions {
 
   /** Returns the version at a place. It includes every change that the engine has told this thread about. */
   at(place: number): number {
-    return defined(Atomics.load(this.words, place), 'version');
+    return defined(Atomics.load(this.words, 2 * place), 'version');
   }
 }
 

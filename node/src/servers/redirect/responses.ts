@@ -61,8 +61,8 @@ export class Responses {
    * Makes a redirect that is not cached beyond the expiry of the link; undefined when the URL is not safe in a header.
    */
   redirect(url: string, expiresAtMs: number | undefined, close: boolean): string | undefined {
-    const location = printableAscii.test(url) ? url : encodeSpaces(url);
-    if (!printableAscii.test(location)) return undefined;
+    const location = locationOf(url);
+    if (location === undefined) return undefined;
     const nowMs = this.#tick();
     const { maxAgeSeconds } = this.#options;
     const secondsLeft = expiresAtMs === undefined ? maxAgeSeconds : Math.floor((expiresAtMs - nowMs) / 1000);
@@ -72,8 +72,8 @@ export class Responses {
 
   /** Makes a redirect to where a link led some time ago. Nobody may keep it, and its age is in the header. */
   staleRedirect(url: string, ageMs: number, close: boolean): string | undefined {
-    const location = printableAscii.test(url) ? url : encodeSpaces(url);
-    if (!printableAscii.test(location)) return undefined;
+    const location = locationOf(url);
+    if (location === undefined) return undefined;
     this.#tick();
     const fields = `${redirectEnd(0, this.#dateField)}Age: ${Math.ceil(ageMs / 1000)}\r\n`;
     // A permanent redirect would be kept in spite of no-store.
@@ -98,6 +98,12 @@ export class Responses {
     }
     return nowMs;
   }
+}
+
+function locationOf(url: string): string | undefined {
+  if (printableAscii.test(url)) return url;
+  const encoded = encodeSpaces(url);
+  return printableAscii.test(encoded) ? encoded : undefined;
 }
 
 function redirectEnd(maxAgeSeconds: number, dateField: string): string {
