@@ -7,19 +7,18 @@ import { isText } from '../../shared/content-type.ts';
 import { joinMessages } from './messages.ts';
 
 const lineEnd = /\r\n|\r|\n/g;
-/** Readers at the same place get the same page, whose text is made once. */
-const texts = new WeakMap<StreamPage, string>();
+/** Readers at the same place get the same page. Its bytes are made once, and their sockets share them. */
+const dataEvents = new WeakMap<StreamPage, Uint8Array>();
 
-/** Returns the events of a page: `data` if it has messages, and `control`, which says where it ends. */
-export function eventsOf(page: StreamPage, cursor: string): string {
-  const offset = offsetOf(page);
-  const data = page.messages.length === 0 ? '' : (texts.get(page) ?? event('data', dataOf(page), offset));
-  texts.set(page, data);
-  return data + controlOf(page, cursor);
+/** Returns the event `data` with the messages of a page. */
+export function dataEventOf(page: StreamPage): Uint8Array {
+  const bytes = dataEvents.get(page) ?? Buffer.from(event('data', dataOf(page), offsetOf(page)));
+  dataEvents.set(page, bytes);
+  return bytes;
 }
 
 /**
- * Yields the same for a page with a large message. It is one event for readers, too, who get nothing of it when the connection breaks
+ * Yields both events of a page with a large message. It is one event for readers, too, who get nothing of it when the connection breaks
  * before its end.
  */
 export async function* longEventsOf(page: StreamPage, cursor: string, pieces: Pieces): AsyncGenerator<string> {
@@ -57,7 +56,8 @@ function offsetOf({ head, next }: StreamPage): string {
   return formatPlace({ number: next, lineage: head.lineage });
 }
 
-function controlOf(page: StreamPage, cursor: string): string {
+/** Returns the event `control`, which says where a page ends. */
+export function controlOf(page: StreamPage, cursor: string): string {
   const { head, isAtEnd } = page;
   const control = {
     streamNextOffset: offsetOf(page),

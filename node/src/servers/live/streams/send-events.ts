@@ -4,7 +4,7 @@ import { isText } from '../../shared/content-type.ts';
 import type { Headers } from './answer.ts';
 import { sendPiece } from './body.ts';
 import { nextCursor } from './cursor.ts';
-import { eventsOf, longEventsOf } from './event-text.ts';
+import { controlOf, dataEventOf, longEventsOf } from './event-text.ts';
 import { livePages } from './live-pages.ts';
 import { isLarge, piecesOfPage } from './messages.ts';
 import { startOf } from './offset.ts';
@@ -34,10 +34,14 @@ export async function sendEvents(
       response.write(`retry: ${retryMs}\n\n`);
     }
     if (!isFirst && page.messages.length === 0 && !page.head.isClosed) continue;
-    if (isLarge(page))
+    if (isLarge(page)) {
       for await (const text of longEventsOf(page, cursor, piecesOfPage(tools, name, page)))
         await sendPiece(response, text, tools.timers);
-    else await sendPiece(response, eventsOf(page, cursor), tools.timers);
+    } else {
+      // Both events leave together, and the wait for the second one is that for both.
+      if (page.messages.length > 0) response.write(dataEventOf(page));
+      await sendPiece(response, controlOf(page, cursor), tools.timers);
+    }
   }
   response.end();
 }
