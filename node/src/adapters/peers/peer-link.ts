@@ -13,7 +13,7 @@ export class PeerLink {
   readonly #stream: ByteStream;
   readonly #hangUp: (reason: string) => void;
   #pendingBytes = 0;
-  #unflushed = 0;
+  #pendingMessages = 0;
   #closed = false;
 
   /** @param hangUp ends the stream with a reason for the peer, and removes it from the LinkTable */
@@ -28,20 +28,20 @@ export class PeerLink {
     return this.#pendingBytes;
   }
 
+  /** The messages that these bytes belong to. */
+  get pendingMessages(): number {
+    return this.#pendingMessages;
+  }
+
   write(part: Buffer): void {
     if (this.#closed) return;
     this.#pendingBytes += part.length;
-    this.#unflushed++;
+    this.#pendingMessages++;
     this.#stream.write(part, () => {
-      if (!this.#closed) this.#pendingBytes -= part.length;
+      if (this.#closed) return;
+      this.#pendingBytes -= part.length;
+      this.#pendingMessages--;
     });
-  }
-
-  /** How many messages were written since the last call. */
-  takeUnflushed(): number {
-    const count = this.#unflushed;
-    this.#unflushed = 0;
-    return count;
   }
 
   /** Ends the stream and tells the peer the reason. */
@@ -55,5 +55,6 @@ export class PeerLink {
   ended(): void {
     this.#closed = true;
     this.#pendingBytes = 0;
+    this.#pendingMessages = 0;
   }
 }
