@@ -53,7 +53,13 @@ export function engineConfig(config: Config): EngineConfig {
   };
 }
 
-/** Returns the memory that the options allow RocksDB. */
+/** Returns the memory that the options allow RocksDB. The Raft log never gets more than the rows. */
 export function rocksBudget({ rocksdb }: Config): RocksBudget {
-  return { ...defaultRocksBudget, stateCacheBytes: rocksdb.cacheBytes, stateMemtableBytes: rocksdb.memtableBytes };
+  return {
+    ...defaultRocksBudget,
+    stateCacheBytes: rocksdb.cacheBytes,
+    stateMemtableBytes: rocksdb.memtableBytes,
+    raftCacheBytes: Math.min(defaultRocksBudget.raftCacheBytes, rocksdb.cacheBytes),
+    raftMemtableBytes: Math.min(defaultRocksBudget.raftMemtableBytes, rocksdb.memtableBytes),
+  };
 }
