@@ -65,7 +65,7 @@ export class Engine implements EngineApi, PeerHandler {
   readonly #clockGuard: ClockGuard;
   readonly #forwarder: Forwarder;
   /** What notices that leaders and majorities are lost. */
-  readonly #losses: readonly { tick(): void }[];
+  readonly #losses: readonly { tick(ticks: number): void }[];
   readonly #barrier: ReadBarrier;
   readonly #maps: MapFeed;
   readonly #input: PeerInput;
@@ -89,7 +89,7 @@ export class Engine implements EngineApi, PeerHandler {
     const self = new OwnDescription(config, volume);
     const peerAddresses = new PeerAddresses({ config, self, volume, peers, observer });
     const replicas = new Replicas(peerAddresses);
-    const outbox = new Outbox(peers, (messages) => observer.count('messageSent', messages));
+    const outbox = new Outbox(peers, clock, (messages) => observer.count('messageSent', messages));
     const forwarder = new Forwarder(outbox, clock);
     // What several parts need. The options of each part name what it uses of it.
     const sendLease = (shard: ShardId, message: LeaseMessage): void => {
@@ -160,7 +160,7 @@ export class Engine implements EngineApi, PeerHandler {
   tick(ticks = 1): void {
     if (this.#isStopped) return;
     this.#ticks += ticks;
-    for (const loss of this.#losses) loss.tick();
+    for (const loss of this.#losses) loss.tick(ticks);
     this.host.tick(ticks);
     this.#forwarder.tick();
     for (const run of this.#onTick.splice(0)) run();

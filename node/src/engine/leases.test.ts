@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { leaseLengthMs } from '../core/lease/lease-times.ts';
 import { chunkFormat } from '../core/lifecycle/testing/chunk-format.ts';
 import { confChangeV2 } from '../core/raft/model/conf-change.ts';
+import { encodeCommand } from '../core/statemachine/command-codec.ts';
 import type { Command } from '../core/statemachine/commands/table.ts';
 import type { LinkResolution } from '../core/statemachine/reads/resolution.ts';
 import { noColdTier } from '../ports/cold-tier.ts';
@@ -13,6 +14,7 @@ import { ShardsClient } from './client/shards-client.ts';
 import type { Engine } from './engine.ts';
 import { create, engineAt, formedCluster, readOne, write } from './testing/engine-client.ts';
 import type { TestCluster } from './testing/test-cluster.ts';
+import { encodeList } from './wire/shard-payload.ts';
 
 const shard = 1;
 const old = 'https://a.example/old';
@@ -82,6 +84,25 @@ async function tookMs(cluster: TestCluster, work: () => Promise<unknown>): Promi
   await work();
   return cluster.nowMs - startMs;
 }
+
+it('a follower that is always an entry behind the quorum keeps its lease', async () => {
+  const { cluster, leader, visitors } = await leasedCluster();
+  const createNow = async (code: string): Promise<void> => {
+    const payload = encodeList([create(code, old)], encodeCommand);
+    leader.submit({ kind: 'write', shard, payload, timeoutMs: 1000 }, () => {});
+    await cluster.pass(0);
+  };
+  for (let tick = 0; tick < (2 * leaseLengthMs) / 100; tick++) {
+    await cluster.pass(100);
+    leader.tick();
+    // The second one goes to one follower only, for a moment (ADR 0040).
+    await createNow(`first${tick}`);
+    await createNow(`second${tick}`);
+    for (const engine of cluster.engines) if (engine !== leader) engine.tick();
+    await cluster.pass(0);
+  }
+  expect(visitors.map(({ now }) => now())).toEqual([old, old, old]);
+});
 
 /** Transfers the leadership as an administrator does. */
 async function transferTo(cluster: TestCluster, from: Engine, to: Engine): Promise<void> {

@@ -163,3 +163,16 @@ it('a node without the shard asks the other replicas when one is cut off from th
   expect([outcome, message]).toEqual(['unavailable', expect.stringContaining('reaches no majority')]);
   expect(tookMs).toBeLessThanOrEqual(100);
 });
+
+it('a node at rest, whose ticks come two at a time, refuses as soon as another one', async () => {
+  const { cluster, follower } = await threeNodes();
+  cluster.network.cut(follower.nodeId);
+  for (let ticks = 0; ticks < 4 * testConfig.raft.electionTicks; ticks += 2) {
+    follower.tick(2);
+    await cluster.pass(2 * testConfig.tickMs);
+  }
+  expect(await settled(cluster, clientOf(cluster, follower).write('b'))).toMatchObject({
+    outcome: 'unavailable',
+    tookMs: 5,
+  });
+});

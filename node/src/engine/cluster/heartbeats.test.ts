@@ -38,7 +38,7 @@ class Bench {
         this.sent.set(to, [...(this.sent.get(to) ?? []), frame.heartbeat]);
       },
     };
-    this.#outbox = new Outbox(peers, () => {});
+    this.#outbox = new Outbox(peers, clock, () => {});
     const node = (id: string) => {
       const addresses = { peer: id, redirect: id, api: id, grpc: id };
       return { id, name: id, zone: '', weight: 100, addresses };

@@ -2,6 +2,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { describe, expect, it } from 'vitest';
 import { encodeCommand } from '../../core/statemachine/command-codec.ts';
+import type { Engine } from '../engine.ts';
 import { create, formedCluster, write } from '../testing/engine-client.ts';
 import type { TestCluster } from '../testing/test-cluster.ts';
 import { encodeList } from '../wire/shard-payload.ts';
@@ -63,5 +64,59 @@ describe('group commit', () => {
     const third = send(cluster, ['g']);
     await cluster.pass(0);
     expect(third.answered).toBe(1);
+  });
+});
+
+describe('entries that follow each other closely (ADR 0040)', () => {
+  const lastIndexOf = (engine: Engine) => defined(engine.host.replicasByShard.get(shard), 'replica').log.lastIndex();
+  const withAll = (cluster: TestCluster) =>
+    cluster.engines.filter((engine) => lastIndexOf(engine) === lastIndexOf(leaderOf(cluster)));
+
+  async function sendNow(cluster: TestCluster, code: string) {
+    const seen = send(cluster, [code]);
+    await cluster.pass(0);
+    return seen;
+  }
+
+  it.each([
+    { nodes: 2, quorum: 2 },
+    { nodes: 3, quorum: 2 },
+    { nodes: 5, quorum: 3 },
+  ])('go to $quorum of $nodes replicas at once, and to the others within 5 ms', async ({ nodes, quorum }) => {
+    const cluster = await formedCluster(nodes, { shardReplicas: nodes });
+    await cluster.pass(10);
+    await sendNow(cluster, 'alone');
+    expect(withAll(cluster)).toHaveLength(nodes);
+    for (const code of ['a', 'b', 'c']) expect(await sendNow(cluster, code)).toEqual({ answered: 1 });
+    expect(withAll(cluster)).toHaveLength(quorum);
+    await cluster.pass(5);
+    expect(withAll(cluster)).toHaveLength(nodes);
+  });
+
+  it('wait for 5 ms once when the follower of the quorum stops answering', async () => {
+    const cluster = await formedCluster(3);
+    for (const code of ['a', 'b']) await sendNow(cluster, code);
+    const needed = withAll(cluster).find((engine) => engine !== leaderOf(cluster));
+    cluster.network.cut(defined(needed, 'follower').nodeId);
+    const first = await sendNow(cluster, 'c');
+    expect(first.answered).toBe(0);
+    await cluster.pass(5);
+    expect(first.answered).toBe(1);
+    for (const code of ['d', 'e', 'f']) expect(await sendNow(cluster, code)).toEqual({ answered: 1 });
+  });
+
+  it('go to all at once when they change a link, which waits for every lease', async () => {
+    const cluster = await formedCluster(3);
+    for (const code of ['a', 'b']) await sendNow(cluster, code);
+    const dedup = { key: new Uint8Array(16).fill(7), fingerprint: new Uint8Array(8) };
+    const payload = encodeList(
+      [{ type: 'deleteLink', dedup, code: 'a', ifRevision: undefined }] as const,
+      encodeCommand,
+    );
+    const answers: string[] = [];
+    leaderOf(cluster).submit({ kind: 'write', shard, payload, timeoutMs: 1000 }, (status) => answers.push(status));
+    await cluster.pass(0);
+    expect(answers).toEqual(['ok']);
+    expect(withAll(cluster)).toHaveLength(3);
   });
 });

@@ -36,9 +36,6 @@ export interface HostOptions extends TurnLoopOptions {
   readonly turn?: Turn | undefined;
 }
 
-/** How long a commit notice is held, so that it shares a frame with other messages to the same node. */
-const noticeDelayMs = 5;
-
 /**
  * Runs all Raft groups of this node: in each turn it sends their messages, persists and applies their entries, and
  * answers requests.
@@ -48,7 +45,7 @@ export class Host implements TurnPhases {
   readonly #options: HostOptions;
   readonly #loop: TurnLoop;
   #syncDue = false;
-  /** Cancels the timer that sends held notices; undefined while none are held. */
+  /** Cancels the timer that sends what the outbox holds back; undefined while none runs. */
   #cancelRelease: CancelTimer | undefined;
 
   constructor(options: HostOptions) {
@@ -105,7 +102,9 @@ export class Host implements TurnPhases {
   sendEarly(work: TurnWork): Promise<void> | undefined {
     for (const { replica, message } of work.early) this.#send(replica, message);
     const { outbox, peers } = this.#options;
-    return outbox.send(this.#stamp()) ? peers.flush() : undefined;
+    if (!outbox.hasMessages) return undefined;
+    outbox.send(this.#stamp());
+    return peers.flush();
   }
 
   persist(work: TurnWork): void {
@@ -167,7 +166,7 @@ export class Host implements TurnPhases {
     const { outbox } = this.#options;
     for (const answer of work.answers) answer();
     outbox.send(this.#stamp());
-    if (outbox.hasNotices) this.#releaseLater();
+    this.#releaseLater();
   }
 
   #saveReleased(batch: WriteBatch): void {
@@ -190,6 +189,7 @@ export class Host implements TurnPhases {
     if (node === undefined || !replica.acknowledgements.admit(message)) return;
     const grouped = { shard: replica.shard, message };
     if (message.type === 'MsgApp' && message.entries.length === 0) outbox.notice(node, grouped);
+    else if (replica.spares.mayWait(message)) outbox.appendLater(node, grouped);
     else outbox.raft(node, grouped);
   }
 
@@ -204,11 +204,15 @@ export class Host implements TurnPhases {
   }
 
   #releaseLater(): void {
-    const { replicas, outbox, timers } = this.#options;
-    this.#cancelRelease ??= timers.after(noticeDelayMs, () => {
+    const { replicas, outbox, timers, clock } = this.#options;
+    const dueAtMs = this.#cancelRelease === undefined ? outbox.dueAtMs : undefined;
+    if (dueAtMs === undefined) return;
+    this.#cancelRelease = timers.after(Math.max(0, dueAtMs - clock.monotonicMs()), () => {
       this.#cancelRelease = undefined;
-      outbox.release();
-      replicas.wake();
+      // A timer may come a little before its time.
+      outbox.release(Math.max(dueAtMs, clock.monotonicMs()));
+      if (outbox.hasMessages) replicas.wake();
+      else this.#releaseLater();
     });
   }
 

@@ -34,13 +34,14 @@ export class LostMajorities {
     return (this.#ticks.get(shard) ?? 0) >= this.#patienceTicks;
   }
 
-  tick(): void {
+  tick(ticks: number): void {
     const { replicas, map } = this.#options;
     for (const { shard, lead, reads } of replicas.byShard.values()) {
+      const wasLost = this.has(shard);
       // Whoever hears from a majority again waits for an election first.
-      this.#count(shard, lead !== 0 || this.#reachesAgain(shard));
+      this.#count(shard, lead !== 0 || this.#reachesAgain(shard), ticks);
       // Those that wait try again, and are refused or find another replica.
-      if (this.#ticks.get(shard) === this.#patienceTicks) reads.failAll('the shard has no leader');
+      if (!wasLost && this.has(shard)) reads.failAll('the shard has no leader');
     }
     // Of the other shards this node knows only whether it reaches a replica.
     for (const { id, replicas: places } of map()?.shards ?? [])
@@ -48,6 +49,7 @@ export class LostMajorities {
         this.#count(
           id,
           places.some(({ nodeId }) => this.#options.peers.isConnected(nodeId)),
+          ticks,
         );
   }
 
@@ -68,8 +70,8 @@ export class LostMajorities {
     return isNew;
   }
 
-  #count(shard: ShardId, isWell: boolean): void {
+  #count(shard: ShardId, isWell: boolean, ticks: number): void {
     if (isWell) this.#ticks.delete(shard);
-    else this.#ticks.set(shard, (this.#ticks.get(shard) ?? 0) + 1);
+    else this.#ticks.set(shard, (this.#ticks.get(shard) ?? 0) + ticks);
   }
 }

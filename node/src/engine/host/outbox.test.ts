@@ -16,8 +16,9 @@ function newOutbox() {
   const send = (to: string, frame: PeerFrame): void => {
     frames.push({ to, raft: frame.raft.map(({ shard, message: one }) => `${shard} ${one.type} ${one.commit}`) });
   };
-  const outbox = new Outbox({ send }, (count) => (counted += count));
-  return { outbox, frames, counted: () => counted };
+  const time = { nowMs: 100 };
+  const outbox = new Outbox({ send }, { monotonicMs: () => time.nowMs }, (count) => (counted += count));
+  return { outbox, frames, time, counted: () => counted };
 }
 
 describe('commit notices', () => {
@@ -27,11 +28,11 @@ describe('commit notices', () => {
     outbox.notice('a', { shard: 1, message: message('MsgApp', 6) });
     outbox.notice('a', { shard: 2, message: message('MsgApp', 9) });
     outbox.notice('b', { shard: 1, message: message('MsgApp', 6) });
-    expect(outbox.send(stamp)).toBe(false);
+    expect(outbox.hasMessages).toBe(false);
     outbox.reply('a', { id: 1, status: 'ok', payload: new Uint8Array(0) });
-    expect(outbox.send(stamp)).toBe(true);
+    outbox.send(stamp);
     expect(frames).toEqual([{ to: 'a', raft: ['1 MsgApp 6', '2 MsgApp 9'] }]);
-    expect(outbox.hasNotices).toBe(true);
+    expect(outbox.dueAtMs).toBe(105);
     expect(counted()).toBe(2);
   });
 
@@ -39,7 +40,6 @@ describe('commit notices', () => {
     const { outbox, frames } = newOutbox();
     outbox.notice('a', { shard: 1, message: message('MsgApp', 5) });
     outbox.raft('a', { shard: 1, message: message('MsgApp', 6) });
-    expect(outbox.hasNotices).toBe(false);
     outbox.send(stamp);
     expect(frames).toEqual([{ to: 'a', raft: ['1 MsgApp 6'] }]);
   });
@@ -52,13 +52,28 @@ describe('commit notices', () => {
     expect(frames).toEqual([{ to: 'a', raft: ['1 MsgReadIndexResp 0', '1 MsgApp 5'] }]);
   });
 
-  it('go by themselves once they are released', () => {
-    const { outbox, frames } = newOutbox();
+  it('go by themselves when the oldest one for their node has waited for 5 ms', () => {
+    const { outbox, frames, time } = newOutbox();
     outbox.notice('a', { shard: 1, message: message('MsgApp', 5) });
-    outbox.release();
-    expect(outbox.send(stamp)).toBe(true);
-    expect(frames).toEqual([{ to: 'a', raft: ['1 MsgApp 5'] }]);
-    expect(outbox.hasNotices).toBe(false);
-    expect(outbox.send(stamp)).toBe(false);
+    time.nowMs = 103;
+    outbox.notice('a', { shard: 1, message: message('MsgApp', 6) });
+    outbox.notice('b', { shard: 1, message: message('MsgApp', 6) });
+    outbox.release(105);
+    outbox.send(stamp);
+    expect(frames).toEqual([{ to: 'a', raft: ['1 MsgApp 6'] }]);
+    expect(outbox.dueAtMs).toBe(108);
   });
+});
+
+it('appends that are held back all go with the next frame, in the order in which they were made', () => {
+  const { outbox, frames } = newOutbox();
+  outbox.appendLater('a', { shard: 1, message: message('MsgApp', 1) });
+  outbox.notice('a', { shard: 1, message: message('MsgApp', 2) });
+  outbox.appendLater('a', { shard: 1, message: message('MsgApp', 3) });
+  expect(outbox.hasMessages).toBe(false);
+  outbox.raft('a', { shard: 1, message: message('MsgApp', 4) });
+  outbox.appendLater('a', { shard: 1, message: message('MsgApp', 5) });
+  outbox.send(stamp);
+  expect(frames).toEqual([{ to: 'a', raft: ['1 MsgApp 1', '1 MsgApp 3', '1 MsgApp 4', '1 MsgApp 5'] }]);
+  expect(outbox.dueAtMs).toBeUndefined();
 });

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
+import type { Clock } from '../../ports/clock.ts';
 import type {
   ForwardReply,
   ForwardRequest,
@@ -18,25 +19,45 @@ interface Pile {
   silentNodes?: readonly NodeId[];
 }
 
+/** What waits for the next frame to a node. */
+interface Held {
+  readonly sinceMs: number;
+  readonly appends: GroupMessage[];
+  /** The newest commit notice of each shard. */
+  readonly notices: Map<ShardId, GroupMessage>;
+  /** The newest notice of released changes of each shard. */
+  readonly releases: Map<ShardId, GroupLease>;
+}
+
+/** The longest time for which a message is held back, so that it shares a frame with others to the same node. */
+export const holdMs = 5;
+
 /** Collects messages for each node, so that a phase of a turn sends each node one frame with the messages of all groups. */
 export class Outbox {
   readonly #peers: Pick<Peers, 'send'>;
   readonly #onSent: (raftMessages: number) => void;
   readonly #pilesByNode = new Map<NodeId, Pile>();
-  /** Commit notices that are held back, the newest one of each shard. */
-  readonly #noticesByNode = new Map<NodeId, Map<ShardId, GroupMessage>>();
-  /** Notices of released changes, which are held back in the same way. */
-  readonly #releasesByNode = new Map<NodeId, Map<ShardId, GroupLease>>();
+  readonly #heldByNode = new Map<NodeId, Held>();
+  readonly #clock: Pick<Clock, 'monotonicMs'>;
 
-  constructor(peers: Pick<Peers, 'send'>, onSent: (raftMessages: number) => void) {
+  constructor(peers: Pick<Peers, 'send'>, clock: Pick<Clock, 'monotonicMs'>, onSent: (raftMessages: number) => void) {
     this.#peers = peers;
+    this.#clock = clock;
     this.#onSent = onSent;
   }
 
   raft(to: NodeId, message: GroupMessage): void {
     // An append includes the commit index of an earlier notice.
-    if (message.message.type === 'MsgApp') this.#forget(to, message.shard);
+    if (message.message.type === 'MsgApp') this.#heldByNode.get(to)?.notices.delete(message.shard);
     this.#pile(to).raft.push(message);
+  }
+
+  /** Holds back an append for which nobody waits, as `notice` does. It keeps its place among the Raft messages to the node. */
+  appendLater(to: NodeId, append: GroupMessage): void {
+    if (this.#pilesByNode.has(to)) return this.raft(to, append);
+    const held = this.#held(to);
+    held.notices.delete(append.shard);
+    held.appends.push(append);
   }
 
   /**
@@ -44,36 +65,29 @@ export class Outbox {
    * another message to the node follows soon: it is sent with the next frame to that node, or after `release`.
    */
   notice(to: NodeId, message: GroupMessage): void {
-    const known = this.#noticesByNode.get(to);
-    if (known === undefined) this.#noticesByNode.set(to, new Map([[message.shard, message]]));
-    else known.set(message.shard, message);
+    this.#held(to).notices.set(message.shard, message);
   }
 
   /** Sends a message of a read lease; one that only tells what is released waits as a commit notice does. */
   lease(to: NodeId, lease: GroupLease): void {
-    if (lease.message.kind !== 'released') {
-      (this.#pile(to).leases ??= []).push(lease);
-      return;
-    }
-    const known = this.#releasesByNode.get(to);
-    if (known === undefined) this.#releasesByNode.set(to, new Map([[lease.shard, lease]]));
-    else known.set(lease.shard, lease);
+    if (lease.message.kind === 'released') this.#held(to).releases.set(lease.shard, lease);
+    else (this.#pile(to).leases ??= []).push(lease);
   }
 
-  /** True while notices are held back. */
-  get hasNotices(): boolean {
-    return this.#noticesByNode.size > 0 || this.#releasesByNode.size > 0;
+  /** When the oldest message that is held back must go, on the monotonic clock; undefined when there is none. */
+  get dueAtMs(): number | undefined {
+    const [oldest] = this.#heldByNode.values();
+    return oldest && oldest.sinceMs + holdMs;
   }
 
-  /** True while there is something to send, notices aside. */
+  /** True while there is something to send that is not held back. */
   get hasMessages(): boolean {
     return this.#pilesByNode.size > 0;
   }
 
-  /** Makes the next `send` include all notices that are held back. */
-  release(): void {
-    for (const node of this.#noticesByNode.keys()) this.#pile(node);
-    for (const node of this.#releasesByNode.keys()) this.#pile(node);
+  /** Makes the next `send` include what is held back and due at this time. */
+  release(atMs: number): void {
+    for (const [node, { sinceMs }] of this.#heldByNode) if (sinceMs + holdMs <= atMs) this.#pile(node);
   }
 
   request(to: NodeId, request: ForwardRequest): void {
@@ -98,32 +112,32 @@ export class Outbox {
     this.#pile(to);
   }
 
-  /** Sends one frame to each node that there is something for. @returns true when there was any. */
-  send(stamp: { readonly clockMs: number; readonly mapEpoch: number }): boolean {
-    if (this.#pilesByNode.size === 0) return false;
+  /** Sends one frame to each node that there is something for. */
+  send(stamp: { readonly clockMs: number; readonly mapEpoch: number }): void {
     for (const [node, pile] of this.#pilesByNode) {
-      const notices = this.#noticesByNode.get(node);
-      if (notices !== undefined) pile.raft.push(...notices.values());
-      this.#noticesByNode.delete(node);
-      const releases = this.#releasesByNode.get(node);
-      if (releases !== undefined) (pile.leases ??= []).push(...releases.values());
-      this.#releasesByNode.delete(node);
+      const held = this.#heldByNode.get(node);
+      this.#heldByNode.delete(node);
+      if (held !== undefined) pile.raft.push(...held.notices.values());
+      if (held !== undefined && held.releases.size > 0) (pile.leases ??= []).push(...held.releases.values());
       if (pile.raft.length > 0) this.#onSent(pile.raft.length);
       this.#peers.send(node, { ...pile, ...stamp });
     }
     this.#pilesByNode.clear();
-    return true;
   }
 
-  #forget(to: NodeId, shard: ShardId): void {
-    const notices = this.#noticesByNode.get(to);
-    if (notices?.delete(shard) === true && notices.size === 0) this.#noticesByNode.delete(to);
+  #held(to: NodeId): Held {
+    let held = this.#heldByNode.get(to);
+    if (held === undefined) {
+      held = { sinceMs: this.#clock.monotonicMs(), appends: [], notices: new Map(), releases: new Map() };
+      this.#heldByNode.set(to, held);
+    }
+    return held;
   }
 
   #pile(to: NodeId): Pile {
     let pile = this.#pilesByNode.get(to);
     if (pile === undefined) {
-      pile = { raft: [], requests: [], replies: [] };
+      pile = { raft: this.#heldByNode.get(to)?.appends ?? [], requests: [], replies: [] };
       this.#pilesByNode.set(to, pile);
     }
     return pile;

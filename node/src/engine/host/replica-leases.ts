@@ -63,6 +63,8 @@ export class ReplicaLeases {
   readonly #targets = new Map<ReplicaId, LogIndex>();
   /** No change up to this index waits for any lease. */
   #released: LogIndex;
+  /** What was released at the last two ticks. Under load, a replica outside the quorum always lacks the newest entries. */
+  #releasedAtTick = { last: 0, before: 0 };
   /** Up to this index it is not known which entries are changes. */
   #unknownUpTo: LogIndex = 0;
   /** Everything up to this index is applied here and known as released. */
@@ -152,6 +154,7 @@ export class ReplicaLeases {
     this.#waiting.expire(nowMs);
     if (!healthy) return void this.end();
     this.advance();
+    this.#releasedAtTick = { last: this.#released, before: this.#releasedAtTick.last };
     const { role, lead, lastIndex, hardState } = raw.basicStatus();
     if (!machine.hasLeases) return;
     if (this.#grantor !== undefined && role === 'leader') {
@@ -308,7 +311,7 @@ export class ReplicaLeases {
     this.#targets.delete(replica);
     const change = this.#changes.firstAfter(this.#released);
     const keepsWaiting = change !== undefined && acked < change && nowMs - this.#waitingSinceMs >= patienceMs;
-    if (acked >= this.#released && !keepsWaiting) return true;
+    if (acked >= this.#releasedAtTick.before && !keepsWaiting) return true;
     this.#targets.set(replica, keepsWaiting ? raw.basicStatus().lastIndex : this.#released);
     return false;
   }

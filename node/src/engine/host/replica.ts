@@ -20,6 +20,7 @@ import { ProposalQueue } from './proposal-queue.ts';
 import { ReadTracker } from './read-tracker.ts';
 import { ReplicaLeases } from './replica-leases.ts';
 import type { LeaseTools } from './replica-leases.ts';
+import { SpareFollowers } from './spare-followers.ts';
 
 export interface ReplicaOptions {
   readonly kv: KvEngine;
@@ -48,6 +49,7 @@ export class Replica {
   readonly acknowledgements = new Acknowledgements();
   readonly proposals: ProposalQueue;
   readonly leases: ReplicaLeases;
+  readonly spares: SpareFollowers;
   readonly pace = new ProposalPace();
   /** True while writes wait for group commit; a timer activates the replica when the next bundle is due. */
   isPaced = false;
@@ -96,6 +98,7 @@ export class Replica {
       logger: { level: 1, log: (_level, text) => options.onRaftLog(text) },
       ...options.settings,
     });
+    this.spares = new SpareFollowers(options.key.replicaId, this.raw);
     this.leases = new ReplicaLeases(this, options.leases, this.log.knownChanges(), salt);
   }
 

@@ -71,6 +71,8 @@ function propose(replica: Replica, context: StepContext): void {
       continue;
     }
     const status = raw.basicStatus();
+    const needsAll = replica.isMeta || replica.machine.changedLinks(built.data).length > 0;
+    replica.spares.proposed({ index: status.lastIndex, bytes: built.data.length, needsAll }, context.nowMs);
     context.observer.proposed(built.mutations);
     writes += built.mutations;
     let from = 0;
