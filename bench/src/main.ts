@@ -24,6 +24,7 @@ import { benchStreams } from './workloads/streams.ts';
 import { benchTiers } from './workloads/tiers.ts';
 import { benchWatchers } from './workloads/watchers.ts';
 import { benchWrites } from './workloads/writes.ts';
+import { benchZipf } from './workloads/zipf.ts';
 
 const exitUsage = 2;
 const exitGrowth = 1;
@@ -43,6 +44,7 @@ function planOf({ flags }: Invocation, folder: string): BenchPlan {
     basePort: flags['base-port'],
     clients: flags.clients.map(Number),
     connections: flags.connections,
+    threads: flags.threads,
     codes: flags.codes,
     warmUpMs: flags['warm-up'] * 1000,
     firstWarmUpMs: flags['first-warm-up'] * 1000,
@@ -88,6 +90,8 @@ async function reportOf(
       return benchSize({ ...plan, links: flags.links }, processes);
     case 'tiers':
       return benchTiers(plan, processes);
+    case 'zipf':
+      return benchZipf(plan, processes);
     case 'idle':
       return benchIdle(plan, processes);
     case 'messages':

@@ -2,7 +2,7 @@
 import type { Round } from '../report/comparison.ts';
 import { runClosedLoop } from './closed-loop.ts';
 import type { LoadPlan } from './closed-loop.ts';
-import { cpuSeconds } from './cpu-time.ts';
+import { cpuSeconds, threadCpuSeconds } from './cpu-time.ts';
 import type { Target } from './target.ts';
 
 /** Runs one round of a closed loop against one target, on new connections. */
@@ -28,12 +28,16 @@ export async function measure(target: Target, plan: LoadPlan): Promise<Round> {
   }
 }
 
-/** Starts to measure processes. The returned function gives the average number of cores that they have used since. */
-export function coresUsedBy(pids: readonly number[]): () => number | undefined {
+/** Starts to measure processes, or their threads of one name. The returned function gives the cores that they have used since. */
+export function coresUsedBy(pids: readonly number[], thread?: string): () => number | undefined {
+  const seconds = (): number | undefined =>
+    thread === undefined
+      ? cpuSeconds(pids)
+      : pids.reduce((sum, pid) => sum + (threadCpuSeconds(pid).get(thread) ?? 0), 0);
   const startMs = performance.now();
-  const before = cpuSeconds(pids);
+  const before = seconds();
   return () => {
-    const after = cpuSeconds(pids);
+    const after = seconds();
     if (before === undefined || after === undefined) return undefined;
     return (after - before) / ((performance.now() - startMs) / 1000);
   };

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { execFile } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 
 export interface WrkPlan {
@@ -27,7 +29,7 @@ export interface WrkResult {
  * All requests are built before the run, so that wrk only takes the next one while it measures. The connections share
  * one cursor, so that every code is requested before one is repeated.
  */
-export const wrkScript = `-- SPDX-License-Identifier: Apache-2.0
+const wrkScript = `-- SPDX-License-Identifier: Apache-2.0
 local requests = {}
 local at = 0
 
@@ -43,6 +45,14 @@ function request()
   return requests[at]
 end
 `;
+
+/** Writes what wrk needs in order to ask for these codes, in their order. */
+export function writeWrkFiles(folder: string, codes: readonly string[]): Pick<WrkPlan, 'script' | 'codes'> {
+  const files = { script: join(folder, 'codes.lua'), codes: join(folder, 'codes.txt') };
+  writeFileSync(files.script, wrkScript);
+  writeFileSync(files.codes, `${codes.join('\n')}\n`);
+  return files;
+}
 
 const run = promisify(execFile);
 const graceMs = 30_000;

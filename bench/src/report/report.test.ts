@@ -38,7 +38,7 @@ describe('the report', () => {
 
   test('shows both systems, the ratio beside ours, and the guarantees of their answers', () => {
     const text = renderComparisons([comparison], machine);
-    expect(text).toMatch(/durable create +256 +shortlink +6,000 +1\.00 +2\.00 +- +- +- +0 +3\.00 +≥ 1\.5\n/);
+    expect(text).toMatch(/durable create +256 +shortlink +6,000 +50 +1\.00 +2\.00 +- +- +- +0 +3\.00 +≥ 1\.5\n/);
     expect(text).toMatch(/durable create +256 +etcd 3 +2,000 .*0\n/);
     expect(text).toContain('etcd 3: answered after fsync; streams');
   });

@@ -10,6 +10,11 @@ export function median(values: readonly number[]): number {
   return sorted.length % 2 === 1 ? upper : (defined(sorted[half - 1], 'the lower middle') + upper) / 2;
 }
 
+/** Returns half of the distance between the smallest and the largest value, as a share of the median. */
+export function spread(values: readonly number[]): number {
+  return (Math.max(...values) - Math.min(...values)) / 2 / median(values);
+}
+
 /**
  * Runs every system once in each round, one after the other, so that a change in the speed of the machine affects all
  * of them. The order is reversed each time, so that no system always runs after the same one.

@@ -2,12 +2,14 @@
 import type { Machine } from '../machine/machine.ts';
 import { ratioOf, typicalRound } from './comparison.ts';
 import type { Comparison, Contender } from './comparison.ts';
+import { spread } from './rounds.ts';
 
 const head = [
   'workload',
   'clients',
   'server',
   'ops/s',
+  '± %',
   'p50 ms',
   'p99 ms',
   'server cores',
@@ -47,12 +49,12 @@ export function renderComparisons(comparisons: readonly Comparison[], machine: M
   const notes = new Set(comparisons.flatMap(({ ours, peer }) => [ours, peer].flatMap((one) => one ?? []).map(note)));
   return [
     `${machine.cpus} × ${machine.cpuModel}, ${machine.system}, Node ${machine.node}; data on ${machine.fileSystem}; load average before ${machine.loadAverage.toFixed(1)}`,
-    `rates and latencies are medians of ${rounds(comparisons)}, the contenders in turn`,
+    `rates and latencies are medians of ${rounds(comparisons)}, the contenders in turn; ± is half of the range of their rates`,
     '',
     renderTable(head, rows),
     '',
     ...notes,
-    'server µs/op: CPU of all processes of the server for one answer; unlike rates it hardly depends on other work on the machine',
+    'server µs/op: CPU of the server cores for one answer; unlike rates it hardly depends on other work on the machine',
   ].join('\n');
 }
 
@@ -69,10 +71,11 @@ function contenderCells(comparison: Comparison, contender: Contender): string[] 
     String(comparison.clients),
     contender.name,
     Math.round(round.opsPerSecond).toLocaleString('en-US'),
+    (spread(contender.rounds.map(({ opsPerSecond }) => opsPerSecond)) * 100).toFixed(0),
     round.p50Ms.toFixed(2),
     round.p99Ms.toFixed(2),
     cores(round.serverCores),
-    round.serverCores === undefined ? '-' : ((round.serverCores * 1e6) / round.opsPerSecond).toFixed(0),
+    round.serverCores === undefined ? '-' : ((round.serverCores * 1e6) / round.opsPerSecond).toFixed(1),
     cores(round.loadCores),
     String(round.failures),
   ];

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
+import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { defined } from '@shortlink/common/assert.ts';
 import { parse } from 'yaml';
 import { waitUntilReady } from '../machine/processes.ts';
 import type { Processes, ProgramToStart } from '../machine/processes.ts';
@@ -95,7 +97,14 @@ export async function killNode(node: NodeOfCluster): Promise<void> {
   while (pids.some(hasCommandLine)) await sleep(pollMs);
 }
 
-/** Restarts a node, and waits until it is ready. */
+/** Makes the folder of one more node, which joins the cluster of `member` when it is started. */
+export function addNode(member: NodeOfCluster): NodeOfCluster {
+  const folder = dirname(member.folder);
+  execFileSync(shortlinkProgram, ['add-node', `--data=${folder}`, `--api=http://${member.api}`], { stdio: 'pipe' });
+  return defined(nodesIn(folder).at(-1), 'the new node');
+}
+
+/** Starts a node from its folder, and waits until it is ready. */
 export async function startNode(processes: Processes, node: NodeOfCluster): Promise<void> {
   const args = ['node', `--config=${node.configFile}`];
   const program = { command: shortlinkProgram, args, logFile: join(node.folder, 'log') };

@@ -10,7 +10,7 @@ import type { NodeOfCluster } from './dev-cluster.ts';
 
 const pollMs = 250;
 const updateMs = 1000;
-const retireLimitMs = 120_000;
+const retireLimitMs = 600_000;
 
 /**
  * Uploads the rows that only the nodes have, again and again. Each upload starts when the last generation is retired.
@@ -58,7 +58,7 @@ export async function uploadOnce(node: NodeOfCluster): Promise<void> {
 }
 
 /** The metric is updated once a second at least, so a new generation is certain to show after the second update. */
-async function untilRetired(node: NodeOfCluster): Promise<void> {
+export async function untilRetired(node: NodeOfCluster): Promise<void> {
   const giveUpMs = performance.now() + retireLimitMs;
   await sleep(2 * updateMs);
   while ((await gauge(node, 'shortlink_node_generations_waiting')) > 0) {
@@ -67,11 +67,12 @@ async function untilRetired(node: NodeOfCluster): Promise<void> {
   }
 }
 
-/** Returns the sum of a metric of the node over all labels. */
-export async function gauge(node: NodeOfCluster, name: string): Promise<number> {
+/** Returns the sum of a metric of the node over all series, or those with a label such as `result="ok"`. */
+export async function gauge(node: NodeOfCluster, name: string, label = ''): Promise<number> {
   const text = await (await fetch(`http://${node.ops}/metrics`)).text();
   const values = text
     .split('\n')
+    .filter((line) => line.includes(label))
     .flatMap((line) => (/^[a-z_]+/.exec(line)?.[0] === name ? [Number(line.split(' ')[1])] : []));
   return values.reduce((sum, value) => sum + value, 0);
 }

@@ -13,7 +13,8 @@ import type { Processes } from '../machine/processes.ts';
 import { median } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';
 import { killNode, startDevCluster, startNode } from '../shortlink/dev-cluster.ts';
-import type { DevCluster, NodeOfCluster } from '../shortlink/dev-cluster.ts';
+import type { DevCluster } from '../shortlink/dev-cluster.ts';
+import { sendJson } from '../shortlink/http-api.ts';
 import { rolesOf } from '../shortlink/leadership.ts';
 import { peerPorts } from './plan.ts';
 import type { BenchPlan } from './plan.ts';
@@ -47,7 +48,7 @@ export async function benchFailover(plan: BenchPlan, processes: Processes): Prom
     settings: ['expiry.collectIntervalMs=1000'],
   });
   for (const code of [popular, edited])
-    await send(defined(cluster.nodes[0], 'a node'), 'POST', 'links', { url: 'https://example.com/0', code });
+    await sendJson(defined(cluster.nodes[0], 'a node'), 'POST', 'links', { url: 'https://example.com/0', code });
   const etcd = findProgram('etcd');
   if (etcd === undefined) plan.note('etcd is not in PATH: its leaders are not killed');
   const kills: Kill[] = [];
@@ -72,23 +73,13 @@ async function killLeader(cluster: DevCluster, processes: Processes): Promise<Ki
   const killed = killNode(leader);
   const url = `https://example.com/${performance.now()}`;
   const [createMs, updateMs] = await Promise.all([
-    firstSuccessMs(async () => send(target, 'POST', 'links', { url })),
-    firstSuccessMs(async () => send(target, 'PATCH', `links/${edited}`, { url })),
+    firstSuccessMs(async () => sendJson(target, 'POST', 'links', { url })),
+    firstSuccessMs(async () => sendJson(target, 'PATCH', `links/${edited}`, { url })),
   ]);
   const visits = await Promise.all(visitors.map(async ({ stop }) => stop()));
   await killed;
   await startNode(processes, leader);
   return { createMs, updateMs, visits };
-}
-
-async function send(node: NodeOfCluster, method: string, path: string, body: object): Promise<boolean> {
-  const response = await fetch(`http://${node.api}/api/v1/${path}`, {
-    method,
-    headers: { 'content-type': 'application/json' },
-    body: JSON.stringify(body),
-  });
-  await response.body?.cancel();
-  return response.ok;
 }
 
 function render({ kills, etcdMs }: Omit<FailoverReport, 'text'>, version: string): string {

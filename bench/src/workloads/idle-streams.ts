@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { defined } from '@shortlink/common/assert.ts';
 import { measure } from '../load/measure.ts';
 import { memoryOf } from '../machine/memory.ts';
 import { findProgram } from '../machine/processes.ts';
 import type { Processes } from '../machine/processes.ts';
-import { runWrk, wrkScript } from '../redirects/wrk.ts';
+import { runWrk, writeWrkFiles } from '../redirects/wrk.ts';
 import { interleave, median } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';
 import { killNode, startDevCluster, startNode } from '../shortlink/dev-cluster.ts';
@@ -53,10 +52,7 @@ export async function benchIdleStreams(plan: IdleStreamsPlan, processes: Process
     const cluster = await startDevCluster(processes, { folder, nodes: 1, basePort: plan.basePort + ports, settings });
     const node = defined(cluster.nodes[0], 'node');
     const codes = (await seedLinks(node, links, seed)).map(({ code }) => code);
-    const files = { script: `${folder}.lua`, codes: `${folder}.txt` };
-    writeFileSync(files.script, wrkScript);
-    writeFileSync(files.codes, `${codes.join('\n')}\n`);
-    return { cluster, files };
+    return { cluster, files: writeWrkFiles(folder, codes) };
   };
   const [empty, full] = [await start('without', 0), await start('with', secondPorts)];
   const startedMs = performance.now();

@@ -7,6 +7,8 @@ export interface BenchPlan {
   /** The numbers of clients in the write workloads. */
   readonly clients: readonly number[];
   readonly connections: number;
+  /** Threads of a node that serve redirects. */
+  readonly threads: number;
   readonly codes: number;
   /** Warm-up time before each round. */
   readonly warmUpMs: number;

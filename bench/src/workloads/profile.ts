@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ChildProcess } from 'node:child_process';
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
@@ -11,7 +11,7 @@ import { findProgram, isRunning, waitUntilReady } from '../machine/processes.ts'
 import type { Processes, ProgramToStart } from '../machine/processes.ts';
 import { summarize } from '../profile/cpu-profile.ts';
 import type { CpuProfile, ThreadProfile, Window } from '../profile/cpu-profile.ts';
-import { runWrk, wrkScript } from '../redirects/wrk.ts';
+import { runWrk, writeWrkFiles } from '../redirects/wrk.ts';
 import { renderTable } from '../report/text.ts';
 import { isReady, pidOf, startDevCluster } from '../shortlink/dev-cluster.ts';
 import type { NodeOfCluster } from '../shortlink/dev-cluster.ts';
@@ -95,9 +95,10 @@ async function profiledRedirects(plan: BenchPlan, node: NodeOfCluster, roles: Ro
     return undefined;
   }
   const links = await seedLinks(node, plan.codes, seed + 1);
-  const files = { script: join(plan.folder, 'codes.lua'), codes: join(plan.folder, 'codes.txt') };
-  writeFileSync(files.script, wrkScript);
-  writeFileSync(files.codes, `${links.map((link) => link.code).join('\n')}\n`);
+  const files = writeWrkFiles(
+    plan.folder,
+    links.map(({ code }) => code),
+  );
   const load = { command: wrk, ...files, url: `http://${node.redirect}`, connections: plan.connections };
   plan.progress(`redirects, ${plan.connections} connections`);
   await runWrk({ ...load, seconds: plan.warmUpMs / 1000 });

@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { coresUsedBy } from '../load/measure.ts';
 import { findProgram, programVersion, waitUntilReady } from '../machine/processes.ts';
 import type { Processes } from '../machine/processes.ts';
 import { answers, startNginx } from '../nginx/nginx.ts';
 import { checkRedirects } from '../redirects/check-redirects.ts';
-import { runWrk, wrkScript } from '../redirects/wrk.ts';
+import { runWrk, writeWrkFiles } from '../redirects/wrk.ts';
 import type { WrkPlan } from '../redirects/wrk.ts';
 import type { Comparison, Contender, Round } from '../report/comparison.ts';
 import { interleave } from '../report/rounds.ts';
-import { startDevCluster } from '../shortlink/dev-cluster.ts';
+import { pidOf, startDevCluster } from '../shortlink/dev-cluster.ts';
 import { rolesOf } from '../shortlink/leadership.ts';
 import { seedLinks } from '../shortlink/seed-links.ts';
 import type { SeededLink } from '../shortlink/seed-links.ts';
@@ -18,7 +17,7 @@ import { peerPorts } from './plan.ts';
 import type { BenchPlan } from './plan.ts';
 
 const seed = 4_000_000;
-const aim = 0.5;
+const aim = 0.7;
 const bareAim = 0.85;
 const startLimitMs = 10_000;
 const wrkNote = 'wrk, one thread, every code in turn';
@@ -27,11 +26,13 @@ interface Listener {
   readonly name: string;
   readonly url: string;
   readonly pids: () => readonly number[];
+  /** The threads that serve; all of them by default. */
+  readonly thread?: string;
   readonly clients: string;
 }
 
 /**
- * Measures redirects of cached links with one serving thread, at the leader and at a follower, and compares them with
+ * Measures redirects of cached links at the leader and at a follower, and compares them with
  * nginx.
  */
 export async function benchRedirects(plan: BenchPlan, processes: Processes): Promise<Comparison[]> {
@@ -43,7 +44,14 @@ export async function benchRedirects(plan: BenchPlan, processes: Processes): Pro
   const { ours, links } = await startOurs(plan, processes);
   const bare = await startBare(plan, processes);
   const peer = await startPeer(plan, processes);
-  const load = { command: wrk, ...writeFiles(plan.folder, links), connections: plan.connections };
+  const load = {
+    command: wrk,
+    ...writeWrkFiles(
+      plan.folder,
+      links.map(({ code }) => code),
+    ),
+    connections: plan.connections,
+  };
   const listeners = [...ours, bare, ...(peer === undefined ? [] : [peer])];
   const run = async (listener: Listener, seconds: number, isClosing = false): Promise<Round> =>
     measureListener(listener, { ...load, url: listener.url, seconds, isClosing });
@@ -117,7 +125,7 @@ async function startOurs(plan: BenchPlan, processes: Processes): Promise<{ ours:
     folder: join(plan.folder, 'shortlink'),
     nodes: 3,
     basePort: plan.basePort,
-    settings: ['redirect.threads=1'],
+    settings: [`redirect.threads=${plan.threads}`],
   });
   const { leader, followers } = await rolesOf(cluster);
   plan.progress(`creating ${plan.codes} links`);
@@ -125,8 +133,9 @@ async function startOurs(plan: BenchPlan, processes: Processes): Promise<{ ours:
   const ours = [leader, ...followers.slice(0, 1)].map((node) => ({
     name: 'shortlink',
     url: `http://${node.redirect}`,
-    pids: cluster.pids,
-    clients: `linearizable, one redirect thread in the node that is asked, server cores are those of all three nodes; ${wrkNote}`,
+    pids: () => pidOf(node),
+    thread: 'redirect',
+    clients: `linearizable, one of three nodes with redirect.threads=${plan.threads}; server cores are those of these threads (for the rest see the workload idle); ${wrkNote}`,
   }));
   for (const { url } of ours) await checkRedirects(url, links);
   return { ours, links };
@@ -144,15 +153,8 @@ async function startPeer(plan: BenchPlan, processes: Processes): Promise<Listene
   return { name, url, pids: () => pids, clients: `return 302, one worker, no access log; ${wrkNote}` };
 }
 
-function writeFiles(folder: string, links: readonly SeededLink[]): Pick<WrkPlan, 'script' | 'codes'> {
-  const files = { script: join(folder, 'codes.lua'), codes: join(folder, 'codes.txt') };
-  writeFileSync(files.script, wrkScript);
-  writeFileSync(files.codes, `${links.map((link) => link.code).join('\n')}\n`);
-  return files;
-}
-
 async function measureListener(listener: Listener, load: WrkPlan): Promise<Round> {
-  const serverCores = coresUsedBy(listener.pids());
+  const serverCores = coresUsedBy(listener.pids(), listener.thread);
   const result = await runWrk(load);
   return {
     opsPerSecond: result.requestsPerSecond,

@@ -1,18 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { defined } from '@shortlink/common/assert.ts';
 import { measure } from '../load/measure.ts';
 import { rowSource } from '../load/rows.ts';
 import { residentBytesOf } from '../machine/memory.ts';
 import { findProgram } from '../machine/processes.ts';
 import type { Processes } from '../machine/processes.ts';
-import { runWrk, wrkScript } from '../redirects/wrk.ts';
+import { runWrk, writeWrkFiles } from '../redirects/wrk.ts';
 import { renderTable } from '../report/text.ts';
-import { killNode, pidOf, startDevCluster, startNode } from '../shortlink/dev-cluster.ts';
+import { addNode, killNode, pidOf, startDevCluster, startNode } from '../shortlink/dev-cluster.ts';
 import type { DevCluster, NodeOfCluster } from '../shortlink/dev-cluster.ts';
 import { createLinks } from '../shortlink/seed-links.ts';
 import { createTarget } from '../shortlink/targets.ts';
-import { storeBytes } from '../shortlink/uploads.ts';
+import { gauge, storeBytes, untilRetired } from '../shortlink/uploads.ts';
 import type { BenchPlan } from './plan.ts';
 
 export interface SizePlan extends BenchPlan {
@@ -27,6 +28,9 @@ interface SizeResult {
   readonly startMs: number;
   readonly memoryBytes: number;
   readonly tableBytes: number;
+  /** From the start of a new node until it has a snapshot of the shard. */
+  readonly snapshotMs: number;
+  readonly snapshotBytes: number;
   readonly createsPerSecond: number;
   readonly createP99Ms: number;
   /** Of links that are chosen from all of them evenly. */
@@ -43,73 +47,75 @@ const growth = 10;
 const seed = 9_000_000;
 const partLinks = 100_000;
 const creates = 64;
+const snapshotLimitMs = 600_000;
+const pollMs = 250;
 
 /** Measures one node with a number of links, and with a tenth of them. */
 export async function benchSize(plan: SizePlan, processes: Processes): Promise<SizeReport> {
-  const cluster = await startDevCluster(processes, {
-    folder: join(plan.folder, 'shortlink'),
-    nodes: 1,
-    basePort: plan.basePort,
-    settings: ['redirect.threads=1'],
-  });
-  const [node] = cluster.nodes;
-  if (node === undefined) throw new Error('there is no node');
-  const sample = new Sample(plan.codes, plan.links);
-  const nextRow = rowSource(seed);
   const results: SizeResult[] = [];
   for (const links of [Math.floor(plan.links / growth), plan.links]) {
+    const cluster = await startDevCluster(processes, {
+      folder: join(plan.folder, `shortlink-${links}`),
+      nodes: 1,
+      basePort: plan.basePort,
+      settings: ['redirect.threads=1'],
+    });
+    const node = defined(cluster.nodes[0], 'the node');
     const startedMs = performance.now();
-    const before = sample.total;
-    while (sample.total < links) {
-      const count = Math.min(partLinks, links - sample.total);
-      sample.add((await createLinks(node, Array.from({ length: count }, nextRow))).map(({ code }) => code));
-      plan.progress(`${sample.total} links`);
-    }
-    const filledPerSecond = ((links - before) / (performance.now() - startedMs)) * 1000;
-    results.push({ links, filledPerSecond, ...(await measureAt(plan, { cluster, node, processes, sample })) });
+    const codes = await fill(node, { ...plan, links });
+    const filledPerSecond = (links / (performance.now() - startedMs)) * 1000;
+    await untilRetired(node);
+    const measured = await measureAt(plan, { cluster, node, processes, codes });
+    results.push({ links, filledPerSecond, ...measured, ...(await measureSnapshot(processes, node)) });
+    await processes.stopAll();
   }
-  await processes.stopAll();
   return { results, text: render(results) };
 }
 
-/** Keeps codes from all links evenly. */
-class Sample {
-  readonly #codes: string[] = [];
-  readonly #wanted: number;
-  readonly #every: number;
-  total = 0;
-
-  constructor(wanted: number, links: number) {
-    this.#wanted = wanted;
-    this.#every = Math.max(1, Math.floor(links / growth / wanted));
+/** Creates the links. Returns codes from all of them evenly, as many for each size, so that the same share fits into memory. */
+async function fill(node: NodeOfCluster, { links, codes, progress }: SizePlan): Promise<string[]> {
+  const nextRow = rowSource(seed);
+  const every = Math.max(1, Math.floor(links / codes));
+  const sample: string[] = [];
+  for (let total = 0; total < links;) {
+    const rows = Array.from({ length: Math.min(partLinks, links - total) }, nextRow);
+    for (const { code } of await createLinks(node, rows)) if (total++ % every === 0) sample.push(code);
+    progress(`${total} links`);
   }
+  return sample;
+}
 
-  add(codes: readonly string[]): void {
-    for (const code of codes) if (this.total++ % this.#every === 0) this.#codes.push(code);
+/** Starts a second node, and waits until it has the snapshot of the shard. */
+async function measureSnapshot(
+  processes: Processes,
+  first: NodeOfCluster,
+): Promise<Pick<SizeResult, 'snapshotMs' | 'snapshotBytes'>> {
+  const node = addNode(first);
+  const startedMs = performance.now();
+  await startNode(processes, node);
+  while ((await gauge(node, 'shortlink_node_raft_commit_index', 'shard="1"')) === 0) {
+    if (performance.now() - startedMs > snapshotLimitMs) throw new Error(`${node.name} has got no snapshot`);
+    await sleep(pollMs);
   }
-
-  /** Always the same number of codes, so that the share in memory stays the same, too. */
-  get codes(): readonly string[] {
-    const step = Math.max(1, Math.floor(this.#codes.length / this.#wanted));
-    return this.#codes.filter((_, i) => i % step === 0).slice(0, this.#wanted);
-  }
+  const snapshotMs = performance.now() - startedMs;
+  return { snapshotMs, snapshotBytes: await gauge(node, 'shortlink_node_raft_snapshot_received_bytes_total') };
 }
 
 interface Bench {
   readonly cluster: DevCluster;
   readonly node: NodeOfCluster;
   readonly processes: Processes;
-  readonly sample: Sample;
+  readonly codes: readonly string[];
 }
 
-async function measureAt(plan: SizePlan, { cluster, node, processes, sample }: Bench) {
+async function measureAt(plan: SizePlan, { cluster, node, processes, codes }: Bench) {
   await killNode(node);
   const startedMs = performance.now();
   await startNode(processes, node);
   const startMs = performance.now() - startedMs;
-  const load = { clients: creates, warmUpMs: plan.warmUpMs, measureMs: plan.measureMs };
-  const created = await measure(createTarget(cluster, seed + sample.total), load);
-  const redirects = await redirectRate(plan, node, sample.codes);
+  const load = { clients: creates, warmUpMs: plan.firstWarmUpMs, measureMs: plan.measureMs };
+  const created = await measure(createTarget(cluster, seed + 1), load);
+  const redirects = await redirectRate(plan, node, codes);
   return {
     startMs,
     memoryBytes: residentBytesOf(pidOf(node)[0] ?? 0),
@@ -124,11 +130,9 @@ async function measureAt(plan: SizePlan, { cluster, node, processes, sample }: B
 async function redirectRate(plan: SizePlan, node: NodeOfCluster, codes: readonly string[]) {
   const command = findProgram('wrk');
   if (command === undefined) return undefined;
-  const files = { script: join(plan.folder, 'codes.lua'), codes: join(plan.folder, 'codes.txt') };
-  writeFileSync(files.script, wrkScript);
-  writeFileSync(files.codes, `${codes.join('\n')}\n`);
+  const files = writeWrkFiles(plan.folder, codes);
   const load = { command, ...files, url: `http://${node.redirect}`, connections: plan.connections };
-  await runWrk({ ...load, seconds: Math.max(1, plan.warmUpMs / 1000) });
+  await runWrk({ ...load, seconds: Math.max(1, plan.firstWarmUpMs / 1000) });
   return runWrk({ ...load, seconds: plan.measureMs / 1000 });
 }
 
@@ -141,12 +145,14 @@ function render(results: readonly SizeResult[]): string {
     (one.startMs / 1000).toFixed(1),
     mib(one.memoryBytes),
     mib(one.tableBytes),
+    (one.snapshotMs / 1000).toFixed(1),
+    mib(one.snapshotBytes),
     whole(one.createsPerSecond),
     one.createP99Ms.toFixed(1),
     whole(one.redirectsPerSecond),
     one.redirectP99Ms.toFixed(1),
   ]);
-  const columns = ['links', 'filled/s', 'start s', 'MiB memory', 'MiB tables'];
+  const columns = ['links', 'filled/s', 'start s', 'MiB memory', 'MiB tables', 'snapshot s', 'MiB snapshot'];
   const rates = [`creates/s (${creates} clients)`, 'p99 ms', 'redirects/s', 'p99 ms'];
   return [
     'one node, started again after a kill -9; redirects of links from all of them in turn, through one thread',

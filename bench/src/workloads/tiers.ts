@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findProgram } from '../machine/processes.ts';
 import type { Processes } from '../machine/processes.ts';
 import { checkRedirects } from '../redirects/check-redirects.ts';
-import { runWrk, wrkScript } from '../redirects/wrk.ts';
+import { runWrk, writeWrkFiles } from '../redirects/wrk.ts';
 import { interleave, median } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';
 import { startDevCluster } from '../shortlink/dev-cluster.ts';
@@ -19,6 +18,7 @@ interface Tier {
   /** The share of the rate from memory that the project aims for. */
   readonly aim: number | undefined;
   readonly url: string;
+  readonly script: string;
   readonly codes: string;
 }
 
@@ -48,14 +48,12 @@ export async function benchTiers(plan: BenchPlan, processes: Processes): Promise
     plan.note('wrk is not in PATH: redirects are not measured');
     return undefined;
   }
-  const script = join(plan.folder, 'codes.lua');
-  writeFileSync(script, wrkScript);
   const tiers = [
     await startTier(plan, processes, { links: 'in memory', aim: undefined, settings: [] }),
     await startTier(plan, processes, { links: 'in RocksDB', aim: 0.5, settings: [noMemory] }),
     await startTier(plan, processes, { links: 'in a chunk on this node', aim: 0.15, settings: [noMemory] }),
   ];
-  const run = async ({ url, codes, links }: Tier, seconds: number) => {
+  const run = async ({ url, script, codes, links }: Tier, seconds: number) => {
     plan.progress(`links ${links}`);
     return runWrk({ command: wrk, script, codes, url, connections: plan.connections, seconds });
   };
@@ -105,9 +103,15 @@ async function startTier(
   if (inChunks) await uploadOnce(leader);
   const url = `http://${leader.redirect}`;
   await checkRedirects(url, created);
-  const codes = join(plan.folder, `codes-${place}.txt`);
-  writeFileSync(codes, `${created.map(({ code }) => code).join('\n')}\n`);
-  return { links, aim, url, codes };
+  return {
+    links,
+    aim,
+    url,
+    ...writeWrkFiles(
+      folder,
+      created.map(({ code }) => code),
+    ),
+  };
 }
 
 function render({ codes, connections }: BenchPlan, results: readonly TierResult[]): string {

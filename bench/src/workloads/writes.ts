@@ -15,8 +15,9 @@ import { peerPorts } from './plan.ts';
 import type { BenchPlan } from './plan.ts';
 
 const seeds = { create: 1_000_000, put: 2_000_000, etcd: 3_000_000 };
-/** The ratios to etcd that the project aims for, with the highest number of clients. */
-const aims = { create: 1.5, put: undefined } as const;
+/** The ratios to etcd that the project aims for, by the number of clients. */
+const createAims: Readonly<Record<number, number>> = { 1: 1, 64: 2, 256: 3 };
+const putAims: Readonly<Record<number, number>> = { 256: 3 };
 
 /** Measures durable creates of links and puts of pairs, and compares them with puts to three etcd members. */
 export async function benchWrites(plan: BenchPlan, processes: Processes): Promise<Comparison[]> {
@@ -47,11 +48,10 @@ export async function benchWrites(plan: BenchPlan, processes: Processes): Promis
       plan.rounds,
     );
     const [create, put, peer] = targets.map((target, i) => contender(target, rounds[i] ?? []));
-    const isLast = clients === most;
     if (create === undefined || put === undefined) continue;
     comparisons.push(
-      { workload: 'durable create', clients, ours: create, peer, aim: isLast ? aims.create : undefined },
-      { workload: 'durable put', clients, ours: put, peer, aim: isLast ? aims.put : undefined },
+      { workload: 'durable create', clients, ours: create, peer, aim: createAims[clients] },
+      { workload: 'durable put', clients, ours: put, peer, aim: putAims[clients] },
     );
   }
   await processes.stopAll();

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { defined } from '@shortlink/common/assert.ts';
+import { runOpenLoop } from '../load/open-loop.ts';
+import { zipfRanks } from '../load/zipf.ts';
+import { findProgram } from '../machine/processes.ts';
+import type { Processes } from '../machine/processes.ts';
+import { runWrk, writeWrkFiles } from '../redirects/wrk.ts';
+import type { WrkPlan, WrkResult } from '../redirects/wrk.ts';
+import { interleave, median } from '../report/rounds.ts';
+import { renderTable } from '../report/text.ts';
+import { startDevCluster } from '../shortlink/dev-cluster.ts';
+import type { NodeOfCluster } from '../shortlink/dev-cluster.ts';
+import { sendJson } from '../shortlink/http-api.ts';
+import { rolesOf } from '../shortlink/leadership.ts';
+import { seedLinks } from '../shortlink/seed-links.ts';
+import { gauge } from '../shortlink/uploads.ts';
+import type { BenchPlan } from './plan.ts';
+
+interface ZipfRound extends WrkResult {
+  /** Share of the redirects that were answered from memory. */
+  readonly hitRate: number;
+  readonly changeP99Ms: number;
+}
+
+export interface ZipfReport {
+  readonly results: readonly { readonly changesPerSecond: number; readonly rounds: readonly ZipfRound[] }[];
+  readonly text: string;
+}
+
+const seed = 10_000_000;
+const changeRates = [0, 100];
+/** What a link takes in the cache, which gets room for a tenth of them. */
+const linkBytes = 300;
+/** wrk repeats its requests after so many for each link, when the cache has long forgotten the rare ones. */
+const requestsPerLink = 5;
+/** Threads report their metrics once a second. */
+const metricsMs = 1200;
+
+/** Measures redirects of links of which few are popular and most are rare, alone and while links are changed. */
+export async function benchZipf(plan: BenchPlan, processes: Processes): Promise<ZipfReport | undefined> {
+  const command = findProgram('wrk');
+  if (command === undefined) {
+    plan.note('wrk is not in PATH: redirects are not measured');
+    return undefined;
+  }
+  const cluster = await startDevCluster(processes, {
+    folder: join(plan.folder, 'shortlink'),
+    nodes: 3,
+    basePort: plan.basePort,
+    settings: ['redirect.threads=1', `redirect.cacheBytes=${Math.round((plan.codes * linkBytes) / 10)}`],
+  });
+  const node = defined((await rolesOf(cluster)).followers[0], 'a follower');
+  plan.progress(`creating ${plan.codes} links`);
+  const links = await seedLinks(node, plan.codes, seed);
+  const nextRank = zipfRanks(links.length, seed);
+  const nextCode = (): string => defined(links[nextRank()], 'a link').code;
+  const files = writeWrkFiles(plan.folder, Array.from({ length: links.length * requestsPerLink }, nextCode));
+  const load = { command, ...files, url: `http://${node.redirect}`, connections: plan.connections };
+  const run = async (changesPerSecond: number, ms: number): Promise<ZipfRound> => {
+    plan.progress(`${changesPerSecond} changes a second`);
+    return measureRound(node, { ...load, seconds: Math.max(1, ms / 1000) }, changesPerSecond, nextCode);
+  };
+  await run(Math.max(...changeRates), plan.firstWarmUpMs);
+  const rounds = await interleave(
+    changeRates.map((rate) => async () => run(rate, plan.measureMs)),
+    plan.rounds,
+  );
+  const results = changeRates.map((changesPerSecond, i) => ({ changesPerSecond, rounds: rounds[i] ?? [] }));
+  return { results, text: render(plan, results) };
+}
+
+async function measureRound(
+  node: NodeOfCluster,
+  load: WrkPlan,
+  perSecond: number,
+  nextCode: () => string,
+): Promise<ZipfRound> {
+  const hits = async (): Promise<number> => gauge(node, 'shortlink_node_link_cache_lookups_total', 'result="hit"');
+  const change = async (number: number): Promise<void> => {
+    const isDone = await sendJson(node, 'PATCH', `links/${nextCode()}`, { url: `https://example.com/${number}` });
+    if (!isDone) throw new Error('a change was refused');
+  };
+  const hitsBefore = await hits();
+  const [redirects, changes] = await Promise.all([
+    runWrk(load),
+    runOpenLoop(change, { perSecond, warmUpMs: 0, measureMs: load.seconds * 1000 }),
+  ]);
+  await sleep(metricsMs);
+  return {
+    ...redirects,
+    failures: [...changes.failures.values()].reduce((sum, count) => sum + count, redirects.failures),
+    hitRate: ((await hits()) - hitsBefore) / redirects.requests,
+    changeP99Ms: changes.latency.percentileMs(99),
+  };
+}
+
+function render({ codes, connections }: BenchPlan, results: ZipfReport['results']): string {
+  const of = (rounds: readonly ZipfRound[], figure: keyof ZipfRound): number =>
+    median(rounds.map((one) => one[figure]));
+  const alone = of(results[0]?.rounds ?? [], 'requestsPerSecond');
+  const rows = results.map(({ changesPerSecond, rounds }) => [
+    String(changesPerSecond),
+    Math.round(of(rounds, 'requestsPerSecond')).toLocaleString('en-US'),
+    (of(rounds, 'requestsPerSecond') / alone).toFixed(2),
+    (of(rounds, 'hitRate') * 100).toFixed(1),
+    of(rounds, 'p50Ms').toFixed(2),
+    of(rounds, 'p99Ms').toFixed(2),
+    changesPerSecond === 0 ? '-' : of(rounds, 'changeP99Ms').toFixed(1),
+    String(rounds.reduce((sum, { failures }) => sum + failures, 0)),
+  ]);
+  const titles = ['changes/s', 'redirects/s', 'ratio', '% from memory', 'p50 ms', 'p99 ms', 'change p99 ms', 'failed'];
+  return [
+    `${codes.toLocaleString('en-US')} links, followed and changed by Zipf's law, memory for a tenth of them; ${connections} connections to one thread of a follower`,
+    renderTable(titles, rows),
+  ].join('\n\n');
+}
