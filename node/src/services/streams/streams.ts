@@ -112,7 +112,8 @@ export function newStreamService(dependencies: ServiceDependencies): StreamServi
       const command = changeCommand(dependencies, name, change);
       if (change.action !== 'erase') return propose(command, options);
       const page = await read(name, change.number, { ...options, consistency: 'linearizable', maxBytes: 1 });
-      return propose({ ...command, batch: page?.batches[0]?.number ?? 0 }, options);
+      // A repetition may find another batch, or none.
+      return propose({ ...command, batch: page?.batches[0]?.number ?? 0 }, options, command);
     },
     head: async (name, options) => (await read(name, undefined, options))?.head,
     read: async (name, from, options) => {
