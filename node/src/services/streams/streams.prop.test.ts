@@ -31,6 +31,8 @@ class Model {
     if (!this.exists) {
       if (create === undefined) return 'notFound';
       if (producer !== undefined && producer.sequence > 0) return 'gap';
+      if (fence !== undefined) return 'fence';
+      if (expected !== undefined && expected !== this.next) return 'expected';
       const fresh = { isClosed: false, order: undefined, fence: undefined, kept: Infinity };
       Object.assign(this, { exists: true, first: this.next, ...fresh });
       this.producers.clear();

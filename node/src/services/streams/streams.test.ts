@@ -110,3 +110,34 @@ it('a batch that was taken is still answered alike when the stream is full', asy
   const verdict = async (sequence: number) => (await streams.append('log', batch(sequence), options)).verdict;
   expect([await verdict(0), await verdict(1), await verdict(0)]).toEqual(['done', 'full', 'repeated']);
 });
+
+it('an append that creates the stream has its conditions too', async () => {
+  const append = async (more: object) =>
+    streams.append('log', { messages: messages('x'), create: typed('text/plain'), ...more }, options);
+  expect(await append({ expected: 42 })).toMatchObject({ verdict: 'expected', next: 1 });
+  expect(await append({ fence: 'old' })).toMatchObject({ verdict: 'fence' });
+  expect(await append({ expected: 1 })).toMatchObject({ verdict: 'done', first: 1 });
+  await streams.change('log', { action: 'delete' }, options);
+  expect(await append({ expected: 1 })).toMatchObject({ verdict: 'expected', next: 2 });
+});
+
+it('after a rebuild a message gets the number that its writer expects, or none', async () => {
+  const shards = new FakeShards();
+  streams = newStreamService(fakeDependencies(shards));
+  const append = async (expected: number) =>
+    streams.append('log', { messages: messages('x'), create: typed('text/plain'), expected }, options);
+  await append(1);
+  shards.clusterId = 'rebuilt';
+  expect(await append(2)).toMatchObject({ verdict: 'expected', next: 2 + 2 ** 40 });
+  expect(await append(2 + 2 ** 40)).toMatchObject({ verdict: 'done', first: 2 + 2 ** 40 });
+});
+
+it('a repeated deletion of a message gets the first answer also after a trim', async () => {
+  for (const text of ['a', 'b'])
+    await streams.append('log', { messages: messages(text), create: typed('text/plain') }, options);
+  const erase = async () =>
+    streams.change('log', { action: 'erase', number: 1 }, { ...options, idempotencyKey: 'once' });
+  const done = await erase();
+  await streams.change('log', { action: 'trim', number: 2 }, options);
+  expect(await erase()).toEqual(done);
+});

@@ -57,6 +57,8 @@ export class FakeShards implements Shards {
   adminResponse: AdminResponse | undefined;
   formed = true;
   staleAgeMs = 1200;
+  /** Another one makes it a cluster that was made anew with these rows. */
+  clusterId: string | undefined;
   /** The feature level of the cluster. */
   level = newestLevel;
   /** False: this node has no replica, and asks others for changes. */
@@ -81,7 +83,9 @@ export class FakeShards implements Shards {
   }
 
   map(): ClusterMap | undefined {
-    return this.formed ? { ...this.#map, level: this.level } : undefined;
+    return this.formed
+      ? { ...this.#map, level: this.level, clusterId: this.clusterId ?? this.#map.clusterId }
+      : undefined;
   }
 
   async write(shard: ShardId, commands: readonly Command[], options: CallOptions): Promise<readonly CommandResult[]> {

@@ -10,13 +10,13 @@ import { heldBytes } from '../../rows/stream-retention.ts';
 import type { AppendStream, Producer } from './append-command.ts';
 import { streamResult } from './stream-state.ts';
 
-/** Returns why nothing is written to the stream; undefined when the append is due. */
+/** Returns why a stream that exists takes nothing from this writer; undefined when it does. */
 export function refusalOf(
   command: AppendStream,
   head: StreamHead,
   state: ProducerState | undefined,
 ): StreamResult | undefined {
-  const { producer, contentType, closes, expected, order, fence } = command;
+  const { producer, contentType, closes } = command;
   const count = countOfMessages(command.messages);
   // First of all what was answered before: a retry gets the same answer, whatever has happened since.
   const repeated = producer && producerRefusal(producer, { head, state, count });
@@ -24,10 +24,18 @@ export function refusalOf(
   if (head.isClosed) return streamResult(closes && count === 0 && producer === undefined ? 'done' : 'closed', head);
   if (count > 0 && contentType !== undefined && contentType !== head.settings.contentType)
     return streamResult('contentType', head);
-  if (fence !== undefined && fence !== head.fence) return streamResult('fence', head);
-  if (expected !== undefined && expected !== head.next) return streamResult('expected', head);
+  return undefined;
+}
+
+/** Returns which condition of the writer is not met by the head that numbers its messages, which may be about to be created. */
+export function unmetCondition(
+  { fence, expected, order }: AppendStream,
+  head: StreamHead,
+): 'fence' | 'expected' | 'order' | undefined {
+  if (fence !== undefined && fence !== head.fence) return 'fence';
+  if (expected !== undefined && expected !== head.next) return 'expected';
   if (order !== undefined && head.order !== undefined && compareBytes(utf8(order), utf8(head.order)) <= 0)
-    return streamResult('order', head);
+    return 'order';
   return undefined;
 }
 

@@ -33,7 +33,7 @@ import { readColdSight, sightOf, writeColdSight } from '../base/cold-sight.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
 import type { AppendStream } from './append-command.ts';
-import { misfitOf, refusalOf } from './append-conditions.ts';
+import { misfitOf, refusalOf, unmetCondition } from './append-conditions.ts';
 import { applyLarge, partsProblem } from './large-message.ts';
 import { continued, findHead, findStreamRow, livingHead, putHead, putStreamRow, streamResult } from './stream-state.ts';
 
@@ -81,10 +81,13 @@ function apply(context: ApplyContext, command: AppendStream): CommandResult {
   const { name, lineage, messages, parts, maxBytes } = command;
   const { timeMs } = context.state;
   const base = ground.living ?? newHead(ground.former, command, timeMs);
-  const misfit = misfitOf(command, base);
-  if (misfit !== undefined) return streamResult(misfit, ground.living);
   const count = countOfMessages(messages);
   const head = count === 0 ? base : continued(base, lineage);
+  const unmet = unmetCondition(command, head);
+  // Who expected another number learns the one that would be given, which after a rebuild is not the end of the stream.
+  if (unmet !== undefined) return streamResult(unmet, unmet === 'expected' ? head : ground.living);
+  const misfit = misfitOf(command, base);
+  if (misfit !== undefined) return streamResult(misfit, ground.living);
   const bytes = messages.length + (parts?.bytes ?? 0);
   const revision = nextRevision(context);
   if (count > 0) putStreamRow(context, streamBatchKey(name, head.next), encodeBatch(timeMs, messages), revision);
