@@ -94,3 +94,15 @@ it('a reader learns when the node cannot tell any more whether there is somethin
   expect(error).toMatchObject({ kind: 'unavailable' });
   expect(tails.size).toBe(0);
 });
+
+it('a reader of a quiet stream learns that messages have passed their age', async () => {
+  await append('a');
+  const retention = { messages: undefined, seconds: 60, bytes: undefined };
+  await streams.change('news', { action: 'keep', retention }, { timeoutMs: 1000 });
+  const [followed] = await Promise.all([tails.open('news'), time.pass(1000)]);
+  expect((await followed.read(2))?.head.first).toBe(1);
+  shards.nowMs += 100_000;
+  await Promise.all([followed.changed(5000), time.pass(6000)]);
+  expect((await followed.read(2))?.head.first).toBe(2);
+  followed.close();
+});

@@ -174,6 +174,8 @@ class Reader implements FollowedStream {
   readonly #timers: Timers;
   readonly #leave: () => void;
   #version = -1;
+  #hasAgeLimit = false;
+  #wasQuiet = false;
   #isClosed = false;
   #wake: () => void = () => {};
 
@@ -186,8 +188,13 @@ class Reader implements FollowedStream {
   async read(from: number): Promise<StreamPage | undefined> {
     // A reader who comes after an append must see it, although nobody here was told of it yet.
     const isFirst = this.#version < 0;
+    // Messages pass a limit of time without a write, of which the page that is kept knows nothing.
+    const mayHaveAged = this.#hasAgeLimit && this.#wasQuiet;
+    this.#wasQuiet = false;
     this.#version = this.#tail.version;
-    return this.#tail.read(from, isFirst);
+    const page = await this.#tail.read(from, isFirst || mayHaveAged);
+    this.#hasAgeLimit = page?.head.retention.seconds !== undefined;
+    return page;
   }
 
   async changed(timeoutMs: number): Promise<void> {
@@ -200,7 +207,8 @@ class Reader implements FollowedStream {
     });
     cancel();
     this.#tail.waiting.delete(this.#wake);
-    if (this.#version === this.#tail.version && !this.#isClosed) await this.#tail.feed.confirm(confirmedMaxAgeMs);
+    this.#wasQuiet = this.#version === this.#tail.version;
+    if (this.#wasQuiet && !this.#isClosed) await this.#tail.feed.confirm(confirmedMaxAgeMs);
   }
 
   close(): void {
