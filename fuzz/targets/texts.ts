@@ -21,6 +21,7 @@ import { decodeChunkCursor, encodeChunkCursor } from '../../node/src/services/ad
 import { parseDestination } from '../../node/src/services/links/allowed-urls.ts';
 import { decodeListCursor, encodeListCursor } from '../../node/src/services/links/list-cursor.ts';
 import { formatPlace, parsePlace } from '../../node/src/services/streams/stream-offset.ts';
+import { parsePosition } from '../../node/src/services/streams/stream-position.ts';
 import { decodeWatchToken, encodeWatchToken } from '../../node/src/services/watch/watch-token.ts';
 import { toListPage, toWatchEvent, parseObject } from '../../operator/src/adapters/kube/answers.ts';
 import { loadKubeconfig } from '../../operator/src/adapters/kube/kubeconfig.ts';
@@ -132,6 +133,7 @@ const ofNode: readonly Target[] = [
     (text) => decodeWatchToken(watched, text),
   ),
   textTarget('stream-offset', [formatPlace({ number: 12, lineage: 3 })], parsePlace),
+  textTarget('stream-position', ['12-3-1-4-2-77'], parsePosition),
   textTarget('stream-type', ['text/plain; charset=UTF-8', 'application/json;a="b;c"'], contentTypeOf, ['ServiceError']),
   textTarget(
     'stream-messages',

@@ -32,12 +32,17 @@ export function parsePlace(text: string): StreamPlace | undefined {
   return { number: Number(number), lineage: Number.parseInt(lineage, 16) };
 }
 
+type Numbered = Pick<StreamHead, 'lineage' | 'next' | 'rewinds'>;
+
 /** Returns whether messages before the place were lost with the cluster that had them. */
-export function isRewound(
-  { number, lineage }: StreamPlace,
-  head: Pick<StreamHead, 'lineage' | 'next' | 'rewinds'>,
-): boolean {
-  if (lineage === undefined || lineage === head.lineage) return number > head.next;
-  const end = head.rewinds.find((rewind) => rewind.lineage === lineage)?.next;
-  return end === undefined || number > end;
+export function isRewound(place: StreamPlace, head: Numbered): boolean {
+  return firstLost(place, head) !== undefined;
+}
+
+/** Returns from which number on the messages before the place are not those of this stream; undefined when all are. */
+export function firstLost({ number, lineage }: StreamPlace, head: Numbered): number | undefined {
+  const isSame = lineage === undefined || lineage === head.lineage;
+  const end = isSame ? head.next : head.rewinds.find((rewind) => rewind.lineage === lineage)?.next;
+  if (end === undefined) return 1;
+  return number > end ? end : undefined;
 }

@@ -2,6 +2,7 @@
 // Encodes the head of a stream: how far its numbers have come, and what was decided about it.
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import type { Deletions } from './stream-deletions.ts';
 import { firstKept } from './stream-retention.ts';
 import type { Retention, StreamMark } from './stream-retention.ts';
 import { expectVersion } from './wire-fields.ts';
@@ -39,6 +40,8 @@ export interface StreamHead {
   readonly retention: Retention;
   /** From the oldest on. The last one is the end of the stream. None without a limit of time or bytes. */
   readonly marks: readonly StreamMark[];
+  /** Undefined until a message is deleted by itself. */
+  readonly deletions?: Deletions | undefined;
   /** The message whose parts a hidden stream has; undefined for all other streams, and until there is the message. */
   readonly partsOf?: PartsOwner | undefined;
 }
@@ -73,6 +76,7 @@ const tags = {
   keptBytes: 8,
   mark: 9,
   partsOf: 10,
+  deletions: 11,
 } as const;
 
 export function encodeStreamHead(head: StreamHead): Uint8Array {
@@ -97,6 +101,7 @@ export function encodeStreamHead(head: StreamHead): Uint8Array {
     tagged(tags.mark, new ByteWriter().varint(mark.number).varint(mark.timeMs).varint(mark.bytes).finish());
   if (head.partsOf !== undefined)
     tagged(tags.partsOf, new ByteWriter().text(head.partsOf.stream).varint(head.partsOf.number).finish());
+  if (head.deletions !== undefined) tagged(tags.deletions, encodeDeletions(head.deletions));
   return writer.finish();
 }
 
@@ -132,6 +137,7 @@ export function decodeStreamHead(bytes: Uint8Array): StreamHead {
     const value = found.get(tag);
     return value && new ByteReader(value).text();
   };
+  const deletions = found.get(tags.deletions);
   const owner = found.get(tags.partsOf);
   return {
     ...fixed,
@@ -152,8 +158,23 @@ export function decodeStreamHead(bytes: Uint8Array): StreamHead {
       bytes: number(tags.keptBytes),
     },
     marks,
+    ...(deletions === undefined ? {} : { deletions: readDeletions(deletions) }),
     ...(owner === undefined ? {} : { partsOf: readOwner(owner) }),
   };
+}
+
+function encodeDeletions({ count, digest, last }: Deletions): Uint8Array {
+  const writer = new ByteWriter().varint(count).varint(digest);
+  for (const number of last) writer.varint(number);
+  return writer.finish();
+}
+
+function readDeletions(value: Uint8Array): Deletions {
+  const reader = new ByteReader(value);
+  const mark = { count: reader.varint(), digest: reader.varint() };
+  const last: number[] = [];
+  while (reader.remaining > 0) last.push(reader.varint());
+  return { ...mark, last };
 }
 
 function readOwner(value: Uint8Array): PartsOwner {

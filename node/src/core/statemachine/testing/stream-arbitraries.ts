@@ -56,6 +56,7 @@ export const streamHead: fc.Arbitrary<StreamHead> = fc.record({
   rewinds: fc.array(fc.record({ lineage: number, next: number }), { maxLength: 3 }),
   retention,
   marks: fc.array(fc.record({ number, timeMs: number, bytes: number }), { maxLength: 3 }),
+  deletions: orUndefined(fc.record({ count: number, digest: number, last: fc.array(number, { maxLength: 3 }) })),
   partsOf: orUndefined(fc.record({ stream: streamName, number })),
 });
 

@@ -6,6 +6,7 @@ import type { CommandResult } from '../../results/command-result.ts';
 import { isPartsName, storedNameProblem } from '../../rows/message-parts.ts';
 import { decodeBatch, encodeBatch, encodeMessages } from '../../rows/stream-batch.ts';
 import type { StreamMessage } from '../../rows/stream-batch.ts';
+import { noDeletions, withDeletion } from '../../rows/stream-deletions.ts';
 import type { StreamHead } from '../../rows/stream-head.ts';
 import { streamBatchKey, streamHeadKey, streamPoint, streamPointRow } from '../../rows/stream-keys.ts';
 import { firstKept, marksWithout } from '../../rows/stream-retention.ts';
@@ -114,7 +115,8 @@ function erase(context: ApplyContext, command: ChangeStream, head: StreamHead): 
   putStreamRow(context, key, encodeBatch(batch.timeMs, encodeMessages(messages)), revision);
   const freedBytes = bytesOf(batch.messages) - bytesOf(messages);
   // Followers learn of it by the head.
-  const after = { ...head, marks: marksWithout(head.marks, number, freedBytes) };
+  const deletions = withDeletion(head.deletions ?? noDeletions, number);
+  const after = { ...head, deletions, marks: marksWithout(head.marks, number, freedBytes) };
   putHead(context, name, { head: after, wasLiving: true }, revision);
   return streamResult('done', head, { first: number });
 }
