@@ -58,10 +58,10 @@ export interface FollowingStream extends Following {
 /** Tells all messages until the signal comes. @throws CliError for a stream that does not exist, or a wrong token */
 export async function followMessages(following: FollowingStream): Promise<void> {
   const { metadata, stream, signal, onMessages } = following;
-  let fromNumber = following.from;
+  let position = '';
   await followInTurn(following, async (address, onSign) => {
     const client = newGrpcClient(address, pings);
-    const request = create(FollowRequestSchema, { stream, fromNumber });
+    const request = create(FollowRequestSchema, { stream, fromNumber: following.from, position });
     const call = serviceClient(StreamService, client).follow(request, { metadata });
     const end = (): void => call.cancel();
     signal.addEventListener('abort', end);
@@ -72,7 +72,7 @@ export async function followMessages(following: FollowingStream): Promise<void> 
         // grpc-js types the items of a stream as `any`.
         const response = item as FollowResponse;
         onSign();
-        fromNumber = response.nextNumber;
+        position = response.position;
         onMessages(response);
       }
     } catch (error) {

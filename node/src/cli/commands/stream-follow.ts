@@ -11,7 +11,7 @@ export const streamFollow = command({
   path: ['stream', 'follow'],
   summary: 'Print the messages of a stream as they come',
   details: [
-    'It runs until Ctrl-C: when its node fails, it goes on at another one, and prints each message once. It ends when the stream is deleted.',
+    'It runs until Ctrl-C: when its node fails, it goes on at another one, and prints each message once. It says on standard error which messages are gone, and ends when the stream is closed or deleted.',
   ],
   args: [nameArgument],
   flags: {
@@ -24,7 +24,7 @@ export const streamFollow = command({
   run: async ({ flags, args: { name }, io }) => {
     const { followMessages } = await import('../client/stream-client.ts');
     const { grpcAddresses, metadataOf } = await import('../client/grpc-access.ts');
-    const { messageCells, messageJson } = await import('../output/stream-text.ts');
+    const { goneLines, messageCells, messageJson } = await import('../output/stream-text.ts');
     const metadata = metadataOf(flags);
     await untilStopped(io, async ({ signal, stop, waits }) => {
       const asked = { ...flags, timeout: clusterTimeoutMs };
@@ -35,12 +35,12 @@ export const streamFollow = command({
         from: flags.from === undefined ? await nextNumber(asked, name) : BigInt(flags.from),
         signal,
         onFailure: (reason) => waits.add(reason),
-        onMessages: ({ messages, deletedBefore }) => {
+        onMessages: ({ messages, gone, isClosed }) => {
           waits.end();
-          if (deletedBefore > 0n) io.err(`shortlink: the messages before ${deletedBefore} are deleted`);
+          for (const line of goneLines(gone)) io.err(line);
           for (const message of messages)
             io.out(flags.json ? jsonLine(messageJson(message)) : messageCells(message).join('  '));
-          if (io.isOutputGone()) stop();
+          if (isClosed || io.isOutputGone()) stop();
         },
       });
     });

@@ -162,3 +162,21 @@ describe('follow', () => {
     expect(await follow(['nothing']).ended).toBe(3);
   });
 });
+
+test('follow says what is deleted or lost, and ends when the stream is closed', async () => {
+  await stream('append', 'news', 'one', 'two', '--create');
+  const lost = grpc;
+  grpc = await startGrpc();
+  grpc.shards.clusterId = 'rebuilt';
+  await stream('append', 'news', 'a', 'b', 'c', '--create');
+  const { out, err, ended } = follow(['news', '--from', '1'], `127.0.0.1:${lost.port},127.0.0.1:${grpc.port}`);
+  await expect.poll(() => out).toHaveLength(2);
+  await lost.close();
+  await expect.poll(() => out).toHaveLength(5);
+  expect(err.at(-1)).toContain('rewound to 1');
+  await stream('trim', 'news', '2');
+  await grpc.streams.change('news', { action: 'erase', number: 3 }, { timeoutMs: 1000 });
+  await stream('append', 'news', '--close');
+  expect(await ended).toBe(0);
+  expect(err.slice(-2)).toEqual(['shortlink: the messages before 2 are deleted', 'shortlink: message 3 is deleted']);
+});

@@ -86,14 +86,15 @@ export const streamRead = command({
   },
   run: async ({ flags, args, io }) => {
     const { withStreams, newStreamRequest } = await import('../client/stream-client.ts');
-    const { messageCells, messageJson } = await import('../output/stream-text.ts');
+    const { goneLines, messageCells, messageJson } = await import('../output/stream-text.ts');
     const found: Message[] = [];
-    let fromNumber = BigInt(flags.from);
+    let position = '';
     for (let isAtEnd = false; !isAtEnd && found.length < flags.limit;) {
-      const request = newStreamRequest.read({ stream: args.name, fromNumber });
+      const request = newStreamRequest.read({ stream: args.name, fromNumber: BigInt(flags.from), position });
       const page = await withStreams(flags, ({ client, options }) => client.read(request, options));
       found.push(...page.messages);
-      ({ isAtEnd, nextNumber: fromNumber } = page);
+      if (position !== '') for (const line of goneLines(page.gone)) io.err(line);
+      ({ isAtEnd, position } = page);
     }
     const messages = found.slice(0, flags.limit);
     printResult(io, flags.output, messages.map(messageJson), () =>

@@ -2,7 +2,7 @@
 // Prints messages of streams, as lines for people or for programs.
 import { timestampMs } from '@bufbuild/protobuf/wkt';
 import { toHex } from '@shortlink/common/bytes.ts';
-import type { Message } from '@shortlink/proto/streams.ts';
+import type { Gone, Message } from '@shortlink/proto/streams.ts';
 import { bytesJson, bytesText } from './bytes-text.ts';
 import { visibleText } from './visible-text.ts';
 
@@ -21,6 +21,18 @@ export function messageCells(message: Message): readonly string[] {
   const { number, value, large } = message;
   const text = large === undefined ? bytesText(value) : `(${large.size} bytes: shortlink stream get)`;
   return [String(number), timeOf(message) ?? '', visibleText(text)];
+}
+
+/** Says what has become of earlier messages, a line for each thing. */
+export function goneLines(gone: Gone | undefined): readonly string[] {
+  if (gone === undefined) return [];
+  const { rewoundTo, deletedBefore, deleted, areMoreDeleted } = gone;
+  return [
+    ...(rewoundTo > 0n ? [`rewound to ${rewoundTo}: earlier messages with this number or a higher one are lost`] : []),
+    ...(deletedBefore > 0n ? [`the messages before ${deletedBefore} are deleted`] : []),
+    ...deleted.map((number) => `message ${number} is deleted`),
+    ...(areMoreDeleted ? ['earlier messages are deleted: read the stream anew to see which'] : []),
+  ].map((line) => `shortlink: ${line}`);
 }
 
 function timeOf({ time }: Message): string | null {

@@ -5,6 +5,8 @@ import type { handleServerStreamingCall, ServerWritableStream } from '@grpc/grpc
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { FollowRequestSchema, FollowResponseSchema } from '@shortlink/proto/streams.ts';
 import type { FollowRequest } from '@shortlink/proto/streams.ts';
+import { followNews, isLast, isWorthTelling } from '../../services/streams/stream-news.ts';
+import type { ReadStart, StreamNews } from '../../services/streams/stream-news.ts';
 import type { StreamPage } from '../../services/streams/stream-page.ts';
 import type { FollowedStream, StreamTails } from '../../services/streams/stream-tails.ts';
 import type { StreamUses } from '../../services/streams/stream-uses.ts';
@@ -13,13 +15,9 @@ import { countAnswer, publicError } from './call-context.ts';
 import type { GrpcContext, OpenStream } from './call-context.ts';
 import { statusOf } from './grpc-errors.ts';
 import { decodeMessage, encodeMessage } from './raw-service.ts';
-import { messageOf, notFoundStream } from './stream-messages.ts';
-import { numberOf } from './values.ts';
+import { newsFields, notFoundStream, startOf } from './stream-messages.ts';
 
 type Call = ServerWritableStream<Buffer, Buffer>;
-
-/** A majority confirms this often that there is nothing new. */
-const quietMs = 5000;
 
 interface StreamTools {
   readonly streams: StreamService;
@@ -37,7 +35,7 @@ export function followStream(
     const startedMs = context.clock.monotonicMs();
     const run = async (): Promise<void> => {
       const request = decodeMessage(FollowRequestSchema, call.request);
-      const from = await firstNumber(streams, request, context.timeoutMs);
+      const from = await findStart(streams, request, context.timeoutMs);
       const followed = await tails.open(request.stream);
       try {
         countAnswer(context, startedMs, undefined);
@@ -56,14 +54,10 @@ export function followStream(
   };
 }
 
-async function firstNumber(
-  streams: StreamService,
-  { stream, fromNumber, onlyNew }: FollowRequest,
-  timeoutMs: number,
-): Promise<number> {
-  const head = await streams.head(stream, { timeoutMs, consistency: 'linearizable' });
+async function findStart(streams: StreamService, request: FollowRequest, timeoutMs: number): Promise<ReadStart> {
+  const head = await streams.head(request.stream, { timeoutMs, consistency: 'linearizable' });
   if (head === undefined) throw notFoundStream();
-  return onlyNew ? head.next : Math.max(1, numberOf(fromNumber, 'from_number') ?? 0);
+  return request.onlyNew && request.position === '' ? head.next : startOf(request);
 }
 
 class StreamFollower implements OpenStream {
@@ -81,49 +75,45 @@ class StreamFollower implements OpenStream {
     this.#followed?.close();
   }
 
-  /** Resolves when the client has gone. */
+  /** Resolves when the client has gone, or has all of a closed stream. */
   async follow(
     followed: FollowedStream,
-    { from, onPage }: { readonly from: number; readonly onPage: (page: StreamPage) => void },
+    { from, onPage }: { readonly from: ReadStart; readonly onPage: (page: StreamPage) => void },
   ): Promise<void> {
     this.#followed = followed;
-    let next = from;
-    while (!this.#call.cancelled) {
-      if (this.#isDraining) throw new ServiceError('unavailable', 'the node is shutting down');
-      const page = await followed.read(next);
-      if (page === undefined) throw new ServiceError('notFound', 'the stream was deleted');
-      onPage(page);
-      if (page.next > next) await this.#send(page, next);
-      next = page.next;
-      // A reader keeps the stream alive, so it must come by often enough.
-      const { ttlSeconds = Infinity } = page.head.settings;
-      if (page.isAtEnd) await followed.changed(Math.min(quietMs, ttlSeconds * 250));
+    const isOver = (): boolean => this.#call.cancelled || this.#isDraining;
+    let last: StreamNews | undefined;
+    for await (const news of followNews(followed, from, isOver)) {
+      if (isOver()) break;
+      onPage(news.page);
+      // The first answer gives the client a position.
+      if (last === undefined || isWorthTelling(news)) await this.#send(news);
+      last = news;
     }
+    if (this.#call.cancelled) return;
+    if (last === undefined || !isLast(last)) throw new ServiceError('unavailable', 'the node is shutting down');
+    this.#call.end();
   }
 
-  async #send(page: StreamPage, from: number): Promise<void> {
-    const { first } = page.head;
+  async #send(news: StreamNews): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
     // What a client has not taken when it leaves is never reported as written.
     this.#call.once('cancelled', resolve);
-    this.#call.write(encodePage(page, first > from ? first : 0), () => resolve());
+    this.#call.write(encodeNews(news), () => resolve());
     if (!this.#call.cancelled) await promise;
     this.#call.off('cancelled', resolve);
   }
 }
 
-/** Readers at the same place get the same page, which is encoded once. */
-const encodedPages = new WeakMap<StreamPage, Buffer>();
+/** Readers at the same position get the same answer, which is encoded once. `own` is what does not follow from the page. */
+const encodedPages = new WeakMap<StreamPage, { readonly own: string; readonly bytes: Buffer }>();
 
-function encodePage(page: StreamPage, deletedBefore: number): Buffer {
-  const known = deletedBefore === 0 ? encodedPages.get(page) : undefined;
-  if (known !== undefined) return known;
-  const response = create(FollowResponseSchema, {
-    messages: page.messages.map(messageOf),
-    nextNumber: BigInt(page.next),
-    deletedBefore: BigInt(deletedBefore),
-  });
+function encodeNews(news: StreamNews): Buffer {
+  const own = JSON.stringify([news.position.first, news.gone]);
+  const known = encodedPages.get(news.page);
+  if (known?.own === own) return known.bytes;
+  const response = create(FollowResponseSchema, { ...newsFields(news), isClosed: isLast(news) });
   const bytes = encodeMessage(FollowResponseSchema, response);
-  if (deletedBefore === 0) encodedPages.set(page, bytes);
+  encodedPages.set(news.page, { own, bytes });
   return bytes;
 }

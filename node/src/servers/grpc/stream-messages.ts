@@ -2,11 +2,13 @@
 // Converts messages and settings of streams between gRPC and the service.
 import { create } from '@bufbuild/protobuf';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { MessageSchema, RetentionSchema, SettingsSchema } from '@shortlink/proto/streams.ts';
-import type { AppendRequest, Message, Retention, Settings } from '@shortlink/proto/streams.ts';
+import { GoneSchema, MessageSchema, RetentionSchema, SettingsSchema } from '@shortlink/proto/streams.ts';
+import type { AppendRequest, Message, ReadRequest, Retention, Settings } from '@shortlink/proto/streams.ts';
 import type { StreamSettings } from '../../core/statemachine/rows/stream-head.ts';
 import type { Retention as StreamRetention } from '../../core/statemachine/rows/stream-retention.ts';
+import type { ReadStart, StreamNews } from '../../services/streams/stream-news.ts';
 import type { NumberedMessage } from '../../services/streams/stream-page.ts';
+import { formatPosition, positionOf } from '../../services/streams/stream-position.ts';
 import type { Append } from '../../services/streams/streams.ts';
 import { contentTypeOf } from '../shared/content-type.ts';
 import { numberOf, textOf, timestampOf } from './values.ts';
@@ -64,7 +66,28 @@ export function retentionMessage({ messages = 0, seconds = 0, bytes = 0 }: Strea
   return create(RetentionSchema, { messages: BigInt(messages), seconds: BigInt(seconds), bytes: BigInt(bytes) });
 }
 
-export function messageOf({ number, timeMs, value, headers, parts }: NumberedMessage): Message {
+/** @throws ServiceError invalid */
+export function startOf({ position, fromNumber }: Pick<ReadRequest, 'position' | 'fromNumber'>): ReadStart {
+  return position === '' ? (numberOf(fromNumber, 'from_number') ?? 0) : positionOf(position);
+}
+
+/** Returns what the answers of Read and Follow have in common. */
+export function newsFields({ page, gone, position }: StreamNews) {
+  const fields = {
+    messages: page.messages.map(messageOf),
+    nextNumber: BigInt(page.next),
+    position: formatPosition(position),
+  };
+  if (gone === undefined) return fields;
+  const numbers = {
+    deletedBefore: BigInt(gone.deletedBefore),
+    deleted: gone.deleted.map(BigInt),
+    rewoundTo: BigInt(gone.rewoundTo),
+  };
+  return { ...fields, gone: create(GoneSchema, { ...gone, ...numbers }) };
+}
+
+function messageOf({ number, timeMs, value, headers, parts }: NumberedMessage): Message {
   const fields = headers.map(([name, text]) => ({ name, value: text }));
   const large = parts && { size: BigInt(parts.bytes), sha256: parts.sha256 };
   const message = { number: BigInt(number), time: timestampOf(timeMs), value, headers: fields };

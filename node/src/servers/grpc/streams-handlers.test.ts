@@ -38,17 +38,23 @@ async function start() {
     linesOf((await client.read(create(ReadRequestSchema, { stream, fromNumber }), asApp)).messages);
   const follow = (fields: object = {}) => {
     const got: string[] = [];
+    const positions: string[] = [];
     const call = client.follow(create(FollowRequestSchema, { stream, ...fields }), asApp);
     const ended = new Promise<string>((resolve) => {
       call.on('error', (error: Error & { details?: string }) => resolve(error.details ?? ''));
+      call.on('end', () => resolve('ended'));
     });
-    call.on('data', ({ messages, deletedBefore }: FollowResponse) => {
+    call.on('data', ({ messages, gone, position, isClosed }: FollowResponse) => {
+      const { rewoundTo = 0n, deletedBefore = 0n, deleted = [] } = gone ?? {};
+      if (rewoundTo > 0n) got.push(`rewound to ${rewoundTo}`);
       if (deletedBefore > 0n) got.push(`deleted before ${deletedBefore}`);
-      got.push(...linesOf(messages));
+      got.push(...deleted.map((number) => `deleted ${number}`), ...linesOf(messages));
+      if (isClosed) got.push('closed');
+      positions.push(position);
     });
-    return { got, call, ended };
+    return { got, positions, call, ended };
   };
-  return { client, append, read, follow, server: fixture.server };
+  return { client, append, read, follow, server: fixture.server, shards: fixture.shards };
 }
 
 describe('a subject that several clients follow', () => {
@@ -56,28 +62,30 @@ describe('a subject that several clients follow', () => {
     const { client, append, read, follow } = await start();
     await append('a');
     const others = [follow(), follow(), follow({ onlyNew: true })];
-    await expect.poll(() => others[0]?.got).toEqual(['1 a']);
+    const allAreTold = async (line: string) =>
+      expect.poll(() => others.map(({ got }) => got.at(-1))).toEqual([line, line, line]);
+    await expect.poll(() => others.map(({ positions }) => positions.length)).toEqual([1, 1, 1]);
     // set(subject, seq, message): the number is free, or somebody was quicker.
     expect(await append('b', { expectedNumber: 2n })).toMatchObject({ firstNumber: 2n, nextNumber: 3n });
     await expect(append('c', { expectedNumber: 2n })).rejects.toMatchObject({
       details: 'the next message gets the number 3',
     });
     await append('c');
+    await allAreTold('3 c');
     // get(subject, seq) and getAll(subject, start_seq?)
     expect((await read(2n))[0]).toBe('2 b');
     expect(await read()).toEqual(['1 a', '2 b', '3 c']);
     // delete(subject, seq) and deleteAll(subject, end_seq?)
     await client.deleteMessage(create(DeleteMessageRequestSchema, { stream, number: 2n }), asApp);
     expect(await read()).toEqual(['1 a', '3 c']);
+    await allAreTold('deleted 2');
     await client.trim(create(TrimRequestSchema, { stream, firstNumber: 3n }), asApp);
     expect(await read()).toEqual(['3 c']);
+    await allAreTold('deleted before 3');
     await append('d');
-    await expect.poll(() => others.map(({ got }) => got.at(-1))).toEqual(['4 d', '4 d', '4 d']);
-    expect(others.map(({ got }) => got.filter((line) => /^\d/.test(line)))).toEqual([
-      ['1 a', '2 b', '3 c', '4 d'],
-      ['1 a', '2 b', '3 c', '4 d'],
-      ['2 b', '3 c', '4 d'],
-    ]);
+    await allAreTold('4 d');
+    const told = ['1 a', '2 b', '3 c', 'deleted 2', 'deleted before 3', '4 d'];
+    expect(others.map(({ got }) => got)).toEqual([told, told, told.slice(1)]);
     expect((await client.listStreams(create(ListStreamsRequestSchema, { prefix: 'board' }), asApp)).streams).toEqual([
       stream,
     ]);
@@ -101,6 +109,45 @@ describe('a subject that several clients follow', () => {
     await expect.poll(() => got).toEqual(['1 a']);
     await server.drain();
     expect(await ended).toBe('the node is shutting down');
+  });
+});
+
+describe('a client that comes back with its position', () => {
+  const all = create(ReadRequestSchema, { stream });
+
+  it('is told what was deleted behind it, and that the stream is closed', async () => {
+    const { client, append, follow } = await start();
+    for (const text of ['a', 'b', 'c']) await append(text);
+    const { position } = await client.read(all, asApp);
+    await client.deleteMessage(create(DeleteMessageRequestSchema, { stream, number: 3n }), asApp);
+    await client.trim(create(TrimRequestSchema, { stream, firstNumber: 2n }), asApp);
+    const { got, ended } = follow({ position });
+    await expect.poll(() => got).toEqual(['deleted before 2', 'deleted 3']);
+    await append('', { messages: [], close: true });
+    expect([await ended, got.at(-1)]).toEqual(['ended', 'closed']);
+  });
+
+  it('does not take a later stream of the name for its own', async () => {
+    const { client, append, follow } = await start();
+    await append('a');
+    const { position } = await client.read(all, asApp);
+    await client.deleteStream(create(DeleteStreamRequestSchema, { stream }), asApp);
+    await append('b');
+    expect(await follow({ position }).ended).toBe('the stream was deleted');
+    expect(await follow({ position: 'there' }).ended).toBe('position is not that of an earlier answer');
+  });
+
+  it('is rewound when the stream was lost and made anew', async () => {
+    const lost = await start();
+    await lost.append('lost');
+    const { position } = await lost.client.read(all, asApp);
+    await fixture?.close();
+    const { client, append, follow, shards } = await start();
+    shards.clusterId = 'rebuilt';
+    for (const text of ['a', 'b']) await append(text);
+    expect((await client.read({ ...all, position }, asApp)).gone?.rewoundTo).toBe(1n);
+    const { got } = follow({ position });
+    await expect.poll(() => got).toEqual(['rewound to 1', '1 a', '2 b']);
   });
 });
 

@@ -18,6 +18,7 @@ import type { AppendRequest, AppendResponse, ProduceRequest, ProduceResponse } f
 import type { WriteOptions } from '../../services/shared/dependencies.ts';
 import type { LargeMessages } from '../../services/streams/large/large-messages.ts';
 import { written } from '../../services/streams/stream-errors.ts';
+import { readNews } from '../../services/streams/stream-news.ts';
 import type { StreamTails } from '../../services/streams/stream-tails.ts';
 import { StreamUses } from '../../services/streams/stream-uses.ts';
 import type { StreamChange, StreamService } from '../../services/streams/streams.ts';
@@ -30,11 +31,12 @@ import type { RawHandlers } from './raw-service.ts';
 import { followStream } from './stream-follower.ts';
 import {
   appendOf,
-  messageOf,
+  newsFields,
   notFoundStream,
   retentionMessage,
   retentionOf,
   settingsMessage,
+  startOf,
 } from './stream-messages.ts';
 import { unary } from './unary.ts';
 import { nothingAsked, numberOf, readAs, textOf } from './values.ts';
@@ -86,20 +88,16 @@ function readHandlers(
 ): Pick<Handlers, 'read' | 'getStream' | 'listStreams'> {
   const { method } = StreamsContract;
   return {
-    read: unary(context, method.read, async ({ stream, fromNumber, maxBytes, consistency }, timeoutMs) => {
-      const from = numberOf(fromNumber, 'from_number') ?? 0;
+    read: unary(context, method.read, async (request, timeoutMs) => {
+      const { stream, maxBytes, consistency } = request;
+      const start = startOf(request);
       const size = maxBytes === 0 ? undefined : maxBytes;
-      const { value: page } = await readAs({ consistency, timeoutMs }, async (options) =>
-        streams.read(stream, from, { ...options, maxBytes: size }),
+      const { value: news } = await readAs({ consistency, timeoutMs }, async (options) =>
+        readNews(streams, stream, start, { ...options, maxBytes: size }),
       );
-      if (page === undefined) throw notFoundStream();
-      uses.note(stream, page.head);
-      return create(ReadResponseSchema, {
-        messages: page.messages.map(messageOf),
-        nextNumber: BigInt(page.next),
-        isAtEnd: page.isAtEnd,
-        isClosed: page.head.isClosed,
-      });
+      const { head, isAtEnd } = news.page;
+      uses.note(stream, head);
+      return create(ReadResponseSchema, { ...newsFields(news), isAtEnd, isClosed: head.isClosed });
     }),
     getStream: unary(context, method.getStream, async ({ stream }, timeoutMs) => {
       const head = await streams.head(stream, { timeoutMs, consistency: 'linearizable' });

@@ -16,7 +16,7 @@ import type { Message as Message$1 } from "@bufbuild/protobuf";
  * Describes the file shortlink/streams/v1/streams.proto.
  */
 export const file_shortlink_streams_v1_streams: GenFile = /*@__PURE__*/
-  fileDesc("CiJzaG9ydGxpbmsvc3RyZWFtcy92MS9zdHJlYW1zLnByb3RvEhRzaG9ydGxpbmsuc3RyZWFtcy52MSIlCgZIZWFkZXISDAoEbmFtZRgBIAEoCRINCgV2YWx1ZRgCIAEoCSKyAQoHTWVzc2FnZRINCgV2YWx1ZRgBIAEoDBItCgdoZWFkZXJzGAIgAygLMhwuc2hvcnRsaW5rLnN0cmVhbXMudjEuSGVhZGVyEg4KBm51bWJlchgDIAEoBBIoCgR0aW1lGAQgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBIvCgVsYXJnZRgFIAEoCzIgLnNob3J0bGluay5zdHJlYW1zLnYxLkxhcmdlVmFsdWUiKgoKTGFyZ2VWYWx1ZRIMCgRzaXplGAEgASgEEg4KBnNoYTI1NhgCIAEoDCI1CghTZXR0aW5ncxIUCgxjb250ZW50X3R5cGUYASABKAkSEwoLdHRsX3NlY29uZHMYAiABKAQiNwoIUHJvZHVjZXISCgoCaWQYASABKAkSDQoFZXBvY2gYAiABKAQSEAoIc2VxdWVuY2UYAyABKAQiggIKDUFwcGVuZFJlcXVlc3QSDgoGc3RyZWFtGAEgASgJEi8KCG1lc3NhZ2VzGAIgAygLMh0uc2hvcnRsaW5rLnN0cmVhbXMudjEuTWVzc2FnZRIuCgZjcmVhdGUYAyABKAsyHi5zaG9ydGxpbmsuc3RyZWFtcy52MS5TZXR0aW5ncxIXCg9leHBlY3RlZF9udW1iZXIYBCABKAQSMAoIcHJvZHVjZXIYBSABKAsyHi5zaG9ydGxpbmsuc3RyZWFtcy52MS5Qcm9kdWNlchINCgVmZW5jZRgGIAEoCRINCgVjbG9zZRgHIAEoCBIXCg9pZGVtcG90ZW5jeV9rZXkYCCABKAkiTQoOQXBwZW5kUmVzcG9uc2USFAoMZmlyc3RfbnVtYmVyGAEgASgEEhMKC25leHRfbnVtYmVyGAIgASgEEhAKCHJlcGVhdGVkGAMgASgIInQKEkFwcGVuZExhcmdlUmVxdWVzdBI1CgZhcHBlbmQYASABKAsyIy5zaG9ydGxpbmsuc3RyZWFtcy52MS5BcHBlbmRSZXF1ZXN0SAASDwoFcGllY2UYAiABKAxIABIOCgRzaXplGAMgASgESABCBgoEcGFydCJSChNBcHBlbmRMYXJnZVJlc3BvbnNlEhQKDGZpcnN0X251bWJlchgBIAEoBBITCgtuZXh0X251bWJlchgCIAEoBBIQCghyZXBlYXRlZBgDIAEoCCJZCg5Qcm9kdWNlUmVxdWVzdBISCgpyZXF1ZXN0X2lkGAEgASgEEjMKBmFwcGVuZBgCIAEoCzIjLnNob3J0bGluay5zdHJlYW1zLnYxLkFwcGVuZFJlcXVlc3QilAEKD1Byb2R1Y2VSZXNwb25zZRISCgpyZXF1ZXN0X2lkGAEgASgEEjYKBmFwcGVuZBgCIAEoCzIkLnNob3J0bGluay5zdHJlYW1zLnYxLkFwcGVuZFJlc3BvbnNlSAASKgoFZXJyb3IYAyABKAsyGS5zaG9ydGxpbmsudHlwZXMudjEuRXJyb3JIAEIJCgdvdXRjb21lInsKC1JlYWRSZXF1ZXN0Eg4KBnN0cmVhbRgBIAEoCRITCgtmcm9tX251bWJlchgCIAEoBBIRCgltYXhfYnl0ZXMYAyABKA0SNAoLY29uc2lzdGVuY3kYBCABKA4yHy5zaG9ydGxpbmsudHlwZXMudjEuQ29uc2lzdGVuY3kiegoMUmVhZFJlc3BvbnNlEi8KCG1lc3NhZ2VzGAEgAygLMh0uc2hvcnRsaW5rLnN0cmVhbXMudjEuTWVzc2FnZRITCgtuZXh0X251bWJlchgCIAEoBBIRCglpc19hdF9lbmQYAyABKAgSEQoJaXNfY2xvc2VkGAQgASgIIjIKEFJlYWRWYWx1ZVJlcXVlc3QSDgoGc3RyZWFtGAEgASgJEg4KBm51bWJlchgCIAEoBCIiChFSZWFkVmFsdWVSZXNwb25zZRINCgVwaWVjZRgBIAEoDCJGCg1Gb2xsb3dSZXF1ZXN0Eg4KBnN0cmVhbRgBIAEoCRITCgtmcm9tX251bWJlchgCIAEoBBIQCghvbmx5X25ldxgDIAEoCCJuCg5Gb2xsb3dSZXNwb25zZRIvCghtZXNzYWdlcxgBIAMoCzIdLnNob3J0bGluay5zdHJlYW1zLnYxLk1lc3NhZ2USEwoLbmV4dF9udW1iZXIYAiABKAQSFgoOZGVsZXRlZF9iZWZvcmUYAyABKAQiIgoQR2V0U3RyZWFtUmVxdWVzdBIOCgZzdHJlYW0YASABKAkibwoJUmV0ZW50aW9uEhUKCG1lc3NhZ2VzGAEgASgESACIAQESFAoHc2Vjb25kcxgCIAEoBEgBiAEBEhIKBWJ5dGVzGAMgASgESAKIAQFCCwoJX21lc3NhZ2VzQgoKCF9zZWNvbmRzQggKBl9ieXRlcyLGAQoRR2V0U3RyZWFtUmVzcG9uc2USMAoIc2V0dGluZ3MYASABKAsyHi5zaG9ydGxpbmsuc3RyZWFtcy52MS5TZXR0aW5ncxIUCgxmaXJzdF9udW1iZXIYAiABKAQSEwoLbmV4dF9udW1iZXIYAyABKAQSEQoJaXNfY2xvc2VkGAQgASgIEg0KBWZlbmNlGAUgASgJEjIKCXJldGVudGlvbhgGIAEoCzIfLnNob3J0bGluay5zdHJlYW1zLnYxLlJldGVudGlvbiIlChNEZWxldGVTdHJlYW1SZXF1ZXN0Eg4KBnN0cmVhbRgBIAEoCSIWChREZWxldGVTdHJlYW1SZXNwb25zZSI2ChREZWxldGVNZXNzYWdlUmVxdWVzdBIOCgZzdHJlYW0YASABKAkSDgoGbnVtYmVyGAIgASgEIhcKFURlbGV0ZU1lc3NhZ2VSZXNwb25zZSIzCgtUcmltUmVxdWVzdBIOCgZzdHJlYW0YASABKAkSFAoMZmlyc3RfbnVtYmVyGAIgASgEIiQKDFRyaW1SZXNwb25zZRIUCgxmaXJzdF9udW1iZXIYASABKAQiMAoPU2V0RmVuY2VSZXF1ZXN0Eg4KBnN0cmVhbRgBIAEoCRINCgVmZW5jZRgCIAEoCSISChBTZXRGZW5jZVJlc3BvbnNlIlkKE1NldFJldGVudGlvblJlcXVlc3QSDgoGc3RyZWFtGAEgASgJEjIKCXJldGVudGlvbhgCIAEoCzIfLnNob3J0bGluay5zdHJlYW1zLnYxLlJldGVudGlvbiIsChRTZXRSZXRlbnRpb25SZXNwb25zZRIUCgxmaXJzdF9udW1iZXIYASABKAQiOAoSTGlzdFN0cmVhbXNSZXF1ZXN0Eg4KBnByZWZpeBgBIAEoCRISCgpwYWdlX3Rva2VuGAIgASgJIj8KE0xpc3RTdHJlYW1zUmVzcG9uc2USDwoHc3RyZWFtcxgBIAMoCRIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAky0AkKDVN0cmVhbVNlcnZpY2USUwoGQXBwZW5kEiMuc2hvcnRsaW5rLnN0cmVhbXMudjEuQXBwZW5kUmVxdWVzdBokLnNob3J0bGluay5zdHJlYW1zLnYxLkFwcGVuZFJlc3BvbnNlEmQKC0FwcGVuZExhcmdlEiguc2hvcnRsaW5rLnN0cmVhbXMudjEuQXBwZW5kTGFyZ2VSZXF1ZXN0Gikuc2hvcnRsaW5rLnN0cmVhbXMudjEuQXBwZW5kTGFyZ2VSZXNwb25zZSgBEloKB1Byb2R1Y2USJC5zaG9ydGxpbmsuc3RyZWFtcy52MS5Qcm9kdWNlUmVxdWVzdBolLnNob3J0bGluay5zdHJlYW1zLnYxLlByb2R1Y2VSZXNwb25zZSgBMAESTQoEUmVhZBIhLnNob3J0bGluay5zdHJlYW1zLnYxLlJlYWRSZXF1ZXN0GiIuc2hvcnRsaW5rLnN0cmVhbXMudjEuUmVhZFJlc3BvbnNlEl4KCVJlYWRWYWx1ZRImLnNob3J0bGluay5zdHJlYW1zLnYxLlJlYWRWYWx1ZVJlcXVlc3QaJy5zaG9ydGxpbmsuc3RyZWFtcy52MS5SZWFkVmFsdWVSZXNwb25zZTABElUKBkZvbGxvdxIjLnNob3J0bGluay5zdHJlYW1zLnYxLkZvbGxvd1JlcXVlc3QaJC5zaG9ydGxpbmsuc3RyZWFtcy52MS5Gb2xsb3dSZXNwb25zZTABElwKCUdldFN0cmVhbRImLnNob3J0bGluay5zdHJlYW1zLnYxLkdldFN0cmVhbVJlcXVlc3QaJy5zaG9ydGxpbmsuc3RyZWFtcy52MS5HZXRTdHJlYW1SZXNwb25zZRJlCgxEZWxldGVTdHJlYW0SKS5zaG9ydGxpbmsuc3RyZWFtcy52MS5EZWxldGVTdHJlYW1SZXF1ZXN0Giouc2hvcnRsaW5rLnN0cmVhbXMudjEuRGVsZXRlU3RyZWFtUmVzcG9uc2USaAoNRGVsZXRlTWVzc2FnZRIqLnNob3J0bGluay5zdHJlYW1zLnYxLkRlbGV0ZU1lc3NhZ2VSZXF1ZXN0Gisuc2hvcnRsaW5rLnN0cmVhbXMudjEuRGVsZXRlTWVzc2FnZVJlc3BvbnNlEk0KBFRyaW0SIS5zaG9ydGxpbmsuc3RyZWFtcy52MS5UcmltUmVxdWVzdBoiLnNob3J0bGluay5zdHJlYW1zLnYxLlRyaW1SZXNwb25zZRJZCghTZXRGZW5jZRIlLnNob3J0bGluay5zdHJlYW1zLnYxLlNldEZlbmNlUmVxdWVzdBomLnNob3J0bGluay5zdHJlYW1zLnYxLlNldEZlbmNlUmVzcG9uc2USZQoMU2V0UmV0ZW50aW9uEikuc2hvcnRsaW5rLnN0cmVhbXMudjEuU2V0UmV0ZW50aW9uUmVxdWVzdBoqLnNob3J0bGluay5zdHJlYW1zLnYxLlNldFJldGVudGlvblJlc3BvbnNlEmIKC0xpc3RTdHJlYW1zEiguc2hvcnRsaW5rLnN0cmVhbXMudjEuTGlzdFN0cmVhbXNSZXF1ZXN0Gikuc2hvcnRsaW5rLnN0cmVhbXMudjEuTGlzdFN0cmVhbXNSZXNwb25zZWIGcHJvdG8z", [file_google_protobuf_timestamp, file_shortlink_types_v1_types]);
+  fileDesc("CiJzaG9ydGxpbmsvc3RyZWFtcy92MS9zdHJlYW1zLnByb3RvEhRzaG9ydGxpbmsuc3RyZWFtcy52MSIlCgZIZWFkZXISDAoEbmFtZRgBIAEoCRINCgV2YWx1ZRgCIAEoCSKyAQoHTWVzc2FnZRINCgV2YWx1ZRgBIAEoDBItCgdoZWFkZXJzGAIgAygLMhwuc2hvcnRsaW5rLnN0cmVhbXMudjEuSGVhZGVyEg4KBm51bWJlchgDIAEoBBIoCgR0aW1lGAQgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBIvCgVsYXJnZRgFIAEoCzIgLnNob3J0bGluay5zdHJlYW1zLnYxLkxhcmdlVmFsdWUiKgoKTGFyZ2VWYWx1ZRIMCgRzaXplGAEgASgEEg4KBnNoYTI1NhgCIAEoDCI1CghTZXR0aW5ncxIUCgxjb250ZW50X3R5cGUYASABKAkSEwoLdHRsX3NlY29uZHMYAiABKAQiNwoIUHJvZHVjZXISCgoCaWQYASABKAkSDQoFZXBvY2gYAiABKAQSEAoIc2VxdWVuY2UYAyABKAQiggIKDUFwcGVuZFJlcXVlc3QSDgoGc3RyZWFtGAEgASgJEi8KCG1lc3NhZ2VzGAIgAygLMh0uc2hvcnRsaW5rLnN0cmVhbXMudjEuTWVzc2FnZRIuCgZjcmVhdGUYAyABKAsyHi5zaG9ydGxpbmsuc3RyZWFtcy52MS5TZXR0aW5ncxIXCg9leHBlY3RlZF9udW1iZXIYBCABKAQSMAoIcHJvZHVjZXIYBSABKAsyHi5zaG9ydGxpbmsuc3RyZWFtcy52MS5Qcm9kdWNlchINCgVmZW5jZRgGIAEoCRINCgVjbG9zZRgHIAEoCBIXCg9pZGVtcG90ZW5jeV9rZXkYCCABKAkiTQoOQXBwZW5kUmVzcG9uc2USFAoMZmlyc3RfbnVtYmVyGAEgASgEEhMKC25leHRfbnVtYmVyGAIgASgEEhAKCHJlcGVhdGVkGAMgASgIInQKEkFwcGVuZExhcmdlUmVxdWVzdBI1CgZhcHBlbmQYASABKAsyIy5zaG9ydGxpbmsuc3RyZWFtcy52MS5BcHBlbmRSZXF1ZXN0SAASDwoFcGllY2UYAiABKAxIABIOCgRzaXplGAMgASgESABCBgoEcGFydCJSChNBcHBlbmRMYXJnZVJlc3BvbnNlEhQKDGZpcnN0X251bWJlchgBIAEoBBITCgtuZXh0X251bWJlchgCIAEoBBIQCghyZXBlYXRlZBgDIAEoCCJZCg5Qcm9kdWNlUmVxdWVzdBISCgpyZXF1ZXN0X2lkGAEgASgEEjMKBmFwcGVuZBgCIAEoCzIjLnNob3J0bGluay5zdHJlYW1zLnYxLkFwcGVuZFJlcXVlc3QilAEKD1Byb2R1Y2VSZXNwb25zZRISCgpyZXF1ZXN0X2lkGAEgASgEEjYKBmFwcGVuZBgCIAEoCzIkLnNob3J0bGluay5zdHJlYW1zLnYxLkFwcGVuZFJlc3BvbnNlSAASKgoFZXJyb3IYAyABKAsyGS5zaG9ydGxpbmsudHlwZXMudjEuRXJyb3JIAEIJCgdvdXRjb21lIo0BCgtSZWFkUmVxdWVzdBIOCgZzdHJlYW0YASABKAkSEwoLZnJvbV9udW1iZXIYAiABKAQSEQoJbWF4X2J5dGVzGAMgASgNEjQKC2NvbnNpc3RlbmN5GAQgASgOMh8uc2hvcnRsaW5rLnR5cGVzLnYxLkNvbnNpc3RlbmN5EhAKCHBvc2l0aW9uGAUgASgJInYKBEdvbmUSFgoOZGVsZXRlZF9iZWZvcmUYASABKAQSFwoPYXJlX3NvbWVfbWlzc2VkGAIgASgIEg8KB2RlbGV0ZWQYAyADKAQSGAoQYXJlX21vcmVfZGVsZXRlZBgEIAEoCBISCgpyZXdvdW5kX3RvGAUgASgEIrYBCgxSZWFkUmVzcG9uc2USLwoIbWVzc2FnZXMYASADKAsyHS5zaG9ydGxpbmsuc3RyZWFtcy52MS5NZXNzYWdlEhMKC25leHRfbnVtYmVyGAIgASgEEhEKCWlzX2F0X2VuZBgDIAEoCBIRCglpc19jbG9zZWQYBCABKAgSEAoIcG9zaXRpb24YBSABKAkSKAoEZ29uZRgGIAEoCzIaLnNob3J0bGluay5zdHJlYW1zLnYxLkdvbmUiMgoQUmVhZFZhbHVlUmVxdWVzdBIOCgZzdHJlYW0YASABKAkSDgoGbnVtYmVyGAIgASgEIiIKEVJlYWRWYWx1ZVJlc3BvbnNlEg0KBXBpZWNlGAEgASgMIlgKDUZvbGxvd1JlcXVlc3QSDgoGc3RyZWFtGAEgASgJEhMKC2Zyb21fbnVtYmVyGAIgASgEEhAKCG9ubHlfbmV3GAMgASgIEhAKCHBvc2l0aW9uGAQgASgJIqUBCg5Gb2xsb3dSZXNwb25zZRIvCghtZXNzYWdlcxgBIAMoCzIdLnNob3J0bGluay5zdHJlYW1zLnYxLk1lc3NhZ2USEwoLbmV4dF9udW1iZXIYAiABKAQSKAoEZ29uZRgDIAEoCzIaLnNob3J0bGluay5zdHJlYW1zLnYxLkdvbmUSEAoIcG9zaXRpb24YBCABKAkSEQoJaXNfY2xvc2VkGAUgASgIIiIKEEdldFN0cmVhbVJlcXVlc3QSDgoGc3RyZWFtGAEgASgJIm8KCVJldGVudGlvbhIVCghtZXNzYWdlcxgBIAEoBEgAiAEBEhQKB3NlY29uZHMYAiABKARIAYgBARISCgVieXRlcxgDIAEoBEgCiAEBQgsKCV9tZXNzYWdlc0IKCghfc2Vjb25kc0IICgZfYnl0ZXMixgEKEUdldFN0cmVhbVJlc3BvbnNlEjAKCHNldHRpbmdzGAEgASgLMh4uc2hvcnRsaW5rLnN0cmVhbXMudjEuU2V0dGluZ3MSFAoMZmlyc3RfbnVtYmVyGAIgASgEEhMKC25leHRfbnVtYmVyGAMgASgEEhEKCWlzX2Nsb3NlZBgEIAEoCBINCgVmZW5jZRgFIAEoCRIyCglyZXRlbnRpb24YBiABKAsyHy5zaG9ydGxpbmsuc3RyZWFtcy52MS5SZXRlbnRpb24iJQoTRGVsZXRlU3RyZWFtUmVxdWVzdBIOCgZzdHJlYW0YASABKAkiFgoURGVsZXRlU3RyZWFtUmVzcG9uc2UiNgoURGVsZXRlTWVzc2FnZVJlcXVlc3QSDgoGc3RyZWFtGAEgASgJEg4KBm51bWJlchgCIAEoBCIXChVEZWxldGVNZXNzYWdlUmVzcG9uc2UiMwoLVHJpbVJlcXVlc3QSDgoGc3RyZWFtGAEgASgJEhQKDGZpcnN0X251bWJlchgCIAEoBCIkCgxUcmltUmVzcG9uc2USFAoMZmlyc3RfbnVtYmVyGAEgASgEIjAKD1NldEZlbmNlUmVxdWVzdBIOCgZzdHJlYW0YASABKAkSDQoFZmVuY2UYAiABKAkiEgoQU2V0RmVuY2VSZXNwb25zZSJZChNTZXRSZXRlbnRpb25SZXF1ZXN0Eg4KBnN0cmVhbRgBIAEoCRIyCglyZXRlbnRpb24YAiABKAsyHy5zaG9ydGxpbmsuc3RyZWFtcy52MS5SZXRlbnRpb24iLAoUU2V0UmV0ZW50aW9uUmVzcG9uc2USFAoMZmlyc3RfbnVtYmVyGAEgASgEIjgKEkxpc3RTdHJlYW1zUmVxdWVzdBIOCgZwcmVmaXgYASABKAkSEgoKcGFnZV90b2tlbhgCIAEoCSI/ChNMaXN0U3RyZWFtc1Jlc3BvbnNlEg8KB3N0cmVhbXMYASADKAkSFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJMtAJCg1TdHJlYW1TZXJ2aWNlElMKBkFwcGVuZBIjLnNob3J0bGluay5zdHJlYW1zLnYxLkFwcGVuZFJlcXVlc3QaJC5zaG9ydGxpbmsuc3RyZWFtcy52MS5BcHBlbmRSZXNwb25zZRJkCgtBcHBlbmRMYXJnZRIoLnNob3J0bGluay5zdHJlYW1zLnYxLkFwcGVuZExhcmdlUmVxdWVzdBopLnNob3J0bGluay5zdHJlYW1zLnYxLkFwcGVuZExhcmdlUmVzcG9uc2UoARJaCgdQcm9kdWNlEiQuc2hvcnRsaW5rLnN0cmVhbXMudjEuUHJvZHVjZVJlcXVlc3QaJS5zaG9ydGxpbmsuc3RyZWFtcy52MS5Qcm9kdWNlUmVzcG9uc2UoATABEk0KBFJlYWQSIS5zaG9ydGxpbmsuc3RyZWFtcy52MS5SZWFkUmVxdWVzdBoiLnNob3J0bGluay5zdHJlYW1zLnYxLlJlYWRSZXNwb25zZRJeCglSZWFkVmFsdWUSJi5zaG9ydGxpbmsuc3RyZWFtcy52MS5SZWFkVmFsdWVSZXF1ZXN0Gicuc2hvcnRsaW5rLnN0cmVhbXMudjEuUmVhZFZhbHVlUmVzcG9uc2UwARJVCgZGb2xsb3cSIy5zaG9ydGxpbmsuc3RyZWFtcy52MS5Gb2xsb3dSZXF1ZXN0GiQuc2hvcnRsaW5rLnN0cmVhbXMudjEuRm9sbG93UmVzcG9uc2UwARJcCglHZXRTdHJlYW0SJi5zaG9ydGxpbmsuc3RyZWFtcy52MS5HZXRTdHJlYW1SZXF1ZXN0Gicuc2hvcnRsaW5rLnN0cmVhbXMudjEuR2V0U3RyZWFtUmVzcG9uc2USZQoMRGVsZXRlU3RyZWFtEikuc2hvcnRsaW5rLnN0cmVhbXMudjEuRGVsZXRlU3RyZWFtUmVxdWVzdBoqLnNob3J0bGluay5zdHJlYW1zLnYxLkRlbGV0ZVN0cmVhbVJlc3BvbnNlEmgKDURlbGV0ZU1lc3NhZ2USKi5zaG9ydGxpbmsuc3RyZWFtcy52MS5EZWxldGVNZXNzYWdlUmVxdWVzdBorLnNob3J0bGluay5zdHJlYW1zLnYxLkRlbGV0ZU1lc3NhZ2VSZXNwb25zZRJNCgRUcmltEiEuc2hvcnRsaW5rLnN0cmVhbXMudjEuVHJpbVJlcXVlc3QaIi5zaG9ydGxpbmsuc3RyZWFtcy52MS5UcmltUmVzcG9uc2USWQoIU2V0RmVuY2USJS5zaG9ydGxpbmsuc3RyZWFtcy52MS5TZXRGZW5jZVJlcXVlc3QaJi5zaG9ydGxpbmsuc3RyZWFtcy52MS5TZXRGZW5jZVJlc3BvbnNlEmUKDFNldFJldGVudGlvbhIpLnNob3J0bGluay5zdHJlYW1zLnYxLlNldFJldGVudGlvblJlcXVlc3QaKi5zaG9ydGxpbmsuc3RyZWFtcy52MS5TZXRSZXRlbnRpb25SZXNwb25zZRJiCgtMaXN0U3RyZWFtcxIoLnNob3J0bGluay5zdHJlYW1zLnYxLkxpc3RTdHJlYW1zUmVxdWVzdBopLnNob3J0bGluay5zdHJlYW1zLnYxLkxpc3RTdHJlYW1zUmVzcG9uc2ViBnByb3RvMw", [file_google_protobuf_timestamp, file_shortlink_types_v1_types]);
 
 /**
  * @generated from message shortlink.streams.v1.Header
@@ -412,6 +412,13 @@ export type ReadRequest = Message$1<"shortlink.streams.v1.ReadRequest"> & {
    * @generated from field: shortlink.types.v1.Consistency consistency = 4;
    */
   consistency: Consistency;
+
+  /**
+   * Of an earlier answer: goes on there, and not at from_number. Such a read is linearizable.
+   *
+   * @generated from field: string position = 5;
+   */
+  position: string;
 };
 
 /**
@@ -420,6 +427,55 @@ export type ReadRequest = Message$1<"shortlink.streams.v1.ReadRequest"> & {
  */
 export const ReadRequestSchema: GenMessage<ReadRequest> = /*@__PURE__*/
   messageDesc(file_shortlink_streams_v1_streams, 11);
+
+/**
+ * What has become of the messages before those of an answer, since the position of the reader.
+ *
+ * @generated from message shortlink.streams.v1.Gone
+ */
+export type Gone = Message$1<"shortlink.streams.v1.Gone"> & {
+  /**
+   * All messages before this number were cut off; 0: no more than the reader knows.
+   *
+   * @generated from field: uint64 deleted_before = 1;
+   */
+  deletedBefore: bigint;
+
+  /**
+   * Some of those were cut off before the reader got them.
+   *
+   * @generated from field: bool are_some_missed = 2;
+   */
+  areSomeMissed: boolean;
+
+  /**
+   * Numbers of messages that were deleted one by one.
+   *
+   * @generated from field: repeated uint64 deleted = 3;
+   */
+  deleted: bigint[];
+
+  /**
+   * Messages were deleted whose numbers are not known any more: who keeps a copy reads the stream anew.
+   *
+   * @generated from field: bool are_more_deleted = 4;
+   */
+  areMoreDeleted: boolean;
+
+  /**
+   * What the reader has from this number on was lost with its cluster, and it goes on there; 0: nothing was.
+   *
+   * @generated from field: uint64 rewound_to = 5;
+   */
+  rewoundTo: bigint;
+};
+
+/**
+ * Describes the message shortlink.streams.v1.Gone.
+ * Use `create(GoneSchema)` to create a new message.
+ */
+export const GoneSchema: GenMessage<Gone> = /*@__PURE__*/
+  messageDesc(file_shortlink_streams_v1_streams, 12);
 
 /**
  * @generated from message shortlink.streams.v1.ReadResponse
@@ -450,6 +506,18 @@ export type ReadResponse = Message$1<"shortlink.streams.v1.ReadResponse"> & {
    * @generated from field: bool is_closed = 4;
    */
   isClosed: boolean;
+
+  /**
+   * Where to go on after these; opaque.
+   *
+   * @generated from field: string position = 5;
+   */
+  position: string;
+
+  /**
+   * @generated from field: shortlink.streams.v1.Gone gone = 6;
+   */
+  gone?: Gone | undefined;
 };
 
 /**
@@ -457,7 +525,7 @@ export type ReadResponse = Message$1<"shortlink.streams.v1.ReadResponse"> & {
  * Use `create(ReadResponseSchema)` to create a new message.
  */
 export const ReadResponseSchema: GenMessage<ReadResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_streams_v1_streams, 12);
+  messageDesc(file_shortlink_streams_v1_streams, 13);
 
 /**
  * @generated from message shortlink.streams.v1.ReadValueRequest
@@ -479,7 +547,7 @@ export type ReadValueRequest = Message$1<"shortlink.streams.v1.ReadValueRequest"
  * Use `create(ReadValueRequestSchema)` to create a new message.
  */
 export const ReadValueRequestSchema: GenMessage<ReadValueRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_streams_v1_streams, 13);
+  messageDesc(file_shortlink_streams_v1_streams, 14);
 
 /**
  * @generated from message shortlink.streams.v1.ReadValueResponse
@@ -496,7 +564,7 @@ export type ReadValueResponse = Message$1<"shortlink.streams.v1.ReadValueRespons
  * Use `create(ReadValueResponseSchema)` to create a new message.
  */
 export const ReadValueResponseSchema: GenMessage<ReadValueResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_streams_v1_streams, 14);
+  messageDesc(file_shortlink_streams_v1_streams, 15);
 
 /**
  * @generated from message shortlink.streams.v1.FollowRequest
@@ -520,6 +588,13 @@ export type FollowRequest = Message$1<"shortlink.streams.v1.FollowRequest"> & {
    * @generated from field: bool only_new = 3;
    */
   onlyNew: boolean;
+
+  /**
+   * Of an earlier answer: goes on there, whatever from_number and only_new say.
+   *
+   * @generated from field: string position = 4;
+   */
+  position: string;
 };
 
 /**
@@ -527,7 +602,7 @@ export type FollowRequest = Message$1<"shortlink.streams.v1.FollowRequest"> & {
  * Use `create(FollowRequestSchema)` to create a new message.
  */
 export const FollowRequestSchema: GenMessage<FollowRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_streams_v1_streams, 15);
+  messageDesc(file_shortlink_streams_v1_streams, 16);
 
 /**
  * @generated from message shortlink.streams.v1.FollowResponse
@@ -539,18 +614,30 @@ export type FollowResponse = Message$1<"shortlink.streams.v1.FollowResponse"> & 
   messages: Message[];
 
   /**
-   * Where to go on after these.
+   * Number of the message after these.
    *
    * @generated from field: uint64 next_number = 2;
    */
   nextNumber: bigint;
 
   /**
-   * Messages before this number were deleted while the client was away; 0: none were.
-   *
-   * @generated from field: uint64 deleted_before = 3;
+   * @generated from field: shortlink.streams.v1.Gone gone = 3;
    */
-  deletedBefore: bigint;
+  gone?: Gone | undefined;
+
+  /**
+   * Where to go on after these; opaque.
+   *
+   * @generated from field: string position = 4;
+   */
+  position: string;
+
+  /**
+   * The stream is closed, and this is the last answer.
+   *
+   * @generated from field: bool is_closed = 5;
+   */
+  isClosed: boolean;
 };
 
 /**
@@ -558,7 +645,7 @@ export type FollowResponse = Message$1<"shortlink.streams.v1.FollowResponse"> & 
  * Use `create(FollowResponseSchema)` to create a new message.
  */
 export const FollowResponseSchema: GenMessage<FollowResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_streams_v1_streams, 16);
+  messageDesc(file_shortlink_streams_v1_streams, 17);
 
 /**
  * @generated from message shortlink.streams.v1.GetStreamRequest
@@ -575,7 +662,7 @@ export type GetStreamRequest = Message$1<"shortlink.streams.v1.GetStreamRequest"
  * Use `create(GetStreamRequestSchema)` to create a new message.
  */
 export const GetStreamRequestSchema: GenMessage<GetStreamRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_streams_v1_streams, 17);
+  messageDesc(file_shortlink_streams_v1_streams, 18);
 
 /**
  * How much of a stream is kept. 0: without a limit. Messages beyond a limit of time or bytes go when a sixteenth of it has passed, too.
@@ -606,7 +693,7 @@ export type Retention = Message$1<"shortlink.streams.v1.Retention"> & {
  * Use `create(RetentionSchema)` to create a new message.
  */
 export const RetentionSchema: GenMessage<Retention> = /*@__PURE__*/
-  messageDesc(file_shortlink_streams_v1_streams, 18);
+  messageDesc(file_shortlink_streams_v1_streams, 19);
 
 /**
  * @generated from message shortlink.streams.v1.GetStreamResponse
@@ -650,7 +737,7 @@ export type GetStreamResponse = Message$1<"shortlink.streams.v1.GetStreamRespons
  * Use `create(GetStreamResponseSchema)` to create a new message.
  */
 export const GetStreamResponseSchema: GenMessage<GetStreamResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_streams_v1_streams, 19);
+  messageDesc(file_shortlink_streams_v1_streams, 20);
 
 /**
  * @generated from message shortlink.streams.v1.DeleteStreamRequest
@@ -667,7 +754,7 @@ export type DeleteStreamRequest = Message$1<"shortlink.streams.v1.DeleteStreamRe
  * Use `create(DeleteStreamRequestSchema)` to create a new message.
  */
 export const DeleteStreamRequestSchema: GenMessage<DeleteStreamRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_streams_v1_streams, 20);
+  messageDesc(file_shortlink_streams_v1_streams, 21);
 
 /**
  * @generated from message shortlink.streams.v1.DeleteStreamResponse
@@ -680,7 +767,7 @@ export type DeleteStreamResponse = Message$1<"shortlink.streams.v1.DeleteStreamR
  * Use `create(DeleteStreamResponseSchema)` to create a new message.
  */
 export const DeleteStreamResponseSchema: GenMessage<DeleteStreamResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_streams_v1_streams, 21);
+  messageDesc(file_shortlink_streams_v1_streams, 22);
 
 /**
  * @generated from message shortlink.streams.v1.DeleteMessageRequest
@@ -702,7 +789,7 @@ export type DeleteMessageRequest = Message$1<"shortlink.streams.v1.DeleteMessage
  * Use `create(DeleteMessageRequestSchema)` to create a new message.
  */
 export const DeleteMessageRequestSchema: GenMessage<DeleteMessageRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_streams_v1_streams, 22);
+  messageDesc(file_shortlink_streams_v1_streams, 23);
 
 /**
  * @generated from message shortlink.streams.v1.DeleteMessageResponse
@@ -715,7 +802,7 @@ export type DeleteMessageResponse = Message$1<"shortlink.streams.v1.DeleteMessag
  * Use `create(DeleteMessageResponseSchema)` to create a new message.
  */
 export const DeleteMessageResponseSchema: GenMessage<DeleteMessageResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_streams_v1_streams, 23);
+  messageDesc(file_shortlink_streams_v1_streams, 24);
 
 /**
  * @generated from message shortlink.streams.v1.TrimRequest
@@ -739,7 +826,7 @@ export type TrimRequest = Message$1<"shortlink.streams.v1.TrimRequest"> & {
  * Use `create(TrimRequestSchema)` to create a new message.
  */
 export const TrimRequestSchema: GenMessage<TrimRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_streams_v1_streams, 24);
+  messageDesc(file_shortlink_streams_v1_streams, 25);
 
 /**
  * @generated from message shortlink.streams.v1.TrimResponse
@@ -756,7 +843,7 @@ export type TrimResponse = Message$1<"shortlink.streams.v1.TrimResponse"> & {
  * Use `create(TrimResponseSchema)` to create a new message.
  */
 export const TrimResponseSchema: GenMessage<TrimResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_streams_v1_streams, 25);
+  messageDesc(file_shortlink_streams_v1_streams, 26);
 
 /**
  * @generated from message shortlink.streams.v1.SetFenceRequest
@@ -780,7 +867,7 @@ export type SetFenceRequest = Message$1<"shortlink.streams.v1.SetFenceRequest"> 
  * Use `create(SetFenceRequestSchema)` to create a new message.
  */
 export const SetFenceRequestSchema: GenMessage<SetFenceRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_streams_v1_streams, 26);
+  messageDesc(file_shortlink_streams_v1_streams, 27);
 
 /**
  * @generated from message shortlink.streams.v1.SetFenceResponse
@@ -793,7 +880,7 @@ export type SetFenceResponse = Message$1<"shortlink.streams.v1.SetFenceResponse"
  * Use `create(SetFenceResponseSchema)` to create a new message.
  */
 export const SetFenceResponseSchema: GenMessage<SetFenceResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_streams_v1_streams, 27);
+  messageDesc(file_shortlink_streams_v1_streams, 28);
 
 /**
  * @generated from message shortlink.streams.v1.SetRetentionRequest
@@ -817,7 +904,7 @@ export type SetRetentionRequest = Message$1<"shortlink.streams.v1.SetRetentionRe
  * Use `create(SetRetentionRequestSchema)` to create a new message.
  */
 export const SetRetentionRequestSchema: GenMessage<SetRetentionRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_streams_v1_streams, 28);
+  messageDesc(file_shortlink_streams_v1_streams, 29);
 
 /**
  * @generated from message shortlink.streams.v1.SetRetentionResponse
@@ -836,7 +923,7 @@ export type SetRetentionResponse = Message$1<"shortlink.streams.v1.SetRetentionR
  * Use `create(SetRetentionResponseSchema)` to create a new message.
  */
 export const SetRetentionResponseSchema: GenMessage<SetRetentionResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_streams_v1_streams, 29);
+  messageDesc(file_shortlink_streams_v1_streams, 30);
 
 /**
  * @generated from message shortlink.streams.v1.ListStreamsRequest
@@ -860,7 +947,7 @@ export type ListStreamsRequest = Message$1<"shortlink.streams.v1.ListStreamsRequ
  * Use `create(ListStreamsRequestSchema)` to create a new message.
  */
 export const ListStreamsRequestSchema: GenMessage<ListStreamsRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_streams_v1_streams, 30);
+  messageDesc(file_shortlink_streams_v1_streams, 31);
 
 /**
  * @generated from message shortlink.streams.v1.ListStreamsResponse
@@ -884,7 +971,7 @@ export type ListStreamsResponse = Message$1<"shortlink.streams.v1.ListStreamsRes
  * Use `create(ListStreamsResponseSchema)` to create a new message.
  */
 export const ListStreamsResponseSchema: GenMessage<ListStreamsResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_streams_v1_streams, 31);
+  messageDesc(file_shortlink_streams_v1_streams, 32);
 
 /**
  * Keeps messages in the order in which they were appended, under the numbers 1, 2, 3 and so on. No number is given twice.
@@ -944,8 +1031,10 @@ export const StreamService: GenService<{
     output: typeof ReadValueResponseSchema;
   },
   /**
-   * Returns all messages from a number on, and then each new one as it comes. The call fails with UNAVAILABLE when the
-   * node shuts down or cannot tell whether there is something new: go on at another node, after the last number.
+   * Returns all messages from a number on, then each new one as it comes, and which are gone. The first answer comes at
+   * once. The call ends when the stream is closed. It fails with NOT_FOUND when the stream was deleted, also if there is
+   * a new one of its name, and with UNAVAILABLE when the node shuts down or cannot tell whether there is something new:
+   * go on at another node, with the last position.
    *
    * @generated from rpc shortlink.streams.v1.StreamService.Follow
    */
