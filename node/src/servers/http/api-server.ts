@@ -11,6 +11,7 @@ import type { UpkeepService } from '../../services/admin/upkeep-service.ts';
 import type { ChangeService } from '../../services/changes/changes.ts';
 import type { KvService } from '../../services/kv/kv.ts';
 import type { LinksService } from '../../services/links/links.ts';
+import { StreamUses } from '../../services/streams/stream-uses.ts';
 import type { StreamService } from '../../services/streams/streams.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 import type { Authenticator } from '../shared/auth.ts';
@@ -84,7 +85,7 @@ export function apiRoutes({
     ...keysRoutes(kv),
     changesRoute(changes),
     ...streamsRoutes(streams),
-    ...messagesRoutes(streams),
+    ...messagesRoutes(streams, new StreamUses(streams, issuer.signed.clock)),
     ...clusterRoutes(admin),
     ...operatorRoutes(admin),
     ...chunkRoutes(chunks),

@@ -1,18 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the HTTP routes that read and delete the messages of a stream by their numbers.
-import { toHex } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { isJson } from '@shortlink/common/json-type.ts';
-import type { StreamHead } from '../../core/statemachine/rows/stream-head.ts';
 import { written } from '../../services/streams/stream-errors.ts';
-import type { NumberedMessage } from '../../services/streams/stream-page.ts';
+import { readNews } from '../../services/streams/stream-news.ts';
+import { positionOf } from '../../services/streams/stream-position.ts';
+import type { StreamUses } from '../../services/streams/stream-uses.ts';
 import type { StreamService } from '../../services/streams/streams.ts';
-import { bytesFields } from './bytes-fields.ts';
+import { messageJson, newsJson } from './message-json.ts';
 import { checkQueryNames } from './query-parameters.ts';
 import { answerRead } from './route.ts';
 import type { OpenApiParameter, Route } from './route.ts';
 import { consistencyParameter, idempotencyParameter, mutation } from './shared-parameters.ts';
-import { nameOf, noSuchStream, streamParameter, trimmed } from './streams-routes.ts';
+import { nameOf, streamParameter, trimmed } from './streams-routes.ts';
 
 const whole = { type: 'integer', minimum: 1 } as const;
 const numberParameter: OpenApiParameter = {
@@ -23,11 +22,11 @@ const numberParameter: OpenApiParameter = {
   schema: { type: 'integer', minimum: 1 },
 };
 
-export function messagesRoutes(streams: StreamService): readonly Route[] {
-  return [messagesRoute(streams), messageRoute(streams), trimRoute(streams), deleteMessageRoute(streams)];
+export function messagesRoutes(streams: StreamService, uses: StreamUses): readonly Route[] {
+  return [messagesRoute(streams, uses), messageRoute(streams, uses), trimRoute(streams), deleteMessageRoute(streams)];
 }
 
-function messagesRoute(streams: StreamService): Route {
+function messagesRoute(streams: StreamService, uses: StreamUses): Route {
   return {
     method: 'GET',
     path: '/api/v1/streams/{stream}/messages',
@@ -40,26 +39,32 @@ function messagesRoute(streams: StreamService): Route {
       parameters: [
         streamParameter,
         { name: 'from', in: 'query', description: 'Number of the first message that is wanted.', schema: whole },
+        {
+          name: 'position',
+          in: 'query',
+          description: 'Of an earlier page: goes on there, and not at `from`. Such a read is linearizable.',
+          schema: { type: 'string' },
+        },
         consistencyParameter,
       ],
       success: { status: 200, description: 'A page of messages in their order.', schema: 'MessagePage' },
       problems: ['notFound', 'invalid'],
     },
     handle: async (request) => {
-      checkQueryNames(request.query, ['from']);
-      const from = numberOf(request.query.get('from') ?? '1', 'from');
+      checkQueryNames(request.query, ['from', 'position']);
+      const [from, position] = [request.query.get('from'), request.query.get('position')];
+      const number = from === null ? 0 : numberOf(from, 'from');
+      const start = position === null ? number : positionOf(position);
       return answerRead(request, async (options) => {
-        const page = await streams.read(nameOf(request), from, options);
-        if (page === undefined) throw noSuchStream();
-        const { head, messages, next, isAtEnd } = page;
-        const body = { messages: messages.map((one) => messageJson(head, one)), nextNumber: next, isAtEnd };
-        return { status: 200, body };
+        const news = await readNews(streams, nameOf(request), start, options);
+        uses.note(nameOf(request), news.page.head);
+        return { status: 200, body: newsJson(news) };
       });
     },
   };
 }
 
-function messageRoute(streams: StreamService): Route {
+function messageRoute(streams: StreamService, uses: StreamUses): Route {
   return {
     method: 'GET',
     path: '/api/v1/streams/{stream}/messages/{number}',
@@ -77,6 +82,7 @@ function messageRoute(streams: StreamService): Route {
       answerRead(request, async (options) => {
         const number = numberOf(request.params[1] ?? '', 'number');
         const page = await streams.read(nameOf(request), number, { ...options, maxBytes: 1 });
+        if (page !== undefined) uses.note(nameOf(request), page.head);
         const message = page?.messages.find((one) => one.number === number);
         if (page === undefined || message === undefined)
           throw new ServiceError('notFound', 'there is no such stream or message');
@@ -139,15 +145,4 @@ function numberOf(text: string, field: string): number {
   const number = /^[1-9]\d{0,15}$/.test(text) ? Number(text) : Number.NaN;
   if (Number.isSafeInteger(number)) return number;
   throw new ServiceError('invalid', `${field} is not the number of a message, which is 1 or more`, { field });
-}
-
-function messageJson({ settings }: StreamHead, { number, timeMs, headers, value, parts }: NumberedMessage) {
-  const json = {
-    number,
-    time: new Date(timeMs).toISOString(),
-    headers: headers.map(([name, text]) => ({ name, value: text })),
-  };
-  if (parts !== undefined) return { ...json, large: { size: parts.bytes, sha256: toHex(parts.sha256) } };
-  if (!isJson(settings.contentType)) return { ...json, ...bytesFields('value', value) };
-  return { ...json, value: JSON.parse(new TextDecoder().decode(value)) as unknown };
 }

@@ -133,7 +133,7 @@ export function nameOf(request: UnnamedRequest): string {
   return request.params[0] ?? '';
 }
 
-export function noSuchStream(): ServiceError {
+function noSuchStream(): ServiceError {
   return new ServiceError('notFound', 'there is no such stream');
 }
 

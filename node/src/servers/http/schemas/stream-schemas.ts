@@ -45,9 +45,31 @@ export const streamSchemas = {
     },
     ['number', 'time', 'headers'],
   ),
-  MessagePage: whole({
-    messages: list(ref('Message')),
-    nextNumber: { ...number, description: 'Where the next page begins.' },
-    isAtEnd: { type: 'boolean', description: 'Whether there are no more messages now.' },
-  }),
+  MessagePage: object(
+    {
+      messages: list(ref('Message')),
+      nextNumber: { ...number, description: 'Where the next page begins.' },
+      isAtEnd: { type: 'boolean', description: 'Whether there are no more messages now.' },
+      isClosed: { type: 'boolean', description: 'Whether the stream takes no more messages.' },
+      isJson: { type: 'boolean', description: 'Whether the values are JSON, and not texts or bytes.' },
+      position: { ...text, description: 'Where to go on, so as to be told what is gone meanwhile; opaque.' },
+      gone: whole({
+        deletedBefore: {
+          ...limit,
+          description: 'All messages before this number were cut off; 0: no more than the reader knows.',
+        },
+        areSomeMissed: { type: 'boolean', description: 'Some of those were cut off before the reader got them.' },
+        deleted: { ...list(number), description: 'Messages before this page that were deleted one by one.' },
+        areMoreDeleted: {
+          type: 'boolean',
+          description: 'Messages were deleted whose numbers are not known any more: who keeps a copy reads anew.',
+        },
+        rewoundTo: {
+          ...limit,
+          description: 'What the reader has from this number on was lost with its cluster; 0: nothing was.',
+        },
+      }),
+    },
+    ['messages', 'nextNumber', 'isAtEnd', 'isClosed', 'isJson', 'position'],
+  ),
 } as const;

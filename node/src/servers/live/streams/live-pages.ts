@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Follows a stream for one client: what it has, and then what is appended.
 import type { ServerResponse } from 'node:http';
+import { followerWaitMs } from '../../../services/streams/stream-news.ts';
 import type { StreamPage } from '../../../services/streams/stream-page.ts';
 import type { FollowedStream } from '../../../services/streams/stream-tails.ts';
 import { recheckMs } from '../../shared/auth.ts';
@@ -9,9 +10,6 @@ import { checkPlace } from './offset.ts';
 import type { Start } from './offset.ts';
 import { headOf } from './read-stream.ts';
 import type { StreamTools } from './tools.ts';
-
-/** Between two looks whether this node still hears of changes. */
-const quietMs = 5000;
 
 export interface LiveRead {
   readonly name: string;
@@ -43,7 +41,7 @@ export async function* livePages(
       tools.uses.note(name, page.head);
       yield page;
       if (page.isAtEnd && page.head.isClosed) return;
-      if (page.isAtEnd && !end.isOver) await followed.changed(waitMs(page));
+      if (page.isAtEnd && !end.isOver) await followed.changed(followerWaitMs(page.head));
       if (end.isOver || !isAllowed()) return;
       page = following(page, await followed.read(page.next));
     }
@@ -58,13 +56,8 @@ function following(last: StreamPage, page: StreamPage | undefined): StreamPage |
   return page?.head.incarnation === last.head.incarnation && page.head.first <= last.next ? page : undefined;
 }
 
-/** A reader keeps the stream alive, so it must come by often enough. */
-function waitMs({ head: { settings } }: StreamPage): number {
-  return settings.ttlSeconds === undefined ? quietMs : Math.min(quietMs, settings.ttlSeconds * 250);
-}
-
 /** Stops to wait for changes when the read is over. */
-function endOf(
+export function endOf(
   { timers, stopping }: StreamTools,
   followed: FollowedStream,
   { response, isAllowed, limitMs }: Pick<LiveRead, 'response' | 'isAllowed' | 'limitMs'>,

@@ -10,6 +10,7 @@ import { failureAnswer, Refusal } from './answer.ts';
 import type { StreamAnswer } from './answer.ts';
 import { sendPiece } from './body.ts';
 import { longPoll } from './long-poll.ts';
+import { readNumbered } from './numbered-read.ts';
 import { describeStream, readOnce } from './read-stream.ts';
 import { closesStream } from './request-headers.ts';
 import { sendEvents } from './send-events.ts';
@@ -80,6 +81,7 @@ async function answerTo(
   if (message.method === 'POST') return appendToStream(tools, request);
   if (message.method === 'DELETE') return deleteStream(tools, request);
   if (message.method === 'HEAD') return describeStream(tools, request);
+  if (query.has('position')) return readNumbered(tools, request, response);
   const live = query.get('live');
   if (live === null) return readOnce(tools, request);
   if (!query.has('offset')) throw new Refusal(400, 'live reads need an offset, such as -1 or now');

@@ -64,9 +64,10 @@ export async function appendToStream(tools: StreamTools, request: StreamRequest)
 
 export async function deleteStream(
   { streams, timeoutMs }: StreamTools,
-  { name, actor }: StreamRequest,
+  { name, actor, message }: StreamRequest,
 ): Promise<StreamAnswer> {
-  const { verdict } = await streams.change(name, { action: 'delete' }, { timeoutMs, actor });
+  const idempotencyKey = headerOf(message.headers, 'idempotency-key');
+  const { verdict } = await streams.change(name, { action: 'delete' }, { timeoutMs, actor, idempotencyKey });
   if (verdict === 'notFound') throw noStream();
   return { status: 204, headers: {} };
 }

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+// Answers reads by position, which have what Durable Streams has no words for: the numbers of messages, and which are gone.
+import type { ServerResponse } from 'node:http';
+import { defined } from '@shortlink/common/assert.ts';
+import { followNews, isWorthTelling, readNews } from '../../../services/streams/stream-news.ts';
+import type { ReadStart, StreamNews } from '../../../services/streams/stream-news.ts';
+import { positionOf } from '../../../services/streams/stream-position.ts';
+import { newsJson } from '../../http/message-json.ts';
+import { Refusal } from './answer.ts';
+import type { StreamAnswer } from './answer.ts';
+import { endOf } from './live-pages.ts';
+import { headOf } from './read-stream.ts';
+import type { StreamRequest, StreamTools } from './tools.ts';
+
+export async function readNumbered(
+  tools: StreamTools,
+  request: StreamRequest,
+  response: ServerResponse,
+): Promise<StreamAnswer> {
+  const { name, query } = request;
+  const live = query.get('live');
+  if (query.has('offset') || (live !== null && live !== 'long-poll'))
+    throw new Refusal(400, 'a read by position has no offset, and live is long-poll or left out');
+  const start = await findStart(tools, request);
+  const news =
+    live === null
+      ? await readNews(tools.streams, name, start, { timeoutMs: tools.timeoutMs, consistency: 'linearizable' })
+      : await awaitNews(tools, request, start, response);
+  tools.uses.note(name, news.page.head);
+  return { status: 200, headers: { 'content-type': 'application/json' }, body: JSON.stringify(newsJson(news)) };
+}
+
+async function findStart(tools: StreamTools, { name, query }: StreamRequest): Promise<ReadStart> {
+  const text = query.get('position') ?? '';
+  if (text === 'now') return (await headOf(tools, name)).next;
+  return /^\d{1,15}$/.test(text) ? Number(text) : positionOf(text);
+}
+
+async function awaitNews(
+  tools: StreamTools,
+  { name, isAllowed }: StreamRequest,
+  start: ReadStart,
+  response: ServerResponse,
+): Promise<StreamNews> {
+  const followed = await tools.tails.open(name);
+  const end = endOf(tools, followed, { response, isAllowed, limitMs: tools.pollMs });
+  try {
+    let last: StreamNews | undefined;
+    for await (const news of followNews(followed, start, () => end.isOver || !isAllowed())) {
+      // Who has no position yet gets one at once: with it nothing is lost when a later request fails.
+      if (typeof start === 'number' || isWorthTelling(news)) return news;
+      tools.uses.note(name, news.page.head);
+      last = news;
+    }
+    return defined(last, 'first page');
+  } finally {
+    end.forget();
+    followed.close();
+  }
+}
