@@ -58,6 +58,13 @@ it('sets, reads and deletes messages by their numbers', async () => {
   expect(await orders.get(3)).toMatchObject({ value: { item: '3' } });
 });
 
+it('appends under the number that is expected, or not at all', async () => {
+  const log = shortlink.stream<string[]>('expecting');
+  await expect(log.append(['a'], { expect: 42 })).rejects.toMatchObject({ status: 412 });
+  expect(await log.append(['a', 'b'], { expect: 1 })).toEqual({ firstNumber: 1, nextNumber: 2 });
+  expect([(await log.get(1))?.value, await log.get(2)]).toEqual([['a', 'b'], undefined]);
+});
+
 it('changes a link, a key and a stream together', async () => {
   const { revision, results } = await shortlink.change([
     { createLink: { code: 'team', url: 'https://example.com/' } },

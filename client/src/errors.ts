@@ -29,6 +29,14 @@ export class ShortlinkError extends Error {
   }
 }
 
+/** The program uses the client in a way that cannot work. `fetch` throws a plain TypeError when the network fails. */
+export class UsageError extends TypeError {}
+
+/** Returns whether it is pointless to ask again. */
+export function isFinal(error: unknown): boolean {
+  return error instanceof UsageError || (error instanceof ShortlinkError && !error.isRetryable);
+}
+
 /** Reads the error of an answer that is no success. */
 export async function errorOf(response: Response): Promise<ShortlinkError> {
   const text = await response.text().catch(() => '');

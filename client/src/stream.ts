@@ -1,28 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
+import { change } from './changes.ts';
+import type { Numbers } from './changes.ts';
 import { ShortlinkError } from './errors.ts';
 import { mutationHeaders } from './links.ts';
-import { pauseMs, sleep } from './transport.ts';
+import { pages } from './stream-pages.ts';
+import type { Message, Messages, ReadOptions } from './stream-pages.ts';
 import type { Request, Transport } from './transport.ts';
 
-export interface Messages<T> {
-  readonly messages: readonly T[];
-  /** Where to go on after these. */
-  readonly next: string;
-  /** Messages before these were deleted since the last answer, or were lost with the cluster that had them. */
-  readonly areSomeMissing: boolean;
-}
-
-export interface ReadOptions {
-  /** `next` of an earlier answer; from the first message by default. `now`: only what comes from now on. */
-  readonly from?: string | undefined;
-  readonly signal?: AbortSignal;
-}
-
-/** One message, and where it stands. */
-export interface Message<T> {
-  readonly number: number;
-  readonly time: string;
-  readonly value: T;
+export interface AppendOptions {
+  /** The number that the first message must get: refused with the status 412 otherwise. */
+  readonly expect?: number | undefined;
 }
 
 /** How much of a stream is kept. 0: without a limit. What is left out stays as it is. */
@@ -33,9 +20,6 @@ export interface Kept {
 }
 
 const json = 'application/json';
-/** A node that has not answered after this time hangs; a long poll waits 15 s for messages. */
-const pageMs = 10_000;
-const pollMs = 25_000;
 
 /** A stream of JSON values. Its messages stay in the order in which they were appended. */
 export class Stream<T> {
@@ -49,40 +33,50 @@ export class Stream<T> {
   #last: Promise<unknown> = Promise.resolve();
 
   constructor(transport: Transport, name: string) {
+    // URLs take these for steps in the path, however they are encoded.
+    if (name === '.' || name === '..') throw new TypeError(`stream: no URL can name the stream "${name}"`);
     this.#transport = transport;
     this.#name = name;
-    this.#path = `/streams/${name.split('/').map(encodeURIComponent).join('/')}`;
+    this.#path = `/streams/${encodeURIComponent(name)}`;
   }
 
-  /** Appends messages, all or none of them, exactly once. Creates the stream if there is none. Appends take effect in their order. */
-  async append(...messages: readonly T[]): Promise<{ readonly next: string }> {
-    if (messages.length === 0) throw new TypeError('append: there is no message');
-    const before = this.#last;
-    const work = before.catch(() => {}).then(async () => this.#append(messages));
+  /** Appends a message, exactly once. Creates the stream if there is none. Appends take effect in their order. */
+  async append(message: T, options: AppendOptions = {}): Promise<Numbers> {
+    return this.appendAll([message], options);
+  }
+
+  /** As `append`, for all of these messages or none. */
+  async appendAll(messages: readonly T[], { expect }: AppendOptions = {}): Promise<Numbers> {
+    if (messages.length === 0) throw new TypeError('appendAll: there is no message');
+    const all = [...messages];
+    const work = this.#last
+      .catch(() => {})
+      .then(async () => (expect === undefined ? this.#append(all) : this.#appendAt(expect, all)));
     this.#last = work;
     return work;
   }
 
-  /** All messages that there are now. */
+  /** The values of all messages that there are now. @throws ShortlinkError with the status 410 rather than leave out what was cut off or lost */
   async *read(options: ReadOptions = {}): AsyncGenerator<T> {
-    for await (const { messages } of this.#pages(options, false)) yield* messages;
+    for await (const { messages, gone } of pages<T>(this.#transport, this.#path, options, false)) {
+      const { rewoundTo = 0, deletedBefore = 0, areSomeMissed = false } = gone ?? {};
+      if (rewoundTo > 0) throw goneError('rewound', `the messages from ${rewoundTo} on were lost with their cluster`);
+      if (areSomeMissed) throw goneError('gone', `the messages before ${deletedBefore} were cut off`);
+      for (const { value } of messages) yield value;
+    }
   }
 
-  /** All messages from a place on, and then each new one as it comes, through other nodes when one fails. Ends when the stream is closed. */
+  /**
+   * All messages from a place on, then each new one as it comes, and which are gone; through other nodes when one fails. Ends when the
+   * stream is closed. @throws ShortlinkError with the status 404 when it was deleted
+   */
   follow(options: ReadOptions = {}): AsyncGenerator<Messages<T>> {
-    return this.#pages(options, true);
+    return pages(this.#transport, this.#path, options, true);
   }
 
-  /** Appends a message that must get this number: refused with the status 412 if another one has it. Creates the stream if there is none. */
+  /** Appends a message that must get this number. */
   async set(number: number, message: T): Promise<void> {
-    const appendStream = { stream: this.#name, messages: [message], expectedNumber: number, create: true };
-    const headers = { 'content-type': json, ...mutationHeaders() };
-    await this.#transport.ask({
-      method: 'POST',
-      path: '/api/v1/changes',
-      headers,
-      body: JSON.stringify([{ appendStream }]),
-    });
+    await this.append(message, { expect: number });
   }
 
   /** Returns undefined when there is no such message. */
@@ -126,7 +120,7 @@ export class Stream<T> {
   }
 
   async delete(): Promise<void> {
-    await this.#ask({ method: 'DELETE' });
+    await this.#ask({ method: 'DELETE', headers: mutationHeaders() });
   }
 
   get #resource(): string {
@@ -137,7 +131,13 @@ export class Stream<T> {
     return `${this.#resource}/messages`;
   }
 
-  async #append(messages: readonly T[]): Promise<{ readonly next: string }> {
+  async #appendAt(expectedNumber: number, messages: readonly T[]): Promise<Numbers> {
+    const appendStream = { stream: this.#name, messages, expectedNumber, create: true };
+    await change(this.#transport, [{ appendStream }]);
+    return { firstNumber: expectedNumber, nextNumber: expectedNumber + messages.length };
+  }
+
+  async #append(messages: readonly T[]): Promise<Numbers> {
     const body = JSON.stringify(messages);
     try {
       const response = await this.#send(body).catch(async (error: unknown) => {
@@ -147,7 +147,9 @@ export class Stream<T> {
         return this.#send(body);
       });
       this.#sequence++;
-      return { next: nextOf(response) };
+      // An offset begins with the number of the next message.
+      const nextNumber = Number.parseInt(response.headers.get('stream-next-offset') ?? '', 10);
+      return { firstNumber: nextNumber - messages.length, nextNumber };
     } catch (error) {
       // Whether the messages were written may be unknown, and the next ones must not be taken for them.
       this.#beginEpoch();
@@ -170,51 +172,11 @@ export class Stream<T> {
     this.#sequence = 0;
   }
 
-  async *#pages({ from, signal }: ReadOptions, isLive: boolean): AsyncGenerator<Messages<T>> {
-    let next = from ?? '-1';
-    let areSomeMissing = false;
-    let answeredMs = Date.now();
-    for (let attempt = 0; signal?.aborted !== true;) {
-      // A long poll needs a place, and the first answer gives one at once.
-      const live = isLive && next !== '-1' ? '&live=long-poll' : '';
-      const path = `${this.#path}?offset=${encodeURIComponent(next)}${live}`;
-      try {
-        const silence = AbortSignal.timeout(live === '' ? pageMs : pollMs);
-        const response = await this.#transport.send({
-          method: 'GET',
-          path,
-          isLive: true,
-          signal: signal === undefined ? silence : AbortSignal.any([signal, silence]),
-        });
-        const messages = response.status === 204 ? [] : ((await response.json()) as readonly T[]);
-        attempt = 0;
-        answeredMs = Date.now();
-        next = nextOf(response);
-        if (messages.length > 0 || areSomeMissing) yield { messages, next, areSomeMissing };
-        areSomeMissing = false;
-        const isAtEnd = response.headers.get('stream-up-to-date') === 'true';
-        if (isAtEnd && (!isLive || response.headers.get('stream-closed') === 'true')) return;
-      } catch (error) {
-        if (error instanceof ShortlinkError && error.status === 410) {
-          next = '-1';
-          areSomeMissing = true;
-          continue;
-        }
-        const isFinal = error instanceof ShortlinkError && !error.isRetryable;
-        // Followers wait for as long as it takes.
-        if (isFinal || (!isLive && Date.now() - answeredMs > this.#transport.timeoutMs)) throw error;
-        this.#transport.change();
-        // Returns at once when the signal has ended the request.
-        await sleep(pauseMs(attempt++), signal);
-      }
-    }
-  }
-
   async #ask(request: Omit<Request, 'path' | 'isLive'>): Promise<Response> {
     return this.#transport.ask({ ...request, path: this.#path, isLive: true });
   }
 }
 
-function nextOf(response: Response): string {
-  return response.headers.get('stream-next-offset') ?? '-1';
+function goneError(kind: string, message: string): ShortlinkError {
+  return new ShortlinkError(message, { status: 410, kind, field: undefined, isRetryable: false });
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Sends requests to the nodes of a cluster: to the next one when one does not answer, with growing pauses.
-import { errorOf, ShortlinkError } from './errors.ts';
+import { errorOf, isFinal, ShortlinkError, UsageError } from './errors.ts';
 
 export interface ConnectOptions {
   /** Addresses of nodes, or of what is before them, such as `https://links.example`. */
@@ -36,7 +36,7 @@ const attemptMs = 4000;
 export class Transport {
   readonly #options: ConnectOptions;
   readonly #live = new Map<string, string>();
-  #node = 0;
+  #turn = 0;
 
   constructor(options: ConnectOptions) {
     if (options.nodes.length === 0) throw new TypeError('connect: name at least one node');
@@ -48,25 +48,31 @@ export class Transport {
     return this.#options.timeoutMs ?? usualTimeoutMs;
   }
 
-  /** Goes on with the next node. */
-  change(): void {
-    this.#node = (this.#node + 1) % this.#options.nodes.length;
+  /** Counts the changes of the node. */
+  get turn(): number {
+    return this.#turn;
+  }
+
+  /** Goes on with the node after that of a turn. Requests that fail together change it once. */
+  change(failedTurn: number): void {
+    if (failedTurn === this.#turn) this.#turn++;
   }
 
   /** Asks until a node answers or the time is over. The request must be safe to repeat. */
   async ask(request: Request): Promise<Response> {
     const endMs = Date.now() + this.timeoutMs;
     for (let attempt = 0; ; attempt++) {
+      const { turn } = this;
       try {
         const signals = [AbortSignal.timeout(attemptMs), ...(request.signal === undefined ? [] : [request.signal])];
         return await this.send({ ...request, signal: AbortSignal.any(signals) });
       } catch (error) {
-        const isFinal = error instanceof ShortlinkError && !error.isRetryable;
         const pause = pauseMs(attempt);
         // Where there is no room, there will be none for longer than anybody waits.
         const leastMs = error instanceof ShortlinkError ? (error.retryAfterMs ?? 0) : 0;
-        if (isFinal || request.signal?.aborted === true || Date.now() + Math.max(pause, leastMs) > endMs) throw error;
-        this.change();
+        if (isFinal(error) || request.signal?.aborted === true || Date.now() + Math.max(pause, leastMs) > endMs)
+          throw error;
+        this.change(turn);
         await sleep(pause, request.signal);
       }
     }
@@ -74,24 +80,25 @@ export class Transport {
 
   /** Asks one node once. @throws ShortlinkError for an answer that is no success */
   async send({ isLive = false, path, headers, ...request }: Request): Promise<Response> {
-    const { token } = this.#options;
+    const { token, nodes } = this.#options;
+    const node = this.#turn % nodes.length;
     const known = typeof token === 'function' ? await token() : token;
-    const base = isLive ? await this.#liveAddress(known, request.signal) : this.#address;
+    const base = isLive ? await this.#liveAddress(node, known, request.signal) : this.#address(node);
     const authorization: Record<string, string> = known === undefined ? {} : { authorization: `Bearer ${known}` };
     const response = await fetch(`${base}${path}`, { ...request, headers: { ...authorization, ...headers } });
     if (!response.ok) throw await errorOf(response);
     return response;
   }
 
-  get #address(): string {
-    return (this.#options.nodes[this.#node] ?? '').replace(/\/$/, '');
+  #address(node: number): string {
+    return (this.#options.nodes[node] ?? '').replace(/\/$/, '');
   }
 
   /** A node names the address of its listener for watches by a redirect, which browsers do not show. */
-  async #liveAddress(token: string | undefined, signal: AbortSignal | undefined): Promise<string> {
-    const given = this.#options.live?.[this.#node];
+  async #liveAddress(node: number, token: string | undefined, signal: AbortSignal | undefined): Promise<string> {
+    const given = this.#options.live?.[node];
     if (given !== undefined) return given.replace(/\/$/, '');
-    const address = this.#address;
+    const address = this.#address(node);
     const found = this.#live.get(address);
     if (found !== undefined) return found;
     const headers: Record<string, string> = token === undefined ? {} : { authorization: `Bearer ${token}` };
@@ -101,7 +108,7 @@ export class Transport {
     if (response.status >= 500) throw await errorOf(response);
     await response.body?.cancel();
     if (response.type === 'opaqueredirect')
-      throw new TypeError('name the addresses for watches and streams: connect({ nodes, live })');
+      throw new UsageError('name the addresses for watches and streams: connect({ nodes, live })');
     const location = response.headers.get('location');
     const live = location === null ? address : new URL(location, address).origin;
     this.#live.set(address, live);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { ShortlinkError } from './errors.ts';
+import { isFinal } from './errors.ts';
 import { readEvents } from './event-reader.ts';
 import type { Link } from './links.ts';
 import { pauseMs, sleep } from './transport.ts';
@@ -34,13 +34,13 @@ export interface Changes {
 }
 
 export interface WatchOptions {
-  /** Codes of links. */
-  readonly links?: readonly string[];
+  /** Codes of links, or all links of one or more creators, or both. */
+  readonly links?:
+    | readonly string[]
+    | { readonly creator: string | readonly string[]; readonly codes?: readonly string[] };
   readonly keys?: readonly string[];
   /** All keys that begin with one of these texts. */
   readonly prefixes?: readonly string[];
-  /** All links of these creators. */
-  readonly creatorIds?: readonly string[];
   /** Names of streams, or patterns such as `news.*`. */
   readonly streams?: readonly string[];
   /** A mark of an earlier watch of the same things. */
@@ -59,12 +59,14 @@ const partMs = 200;
  * ends it or the token has no right any more.
  */
 export async function* watch(transport: Transport, options: WatchOptions): AsyncGenerator<Changes> {
-  const { links = [], keys = [], prefixes = [], creatorIds = [], streams = [], signal } = options;
+  const { links = [], keys = [], prefixes = [], streams = [], signal } = options;
+  const { codes = [], creator } = 'creator' in links ? links : { codes: links, creator: [] };
   const query = new URLSearchParams();
-  const watched = { code: links, key: keys, prefix: prefixes, creatorId: creatorIds, stream: streams };
+  const watched = { code: codes, key: keys, prefix: prefixes, creatorId: [creator].flat(), stream: streams };
   for (const [name, values] of Object.entries(watched)) for (const value of values) query.append(name, value);
   let token = options.from;
   for (let attempt = 0; signal?.aborted !== true; attempt++) {
+    const { turn } = transport;
     try {
       for await (const event of connection(transport, `/api/v1/watch?${query}`, token, signal)) {
         token = event.token ?? token;
@@ -73,10 +75,9 @@ export async function* watch(transport: Transport, options: WatchOptions): Async
           yield event.changes;
       }
     } catch (error) {
-      if (error instanceof ShortlinkError && !error.isRetryable) throw error;
-      if (error instanceof TypeError && error.message.startsWith('name the addresses')) throw error;
+      if (isFinal(error)) throw error;
     }
-    transport.change();
+    transport.change(turn);
     await sleep(pauseMs(attempt), signal);
   }
 }

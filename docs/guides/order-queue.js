@@ -10,7 +10,7 @@ async function work() {
   const place = await shortlink.keys.get(placeKey);
   let ifRevision = place?.revision ?? 0;
   for await (const { messages, next } of orders.follow({ from: place?.value })) {
-    for (const order of messages) console.log(`making ${order}`);
+    for (const { value: order } of messages) console.log(`making ${order}`);
     // Refused when another worker was faster: it goes on from there, and this one ends.
     ({ revision: ifRevision } = await shortlink.keys.set(placeKey, next, { ifRevision }));
   }
@@ -18,7 +18,7 @@ async function work() {
 
 const [action, ...items] = process.argv.slice(2);
 try {
-  if (action === 'add') await orders.append(...items);
+  if (action === 'add') await orders.appendAll(items);
   else await work();
 } catch (error) {
   if (!(error instanceof ShortlinkError) || error.status !== 412) throw error;

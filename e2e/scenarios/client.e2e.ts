@@ -17,9 +17,9 @@ it('@shortlink/client watches, appends and follows over the death of its node', 
   await orders.append(0);
   const followed: number[] = [];
   const following = (async () => {
-    for await (const { messages, areSomeMissing } of orders.follow({ signal })) {
-      expect(areSomeMissing).toBe(false);
-      followed.push(...messages);
+    for await (const { messages, gone } of orders.follow({ signal })) {
+      expect(gone).toBeUndefined();
+      followed.push(...messages.map(({ value }) => value));
     }
   })();
   const changes: Change[] = [];

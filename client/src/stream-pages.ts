@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads a stream page by page, through other nodes when one fails.
+import { isFinal, UsageError } from './errors.ts';
+import { pauseMs, sleep } from './transport.ts';
+import type { Transport } from './transport.ts';
+
+/** One message, and where it stands. */
+export interface Message<T> {
+  readonly number: number;
+  readonly time: string;
+  readonly value: T;
+}
+
+/** What has become of earlier messages since the last answer. */
+export interface Gone {
+  /** All messages before this number were cut off; 0: no more than you know. */
+  readonly deletedBefore: number;
+  /** Some of those were cut off before you got them. */
+  readonly areSomeMissed: boolean;
+  /** Numbers of messages that were deleted one by one. */
+  readonly deleted: readonly number[];
+  /** Messages were deleted whose numbers are not known any more. If you keep a copy, read the stream anew. */
+  readonly areMoreDeleted: boolean;
+  /** What you have from this number on was lost with its cluster, and the stream goes on there; 0: nothing was. */
+  readonly rewoundTo: number;
+}
+
+export interface Messages<T> {
+  readonly messages: readonly Message<T>[];
+  readonly gone: Gone | undefined;
+  /** Where to go on after these. */
+  readonly next: string;
+}
+
+export interface ReadOptions {
+  /** `next` of an earlier answer, or the number of a message; the first one by default. `now`: only what comes from now on. */
+  readonly from?: string | number | undefined;
+  readonly signal?: AbortSignal;
+}
+
+interface Page<T> extends Omit<Messages<T>, 'next'> {
+  readonly position: string;
+  readonly isAtEnd: boolean;
+  readonly isClosed: boolean;
+  readonly isJson: boolean;
+}
+
+/** A node that has not answered after this time hangs; a long poll waits 15 s for messages. */
+const pageMs = 10_000;
+const pollMs = 25_000;
+
+/** Ends at the end of the stream, or with `isLive` when it is closed. */
+export async function* pages<T>(
+  transport: Transport,
+  path: string,
+  { from = 0, signal }: ReadOptions,
+  isLive: boolean,
+): AsyncGenerator<Messages<T>> {
+  for (let next = String(from); ;) {
+    const query = `position=${encodeURIComponent(next)}${isLive ? '&live=long-poll' : ''}`;
+    const page = await readPage<T>(transport, `${path}?${query}`, signal, isLive);
+    if (page === undefined) return;
+    if (!page.isJson) throw new UsageError('the messages of this stream are not JSON');
+    const { messages, gone } = page;
+    next = page.position;
+    if (messages.length > 0 || gone !== undefined) yield { messages, gone, next };
+    if (page.isAtEnd && (!isLive || page.isClosed)) return;
+  }
+}
+
+/** Returns undefined when the signal has come. */
+async function readPage<T>(
+  transport: Transport,
+  path: string,
+  signal: AbortSignal | undefined,
+  isLive: boolean,
+): Promise<Page<T> | undefined> {
+  // Followers wait for as long as it takes.
+  const endMs = isLive ? Infinity : Date.now() + transport.timeoutMs;
+  for (let attempt = 0; signal?.aborted !== true; attempt++) {
+    const { turn } = transport;
+    try {
+      const silence = AbortSignal.timeout(isLive ? pollMs : pageMs);
+      const ending = signal === undefined ? silence : AbortSignal.any([signal, silence]);
+      const response = await transport.send({ method: 'GET', path, isLive: true, signal: ending });
+      return (await response.json()) as Page<T>;
+    } catch (error) {
+      if (isFinal(error) || Date.now() > endMs) throw error;
+      transport.change(turn);
+      // Returns at once when the signal has ended the request.
+      await sleep(pauseMs(attempt), signal);
+    }
+  }
+  return undefined;
+}

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
+import { serveStreams } from '../../node/src/servers/live/streams/testing/stream-server.ts';
+import { connect } from './index.ts';
+import type { Messages } from './index.ts';
+
+const options = { timeoutMs: 1000, consistency: 'linearizable' } as const;
+const realFetch = fetch;
+afterEach(() => void vi.unstubAllGlobals());
+
+async function start(...messages: string[]) {
+  const server = await serveStreams();
+  onTestFinished(async () => server[Symbol.asyncDispose]());
+  const nodes = [new URL(server.url).origin];
+  const shortlink = connect({ nodes, live: nodes });
+  const stream = shortlink.stream<string>('a');
+  await stream.appendAll(messages);
+  return { ...server, shortlink, stream };
+}
+
+async function take(following: AsyncGenerator<Messages<string>>): Promise<Messages<string>> {
+  return (await following.next()).value as Messages<string>;
+}
+
+it('a follower gets numbers, is told what is deleted behind it, and ends with the stream', async () => {
+  const { stream, streams } = await start('a', 'b');
+  expect(await stream.append('c')).toEqual({ firstNumber: 3, nextNumber: 4 });
+  const following = stream.follow();
+  const { messages, next } = await take(following);
+  expect(messages.map(({ number, value }) => `${number} ${value}`)).toEqual(['1 a', '2 b', '3 c']);
+  const waiting = take(following);
+  await streams.change('a', { action: 'erase', number: 3 }, options);
+  expect((await waiting).gone?.deleted).toEqual([3]);
+  await streams.change('a', { action: 'trim', number: 2 }, options);
+  await stream.close();
+  expect(await Array.fromAsync(stream.follow({ from: next }))).toMatchObject([
+    { messages: [], gone: { deleted: [3], deletedBefore: 2, areSomeMissed: false } },
+  ]);
+});
+
+it('a read that a trim has overtaken fails', async () => {
+  const { stream, streams } = await start('a');
+  const { next } = await take(stream.follow());
+  await stream.appendAll(['b', 'c']);
+  await streams.change('a', { action: 'trim', number: 3 }, options);
+  await expect(stream.read({ from: next }).next()).rejects.toMatchObject({ status: 410, kind: 'gone' });
+  expect(await Array.fromAsync(stream.read())).toEqual(['c']);
+});
+
+it('a rewind is told as one, and repeats no message', async () => {
+  const { next } = await take((await start('a', 'lost')).stream.follow());
+  const { stream, shards } = await start('a');
+  shards.clusterId = 'rebuilt';
+  await stream.append('new');
+  const following = stream.follow({ from: next });
+  expect((await take(following)).gone?.rewoundTo).toBe(2);
+  expect((await take(following)).messages).toMatchObject([{ value: 'new' }]);
+  await expect(stream.read({ from: next }).next()).rejects.toMatchObject({ status: 410, kind: 'rewound' });
+});
+
+it('a name is no path', async () => {
+  const { shortlink, streams } = await start('a');
+  await shortlink.stream('x/../a').append('other');
+  expect((await streams.list({ prefix: '' }, options)).names).toEqual(['a', 'x/../a']);
+  expect(() => shortlink.stream('..')).toThrow('no URL can name');
+});
+
+it('a stream that is not of JSON cannot be followed', async () => {
+  const { shortlink, ask } = await start('a');
+  await ask('PUT', 'text', { headers: { 'content-type': 'text/plain' }, body: 'x' });
+  await expect(shortlink.stream('text').follow().next()).rejects.toThrow('not JSON');
+});
+
+it('a deletion whose answer was lost spares the next stream of the name', async () => {
+  const { stream } = await start('old');
+  vi.stubGlobal('fetch', async (url: string, init: RequestInit) => {
+    vi.unstubAllGlobals();
+    await realFetch(url, init);
+    await stream.append('new');
+    throw new TypeError('fetch failed');
+  });
+  await stream.delete();
+  expect(await Array.fromAsync(stream.read())).toEqual(['new']);
+});
+
+it('a follower from now on gets what came while its first wait failed', async () => {
+  const { stream, tails } = await start('old');
+  const open = tails.open.bind(tails);
+  const waiting = Promise.withResolvers<void>();
+  vi.spyOn(tails, 'open').mockImplementation(async (name) => {
+    const followed = await open(name);
+    const changed = followed.changed.bind(followed);
+    followed.changed = async (timeoutMs) => {
+      waiting.resolve();
+      return changed(timeoutMs);
+    };
+    return followed;
+  });
+  vi.stubGlobal('fetch', async (url: string, init: RequestInit) => {
+    const response = await realFetch(url, init);
+    if (!(await response.clone().text()).includes('"new"')) return response;
+    vi.unstubAllGlobals();
+    throw new TypeError('fetch failed');
+  });
+  const told = take(stream.follow({ from: 'now' }));
+  await waiting.promise;
+  await stream.append('new');
+  expect((await told).messages).toMatchObject([{ value: 'new' }]);
+});

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+import { afterEach, expect, it, vi } from 'vitest';
+import { connect } from './index.ts';
+import { Transport } from './transport.ts';
+
+const [down, up] = ['http://down.invalid', 'http://up.invalid'];
+afterEach(() => void vi.unstubAllGlobals());
+
+it('requests that fail together all go on at the next node', async () => {
+  const asked: string[] = [];
+  vi.stubGlobal('fetch', async (url: string) => {
+    asked.push(new URL(url).origin);
+    if (url.startsWith(down)) throw new TypeError('fetch failed');
+    return new Response();
+  });
+  const transport = new Transport({ nodes: [down, up] });
+  await Promise.all([1, 2].map(async () => transport.ask({ method: 'GET', path: '/' })));
+  expect(asked).toEqual([down, down, up, up]);
+});
+
+it('a browser that lacks the addresses for streams is told so at once', async () => {
+  const hidden = vi.fn<() => Promise<object>>(async () => ({ type: 'opaqueredirect', status: 0, body: null }));
+  vi.stubGlobal('fetch', hidden);
+  const stream = connect({ nodes: [up] }).stream('a');
+  await expect(stream.follow().next()).rejects.toThrow('name the addresses');
+  await expect(stream.append(1)).rejects.toThrow('name the addresses');
+  expect(hidden).toHaveBeenCalledTimes(2);
+});
+
+it('a watch names links by their codes or their creator', async () => {
+  const asked: string[] = [];
+  vi.stubGlobal('fetch', async (url: string) => {
+    asked.push(new URL(url).search);
+    return new Response('event: mark\nid: 1\ndata: {}\n\n');
+  });
+  for (const links of [['a'], { creator: 'ann' }, { creator: ['ann', 'bob'], codes: ['a'] }]) {
+    const watching = connect({ nodes: [up], live: [up] }).watch({ links });
+    await watching.next();
+    await watching.return(undefined);
+  }
+  expect(asked).toEqual(['?code=a', '?creatorId=ann', '?code=a&creatorId=ann&creatorId=bob']);
+});
