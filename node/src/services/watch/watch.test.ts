@@ -176,3 +176,15 @@ it('a client may name what it watches in another order when it goes on with the 
   client.close();
   expect(client.known.size).toBe(1002);
 });
+
+it('a mark follows a reset at once, also when there is nothing to list', async () => {
+  const { shards, time, put, remove, client, newNode } = newWorld();
+  await put('old');
+  client.connect(newNode(), { codes: [], keys: [], ranges: [{ gte: utf8('a'), lt: undefined }] });
+  await time.pass(100);
+  await remove('a');
+  shards.logOf(1).cut();
+  await time.pass(100);
+  client.close();
+  expect(client.events.map(({ type }) => type)).toEqual(['changes', 'mark', 'reset', 'mark']);
+});

@@ -171,6 +171,7 @@ export class Watch {
 
   #beginAgain(): WatchEvent {
     for (const part of this.#parts) part.restart();
+    this.#isMarkDue = true;
     return { type: 'reset' };
   }
 
