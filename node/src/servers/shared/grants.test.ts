@@ -15,3 +15,23 @@ test.each([
   expect(isGranted(grants, { action: 'read', item: 'range', value, end })).toBe(expected);
   expect(isGranted(grants, { action: 'write', item: 'range', value, end })).toBe(false);
 });
+
+test.each([
+  ['a.>', 'a.b.*', true],
+  ['a.>', 'a.*.>', true],
+  ['*.>', 'a.>', true],
+  ['a.*.*', 'a.b.*', true],
+  ['*.*', '{a.b}.*', true],
+  ['>', 'a.>', true],
+  ['a.>', 'a', false],
+  ['a.>', '*.b', false],
+  ['a.*', 'a.>', false],
+  ['a.*', 'a.*.*', false],
+  ['a.*.>', 'a.>', false],
+  ['a.b.*', 'a.*.c', false],
+  ['a.>.c', 'a.*.c', false],
+  ['*', '>', false],
+])('a grant for the streams %s covers %s: %j', (granted, value, expected) => {
+  const grants = parseGrants(`read stream=${granted}`) ?? expect.fail('no grant');
+  expect(isGranted(grants, { action: 'watch', item: 'stream', value })).toBe(expected);
+});

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides what a token may do that is not for everything: each grant names an action and what it is for.
 import { prefixEnd } from '@shortlink/common/bytes.ts';
-import { isPattern, matchesPattern } from '../../services/watch/stream-pattern.ts';
+import { coversPattern } from '../../services/watch/stream-pattern.ts';
 
 /** What is asked for or granted, with the names that the query of a watch has. Keys are Latin-1, a character for each byte. */
 export interface Right {
@@ -52,8 +52,7 @@ function covers(grant: Right, { item, value, end }: Right): boolean {
   if (grant.item === 'prefix' && item === 'range') return value.startsWith(grant.value) && endsWithin(grant.value, end);
   if (grant.item !== item) return false;
   if (grant.value === value) return true;
-  // Whether one pattern has all that another one has is not worked out, except for the one that has everything.
-  return item === 'stream' && (isPattern(value) ? grant.value === '>' : matchesPattern(grant.value, value));
+  return item === 'stream' && coversPattern(grant.value, value);
 }
 
 /** Whether all keys before `end` that are not before the prefix begin with it. */

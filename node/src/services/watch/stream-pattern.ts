@@ -24,6 +24,13 @@ export function matchesPattern(pattern: string, name: string): boolean {
   return segments.length === wanted.length;
 }
 
+/** Returns whether `pattern` matches every name that `other`, a name or a pattern, stands for. */
+export function coversPattern(pattern: string, other: string): boolean {
+  // Read as a name, `other` has its `*` matched only by wildcards. But its last `>` is many segments, and `*` is only one.
+  const isOpen = (text: string): boolean => segmentsOf(text).at(-1) === '>';
+  return matchesPattern(pattern, other) && (isOpen(pattern) || !isOpen(other));
+}
+
 /** Returns the text with which all names that match a pattern begin. */
 export function prefixOfPattern(pattern: string): string {
   const segments = segmentsOf(pattern);
