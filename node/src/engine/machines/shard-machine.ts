@@ -21,7 +21,7 @@ import { ColdOverlay } from '../../core/statemachine/reads/cold-overlay.ts';
 import type { ColdFound } from '../../core/statemachine/reads/cold-overlay.ts';
 import { executeHotRead, executeRead } from '../../core/statemachine/reads/execute-read.ts';
 import { linkBeside } from '../../core/statemachine/reads/link-beside.ts';
-import { ownersOfRemoved } from '../../core/statemachine/reads/link-owners.ts';
+import { ownersNote } from '../../core/statemachine/reads/link-owners.ts';
 import { decodeReadOp, encodeReadResult } from '../../core/statemachine/reads/read-codec.ts';
 import type { CommandResult } from '../../core/statemachine/results/command-result.ts';
 import { encodeResult } from '../../core/statemachine/results/result-codec.ts';
@@ -103,6 +103,8 @@ export class ShardMachine implements Machine {
   /** Link codes whose rows the last `apply` wrote, in any generation. */
   #touchedCodes: Uint8Array[] = [];
   #hashCheckedIndex = 0;
+  /** The store has the rows of all entries up to this index. */
+  #writtenIndex: number;
 
   constructor(options: ShardMachineOptions) {
     this.#options = options;
@@ -110,6 +112,7 @@ export class ShardMachine implements Machine {
     const bytes = options.kv.get('state', shardStateKey(options.scope));
     assert(bytes !== undefined, `shard ${options.scope.shard} has no state row; the replica was never started here`);
     this.#state = decodeShardState(bytes);
+    this.#writtenIndex = this.#state.appliedIndex;
     // A crash may have come before the rows of retired generations were deleted. Deleting them twice is harmless.
     const oldest = this.#state.generations.at(-1)?.id ?? firstGeneration;
     if (oldest > firstGeneration) this.#dropped.push(...generationRangesThrough(options.scope, oldest - 1));
@@ -166,12 +169,16 @@ export class ShardMachine implements Machine {
     return { data: encodeEntry(content), counts, areAboutLinks, mutations };
   }
 
-  /** Adds who had the links that the commands may remove: their tombstones do not say it. */
+  /** Adds who had the links that the commands may change or remove: their tombstones do not say it. */
   #withOwners(commands: readonly Command[]): readonly Command[] {
     if (this.#state.level < streamLevel) return commands;
     const { generations } = this.#state;
-    const owners = ownersOfRemoved(commands, { reader: this.#reader, scope: this.#options.scope, generations });
-    return owners.length === 0 ? commands : [...commands, { type: 'noteOwners', owners }];
+    const note = ownersNote(
+      commands,
+      { reader: this.#reader, scope: this.#options.scope, generations },
+      this.#writtenIndex,
+    );
+    return note === undefined ? commands : [...commands, note];
   }
 
   /** Refuses what there is no room for. Whatever frees room goes on, and so do the steps of the lifecycle. */
@@ -213,6 +220,7 @@ export class ShardMachine implements Machine {
     const { linkVersions, pulse, scope } = this.#options;
     for (const code of this.#touchedCodes) linkVersions.raise(scope.shard, code);
     pulse.beat(scope.shard);
+    this.#writtenIndex = this.#state.appliedIndex;
     this.#touchedCodes = [];
   }
 

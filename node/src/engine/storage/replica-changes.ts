@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Tells from the log of a replica on this node which links and keys have changed, on any thread that shares the store.
 import type { ShardId } from '@shortlink/common/ids.ts';
+import type { Command } from '../../core/statemachine/commands/table.ts';
 import type { ChangeLog, Changes } from '../../core/statemachine/reads/change-log.ts';
 import { ChangedPoints } from '../../core/statemachine/reads/changed-points.ts';
 import { shardStateKey } from '../../core/statemachine/rows/keys.ts';
@@ -8,6 +9,7 @@ import type { ShardScope } from '../../core/statemachine/rows/keys.ts';
 import { decodeShardState } from '../../core/statemachine/state/shard-state.ts';
 import type { KvReader } from '../../ports/kv-engine.ts';
 import { readReplicaRecord } from './directory.ts';
+import type { ReplicaKey } from './engine-keys.ts';
 import { appliedCommands } from './log-commands.ts';
 import { stateReader } from './state-reader.ts';
 
@@ -15,6 +17,8 @@ import { stateReader } from './state-reader.ts';
 const answerMaxPoints = 1000;
 const answerMaxKeyBytes = 64 * 1024;
 const answerMaxLogBytes = 4 * 1024 * 1024;
+/** Of entries that a leader had proposed and not applied when it noted the creators of links. */
+const lookBackMaxLogBytes = 16 * 1024 * 1024;
 
 export class ReplicaChanges implements ChangeLog {
   readonly #reader: KvReader;
@@ -43,12 +47,26 @@ export class ReplicaChanges implements ChangeLog {
     while (next <= appliedIndex && hasRoom()) {
       const entries = appliedCommands(this.#reader, { shard, replicaId }, next, appliedIndex);
       if (entries === undefined) return { index: appliedIndex, revision, isWhole: true, points: undefined };
-      points.add(entries.commands.flat());
+      for (const commands of entries.commands) points.add(commands);
       logBytes += entries.bytes;
       next += entries.commands.length;
     }
     const tier = { reader: stateReader(this.#reader), scope: this.#scope, generations };
-    return { index: next - 1, revision, isWhole: next > appliedIndex, points: points.list(tier) };
+    const found = points.list(tier, (after) => this.#commandsBetween({ shard, replicaId }, after, index));
+    return { index: next - 1, revision, isWhole: next > appliedIndex, points: found };
+  }
+
+  /** Returns the commands of the entries in (after, last]; undefined when they are cut off, or too many. */
+  #commandsBetween(replica: ReplicaKey, after: number, last: number): readonly Command[] | undefined {
+    const found: (readonly Command[])[] = [];
+    for (let bytes = 0; after + found.length < last;) {
+      if (bytes >= lookBackMaxLogBytes) return undefined;
+      const entries = appliedCommands(this.#reader, replica, after + found.length + 1, last);
+      if (entries === undefined) return undefined;
+      found.push(...entries.commands);
+      bytes += entries.bytes;
+    }
+    return found.flat();
   }
 }
 

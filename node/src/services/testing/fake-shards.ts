@@ -4,7 +4,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { emptyBytes } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { newestLevel } from '@shortlink/common/levels.ts';
+import { newestLevel, streamLevel } from '@shortlink/common/levels.ts';
 import type { ClusterMap, ShardInfo } from '../../core/cluster/cluster-map.ts';
 import { applyEntry } from '../../core/statemachine/apply.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
@@ -12,7 +12,7 @@ import { encodeEntry } from '../../core/statemachine/entry-codec.ts';
 import { prepareCommands } from '../../core/statemachine/prepare.ts';
 import type { Changes } from '../../core/statemachine/reads/change-log.ts';
 import { executeRead } from '../../core/statemachine/reads/execute-read.ts';
-import { ownersOfRemoved } from '../../core/statemachine/reads/link-owners.ts';
+import { ownersNote } from '../../core/statemachine/reads/link-owners.ts';
 import type { ReadOp, ReadResult } from '../../core/statemachine/reads/reads.ts';
 import { resolutionOf } from '../../core/statemachine/reads/resolution.ts';
 import type { LinkResolution } from '../../core/statemachine/reads/resolution.ts';
@@ -95,14 +95,18 @@ export class FakeShards implements Shards {
     const random = { bytes: (length: number) => this.#bytes(length) };
     const prepared = prepareCommands(commands, { reader: rows, scope, state, shardRange: info, random });
     if (prepared.kind !== 'prepared') throw new ServiceError('invalid', JSON.stringify(prepared));
-    const owners = ownersOfRemoved(prepared.commands, { reader: rows, scope, generations: state.generations });
-    const all = [...prepared.commands, { type: 'noteOwners', owners } as const];
+    const note = ownersNote(
+      prepared.commands,
+      { reader: rows, scope, generations: state.generations },
+      state.appliedIndex,
+    );
+    const all = note === undefined || this.level < streamLevel ? prepared.commands : [...prepared.commands, note];
     const data = encodeEntry({ timeMs: this.nowMs, idempotencyWindowMs: 600_000, commands: all });
     const tx = new StateTx(rows, scope);
     const results = applyEntry(state, { index: state.appliedIndex + 1, term: 1, data }, tx);
     rows.commit(tx);
     log.add(state, all, { reader: rows, scope, generations: state.generations });
-    return results.slice(0, -1);
+    return results.slice(0, commands.length);
   }
 
   async read(shard: ShardId, operations: readonly ReadOp[], options: ReadOptions): Promise<readonly ReadResult[]> {

@@ -79,9 +79,16 @@ export class InterestTable<Member> {
     for (const { range, members } of this.#byRange.values()) if (isWithin(range, point.suffix)) members.forEach(use);
   }
 
-  #eachOwner({ owners }: ChangedPoint, use: (member: Member) => void): void {
-    // Where nobody knows who had a link, all may have had it.
-    for (const creator of owners ?? this.#byCreator.keys()) this.#byCreator.get(creator)?.forEach(use);
+  /** Returns those who watch creators if a link has changed whose creator is unknown. It may be theirs, or a code that they must not learn (W-I2). */
+  leftInDoubt(points: readonly ChangedPoint[]): ReadonlySet<Member> {
+    const isUnknown = ({ namespace, owners }: ChangedPoint): boolean =>
+      namespace === namespaces.link && owners === undefined;
+    if (!this.hasCreators || !points.some(isUnknown)) return new Set();
+    return new Set([...this.#byCreator.values()].flatMap((members) => [...members]));
+  }
+
+  #eachOwner({ owners = [] }: ChangedPoint, use: (member: Member) => void): void {
+    for (const creator of owners) this.#byCreator.get(creator)?.forEach(use);
   }
 
   #eachPattern({ suffix }: ChangedPoint, use: (member: Member) => void): void {

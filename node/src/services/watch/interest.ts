@@ -118,20 +118,15 @@ export function interestByShard(map: ClusterMap, interest: Interest): Map<ShardI
   return parts;
 }
 
-export function isInterested(interest: ShardInterest, { namespace, suffix, owners }: ChangedPoint): boolean {
+export function isInterested(interest: ShardInterest, { namespace, suffix, owners = [] }: ChangedPoint): boolean {
   const { points, ranges, creators = [], streams = [] } = interest;
   const stream = namespace === namespaces.stream && streams.length > 0 ? nameOfHead(suffix) : undefined;
   return (
     (stream !== undefined && streams.some((pattern) => matchesPattern(pattern, stream))) ||
-    (namespace === namespaces.link && creators.length > 0 && isOwned(creators, owners)) ||
+    (namespace === namespaces.link && creators.some((creator) => owners.includes(creator))) ||
     (namespace === namespaces.kv && ranges.some((range) => isWithin(range, suffix))) ||
     points.some((point) => point.namespace === namespace && compareBytes(point.suffix, suffix) === 0)
   );
-}
-
-/** Where nobody knows who had a link, all may have had it. */
-function isOwned(creators: readonly string[], owners: readonly string[] | undefined): boolean {
-  return owners === undefined || creators.some((creator) => owners.includes(creator));
 }
 
 export function isWithin({ gte, lt }: KeyBounds, key: Uint8Array): boolean {

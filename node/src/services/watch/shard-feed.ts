@@ -28,7 +28,7 @@ export interface FeedTools {
 export interface Follower {
   /** A link or key that it watches may have changed. */
   note(id: string, point: PointRow): void;
-  /** Anything may have changed: the log does not reach back far enough. */
+  /** Anything may have changed: the log does not reach back far enough, or does not say whose link it was. */
   lose(): void;
 }
 
@@ -198,7 +198,8 @@ export class ShardFeed {
     this.#position = index;
     this.#revision = revision;
     this.#isWhole = isWhole;
-    if (points === undefined) for (const follower of this.#followers.members) follower.lose();
+    const lost = points === undefined ? this.#followers.members : this.#followers.leftInDoubt(points);
+    for (const follower of lost) follower.lose();
     for (const point of points ?? []) {
       const id = pointId(point);
       this.#followers.each(point, id, (follower) => follower.note(id, point));

@@ -8,7 +8,7 @@ import type { InterestTable } from './interest-table.ts';
 export interface Missed {
   /** All of it is known up to this index of the log. */
   readonly index: number;
-  /** The links and keys that may have changed, by the ids of their points; undefined when the log does not reach back so far. */
+  /** The links and keys that may have changed, by the ids of their points; undefined when the log cannot tell them. */
   readonly points: ReadonlyMap<string, PointRow> | undefined;
 }
 
@@ -59,8 +59,11 @@ export class SharedLog<Member> {
     const served = this.#waiting.filter(isServed);
     this.#waiting = this.#waiting.filter((one) => !isServed(one));
     const missed = points && this.#divide(new Set(served.map(({ member }) => member)), points);
-    for (const { member, outcome } of served)
-      outcome.resolve({ index, points: missed && (missed.get(member) ?? new Map<string, PointRow>()) });
+    const inDoubt = this.#members.leftInDoubt(points ?? []);
+    for (const { member, outcome } of served) {
+      const isKnown = missed !== undefined && !inDoubt.has(member);
+      outcome.resolve({ index, points: isKnown ? (missed.get(member) ?? new Map<string, PointRow>()) : undefined });
+    }
   }
 
   #divide(members: ReadonlySet<Member>, points: readonly ChangedPoint[]): Map<Member, Map<string, PointRow>> {

@@ -3,7 +3,7 @@ import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { changedLinks } from '../changed-links.ts';
-import { ownersOfRemoved } from '../reads/link-owners.ts';
+import { ownersNote } from '../reads/link-owners.ts';
 import { namespaces } from '../rows/keys.ts';
 import { decodeBatch } from '../rows/stream-batch.ts';
 import { createLink, dedup, deleteLink, kvDelete, kvPut, updateLink } from '../testing/commands.ts';
@@ -170,7 +170,7 @@ it('is told to those who keep redirects in memory and to those who watch the lin
   const asked = change(kvPut('hello', ''), deleteLink('hello'));
   expect(changedLinks(shard.entry(asked).data)).toEqual(['hello']);
   const tier = { reader: shard.memory, scope: shard.scope, generations: shard.state.generations };
-  expect(ownersOfRemoved([asked], tier)).toEqual([{ code: 'hello', creatorId: 'ada' }]);
+  expect(ownersNote([asked], tier, 0)?.owners).toEqual([{ code: 'hello', creatorId: 'ada' }]);
 });
 
 const ifRevision = fc.option(fc.integer({ min: 0, max: 3 }), { nil: undefined, freq: 2 });

@@ -6,7 +6,7 @@ import type { PointRow } from '../rows/keys.ts';
 /** A link or key that may have changed. */
 export interface ChangedPoint extends PointRow {
   /**
-   * Those who may have had the link before or have it now; undefined when nobody has asked for them, or when the log does not say it.
+   * Those who may have had the link before or have it now, which may be nobody; undefined when nobody has asked for them, or when the log does not say it.
    */
   readonly owners?: readonly string[] | undefined;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Collects the links and keys that log entries may have changed, with the creators of the links where somebody wants to know them.
-import { fromUtf8 } from '@shortlink/common/bytes.ts';
+import type { LinkOwner } from '../commands/links/note-owners.ts';
+import { singleCommands } from '../commands/single-commands.ts';
 import { specOf } from '../commands/table.ts';
 import type { Command } from '../commands/table.ts';
 import { linkSuffix, namespaces } from '../rows/keys.ts';
@@ -10,21 +11,34 @@ import { pointId } from '../rows/point-id.ts';
 import { hotGetMany } from '../state/generations.ts';
 import type { HotTier } from '../state/generations.ts';
 import type { ChangedPoint } from './change-log.ts';
-import { ownersNamedBy } from './link-owners.ts';
+import { isLinkChange, ownersNamedBy } from './link-owners.ts';
+
+/** Returns the commands of the entries after an index and before those that were added; undefined when they cannot be had. */
+type EarlierCommands = (after: number) => readonly Command[] | undefined;
 
 export class ChangedPoints {
   readonly #points = new Map<string, PointRow>();
-  readonly #owners: Map<string, Set<string>> | undefined;
+  readonly #withOwners: boolean;
+  readonly #owners = new Map<string, Set<string>>();
+  /** Codes of links that were changed by entries with a note of their owners, and the oldest state that these notes show. */
+  readonly #noted = new Set<string>();
+  #seenIndex: number | undefined;
+  /** Codes from entries without a note, as below level 3. */
+  readonly #updated = new Set<string>();
+  readonly #removed = new Set<string>();
+  /** Of creates, which may have been refused. */
+  readonly #claims: LinkOwner[] = [];
   keyBytes = 0;
 
   constructor(withOwners: boolean) {
-    this.#owners = withOwners ? new Map<string, Set<string>>() : undefined;
+    this.#withOwners = withOwners;
   }
 
   get size(): number {
     return this.#points.size;
   }
 
+  /** Adds the commands of one entry. */
   add(commands: readonly Command[]): void {
     for (const command of commands) {
       for (const point of specOf(command).rows(command)) {
@@ -32,37 +46,66 @@ export class ChangedPoints {
         // A copy, so that the buffer of the entry can be freed.
         this.#points.set(pointId(point), { ...point, suffix: point.suffix.slice() });
       }
-      if (this.#owners === undefined) continue;
-      for (const { code, creatorId } of ownersNamedBy(command)) this.#own(code, creatorId);
+    }
+    if (!this.#withOwners) return;
+    this.#addOwners(commands);
+    const note = commands.find((command) => command.type === 'noteOwners');
+    if (note !== undefined) this.#seenIndex = Math.min(this.#seenIndex ?? Infinity, note.seenIndex);
+    for (const { type, code } of singleCommands(commands).filter(isLinkChange)) {
+      if (note !== undefined) this.#noted.add(code);
+      else if (type === 'updateLink') this.#updated.add(code);
+      else this.#removed.add(code);
     }
   }
 
-  /** Returns the points. A link that is there names its creator itself. */
-  list(tier: HotTier): readonly ChangedPoint[] {
-    const points = [...this.#points.values()];
-    const owners = this.#owners;
-    if (owners === undefined) return points;
-    const links = points.filter(({ namespace }) => namespace === namespaces.link);
-    const rows = hotGetMany(
-      tier,
-      namespaces.link,
-      links.map(({ suffix }) => suffix),
+  list(tier: HotTier, earlier: EarlierCommands): readonly ChangedPoint[] {
+    if (!this.#withOwners) return [...this.#points.values()];
+    const unknown = new Set([...this.#removed, ...this.#askLog(earlier), ...this.#askRows(tier)].map(idOfCode));
+    return [...this.#points].map(([id, point]) =>
+      point.namespace !== namespaces.link || unknown.has(id)
+        ? point
+        : { ...point, owners: [...(this.#owners.get(id) ?? [])] },
     );
-    for (const [i, { suffix }] of links.entries()) {
+  }
+
+  /** A link names its creator itself; if it is gone, the entry that removed it tells. Returns the updated codes without a hot row. */
+  #askRows(tier: HotTier): readonly string[] {
+    const claims = this.#claims.filter(({ code }) => this.#points.has(idOfCode(code)));
+    const codes = [...this.#updated, ...claims.map(({ code }) => code)];
+    const rows = hotGetMany(tier, namespaces.link, codes.map(linkSuffix));
+    for (const [i, code] of codes.entries()) {
       const row = rows[i];
-      const code = fromUtf8(suffix);
       const link = row && decodeLinkRow(code, row);
       if (link?.kind === 'live') this.#own(code, link.link.creatorId);
     }
-    return points.map((point) => {
-      const known = point.namespace === namespaces.link ? owners.get(pointId(point)) : undefined;
-      return known === undefined ? point : { ...point, owners: [...known] };
-    });
+    const rowless = new Set(codes.filter((_, i) => rows[i] === undefined));
+    // A drawn code may have been another's, so a claim counts only where the row cannot speak for it.
+    for (const { code, creatorId } of claims)
+      if (rowless.has(code) || this.#noted.has(code)) this.#own(code, creatorId);
+    return [...this.#updated].filter((code) => rowless.has(code));
+  }
+
+  /** Completes the notes by the entries that the leader had not applied yet. Returns the codes for which that fails. */
+  #askLog(earlier: EarlierCommands): readonly string[] {
+    const commands = this.#seenIndex === undefined ? [] : earlier(this.#seenIndex);
+    if (commands === undefined) return [...this.#noted];
+    this.#addOwners(commands);
+    return [];
+  }
+
+  #addOwners(commands: readonly Command[]): void {
+    for (const command of commands) {
+      if (command.type === 'noteOwners') for (const { code, creatorId } of command.owners) this.#own(code, creatorId);
+      else this.#claims.push(...ownersNamedBy(command));
+    }
   }
 
   #own(code: string, creatorId: string): void {
-    const id = pointId({ namespace: namespaces.link, suffix: linkSuffix(code) });
-    const known = this.#owners?.get(id) ?? new Set();
-    this.#owners?.set(id, known.add(creatorId));
+    const id = idOfCode(code);
+    this.#owners.set(id, (this.#owners.get(id) ?? new Set<string>()).add(creatorId));
   }
+}
+
+function idOfCode(code: string): string {
+  return pointId({ namespace: namespaces.link, suffix: linkSuffix(code) });
 }

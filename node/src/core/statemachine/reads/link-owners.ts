@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the creators of links, for those who watch the links of a creator.
 import { fromUtf8 } from '@shortlink/common/bytes.ts';
-import type { LinkOwner } from '../commands/links/note-owners.ts';
+import type { CreateLink } from '../commands/links/create-link.ts';
+import type { LinkOwner, NoteOwners } from '../commands/links/note-owners.ts';
 import { singleCommands } from '../commands/single-commands.ts';
 import type { Command } from '../commands/table.ts';
 import { linkSuffix, namespaces } from '../rows/keys.ts';
@@ -10,24 +11,40 @@ import { NewLinkReader } from '../rows/new-link-rows.ts';
 import { hotGetMany } from '../state/generations.ts';
 import type { HotTier } from '../state/generations.ts';
 
-/** Returns the creators of the links that the commands may remove, as far as they exist now. */
-export function ownersOfRemoved(commands: readonly Command[], tier: HotTier): readonly LinkOwner[] {
-  const removals = singleCommands(commands).flatMap((command) =>
-    command.type === 'deleteLink' || command.type === 'collectExpired' ? [command] : [],
+type LinkChange = Extract<Command, { readonly type: 'collectExpired' | 'deleteLink' | 'updateLink' }>;
+
+/** Returns whether a command is about a link whose creator it does not name. */
+export function isLinkChange(command: Command): command is LinkChange {
+  return command.type === 'updateLink' || command.type === 'deleteLink' || command.type === 'collectExpired';
+}
+
+/**
+ * Returns who has the links that the commands may change, remove or replace; undefined when their entry needs no note.
+ * `seenIndex`: the tier has all entries up to it.
+ */
+export function ownersNote(commands: readonly Command[], tier: HotTier, seenIndex: number): NoteOwners | undefined {
+  const touching = singleCommands(commands).filter((command) => isLinkChange(command) || mayReplace(command));
+  if (touching.length === 0) return undefined;
+  const rows = hotGetMany(
+    tier,
+    namespaces.link,
+    touching.map(({ code }) => linkSuffix(code)),
   );
-  if (removals.length === 0) return [];
-  const codes = removals.map(({ code }) => linkSuffix(code));
-  const rows = hotGetMany(tier, namespaces.link, codes);
-  return removals.flatMap((command, i) => {
+  const owners = touching.flatMap((command, i) => {
     const row = rows[i] ?? ('cold' in command ? command.cold?.prior : undefined);
     const link = row && decodeLinkRow(command.code, row);
     return link?.kind === 'live' ? [{ code: command.code, creatorId: link.link.creatorId }] : [];
   });
+  return owners.length > 0 || touching.some(isLinkChange) ? { type: 'noteOwners', seenIndex, owners } : undefined;
 }
 
-/** Returns the creators that a command names itself. */
+/** Drawn codes are left out: they hardly ever have a row, which is not worth a look-up for each. */
+function mayReplace(command: Command): command is CreateLink & { readonly code: string } {
+  return command.type === 'createLink' && command.reuseDeadCodes && !command.generated && command.code !== undefined;
+}
+
+/** Returns the creators for whom a command wants to create links. */
 export function ownersNamedBy(command: Command): readonly LinkOwner[] {
-  if (command.type === 'noteOwners') return command.owners;
   if (command.type === 'atomicChange') return command.parts.flatMap(ownersNamedBy);
   if (command.type === 'createLink' && command.code !== undefined)
     return [{ code: command.code, creatorId: command.creatorId }];

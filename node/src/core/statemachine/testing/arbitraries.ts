@@ -76,6 +76,7 @@ const plainCommand: fc.Arbitrary<Command> = fc.oneof(
   fc.record({ type: fc.constant('deleteLink' as const), dedup, code, ifRevision: condition }),
   fc.record({
     type: fc.constant('noteOwners' as const),
+    seenIndex: number,
     owners: fc.array(fc.record({ code, creatorId: text }), { maxLength: 3 }),
   }),
   fc.record({ type: fc.constant('collectExpired' as const), code, revision: number, expiresAtMs: number }),

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
+import { streamLevel } from '@shortlink/common/levels.ts';
+import { expect, it } from 'vitest';
+import type { Command } from '../../core/statemachine/commands/table.ts';
+import { encodeEntry } from '../../core/statemachine/entry-codec.ts';
+import { shardStateKey } from '../../core/statemachine/rows/keys.ts';
+import { decodeShardState } from '../../core/statemachine/state/shard-state.ts';
+import { createLink, deleteLink } from '../../core/statemachine/testing/commands.ts';
+import type { KvReader } from '../../ports/kv-engine.ts';
+import { engineAt, formedCluster, write } from '../testing/engine-client.ts';
+import { entryIndexOf } from './engine-keys.ts';
+import { decodeLogEntry, encodeLogEntry } from './log-codec.ts';
+import { ReplicaChanges, slotHere } from './replica-changes.ts';
+
+/** Shows other commands in one entry of the log. */
+function withEntry(kv: KvReader, index: number, commands: readonly Command[]): KvReader {
+  const data = encodeEntry({ timeMs: 1, idempotencyWindowMs: 1000, commands });
+  return {
+    get: (...call) => kv.get(...call),
+    getMany: (...call) => kv.getMany(...call),
+    cursor: (...call) => kv.cursor(...call),
+    scan: (...call) =>
+      kv.scan(...call).map(({ key, value }) => ({
+        key,
+        value: entryIndexOf(key) === index ? encodeLogEntry({ ...decodeLogEntry(index, value), data }) : value,
+      })),
+  };
+}
+
+it('names the creator of a deleted link, also when the leader had not yet applied its creation', async () => {
+  const cluster = await formedCluster(1);
+  const engine = engineAt(cluster, 0);
+  const { kv } = engine.deps;
+  const scope = defined(slotHere(kv, 1), 'replica');
+  const state = () => decodeShardState(defined(kv.get('state', shardStateKey(scope)), 'state'));
+  const lastOwners = (reader: KvReader) =>
+    new ReplicaChanges(reader, scope).after(state().appliedIndex - 1, true).points?.map(({ owners }) => owners);
+  await cluster.until('the level of notes', () => state().level >= streamLevel);
+  const seenIndex = state().appliedIndex;
+  await write(cluster, engine, createLink('a'));
+  await write(cluster, engine, deleteLink('a'));
+  expect(lastOwners(kv)).toEqual([['ada']]);
+  const early = [deleteLink('a'), { type: 'noteOwners', seenIndex, owners: [] }] as const;
+  expect(lastOwners(withEntry(kv, state().appliedIndex, early))).toEqual([['ada']]);
+  await write(cluster, engine, deleteLink('a'));
+  expect(lastOwners(kv)).toEqual([[]]);
+});

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import type { Command } from '../../core/statemachine/commands/table.ts';
+import { createLink, deleteLink, updateLink } from '../../core/statemachine/testing/commands.ts';
+import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
+import { FakeTime } from './testing/fake-time.ts';
+import { WatchingClient } from './testing/watching-client.ts';
+import { newWatchService } from './watches.ts';
+
+const options = { timeoutMs: 1, consistency: 'linearizable' } as const;
+
+/** A client watches the links of ann. */
+async function newWorld() {
+  const shards = new FakeShards();
+  const time = new FakeTime();
+  const watches = newWatchService({ ...fakeDependencies(shards), clock: time, timers: time });
+  const client = new WatchingClient();
+  const connect = async (): Promise<void> => {
+    client.connect(watches, { codes: [], keys: [], ranges: [], creators: ['ann'] });
+    await time.pass(30);
+  };
+  const write = async (command: Command): Promise<void> => {
+    await shards.write(1, [command], options);
+    await time.pass(30);
+  };
+  await connect();
+  return { shards, client, connect, write };
+}
+
+it('refused changes of the links of others tell a watcher nothing (W-I2)', async () => {
+  const { client, write } = await newWorld();
+  await write(createLink('secret', { creatorId: 'bob' }));
+  await write(createLink('secret', { creatorId: 'ann', generated: true }));
+  for (const change of [deleteLink, deleteLink, updateLink]) await write(change('secret'));
+  await write(updateLink('never'));
+  expect(client.events.map(({ type }) => type)).toEqual(['mark']);
+});
+
+it.each(['there', 'away'])(
+  'below level 3, a deletion resets a watcher that is %s, and names no code (W-I2)',
+  async (where) => {
+    const { shards, client, connect, write } = await newWorld();
+    shards.level = 2;
+    for (const code of ['kept', 'lost']) await write(createLink(code, { creatorId: 'ann' }));
+    await write(createLink('secret', { creatorId: 'bob' }));
+    await write(updateLink('kept', { url: 'https://example.com/new' }));
+    expect(client.events).not.toContainEqual({ type: 'reset' });
+    if (where === 'away') client.close();
+    for (const code of ['secret', 'lost']) await write(deleteLink(code));
+    if (where === 'away') await connect();
+    expect(JSON.stringify(client.events)).not.toContain('secret');
+    expect([...client.known]).toEqual([['/kept', 'https://example.com/new']]);
+    expect(client.events.at(-1)?.type).toBe('mark');
+  },
+);
+
+it('an expired link is gone for its creator when another one takes the code', async () => {
+  const { shards, client, write } = await newWorld();
+  await write(createLink('a', { creatorId: 'ann', expiresAtMs: shards.nowMs + 5000 }));
+  expect(client.known.size).toBe(1);
+  shards.nowMs += 5000;
+  await write(createLink('a', { creatorId: 'bob', reuseDeadCodes: true }));
+  expect(client.known.size).toBe(0);
+});
+
+const step = fc.record({
+  act: fc.constantFrom('ann', 'bob', 'update', 'delete'),
+  code: fc.constantFrom('a', 'b'),
+  lifeMs: fc.constantFrom(1, 3, 1000),
+});
+
+it('while links expire and codes change hands, a watcher has each written link if it is of its creator (W-I1)', async () => {
+  await fc.assert(
+    fc.asyncProperty(fc.array(step, { minLength: 4 }), async (steps) => {
+      const { shards, client, write } = await newWorld();
+      for (const { act, code, lifeMs } of steps) {
+        const expiresAtMs = ++shards.nowMs + lifeMs;
+        if (act === 'delete') await write(deleteLink(code));
+        else if (act === 'update') await write(updateLink(code, { expiresAtMs }));
+        else await write(createLink(code, { creatorId: act, expiresAtMs, reuseDeadCodes: true }));
+        const [found] = await shards.read(1, [{ type: 'link', code }], options);
+        expect(client.known.has(`/${code}`)).toBe(found?.kind === 'link' && found.link.creatorId === 'ann');
+      }
+      expect(client.events).not.toContainEqual({ type: 'reset' });
+    }),
+  );
+});
