@@ -2,6 +2,7 @@
 // Lists the streams of all shards by their names.
 import { assert } from '@shortlink/common/assert.ts';
 import { compareBytes, utf8 } from '@shortlink/common/bytes.ts';
+import { isReservedName } from '../../core/statemachine/rows/stream-index.ts';
 import type { QueryOptions, ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap } from '../shared/find-shard.ts';
 
@@ -19,6 +20,7 @@ export async function listAllStreams(
   { prefix, cursor = '' }: { readonly prefix: string; readonly cursor?: string | undefined },
   options: QueryOptions,
 ): Promise<StreamNames> {
+  if (isReservedName(prefix)) return { names: [], cursor: undefined };
   const operation = { type: 'streams', prefix, after: cursor, limit: pageSize } as const;
   const parts = await Promise.all(
     currentMap(shards).shards.map(async ({ id }) => {

@@ -31,6 +31,7 @@ import { raiseLevel } from './raise-level.ts';
 import { stateHashCheck } from './state-hash-check.ts';
 import { appendStream } from './streams/append-stream.ts';
 import { changeStream } from './streams/change-stream.ts';
+import { collectStream } from './streams/collect-stream.ts';
 import { freeParts } from './streams/free-parts.ts';
 
 /** Steps in the life of generations and chunks. */
@@ -64,6 +65,7 @@ const commands = {
   changeStream,
   atomicChange,
   freeParts,
+  collectStream,
   stateHashCheck,
   raiseLevel,
   ...lifecycleCommands,

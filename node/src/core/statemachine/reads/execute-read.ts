@@ -12,8 +12,9 @@ import type { StateReader } from '../state/state-reader.ts';
 import type { ChangeLog } from './change-log.ts';
 import { ColdOverlay } from './cold-overlay.ts';
 import { listLinks } from './list-links.ts';
+import { listStreams } from './list-stream-names.ts';
 import { readLifecycle } from './read-lifecycle.ts';
-import { listStreams, readStream } from './read-stream.ts';
+import { readStream } from './read-stream.ts';
 import type { KvRow, ReadOp, ReadResult } from './reads.ts';
 import { getRow, scanRows } from './tiers.ts';
 import type { Tiers } from './tiers.ts';
@@ -47,7 +48,7 @@ export function executeRead(operation: ReadOp, context: ReadContext): ReadResult
     case 'stream':
       return readStream(tiers, operation, state.timeMs);
     case 'streams':
-      return listStreams(tiers, operation);
+      return listStreams(tiers, operation, state.timeMs);
     case 'kvRange':
       return { kind: 'kvRange', ...readRange(tiers, operation), shardRevision: state.revision };
     case 'lifecycle': {

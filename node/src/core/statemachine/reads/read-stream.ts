@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the messages of a stream, and lists streams by their names.
 import { defined } from '@shortlink/common/assert.ts';
-import { prefixEnd, fromUtf8, utf8, concatBytes } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { namespaces, shardStateKey } from '../rows/keys.ts';
 import { decodeKvValue } from '../rows/kv-row.ts';
-import { isPartsName, partsPrefix } from '../rows/message-parts.ts';
 import { countOfMessages, messagesOf } from '../rows/stream-batch.ts';
 import { decodeStreamHead, headAt } from '../rows/stream-head.ts';
 import { batchNumberOf, streamBatchKey, streamHeadKey } from '../rows/stream-keys.ts';
@@ -17,8 +15,6 @@ import { getRow, scanRows } from './tiers.ts';
 import type { Tiers } from './tiers.ts';
 
 const pageMaxRows = 1000;
-/** A name behind those of all hidden streams: their pages are left out. */
-const partsEnd = `${partsPrefix}~`;
 
 /**
  * Returns the batches from the one that has the message `from` on. Numbers are dense, so it shows whether the hot rows are all there
@@ -88,23 +84,4 @@ function isComplete({ batches, more }: Batches, start: number, end: number): boo
     next = number + countOfMessages(messagesOf(batch));
   }
   return more || next >= end;
-}
-
-export function listStreams(
-  tiers: Tiers,
-  { prefix, after, limit }: Extract<ReadOp, { readonly type: 'streams' }>,
-): ReadResult {
-  const first = utf8(prefix);
-  const gte = after === '' ? first : concatBytes(utf8(after), Uint8Array.of(0));
-  const lt = first.length === 0 ? undefined : prefixEnd(first);
-  const scan = { gte, lt, limit: Math.min(limit, pageMaxRows), maxBytes: limits.rangePageMaxBytes };
-  const { rows, more } = scanRows(tiers, namespaces.streamByName, scan);
-  const living = rows.filter(({ value }) => decodeKvValue(value).value !== undefined);
-  const names = living.map(({ key }) => fromUtf8(key));
-  const last = rows.at(-1);
-  const next = more && last !== undefined ? fromUtf8(last.key) : undefined;
-  // Hidden streams are listed only for those who ask for them.
-  if (isPartsName(prefix)) return { kind: 'streams', names, next };
-  const end = next !== undefined && isPartsName(next) ? partsEnd : next;
-  return { kind: 'streams', names: names.filter((name) => !isPartsName(name)), next: end };
 }

@@ -127,6 +127,7 @@ const plainCommand: fc.Arbitrary<Command> = fc.oneof(
     ),
   }),
   freeParts,
+  fc.record({ type: fc.constant('collectStream' as const), name: streamName, dueMs: number }),
   fc.record({ type: fc.constant('stateHashCheck' as const), index: number, hash }),
   fc.record({ type: fc.constant('raiseLevel' as const), to: fc.integer({ min: 2, max: 100 }) }),
 );

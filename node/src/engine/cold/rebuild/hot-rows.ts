@@ -23,6 +23,7 @@ import { decodeKvValue, encodeKvValue } from '../../../core/statemachine/rows/kv
 import { decodeLinkRow } from '../../../core/statemachine/rows/link-row.ts';
 import { isPartsName } from '../../../core/statemachine/rows/message-parts.ts';
 import { decodeStreamHead } from '../../../core/statemachine/rows/stream-head.ts';
+import { indexRowsOf } from '../../../core/statemachine/rows/stream-index.ts';
 import { nameOfHead } from '../../../core/statemachine/rows/stream-keys.ts';
 import type { BackupStore } from '../backup/documents.ts';
 import { objectSource } from '../object-store/object-source.ts';
@@ -69,10 +70,14 @@ export function placedRows(scope: ShardScope, generation: number, row: ChunkRow)
     const name = nameOfHead(suffix);
     const { value, ...revisions } = decodeKvValue(row.value);
     if (name === undefined) return placed;
+    const head = value && decodeStreamHead(value);
     // A chunk may still have the name of a stream that is gone.
-    const isGone = value === undefined || (decodeStreamHead(value).isDeleted && !isPartsName(name));
-    const entry = encodeKvValue({ ...revisions, value: isGone ? undefined : new Uint8Array(0) });
-    return [...placed, { key: generationKey(namespaces.streamByName, scope, generation, utf8(name)), value: entry }];
+    const isGone = head === undefined || (head.isDeleted && !isPartsName(name));
+    for (const entry of isGone ? [{ key: utf8(name), value: undefined }] : indexRowsOf(name, head)) {
+      const key = generationKey(namespaces.streamByName, scope, generation, entry.key);
+      placed.push({ key, value: encodeKvValue({ ...revisions, value: entry.value }) });
+    }
+    return placed;
   }
   if (namespace !== namespaces.link) return placed;
   const link = decodeLinkRow(fromUtf8(suffix), row.value);

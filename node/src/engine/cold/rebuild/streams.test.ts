@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, it } from 'vitest';
+import { remindersPrefix } from '../../../core/statemachine/rows/stream-index.ts';
+import { appendStream } from '../../../core/statemachine/testing/stream-commands.ts';
 import { create, engineAt, readOne, write } from '../../testing/engine-client.ts';
 import { ChunkCluster } from '../testing/chunk-cluster.ts';
 import { TestStream } from '../testing/test-stream.ts';
@@ -30,6 +32,8 @@ it('a stream is read as one, whether its messages are in chunks, in a backup or 
   texts.splice(1, 0, '2 n0');
   // Its name is in a chunk, and that it is gone in the backup.
   await deleted.change({ action: 'delete', number: 0, batch: 0 });
+  const ended = { contentType: 'a/b', ttlSeconds: undefined, expiresAtMs: 1, startsClosed: false };
+  await write(old.cluster, engineAt(old.cluster, 0), appendStream('ended', [], { create: ended }));
   await add('late1');
   await add('late2', 'late3');
   // Appended and deleted between two checkpoints.
@@ -50,6 +54,11 @@ it('a stream is read as one, whether its messages are in chunks, in a backup or 
   const fresh = await ChunkCluster.start({ nodes: 1, bucket: old.bucket, platters });
   const list = { type: 'streams', prefix: '', after: '', limit: 10 } as const;
   expect(await readOne(fresh.cluster, engineAt(fresh.cluster, 0), list)).toMatchObject({ names: ['orders'] });
+  const reminders = async () =>
+    readOne(fresh.cluster, engineAt(fresh.cluster, 0), { ...list, prefix: remindersPrefix });
+  expect(await reminders()).toMatchObject({ names: ['$ends.000000000000001ended'] });
+  await write(fresh.cluster, engineAt(fresh.cluster, 0), { type: 'collectStream', name: 'ended', dueMs: 1 });
+  expect(await reminders()).toMatchObject({ names: [] });
   const rebuilt = new TestStream(fresh, 2);
   expect(await rebuilt.textsFrom(0)).toEqual(left);
   expect((await rebuilt.pageFrom(0)).head.next).toBe(44);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Looks for parts of large messages that nobody can read any more, and frees them.
+// Collects streams that have ended, and frees the parts of large messages that nobody can read any more.
 import { assert } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
@@ -10,6 +10,7 @@ import { partsName, partsPrefix } from '../../../core/statemachine/rows/message-
 import type { PartsOwner, StreamHead } from '../../../core/statemachine/rows/stream-head.ts';
 import type { CancelTimer, Timers } from '../../../ports/clock.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
+import { collectEndedStreams } from '../ended-streams.ts';
 import { pageOf } from '../stream-page.ts';
 import { freeHidden, moveTimeOn } from './hidden-streams.ts';
 
@@ -51,7 +52,10 @@ export class PartsJanitor {
     if (map === undefined || levelOf(map) < streamLevel) return;
     await this.#try(async () => {
       const led = await this.#led();
-      for (const { id } of map.shards) if (led.has(id)) await this.#try(async () => this.#lookThrough(id));
+      for (const { id } of map.shards.filter((shard) => led.has(shard.id))) {
+        await this.#try(async () => collectEndedStreams(this.#tools, id));
+        await this.#try(async () => this.#lookThrough(id));
+      }
     });
   }
 

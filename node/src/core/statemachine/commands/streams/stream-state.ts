@@ -7,6 +7,7 @@ import { decodeKvValue, encodeKvValue } from '../../rows/kv-row.ts';
 import { isPartsName } from '../../rows/message-parts.ts';
 import { decodeStreamHead, encodeStreamHead, headAt } from '../../rows/stream-head.ts';
 import type { StreamHead } from '../../rows/stream-head.ts';
+import { indexRowsOf } from '../../rows/stream-index.ts';
 import { streamHeadKey } from '../../rows/stream-keys.ts';
 import { numbersAfterRewind } from '../../rows/stream-retention.ts';
 import { findRow, putRow, removeRow } from '../base/apply-context.ts';
@@ -57,7 +58,8 @@ export function putHead(
     const tombstone = encodeKvValue({ ...entry, value: undefined, version: 0 });
     removeRow(context, namespaces.streamByName, key, tombstone);
   } else if (!wasLiving) {
-    putRow(context, namespaces.streamByName, key, encodeKvValue({ ...entry, value: new Uint8Array(0), version: 1 }));
+    for (const row of indexRowsOf(name, head))
+      putRow(context, namespaces.streamByName, row.key, encodeKvValue({ ...entry, value: row.value, version: 1 }));
   }
 }
 

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, it } from 'vitest';
+import { remindersPrefix } from '../../rows/stream-index.ts';
+import { emptyConfState, initialShardState } from '../../state/shard-state.ts';
+import { retireOldest } from '../../testing/lifecycle.ts';
+import { appendStream } from '../../testing/stream-commands.ts';
+import { TestShard } from '../../testing/test-shard.ts';
+
+it('collects a stream whose rows are all in chunks, but not before the time of the shard has come', () => {
+  const shard = new TestShard(1, initialShardState({ ...emptyConfState, voters: [1, 2, 3] }));
+  const list = (prefix: string, timeMs?: number) =>
+    shard.read({ type: 'streams', prefix, after: '', limit: 9 }, timeMs);
+  const collect = { type: 'collectStream', name: 'a', dueMs: 5000 } as const;
+  const create = { contentType: 'a/b', ttlSeconds: undefined, expiresAtMs: 5000, startsClosed: false };
+  shard.apply(appendStream('a', ['x'], { create }));
+  shard.apply(collect);
+  shard.seal();
+  retireOldest(shard);
+  expect(list('')).toMatchObject({ names: ['a'] });
+  expect(list('', 5000)).toMatchObject({ names: [] });
+  expect(list(remindersPrefix)).toMatchObject({ names: ['$ends.000000000005000a'] });
+  shard.timeMs = 5000;
+  expect(shard.apply(collect)).toEqual({ kind: 'lookAgain' });
+  shard.apply(shard.coldChecked(collect));
+  for (const prefix of ['', remindersPrefix]) expect(list(prefix, 0)).toMatchObject({ names: [] });
+});

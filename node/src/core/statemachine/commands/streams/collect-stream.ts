@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+// Deletes a stream that has ended by its time, or moves its reminder on if it was prolonged.
+import type { CommandResult } from '../../results/command-result.ts';
+import { namespaces } from '../../rows/keys.ts';
+import { encodeKvValue } from '../../rows/kv-row.ts';
+import { reminderKey } from '../../rows/stream-index.ts';
+import type { EndReminder } from '../../rows/stream-index.ts';
+import { streamHeadKey, streamNameProblem, streamPoint, streamPointRow } from '../../rows/stream-keys.ts';
+import { nextRevision, removeRow } from '../base/apply-context.ts';
+import type { ApplyContext } from '../base/apply-context.ts';
+import { coldCheckOfOneRow, readColdSight, writeColdSight } from '../base/cold-sight.ts';
+import type { ColdSight } from '../base/cold-sight.ts';
+import type { CommandSpec } from '../base/command-spec.ts';
+import { numberProblem } from '../base/field-problems.ts';
+import { findHead, livingHead, putHead } from './stream-state.ts';
+
+/** The head and the time of the shard decide, so it may come early, twice, or for an earlier stream of the name. */
+export interface CollectStream extends EndReminder {
+  readonly type: 'collectStream';
+  readonly cold?: ColdSight | undefined;
+}
+
+export const collectStream: CommandSpec<CollectStream> = {
+  number: 29,
+  write(writer, { name, dueMs, cold }) {
+    writeColdSight(writer.text(name).varint(dueMs), cold);
+  },
+  read: (reader) => ({
+    type: 'collectStream',
+    name: reader.text(),
+    dueMs: reader.varint(),
+    cold: readColdSight(reader),
+  }),
+  problem: ({ name, dueMs }) => streamNameProblem(name) ?? numberProblem('dueMs', dueMs),
+  rows: ({ name }) => [streamPointRow(streamHeadKey(name))],
+  routingKeys: ({ name }) => [streamPoint(name)],
+  coldCheck: coldCheckOfOneRow,
+  apply,
+};
+
+function apply(context: ApplyContext, command: CollectStream): CommandResult {
+  const found = findHead(context, command.name, command.cold);
+  if (found === 'lookAgain') return { kind: 'lookAgain' };
+  const before = found.value;
+  if (before === undefined) return { kind: 'nothing' };
+  const revision = nextRevision(context);
+  const tombstone = encodeKvValue({ value: undefined, createRevision: revision, revision, version: 0 });
+  removeRow(context, namespaces.streamByName, reminderKey(command), tombstone);
+  const head = livingHead(context, before) ?? { ...before, isDeleted: true, first: before.next };
+  // A stream that lives on enters the index like a new one, with the end that it has now.
+  putHead(context, command.name, { head, wasLiving: false }, revision);
+  return { kind: 'nothing' };
+}

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, it } from 'vitest';
+import type { StreamSettings } from '../../core/statemachine/rows/stream-head.ts';
+import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
+import { FakeTime } from '../watch/testing/fake-time.ts';
+import { WatchingClient } from '../watch/testing/watching-client.ts';
+import { newWatchService } from '../watch/watches.ts';
+import { collectEndedStreams } from './ended-streams.ts';
+import { PartsJanitor } from './large/parts-janitor.ts';
+import { newStreamService } from './streams.ts';
+
+const options = { timeoutMs: 1, consistency: 'linearizable' } as const;
+const lasting = { contentType: 'a/b', ttlSeconds: undefined, expiresAtMs: undefined, startsClosed: false };
+const messages = [{ headers: [], value: Uint8Array.of(1) }];
+
+function newWorld() {
+  const shards = new FakeShards();
+  const time = new FakeTime();
+  const tools = { ...fakeDependencies(shards), timers: time };
+  const streams = newStreamService(tools);
+  const janitor = new PartsJanitor({ ...tools, onError: (error) => expect.fail(String(error)) });
+  janitor.stop();
+  const client = new WatchingClient();
+  client.connect(newWatchService({ ...tools, clock: time }), { codes: [], keys: [], ranges: [], streams: ['>'] });
+  return {
+    shards,
+    tools,
+    append: async (name: string, settings: Partial<StreamSettings> = {}) =>
+      streams.append(name, { create: { ...lasting, ...settings }, messages }, options),
+    list: async (prefix = '') => (await streams.list({ prefix }, options)).names,
+    watchedAfterRound: async () => {
+      await janitor.round();
+      await time.pass(100);
+      return [...client.known.keys()].sort();
+    },
+  };
+}
+
+it('a stream that has ended leaves lists at once, and watches when it is collected; its numbers go on', async () => {
+  const { shards, append, list, watchedAfterRound } = newWorld();
+  await append('a', { ttlSeconds: 5 });
+  await append('b', { expiresAtMs: shards.nowMs + 5000 });
+  await append('c', { ttlSeconds: Number.MAX_SAFE_INTEGER });
+  expect(await watchedAfterRound()).toEqual(['stream a', 'stream b', 'stream c']);
+  expect(await list('$')).toEqual([]);
+  shards.nowMs += 5000;
+  expect(await list()).toEqual(['c']);
+  expect(await watchedAfterRound()).toEqual(['stream c']);
+  expect(await append('a')).toMatchObject({ first: 2 });
+});
+
+it('a stream that was prolonged, or made anew, stays until its own end', async () => {
+  const { shards, append, list, watchedAfterRound } = newWorld();
+  await append('anew', { ttlSeconds: 1 });
+  await append('used', { ttlSeconds: 5 });
+  shards.nowMs += 4000;
+  for (const name of ['anew', 'used']) await append(name);
+  shards.nowMs += 4000;
+  expect(await list()).toEqual(['anew', 'used']);
+  expect(await watchedAfterRound()).toEqual(['stream anew', 'stream used']);
+  shards.nowMs += 1000;
+  expect(await watchedAfterRound()).toEqual(['stream anew']);
+});
+
+it('a search collects all that have ended, and the next one is one read however many streams are left', async () => {
+  const { shards, tools, append } = newWorld();
+  for (let i = 0; i < 750; i++) await append(`s${i}`, { ttlSeconds: [1, 1000, undefined][i % 3] });
+  shards.nowMs += 1000;
+  await collectEndedStreams(tools, 1);
+  shards.calls.length = 0;
+  await collectEndedStreams(tools, 1);
+  expect(shards.calls).toMatchObject([{ type: 'read', count: 1 }]);
+});
