@@ -103,11 +103,19 @@ test('the links of a creator and streams are followed, too', async () => {
   await expect.poll(() => events(lines.out)).toContainEqual({ event: 'mark', token: expect.any(String) });
   expect(events(lines.out)).toContainEqual(expect.objectContaining({ kind: 'link', id: 'spring' }));
   expect(events(lines.out)).toContainEqual(expect.objectContaining({ kind: 'stream', id: 'news', deleted: true }));
-  const create = { contentType: 'text/plain', ttlSeconds: undefined, expiresAtMs: undefined, startsClosed: false };
+  const expiresAt = '2100-01-01T00:00:00.001Z';
+  const create = {
+    contentType: 'text/plain',
+    ttlSeconds: undefined,
+    expiresAtMs: Date.parse(expiresAt),
+    startsClosed: false,
+  };
   await grpc.streams.append('news', { create, messages: [{ headers: [], value: utf8('one') }] }, now);
-  const value = { firstNumber: 1, nextNumber: 2, isClosed: false };
+  const value = { firstNumber: 1, nextNumber: 2, isClosed: false, expiresAt };
   await expect.poll(() => events(lines.out)).toContainEqual(expect.objectContaining({ id: 'news', value }));
-  await expect.poll(() => texts.out).toContainEqual(expect.stringContaining('stream news  next message 2'));
+  await expect
+    .poll(() => texts.out)
+    .toContainEqual(expect.stringContaining(`stream news  next message 2, until ${expiresAt}`));
   await texts.stop();
   await lines.stop();
 });

@@ -46,8 +46,9 @@ function changeJson({ change, revision }: Change): Readonly<Record<string, unkno
   }
 }
 
-function streamJson({ firstNumber, nextNumber, isClosed }: StreamState): Readonly<Record<string, unknown>> {
-  return { firstNumber: Number(firstNumber), nextNumber: Number(nextNumber), isClosed };
+function streamJson({ firstNumber, nextNumber, isClosed, expireTime }: StreamState): Readonly<Record<string, unknown>> {
+  const end = expireTime === undefined ? {} : { expiresAt: new Date(timestampMs(expireTime)).toISOString() };
+  return { firstNumber: Number(firstNumber), nextNumber: Number(nextNumber), isClosed, ...end };
 }
 
 function linkJson(link: Link): Readonly<Record<string, unknown>> {
@@ -85,12 +86,15 @@ function changeText({ change }: Change): string {
 }
 
 function linkText({ url, disabled, expireTime }: Link): string {
-  const expiry = expireTime === undefined ? [] : [`until ${new Date(timestampMs(expireTime)).toISOString()}`];
-  return [visibleText(url), ...(disabled ? ['disabled'] : []), ...expiry].join(', ');
+  return [visibleText(url), ...(disabled ? ['disabled'] : []), ...expiryTexts(expireTime)].join(', ');
 }
 
-function streamText({ nextNumber, isClosed }: StreamState): string {
-  return `next message ${nextNumber}${isClosed ? ', closed' : ''}`;
+function streamText({ nextNumber, isClosed, expireTime }: StreamState): string {
+  return [`next message ${nextNumber}`, ...(isClosed ? ['closed'] : []), ...expiryTexts(expireTime)].join(', ');
+}
+
+function expiryTexts(time: Link['expireTime']): readonly string[] {
+  return time === undefined ? [] : [`until ${new Date(timestampMs(time)).toISOString()}`];
 }
 
 function shortened(text: string): string {

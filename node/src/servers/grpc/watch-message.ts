@@ -9,6 +9,7 @@ import type { Interest } from '../../services/watch/interest.ts';
 import type { WatchEvent } from '../../services/watch/watch.ts';
 import { linkMessage } from './link-message.ts';
 import { rowMessage } from './row-message.ts';
+import { timestampOf } from './values.ts';
 
 type EventMessage = WatchResponse['event'];
 
@@ -65,10 +66,11 @@ function stateOf(change: Change): ChangeMessage['change'] {
     return { case: 'link', value: linkMessage(change.link) };
   }
   if (change.kind === 'stream') {
-    const { name, head } = change;
+    const { name, head, endMs } = change;
     if (head === undefined) return { case: 'deletedStream', value: name };
     const numbers = { firstNumber: BigInt(head.first), nextNumber: BigInt(head.next) };
-    return { case: 'stream', value: create(StreamStateSchema, { name, ...numbers, isClosed: head.isClosed }) };
+    const end = endMs === undefined ? {} : { expireTime: timestampOf(endMs) };
+    return { case: 'stream', value: create(StreamStateSchema, { name, ...numbers, ...end, isClosed: head.isClosed }) };
   }
   if (change.row === undefined) return { case: 'deletedKey', value: change.key };
   return { case: 'row', value: rowMessage(change.row) };

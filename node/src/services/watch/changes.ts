@@ -8,6 +8,7 @@ import { namespaces } from '../../core/statemachine/rows/keys.ts';
 import type { PointRow } from '../../core/statemachine/rows/keys.ts';
 import type { Link } from '../../core/statemachine/rows/link-in-answers.ts';
 import type { StreamHead } from '../../core/statemachine/rows/stream-head.ts';
+import { foreseenEndMs } from '../../core/statemachine/rows/stream-index.ts';
 import { nameOfHead } from '../../core/statemachine/rows/stream-keys.ts';
 
 export type Change =
@@ -18,6 +19,8 @@ export type Change =
       readonly kind: 'stream';
       readonly name: string;
       readonly head: StreamHead | undefined;
+      /** When it ends, unless a use prolongs it. */
+      readonly endMs?: number | undefined;
       readonly revision: Revision;
     };
 
@@ -43,7 +46,8 @@ export function changeOf({ namespace, suffix }: PointRow, result: ReadResult | u
   }
   if (namespace === namespaces.stream) {
     const head = result?.kind === 'streamRead' ? result.head : undefined;
-    return { kind: 'stream', name: defined(nameOfHead(suffix), 'name of a stream'), head, revision };
+    const endMs = head && foreseenEndMs(head);
+    return { kind: 'stream', name: defined(nameOfHead(suffix), 'name of a stream'), head, endMs, revision };
   }
   const row = result?.kind === 'kv' ? result.row : undefined;
   return { kind: 'key', key: suffix, row, revision: row?.revision ?? revision };

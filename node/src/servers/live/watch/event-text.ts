@@ -6,6 +6,7 @@ import type { Change } from '../../../services/watch/changes.ts';
 import { nowhere } from '../../../services/watch/watch-token.ts';
 import type { WatchEvent } from '../../../services/watch/watch.ts';
 import { linkJson } from '../../http/link-json.ts';
+import { formatTimestamp } from '../../http/timestamp.ts';
 
 const pieceMaxBytes = 64 * 1024;
 
@@ -79,7 +80,8 @@ function textOfChange(change: Change): Buffer {
 function changeJson(change: Change): Readonly<Record<string, unknown>> {
   const { kind, revision } = change;
   if (kind === 'link') return { kind, id: change.code, ...valueOf(change.link && linkJson(change.link)), revision };
-  if (kind === 'stream') return { kind, id: change.name, ...valueOf(change.head && streamJson(change.head)), revision };
+  if (kind === 'stream')
+    return { kind, id: change.name, ...valueOf(change.head && streamJson(change.head, change.endMs)), revision };
   const state = change.row === undefined ? { deleted: true } : bytesField('value', change.row.value);
   return { kind, ...bytesField('id', change.key), ...state, revision };
 }
@@ -88,9 +90,10 @@ function valueOf(value: object | undefined): object {
   return value === undefined ? { deleted: true } : { value };
 }
 
-/** How far a stream has come. */
-function streamJson({ first, next, isClosed }: StreamHead): object {
-  return { firstNumber: first, nextNumber: next, isClosed };
+/** How far a stream has come, and when it ends. */
+function streamJson(head: StreamHead, endMs: number | undefined): object {
+  const end = endMs === undefined ? {} : { expiresAt: formatTimestamp(endMs) };
+  return { firstNumber: head.first, nextNumber: head.next, isClosed: head.isClosed, ...end };
 }
 
 /** A field with text; where the bytes are no UTF-8, `<name>Base64`. */

@@ -74,12 +74,18 @@ describe('the events of a watch', () => {
 
 it('links of a creator, and streams by a pattern of their names, are told too', async () => {
   await live.links.create({ code: 'a', url: 'https://example.com/', creatorId: 'ann b' }, now);
-  const create = { contentType: 'text/plain', ttlSeconds: undefined, expiresAtMs: undefined, startsClosed: false };
+  const expiresAt = '2100-01-01T00:00:00.001Z';
+  const create = {
+    contentType: 'text/plain',
+    ttlSeconds: undefined,
+    expiresAtMs: Date.parse(expiresAt),
+    startsClosed: false,
+  };
   await live.streams.append('news.x', { messages: [{ headers: [], value: utf8('1') }], create }, now);
   using reader = await live.watch('creatorId=ann+b&stream=news.*');
   const told = (await reader.untilMark()).map(({ data }) => data);
   expect(told).toContainEqual(expect.objectContaining({ kind: 'link', id: 'a' }));
-  const value = { firstNumber: expect.any(Number), nextNumber: expect.any(Number), isClosed: false };
+  const value = { firstNumber: expect.any(Number), nextNumber: expect.any(Number), isClosed: false, expiresAt };
   expect(told).toContainEqual({ kind: 'stream', id: 'news.x', value, revision: expect.any(Number) });
 });
 
