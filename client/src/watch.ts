@@ -10,6 +10,8 @@ export interface StreamState {
   readonly firstNumber: number;
   readonly nextNumber: number;
   readonly isClosed: boolean;
+  /** When the stream ends unless a use prolongs it, as in RFC 3339; missing: never. */
+  readonly expiresAt?: string;
 }
 
 /** How a link, key or stream is now. */
