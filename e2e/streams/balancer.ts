@@ -34,7 +34,8 @@ export class Balancer implements AsyncDisposable {
   /** Resolves when all nodes take streams. */
   static async open(nodes: readonly string[]): Promise<Balancer> {
     await streamsReady(nodes);
-    const server = createServer();
+    // Clients close idle connections: after a test has kept this process busy, a time-out here would meet the next request.
+    const server = createServer({ keepAliveTimeout: 0 });
     server.listen(0, '127.0.0.1');
     await once(server, 'listening');
     return new Balancer(server, nodes);
