@@ -31,7 +31,6 @@ export async function benchStreams(plan: BenchPlan, processes: Processes): Promi
   const ours: DevCluster = { ...started, nodes: [leader, ...others] };
   const target = appendTarget(ours, 'bench', value);
   await untilStreamsWork(target);
-  const followed: Comparison = await compareFollowers(plan, ours);
   const peer = await startPeer(plan, processes);
   const targets = [target, ...(peer === undefined ? [] : [peer])];
   const load = { warmUpMs: plan.warmUpMs, measureMs: plan.measureMs };
@@ -52,6 +51,7 @@ export async function benchStreams(plan: BenchPlan, processes: Processes): Promi
       aim: aims[clients],
     });
   }
+  const followed = await compareFollowers(plan, ours);
   await processes.stopAll();
   return [...comparisons, followed];
 }
