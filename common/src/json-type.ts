@@ -2,6 +2,8 @@
 // Tells which content types mean JSON values, and whether messages are such.
 
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+/** What a JSON text may begin with (RFC 8259). Most other messages are told by it, without the cost of an exception. */
+const firstBytes = new Set(new TextEncoder().encode(' \t\n\r{["-0123456789tfn'));
 
 /** Returns whether messages of this content type are JSON values. */
 export function isJson(contentType: string): boolean {
@@ -10,6 +12,7 @@ export function isJson(contentType: string): boolean {
 
 export function areJsonValues(messages: readonly { readonly value: Uint8Array }[]): boolean {
   return messages.every(({ value }) => {
+    if (!firstBytes.has(value[0] ?? 0)) return false;
     try {
       JSON.parse(decoder.decode(value));
       return true;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Creates the services behind the APIs, and connects them with the other threads.
-import { createHash } from 'node:crypto';
+import { createHash, hash } from 'node:crypto';
 import type { MessagePort } from 'node:worker_threads';
 import { attachReader } from '../adapters/rocksdb/rocks-kv-engine.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
@@ -91,7 +91,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     shards,
     clock: systemClock,
     random,
-    sha256: (bytes: Uint8Array): Uint8Array => createHash('sha256').update(bytes).digest(),
+    sha256: (bytes: Uint8Array): Uint8Array => hash('sha256', bytes, 'buffer'),
     streamMaxBytes: config.streams.maxBytes,
   };
   const followed = { ...dependencies, timers: systemTimers };

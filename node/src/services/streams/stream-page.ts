@@ -32,7 +32,7 @@ export function pageOf(
       const number = first + i;
       if (number < from || number < head.first || number >= head.next) continue;
       if (message === undefined) continue;
-      messages.push({ ...message, number, timeMs });
+      messages.push({ headers: message.headers, value: message.value, parts: message.parts, number, timeMs });
       // Its value is read apart, and nobody gets two of them in one answer.
       if (message.parts !== undefined) return { head, messages, next: number + 1, isAtEnd: number + 1 >= head.next };
     }

@@ -63,6 +63,8 @@ const deleted = 1;
 const closed = 2;
 const startsClosed = 4;
 const rewindsMax = 8;
+/** Each append writes all marks again. */
+const markWriter = new ByteWriter();
 
 /** Fields that may be missing: never change a number, never use one again. A program passes over those that it does not know. */
 const tags = {
@@ -98,7 +100,7 @@ export function encodeStreamHead(head: StreamHead): Uint8Array {
   if (retention.seconds !== undefined) tagged(tags.keptSeconds, number(retention.seconds));
   if (retention.bytes !== undefined) tagged(tags.keptBytes, number(retention.bytes));
   for (const mark of head.marks)
-    tagged(tags.mark, new ByteWriter().varint(mark.number).varint(mark.timeMs).varint(mark.bytes).finish());
+    tagged(tags.mark, markWriter.clear().varint(mark.number).varint(mark.timeMs).varint(mark.bytes).view());
   if (head.partsOf !== undefined)
     tagged(tags.partsOf, new ByteWriter().text(head.partsOf.stream).varint(head.partsOf.number).finish());
   if (head.deletions !== undefined) tagged(tags.deletions, encodeDeletions(head.deletions));
@@ -111,13 +113,11 @@ export function decodeStreamHead(bytes: Uint8Array): StreamHead {
   expectVersion(reader, formatVersion, 'head of a stream');
   const flags = reader.uint8();
   if (flags > (deleted | closed | startsClosed)) throw new DecodeError(`head of a stream with unknown flags ${flags}`);
-  const fixed = {
-    incarnation: reader.varint(),
-    lineage: reader.varint(),
-    first: reader.varint(),
-    next: reader.varint(),
-    usedMs: reader.varint(),
-  };
+  const incarnation = reader.varint();
+  const lineage = reader.varint();
+  const first = reader.varint();
+  const next = reader.varint();
+  const usedMs = reader.varint();
   const contentType = reader.text();
   const found = new Map<number, Uint8Array>();
   const rewinds: Rewind[] = [];
@@ -140,7 +140,11 @@ export function decodeStreamHead(bytes: Uint8Array): StreamHead {
   const deletions = found.get(tags.deletions);
   const owner = found.get(tags.partsOf);
   return {
-    ...fixed,
+    incarnation,
+    lineage,
+    first,
+    next,
+    usedMs,
     settings: {
       contentType,
       ttlSeconds: number(tags.ttlSeconds),
@@ -204,5 +208,6 @@ export function streamEndMs({ settings, usedMs }: StreamHead): number | undefine
  */
 export function headAt(head: StreamHead | undefined, timeMs: number): StreamHead | undefined {
   if (head === undefined || head.isDeleted || (streamEndMs(head) ?? Infinity) <= timeMs) return undefined;
-  return { ...head, first: firstKept(head, timeMs) };
+  const first = firstKept(head, timeMs);
+  return first === head.first ? head : { ...head, first };
 }

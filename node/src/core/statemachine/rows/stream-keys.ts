@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds the keys of the rows of streams, and decides which names are valid and where a stream lies.
-import { concatBytes, utf8 } from '@shortlink/common/bytes.ts';
+import { concatBytes, emptyBytes, newBytes, utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { getUint64, namespaces, setUint64 } from './keys.ts';
 import type { PointRow } from './keys.ts';
@@ -30,6 +30,31 @@ function tagOf(name: string): string | undefined {
 
 /** Returns the routing key of a stream. Without `{…}` it is the beginning of a hash of the name, so that streams are spread evenly. */
 export function streamPoint(name: string): Uint8Array {
+  return placeOf(name).point;
+}
+
+interface Place {
+  readonly point: Uint8Array;
+  /** What the keys of all rows of the stream begin with. */
+  readonly prefix: Uint8Array;
+}
+
+/** One append asks for the place of its stream several times, and the hash is slow. */
+const recentPlaces = new Map<string, Place>();
+const recentPlacesMax = 256;
+
+function placeOf(name: string): Place {
+  let place = recentPlaces.get(name);
+  if (place === undefined) {
+    const point = pointOf(name).slice();
+    place = { point, prefix: concatBytes(point, Uint8Array.of(0), utf8(name), Uint8Array.of(0)).slice() };
+    if (recentPlaces.size >= recentPlacesMax) recentPlaces.clear();
+    recentPlaces.set(name, place);
+  }
+  return place;
+}
+
+function pointOf(name: string): Uint8Array {
   const tag = tagOf(name);
   if (tag !== undefined) return utf8(tag);
   // FNV-1a with 64 bits, of which 40 are used. Its high bits hardly differ between names like `a.1` and `a.2`, so they are mixed.
@@ -42,12 +67,16 @@ export function streamPoint(name: string): Uint8Array {
 }
 
 function rowSuffix(name: string, kind: number, rest: Uint8Array): Uint8Array {
-  const zero = Uint8Array.of(0);
-  return concatBytes(streamPoint(name), zero, utf8(name), Uint8Array.of(0, kind), rest);
+  const { prefix } = placeOf(name);
+  const suffix = newBytes(prefix.length + 1 + rest.length);
+  suffix.set(prefix);
+  suffix[prefix.length] = kind;
+  suffix.set(rest, prefix.length + 1);
+  return suffix;
 }
 
 export function streamHeadKey(name: string): Uint8Array {
-  return rowSuffix(name, rowKinds.head, new Uint8Array(0));
+  return rowSuffix(name, rowKinds.head, emptyBytes);
 }
 
 /** Returns the key of the batch whose first message has this number. */

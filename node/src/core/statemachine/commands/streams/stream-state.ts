@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds and writes the rows of a stream while a command is applied.
+import { utf8 } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import type { StreamResult, StreamVerdict } from '../../results/stream-result.ts';
 import { namespaces } from '../../rows/keys.ts';
@@ -51,12 +52,11 @@ export function putHead(
 ): void {
   putStreamRow(context, streamHeadKey(name), encodeStreamHead(head), revision);
   const entry = { createRevision: revision, revision };
-  const key = new TextEncoder().encode(name);
   if (head.isDeleted) {
     // The index leads to the parts that must still be freed.
     if (isPartsName(name)) return;
     const tombstone = encodeKvValue({ ...entry, value: undefined, version: 0 });
-    removeRow(context, namespaces.streamByName, key, tombstone);
+    removeRow(context, namespaces.streamByName, utf8(name), tombstone);
   } else if (!wasLiving) {
     for (const row of indexRowsOf(name, head))
       putRow(context, namespaces.streamByName, row.key, encodeKvValue({ ...entry, value: row.value, version: 1 }));
