@@ -7,7 +7,7 @@ import { KindLab } from './kind-lab.ts';
 import { addCounts, failedTests, noCounts, parseVitestReport } from './report.ts';
 import type { Counts } from './report.ts';
 
-const patienceMs = 40 * 60_000;
+const patienceMs = 55 * 60_000;
 const scenariosLimitMs = 25 * 60_000;
 /** Each has a kind cluster of its own, one after the other. */
 const projects = ['kubernetes', 'kubernetes-plain'] as const;

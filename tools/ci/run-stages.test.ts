@@ -164,3 +164,12 @@ function isRunning(pid: number): boolean {
   const stat = `/proc/${pid}/stat`;
   return !existsSync(stat) || !/\) Z /.test(readFileSync(stat, 'utf8'));
 }
+
+test('a stage that runs ahead works beside earlier ones, and is printed and counted in its place', async () => {
+  const sign = JSON.stringify(join(folder, 'ahead'));
+  const waits = `while (!require('fs').existsSync(${sign})); console.log('first: 1 passed, 0 failed')`;
+  const ahead = `console.log('second: 2 passed, 1 failed'); require('fs').writeFileSync(${sign}, '')`;
+  const { text, lastLine, exitCode } = await run(stage(waits), { ...stage(ahead), runsAhead: true });
+  expect(text).toMatch(/first: .*\n\n==> stage\nsecond: /);
+  expect([lastLine, exitCode]).toEqual(['tests: 3 passed, 1 failed, 0 skipped', 1]);
+});

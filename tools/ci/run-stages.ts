@@ -13,9 +13,10 @@ export interface Outcome {
 export async function runStages(stages: readonly Stage[], write: (text: string) => void): Promise<Outcome> {
   const results: StageResult[] = [];
   for (const { begin, skip } of stages) if (skip === undefined) begin?.();
+  const ahead = runAhead(stages);
   for (const stage of stages) {
     write(`\n==> ${stage.name}\n`);
-    results.push(await runStage(stage, write));
+    results.push(await (ahead.get(stage)?.(write) ?? runStage(stage, write)));
   }
   write(`\n${results.map(summaryLine).join('\n')}\n`);
   // The failures come last, because CI keeps the end of the output.
@@ -25,6 +26,27 @@ export async function runStages(stages: readonly Stage[], write: (text: string) 
   const total = `tests: ${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped\n`;
   write(`\n${total}`);
   return { total, exitCode: failed ? 1 : 0 };
+}
+
+/** Writes what a stage has printed so far and what it still prints, and resolves at its end. */
+type Join = (write: (text: string) => void) => Promise<StageResult>;
+
+/** Starts the stages that run ahead, one after the other. */
+function runAhead(stages: readonly Stage[]): ReadonlyMap<Stage, Join> {
+  const joins = new Map<Stage, Join>();
+  let before: Promise<unknown> = Promise.resolve();
+  for (const stage of stages.filter(({ runsAhead }) => runsAhead === true)) {
+    const printed: string[] = [];
+    let print = (text: string): void => void printed.push(text);
+    const result = before.then(async () => runStage(stage, (text) => print(text)));
+    before = result;
+    joins.set(stage, async (write) => {
+      write(printed.join(''));
+      print = write;
+      return result;
+    });
+  }
+  return joins;
 }
 
 function summaryLine(result: StageResult): string {

@@ -30,6 +30,8 @@ export interface Stage {
   readonly timeoutMs: number;
   /** Called at the start of a run that includes this stage. It starts slow preparations in the background. */
   readonly begin?: (() => void) | undefined;
+  /** True for a stage that needs one core and no real time: it runs beside the stages before it, and is reported in its place. */
+  readonly runsAhead?: boolean | undefined;
   /** The reason why the stage cannot run here, if there is one. The stage then counts as one skipped test. */
   readonly skip?: string | undefined;
 }

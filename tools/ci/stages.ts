@@ -40,7 +40,12 @@ function runner(
   return { name, command: [node, ...command], report: { kind }, timeoutMs: 10 * minuteMs };
 }
 
-/** The stages of `make verify`. They take seconds, start no nodes, and do not change the repository. */
+/** Vitest leaves one core free, which the simulator takes. */
+function simulator(name: string, args: readonly string[], kind: 'seeds' | 'mutants'): Stage {
+  return { ...runner(name, ['node/sim/main.ts', ...args], kind), runsAhead: true, timeoutMs: 20 * minuteMs };
+}
+
+/** The stages of `make verify`. They start no nodes, and do not change the repository. */
 export function verifyStages(): Stage[] {
   return [
     check('format', [bin('oxfmt'), '--check', '.']),
@@ -51,7 +56,7 @@ export function verifyStages(): Stage[] {
     check('generated files', [node, 'tools/gen/main.ts', '--check']),
     check('unused code', [node, bin('knip')]),
     // CI may compile a Kubernetes at the same time.
-    vitest('unit', 20 * minuteMs),
+    vitest('unit', 35 * minuteMs),
   ];
 }
 
@@ -86,10 +91,10 @@ export function testStages(): Stage[] {
     runner('conformance raft', [raftRunner, 'node/src/core/raft/testdata']),
     whenPresent(etcdScripts, runner('conformance etcd-raft', [raftRunner, etcdScripts])),
     whenPresent(histories, runner('conformance histories', ['e2e/checkers/main.ts', histories], 'verdicts')),
-    runner('sim', ['node/sim/main.ts', '--seeds', '1..40', '--seconds', '60'], 'seeds'),
+    simulator('sim', ['--seeds', '1..40', '--seconds', '60'], 'seeds'),
     // Long runs reach every branch that matters. One that none took any more fails the stage.
-    runner('sim production', ['node/sim/main.ts', '--seeds', '1..40', '--production', '--marks'], 'seeds'),
-    runner('sim mutants', ['node/sim/main.ts', 'mutants'], 'mutants'),
+    simulator('sim production', ['--seeds', '1..40', '--production', '--marks'], 'seeds'),
+    simulator('sim mutants', ['mutants'], 'mutants'),
     vitest('charts', 20 * minuteMs),
     // The first run builds the servers.
     whenPresent(s3Servers, vitest('object-store', 45 * minuteMs)),
