@@ -161,7 +161,7 @@ class GrpcTransport implements Peers {
   flush(): Promise<void> | undefined {
     if (this.#unflushed.size === 0) return undefined;
     let passes = 0;
-    for (const link of this.#unflushed) passes = Math.max(passes, link.pendingMessages);
+    for (const link of this.#unflushed) passes = Math.max(passes, link.takeUnflushed());
     this.#unflushed.clear();
     return passEventLoop(Math.min(passes, flushMaxPasses));
   }

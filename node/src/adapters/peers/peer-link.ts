@@ -14,6 +14,7 @@ export class PeerLink {
   readonly #hangUp: (reason: string) => void;
   #pendingBytes = 0;
   #pendingMessages = 0;
+  #unflushed = 0;
   #closed = false;
 
   /** @param hangUp ends the stream with a reason for the peer, and removes it from the LinkTable */
@@ -28,20 +29,26 @@ export class PeerLink {
     return this.#pendingBytes;
   }
 
-  /** The messages that these bytes belong to. */
-  get pendingMessages(): number {
-    return this.#pendingMessages;
-  }
-
   write(part: Buffer): void {
     if (this.#closed) return;
     this.#pendingBytes += part.length;
     this.#pendingMessages++;
+    this.#unflushed++;
     this.#stream.write(part, () => {
       if (this.#closed) return;
       this.#pendingBytes -= part.length;
       this.#pendingMessages--;
     });
+  }
+
+  /**
+   * Returns how many of the messages since the last call have not left yet. Older ones do not count: they have had their time, and
+   * a peer that takes nothing must not slow down every turn.
+   */
+  takeUnflushed(): number {
+    const count = Math.min(this.#unflushed, this.#pendingMessages);
+    this.#unflushed = 0;
+    return count;
   }
 
   /** Ends the stream and tells the peer the reason. */

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, it } from 'vitest';
+import { PeerLink } from './peer-link.ts';
+
+function newLink() {
+  const waiting: (() => void)[] = [];
+  const link = new PeerLink('b', { write: (_, written) => waiting.push(written) > 0 }, () => {});
+  return { link, send: () => link.write(Buffer.of(1)), leaveOne: () => waiting.shift()?.() };
+}
+
+it('a flush does not wait for messages that have left', () => {
+  const { link, send, leaveOne } = newLink();
+  send();
+  send();
+  leaveOne();
+  expect(link.takeUnflushed()).toBe(1);
+});
+
+it('a peer that takes nothing makes a flush wait no longer than one that keeps up', () => {
+  const { link, send } = newLink();
+  for (let turn = 0; turn < 10; turn++) {
+    send();
+    expect(link.takeUnflushed()).toBe(1);
+  }
+});
