@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the messages of a stream, and lists streams by their names.
+// Reads the messages of a stream.
 import { defined } from '@shortlink/common/assert.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { namespaces, shardStateKey } from '../rows/keys.ts';
@@ -7,11 +7,12 @@ import { decodeKvValue } from '../rows/kv-row.ts';
 import { countOfMessages, messagesOf } from '../rows/stream-batch.ts';
 import { decodeStreamHead, headAt } from '../rows/stream-head.ts';
 import { batchNumberOf, streamBatchKey, streamHeadKey } from '../rows/stream-keys.ts';
-import { hotScan } from '../state/generations.ts';
+import { hotScan, mergePages } from '../state/generations.ts';
 import type { HotPage, HotScan } from '../state/generations.ts';
 import { decodeShardState } from '../state/shard-state.ts';
+import type { StateRow } from '../state/state-reader.ts';
 import type { BatchRow, ReadOp, ReadResult } from './reads.ts';
-import { getRow, scanRows } from './tiers.ts';
+import { getRow, scanKnownRows } from './tiers.ts';
 import type { Tiers } from './tiers.ts';
 
 const pageMaxRows = 1000;
@@ -39,7 +40,7 @@ export function readStream(
   const { batches, more } =
     isHot || tiers.cold === undefined
       ? hot
-      : batchesFrom((scan) => scanRows(tiers, namespaces.stream, scan), name, start, limit);
+      : batchesFrom((scan) => scanKnownRows(tiers, namespaces.stream, scan), name, start, limit);
   return { kind: 'streamRead', head, batches, more };
 }
 
@@ -47,22 +48,27 @@ function shardTimeMs({ reader, scope }: Tiers): number {
   return decodeShardState(defined(reader.get(shardStateKey(scope)), 'state of the shard')).timeMs;
 }
 
+/** Undefined: the chunks have not answered yet, and the read is executed again when they have. */
+type ScanPage = (scan: HotScan) => HotPage | undefined;
+
 interface Batches {
   readonly batches: BatchRow[];
   readonly more: boolean;
 }
 
 function batchesFrom(
-  scanPage: (scan: HotScan) => HotPage,
+  scanPage: ScanPage,
   name: string,
   start: number,
   limit: Pick<HotScan, 'limit' | 'maxBytes'>,
 ): Batches {
-  const before = { gte: streamBatchKey(name, 0), lt: streamBatchKey(name, start + 1), reverse: true };
-  const [own] = scanPage({ ...before, limit: 1, maxBytes: 1 }).rows;
-  // The last batch before a number may end before it: a message of an older one was deleted, or numbers were left out.
-  const gte = own !== undefined && endOf(own) > start ? own.key : streamBatchKey(name, start);
-  const { rows, more } = scanPage({ gte, lt: streamBatchKey(name, Number.MAX_SAFE_INTEGER), ...limit });
+  const scan = { gte: streamBatchKey(name, start), lt: streamBatchKey(name, Number.MAX_SAFE_INTEGER), ...limit };
+  const page = scanPage(scan);
+  if (page === undefined) return { batches: [], more: false };
+  const [first] = page.rows;
+  // Readers mostly stand between two batches, and need no second scan.
+  const own = first && batchNumberOf(first.key) === start ? undefined : batchAround(scanPage, name, start);
+  const { rows, more } = own === undefined ? page : mergePages([{ rows: [own], more: false }, page], scan);
   const batches = rows.flatMap(({ key, value }): BatchRow[] => {
     const batch = decodeKvValue(value).value;
     return batch === undefined ? [] : [{ number: batchNumberOf(key), batch }];
@@ -70,7 +76,14 @@ function batchesFrom(
   return { batches, more };
 }
 
-function endOf({ key, value }: { readonly key: Uint8Array; readonly value: Uint8Array }): number {
+/** Returns the batch that begins before a message and has it. There is none when it was freed, or numbers were left out. */
+function batchAround(scanPage: ScanPage, name: string, number: number): StateRow | undefined {
+  const before = { gte: streamBatchKey(name, 0), lt: streamBatchKey(name, number), reverse: true };
+  const row = scanPage({ ...before, limit: 1, maxBytes: 1 })?.rows[0];
+  return row !== undefined && endOf(row) > number ? row : undefined;
+}
+
+function endOf({ key, value }: StateRow): number {
   const batch = decodeKvValue(value).value;
   return batch === undefined ? 0 : batchNumberOf(key) + countOfMessages(messagesOf(batch));
 }

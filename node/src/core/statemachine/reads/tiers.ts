@@ -34,8 +34,12 @@ export function getRows(
  * mislead.
  */
 export function scanRows(tiers: Tiers, namespace: Namespace, scan: HotScan): HotPage {
-  const hot = hotScan(tiers, namespace, scan);
-  if (tiers.cold === undefined) return hot;
+  return scanKnownRows(tiers, namespace, scan) ?? emptyPage;
+}
+
+/** Does the same as `scanRows`, but returns undefined while the page of the chunks is missing. */
+export function scanKnownRows(tiers: Tiers, namespace: Namespace, scan: HotScan): HotPage | undefined {
+  if (tiers.cold === undefined) return hotScan(tiers, namespace, scan);
   const cold = tiers.cold.page(namespace, scan);
-  return cold === undefined ? emptyPage : mergePages([hot, cold], scan);
+  return cold && mergePages([hotScan(tiers, namespace, scan), cold], scan);
 }

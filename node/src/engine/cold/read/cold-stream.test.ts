@@ -45,7 +45,7 @@ class ChunkRequests implements ObjectFaults {
   }
 }
 
-it('opening one of many idle streams costs two look-ups and one ranged read, and one more where its chunk was not open', async () => {
+it('opening one of many idle streams costs one look-up and one range, in one request to the object store, and one more where its chunk was not open', async () => {
   const faults = new ChunkRequests();
   const chunks = await ChunkCluster.start({ nodes: 3, sealAfterBytes: 30_000, faults });
   const [engine, node] = [engineAt(chunks.cluster, 0), defined(chunks.nodes[0], 'node')];
@@ -54,24 +54,24 @@ it('opening one of many idle streams costs two look-ups and one ranged read, and
   await chunks.until('rest', () => node.driver.watch.latest[0]?.view.generations.length === 1);
   // Without the copies on the nodes, only the object store has the rows.
   for (const { files } of chunks.nodes) for (const name of files.files.keys()) await files.remove(name);
-  let queries = 0;
+  let needs: string[] = [];
   chunks.cluster.coldTiersByNode.set(0, {
     query: async (query, timeoutMs) => {
-      queries++;
+      needs.push(...query.needs.map(({ kind }) => kind));
       return node.cold.query(query, timeoutMs);
     },
   });
   const open = async (name: string) => {
-    queries = 0;
+    needs = [];
     faults.seen.length = 0;
     const result = await readOne(chunks.cluster, engine, { type: 'stream', name, from: 1, maxBytes: 1000 });
     expect(result).toMatchObject({ kind: 'streamRead', head: { next: 2 } });
-    return { queries, requests: [...faults.seen] };
+    return { needs, requests: [...faults.seen] };
   };
   // The end of the chunk has its index and filter, and is kept in memory from then on. Head and message lie in one block.
-  expect(await open('idle0')).toEqual({ queries: 2, requests: ['getRange', 'getRange'] });
+  expect(await open('idle0')).toEqual({ needs: ['row', 'page'], requests: ['getRange', 'getRange'] });
   const others: Awaited<ReturnType<typeof open>>[] = [];
   for (let i = 1; i < streams / 2; i++) others.push(await open(`idle${i}`));
-  expect(others.every((one) => one.queries === 2)).toBe(true);
+  for (const one of others) expect(one.needs).toEqual(['row', 'page']);
   expect(Math.max(...others.map(({ requests }) => requests.length))).toBe(1);
 });
