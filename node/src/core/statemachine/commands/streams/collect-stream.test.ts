@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, it } from 'vitest';
+import { generationKey, namespaces } from '../../rows/keys.ts';
 import { remindersPrefix } from '../../rows/stream-index.ts';
+import { streamHeadKey } from '../../rows/stream-keys.ts';
 import { emptyConfState, initialShardState } from '../../state/shard-state.ts';
 import { retireOldest } from '../../testing/lifecycle.ts';
 import { appendStream } from '../../testing/stream-commands.ts';
@@ -23,4 +25,14 @@ it('collects a stream whose rows are all in chunks, but not before the time of t
   expect(shard.apply(collect)).toEqual({ kind: 'lookAgain' });
   shard.apply(shard.coldChecked(collect));
   for (const prefix of ['', remindersPrefix]) expect(list(prefix, 0)).toMatchObject({ names: [] });
+});
+
+it('removes a reminder whose stream has no head, so that it is not due for ever', () => {
+  const shard = new TestShard();
+  const create = { contentType: 'a/b', ttlSeconds: undefined, expiresAtMs: 5000, startsClosed: false };
+  shard.apply(appendStream('a', ['x'], { create }));
+  shard.memory.delete(generationKey(namespaces.stream, shard.scope, 1, streamHeadKey('a')));
+  shard.timeMs = 5000;
+  shard.apply({ type: 'collectStream', name: 'a', dueMs: 5000 });
+  expect(shard.read({ type: 'streams', prefix: remindersPrefix, after: '', limit: 9 })).toMatchObject({ names: [] });
 });

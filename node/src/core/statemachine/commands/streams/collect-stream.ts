@@ -41,11 +41,11 @@ export const collectStream: CommandSpec<CollectStream> = {
 function apply(context: ApplyContext, command: CollectStream): CommandResult {
   const found = findHead(context, command.name, command.cold);
   if (found === 'lookAgain') return { kind: 'lookAgain' };
-  const before = found.value;
-  if (before === undefined) return { kind: 'nothing' };
   const revision = nextRevision(context);
   const tombstone = encodeKvValue({ value: undefined, createRevision: revision, revision, version: 0 });
   removeRow(context, namespaces.streamByName, reminderKey(command), tombstone);
+  const before = found.value;
+  if (before === undefined) return { kind: 'nothing' };
   const head = livingHead(context, before) ?? { ...before, isDeleted: true, first: before.next };
   // A stream that lives on enters the index like a new one, with the end that it has now.
   putHead(context, command.name, { head, wasLiving: false }, revision);
