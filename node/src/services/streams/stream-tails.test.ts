@@ -106,3 +106,14 @@ it('a reader of a quiet stream learns that messages have passed their age', asyn
   expect((await followed.read(2))?.head.first).toBe(2);
   followed.close();
 });
+
+it('the readers of a quiet stream with a limit of age share what is read for them', async () => {
+  await append('a');
+  const retention = { messages: undefined, seconds: 60, bytes: undefined };
+  await streams.change('news', { action: 'keep', retention }, { timeoutMs: 1000 });
+  for (let i = 0; i < 100; i++) follow([]).catch(() => {});
+  await time.pass(1000);
+  const reads = shards.calls.length;
+  await time.pass(20_000);
+  expect(shards.calls.length - reads).toBeLessThanOrEqual(40);
+});

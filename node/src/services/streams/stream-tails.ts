@@ -40,6 +40,8 @@ const pagesMax = 8;
  */
 const pauseMsPerReader = 2;
 const pauseMaxMs = 80;
+/** Messages pass a limit of age without a write, of which a page that is kept knows nothing. So it is kept for this long only. */
+const ageingPageKeptMs = 250;
 /** After this time without a word from a majority, a node may have been cut off. */
 const confirmedMaxAgeMs = 2500;
 
@@ -92,6 +94,7 @@ class StreamTail implements Follower {
   /** Ends the pause after readers were told. */
   #endPause: CancelTimer | undefined;
   #hasChanged = false;
+  #cancelAgeing: CancelTimer | undefined;
 
   constructor(name: string, tools: Tools) {
     this.#name = name;
@@ -116,8 +119,7 @@ class StreamTail implements Follower {
     this.#endPause?.();
     this.#hasChanged = false;
     this.version++;
-    this.#pages.clear();
-    this.#newest = undefined;
+    this.#forgetPages();
     for (const wake of this.waiting) wake();
     this.#endPause = this.#tools.timers.after(Math.min(pauseMaxMs, this.readers * pauseMsPerReader), () => {
       this.#endPause = undefined;
@@ -159,10 +161,22 @@ class StreamTail implements Follower {
     this.#pages.set(from, page);
     const [oldest] = this.#pages.keys();
     if (this.#pages.size > pagesMax && oldest !== undefined) this.#pages.delete(oldest);
-    page.then((found) => (found === undefined || streamEndMs(found.head) !== undefined ? forget() : undefined), forget);
+    page.then((found) => {
+      if (found === undefined || streamEndMs(found.head) !== undefined) forget();
+      else if (found.head.retention.seconds !== undefined && this.readers > 0)
+        this.#cancelAgeing ??= this.#tools.timers.after(ageingPageKeptMs, () => this.#forgetPages());
+    }, forget);
+  }
+
+  #forgetPages(): void {
+    this.#cancelAgeing?.();
+    this.#cancelAgeing = undefined;
+    this.#pages.clear();
+    this.#newest = undefined;
   }
 
   close(): void {
+    this.#forgetPages();
     this.#endPause?.();
     this.feed.unfollow(this.#interest, this);
     this.#tools.feeds.leave(this.#shard);
@@ -174,8 +188,6 @@ class Reader implements FollowedStream {
   readonly #timers: Timers;
   readonly #leave: () => void;
   #version = -1;
-  #hasAgeLimit = false;
-  #wasQuiet = false;
   #isClosed = false;
   #wake: () => void = () => {};
 
@@ -188,13 +200,8 @@ class Reader implements FollowedStream {
   async read(from: number): Promise<StreamPage | undefined> {
     // A reader who comes after an append must see it, although nobody here was told of it yet.
     const isFirst = this.#version < 0;
-    // Messages pass a limit of time without a write, of which the page that is kept knows nothing.
-    const mayHaveAged = this.#hasAgeLimit && this.#wasQuiet;
-    this.#wasQuiet = false;
     this.#version = this.#tail.version;
-    const page = await this.#tail.read(from, isFirst || mayHaveAged);
-    this.#hasAgeLimit = page?.head.retention.seconds !== undefined;
-    return page;
+    return this.#tail.read(from, isFirst);
   }
 
   async changed(timeoutMs: number): Promise<void> {
@@ -207,8 +214,8 @@ class Reader implements FollowedStream {
     });
     cancel();
     this.#tail.waiting.delete(this.#wake);
-    this.#wasQuiet = this.#version === this.#tail.version;
-    if (this.#wasQuiet && !this.#isClosed) await this.#tail.feed.confirm(confirmedMaxAgeMs);
+    const wasQuiet = this.#version === this.#tail.version;
+    if (wasQuiet && !this.#isClosed) await this.#tail.feed.confirm(confirmedMaxAgeMs);
   }
 
   close(): void {
