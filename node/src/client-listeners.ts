@@ -8,7 +8,7 @@ import { visitorConnections } from './config/component-limits.ts';
 import { liveAddresses } from './config/live-addresses.ts';
 import type { Config } from './config/options.ts';
 import { checkFree } from './servers/shared/listen.ts';
-import type { PartsJanitor } from './services/streams/large/parts-janitor.ts';
+import type { StreamJanitor } from './services/streams/stream-janitor.ts';
 import type { LocalMetrics } from './telemetry/local-metrics.ts';
 import type { MetricsHub } from './telemetry/metrics-hub.ts';
 import type { ChunkThreads } from './threads/chunk-threads.ts';
@@ -39,9 +39,9 @@ export class ClientListeners {
   readonly #config: Config;
   readonly #apis: readonly ListeningApi[];
   readonly #startWorkers: () => readonly ListenerWorker[];
-  readonly #startJanitor: () => PartsJanitor;
+  readonly #startJanitor: () => StreamJanitor;
   #workers: readonly ListenerWorker[] = [];
-  #janitor: PartsJanitor | undefined;
+  #janitor: StreamJanitor | undefined;
 
   constructor(config: Config, dependencies: ListenerDependencies) {
     const { access, engine, shares, chunks, metrics, onError } = dependencies;
@@ -53,7 +53,7 @@ export class ClientListeners {
     services.onMap((map) => access.signed.keys.useMap(map));
     this.#config = config;
     this.#startWorkers = () => startWorkers(config, dependencies);
-    this.#startJanitor = () => services.newPartsJanitor(onError);
+    this.#startJanitor = () => services.newStreamJanitor(onError);
     this.#apis = newApiServers(config, access, {
       ...services,
       authenticator: access.authenticator,

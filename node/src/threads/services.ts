@@ -31,7 +31,7 @@ import { newLinksService } from '../services/links/links.ts';
 import type { LinksService } from '../services/links/links.ts';
 import { newLargeMessages } from '../services/streams/large/large-messages.ts';
 import type { LargeMessages } from '../services/streams/large/large-messages.ts';
-import { PartsJanitor } from '../services/streams/large/parts-janitor.ts';
+import { StreamJanitor } from '../services/streams/stream-janitor.ts';
 import { StreamTails } from '../services/streams/stream-tails.ts';
 import { newStreamService } from '../services/streams/streams.ts';
 import type { StreamService } from '../services/streams/streams.ts';
@@ -49,7 +49,7 @@ export interface Services {
   readonly streams: StreamService;
   readonly largeMessages: LargeMessages;
   /** Starts it: one is enough for a process. */
-  readonly newPartsJanitor: (onError: (error: unknown) => void) => PartsJanitor;
+  readonly newStreamJanitor: (onError: (error: unknown) => void) => StreamJanitor;
   readonly streamTails: StreamTails;
   readonly admin: AdminService;
   readonly chunks: ChunkService;
@@ -111,7 +111,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     watches: newWatchService(followed, feeds),
     streams,
     largeMessages: newLargeMessages(partsTools, streams),
-    newPartsJanitor: (onError) => new PartsJanitor({ ...followed, onError }),
+    newStreamJanitor: (onError) => new StreamJanitor({ ...followed, onError }),
     streamTails: new StreamTails({ ...followed, feeds, streams }),
     admin: newAdminService(shards),
     upkeep: newUpkeepService(

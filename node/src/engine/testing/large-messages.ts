@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { noColdTier } from '../../ports/cold-tier.ts';
 import type { Pieces } from '../../services/streams/large/cut-parts.ts';
 import { newLargeMessages } from '../../services/streams/large/large-messages.ts';
-import { PartsJanitor } from '../../services/streams/large/parts-janitor.ts';
+import { StreamJanitor } from '../../services/streams/stream-janitor.ts';
 import { newStreamService } from '../../services/streams/streams.ts';
 import { ShardsClient } from '../client/shards-client.ts';
 import type { Engine } from '../engine.ts';
@@ -25,7 +25,7 @@ export function servingThread(engine: Engine, coldTier = noColdTier) {
   const onError = (error: unknown): never => {
     throw error;
   };
-  const janitor = new PartsJanitor({ ...dependencies, onError });
+  const janitor = new StreamJanitor({ ...dependencies, onError });
   janitor.stop();
   return { streams, large, janitor };
 }

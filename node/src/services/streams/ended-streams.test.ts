@@ -6,7 +6,7 @@ import { FakeTime } from '../watch/testing/fake-time.ts';
 import { WatchingClient } from '../watch/testing/watching-client.ts';
 import { newWatchService } from '../watch/watches.ts';
 import { collectEndedStreams } from './ended-streams.ts';
-import { PartsJanitor } from './large/parts-janitor.ts';
+import { StreamJanitor } from './stream-janitor.ts';
 import { newStreamService } from './streams.ts';
 
 const options = { timeoutMs: 1, consistency: 'linearizable' } as const;
@@ -18,7 +18,7 @@ function newWorld() {
   const time = new FakeTime();
   const tools = { ...fakeDependencies(shards), timers: time };
   const streams = newStreamService(tools);
-  const janitor = new PartsJanitor({ ...tools, onError: (error) => expect.fail(String(error)) });
+  const janitor = new StreamJanitor({ ...tools, onError: (error) => expect.fail(String(error)) });
   janitor.stop();
   const client = new WatchingClient();
   client.connect(newWatchService({ ...tools, clock: time }), { codes: [], keys: [], ranges: [], streams: ['>'] });

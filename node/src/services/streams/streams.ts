@@ -11,7 +11,6 @@ import type { AppendStream, Producer } from '../../core/statemachine/commands/st
 import type { ChangeStream } from '../../core/statemachine/commands/streams/change-stream.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
 import type { StreamResult } from '../../core/statemachine/results/stream-result.ts';
-import { isPartsName } from '../../core/statemachine/rows/message-parts.ts';
 import { encodeMessages } from '../../core/statemachine/rows/stream-batch.ts';
 import type { NewMessage } from '../../core/statemachine/rows/stream-batch.ts';
 import type { StreamHead, StreamSettings } from '../../core/statemachine/rows/stream-head.ts';
@@ -120,8 +119,7 @@ export function newStreamService(dependencies: ServiceDependencies): StreamServi
       const found = await read(name, from, options);
       return found && pageOf(found, from);
     },
-    list: async (query, options) =>
-      isPartsName(query.prefix) ? { names: [], cursor: undefined } : listAllStreams(dependencies, query, options),
+    list: async (query, options) => listAllStreams(dependencies, query, options),
   };
 }
 

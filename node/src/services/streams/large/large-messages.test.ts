@@ -9,13 +9,13 @@ import { systemTimers } from '../../../adapters/system/system-timers.ts';
 import { partsName, partsPrefix } from '../../../core/statemachine/rows/message-parts.ts';
 import { FakeShards, fakeDependencies } from '../../testing/fake-shards.ts';
 import { matchesPattern } from '../../watch/stream-pattern.ts';
+import { StreamJanitor } from '../stream-janitor.ts';
 import { newStreamService } from '../streams.ts';
 import type { Append, StreamService } from '../streams.ts';
 import type { Pieces } from './cut-parts.ts';
 import { unnamedSeconds } from './hidden-streams.ts';
 import { newLargeMessages } from './large-messages.ts';
 import type { LargeMessages } from './large-messages.ts';
-import { PartsJanitor } from './parts-janitor.ts';
 
 const options = { timeoutMs: 5000 };
 const query = { timeoutMs: 5000, consistency: 'linearizable' } as const;
@@ -30,14 +30,14 @@ const smallBytes = 20_000;
 let shards: FakeShards;
 let streams: StreamService;
 let large: LargeMessages;
-let janitor: PartsJanitor;
+let janitor: StreamJanitor;
 
 beforeEach(async () => {
   shards = new FakeShards(['i']);
   const tools = { ...fakeDependencies(shards), timers: systemTimers };
   streams = newStreamService(tools);
   large = newLargeMessages({ ...tools, newSha256: () => createHash('sha256'), maxMessageBytes }, streams);
-  janitor = new PartsJanitor({
+  janitor = new StreamJanitor({
     ...tools,
     onError: (error) => {
       throw error;

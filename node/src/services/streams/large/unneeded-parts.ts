@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+// Frees the parts of large messages that nobody can read any more.
+import { assert } from '@shortlink/common/assert.ts';
+import type { ShardId } from '@shortlink/common/ids.ts';
+import type { ReadOp, ReadResult } from '../../../core/statemachine/reads/reads.ts';
+import { partsName, partsPrefix } from '../../../core/statemachine/rows/message-parts.ts';
+import type { PartsOwner, StreamHead } from '../../../core/statemachine/rows/stream-head.ts';
+import type { ServiceDependencies } from '../../shared/dependencies.ts';
+import { pageOf } from '../stream-page.ts';
+import { freeHidden, moveTimeOn } from './hidden-streams.ts';
+
+const options = { timeoutMs: 30_000, consistency: 'linearizable' } as const;
+const pageNames = 100;
+
+interface Owned {
+  /** Of the hidden stream. */
+  readonly name: string;
+  readonly owner: PartsOwner;
+}
+
+/** @param attempt runs the work for one page of hidden streams, and decides whether its failure ends the search */
+export async function freeUnneededParts(
+  tools: ServiceDependencies,
+  shard: ShardId,
+  attempt: (work: () => Promise<void>) => Promise<void>,
+): Promise<void> {
+  let isTimeMoved = false;
+  for (let after: string | undefined = ''; after !== undefined;) {
+    const [page] = await read(tools, shard, [{ type: 'streams', prefix: partsPrefix, after, limit: pageNames }]);
+    assert(page?.kind === 'streams', 'a read of names is answered with them');
+    const [first] = page.names;
+    if (!isTimeMoved && first !== undefined) {
+      await moveTimeOn(tools, first);
+      isTimeMoved = true;
+    }
+    await attempt(async () => {
+      for (const name of await unneeded(tools, shard, page.names)) await freeHidden(tools, name);
+    });
+    after = page.next;
+  }
+}
+
+/** Returns the hidden streams that have ended without a message, and those whose message is gone. Neither can change any more. */
+async function unneeded(
+  tools: ServiceDependencies,
+  shard: ShardId,
+  names: readonly string[],
+): Promise<readonly string[]> {
+  const heads = await headsOf(tools, shard, names);
+  const ended = names.filter((_, i) => heads[i] === undefined);
+  const owned = names.flatMap((name, i) => {
+    const owner = heads[i]?.partsOf;
+    return owner === undefined ? [] : [{ name, owner }];
+  });
+  const isNeeded = await areThere(tools, shard, owned);
+  return [...ended, ...owned.flatMap(({ name }, i) => (isNeeded[i] === true ? [] : [name]))];
+}
+
+async function headsOf(
+  tools: ServiceDependencies,
+  shard: ShardId,
+  names: readonly string[],
+): Promise<readonly (StreamHead | undefined)[]> {
+  const found = await read(
+    tools,
+    shard,
+    names.map((name) => ({ type: 'stream', name, from: undefined, maxBytes: 1, byShardTime: true })),
+  );
+  return found.map((result) => (result.kind === 'streamRead' ? result.head : undefined));
+}
+
+/** Returns for each hidden stream whether its message is still there. */
+async function areThere(
+  tools: ServiceDependencies,
+  shard: ShardId,
+  owned: readonly Owned[],
+): Promise<readonly boolean[]> {
+  const streams = [...new Set(owned.map(({ owner }) => owner.stream))];
+  const heads = await headsOf(tools, shard, streams);
+  const firsts = new Map(streams.map((stream, i) => [stream, heads[i]?.first ?? Infinity]));
+  // Only what was not cut off: then the row is that of the message, and small.
+  const kept = owned.filter(({ owner }) => owner.number >= (firsts.get(owner.stream) ?? Infinity));
+  const rows = await read(
+    tools,
+    shard,
+    kept.map(({ owner: { stream: name, number: from } }) => ({
+      type: 'stream',
+      name,
+      from,
+      maxBytes: 1,
+      byShardTime: true,
+    })),
+  );
+  const there = new Set(kept.flatMap(({ name, owner }, i) => (hasParts(rows[i], name, owner) ? [name] : [])));
+  return owned.map(({ name }) => there.has(name));
+}
+
+async function read(
+  tools: ServiceDependencies,
+  shard: ShardId,
+  operations: readonly ReadOp[],
+): Promise<readonly ReadResult[]> {
+  return operations.length === 0 ? [] : tools.shards.read(shard, operations, options);
+}
+
+function hasParts(result: ReadResult | undefined, name: string, { stream, number }: PartsOwner): boolean {
+  if (result?.kind !== 'streamRead') return false;
+  const [message] = pageOf(result, number).messages;
+  return message?.number === number && message.parts !== undefined && partsName(stream, message.parts.id) === name;
+}

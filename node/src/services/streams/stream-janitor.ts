@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+import { ServiceError } from '@shortlink/common/errors.ts';
+import type { ShardId } from '@shortlink/common/ids.ts';
+import { streamLevel } from '@shortlink/common/levels.ts';
+import { levelOf } from '../../core/cluster/cluster-map.ts';
+import type { CancelTimer, Timers } from '../../ports/clock.ts';
+import type { ServiceDependencies } from '../shared/dependencies.ts';
+import { collectEndedStreams } from './ended-streams.ts';
+import { freeUnneededParts } from './large/unneeded-parts.ts';
+
+interface JanitorTools extends ServiceDependencies {
+  readonly timers: Timers;
+  /** Called with unexpected errors. */
+  readonly onError: (error: unknown) => void;
+}
+
+/** The leader of a shard looks through it this often. It does no harm when several nodes do so at once. */
+const everyMs = 10 * 60_000;
+const options = { timeoutMs: 30_000, consistency: 'linearizable' } as const;
+
+/** Decides when the streams of which shards are tidied: those that have ended, and the parts of large messages that are gone. */
+export class StreamJanitor {
+  readonly #tools: JanitorTools;
+  #isStopped = false;
+  #cancel: CancelTimer;
+
+  constructor(tools: JanitorTools) {
+    this.#tools = tools;
+    this.#cancel = this.#startAfter(tools.random.int(everyMs));
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancel();
+  }
+
+  /** Looks through all shards that this node leads. */
+  async round(): Promise<void> {
+    const map = this.#tools.shards.map();
+    if (map === undefined || levelOf(map) < streamLevel) return;
+    await this.#try(async () => {
+      const led = await this.#led();
+      for (const { id } of map.shards.filter((shard) => led.has(shard.id))) {
+        await this.#try(async () => collectEndedStreams(this.#tools, id));
+        await this.#try(async () => freeUnneededParts(this.#tools, id, async (work) => this.#try(work)));
+      }
+    });
+  }
+
+  async #led(): Promise<ReadonlySet<ShardId>> {
+    const answer = await this.#tools.shards.admin({ type: 'status' }, options);
+    const replicas = answer.type === 'status' ? answer.status.replicas : [];
+    return new Set(replicas.flatMap(({ shard, role }) => (role === 'leader' ? [shard] : [])));
+  }
+
+  /** What fails is tried again in the next round, and keeps nothing else from being done. */
+  async #try(work: () => Promise<void>): Promise<void> {
+    try {
+      await work();
+    } catch (error) {
+      if (!(error instanceof ServiceError)) this.#tools.onError(error);
+    }
+  }
+
+  #startAfter(delayMs: number): CancelTimer {
+    return this.#tools.timers.after(delayMs, () => {
+      void this.round().then(() => {
+        if (!this.#isStopped) this.#cancel = this.#startAfter(everyMs);
+      });
+    });
+  }
+}
