@@ -62,6 +62,34 @@ describe('the clock guard', () => {
     expect(guard.trustedNowMs(3)).toBe(clock.wallMs);
   });
 
+  it.each([
+    { nodes: 3, heard: 1 },
+    { nodes: 7, heard: 3 },
+  ])(
+    'does not trust a clock that was wrong at the start, while only $heard others of $nodes nodes run',
+    ({ nodes, heard }) => {
+      const { clock, guard } = guarded();
+      expect(guard.trustedNowMs(nodes)).toBe(clock.wallMs);
+      for (let i = 0; i < heard; i++) guard.observe(`n${i}`, clock.wallMs - 3_600_000);
+      expect(guard.trustedNowMs(nodes)).toBeUndefined();
+    },
+  );
+
+  it('goes on trusting a clock that a majority has agreed with, when only a node with a wrong one is left', () => {
+    const { clock, guard, pass } = guarded();
+    guard.observe('a', clock.wallMs);
+    guard.trustedNowMs(3);
+    pass(60_000);
+    guard.observe('b', clock.wallMs + 60_000);
+    expect(guard.trustedNowMs(3)).toBe(clock.wallMs);
+  });
+
+  it('lets two nodes go on whose clocks differ: nobody can tell which one is right', () => {
+    const { clock, guard } = guarded();
+    guard.observe('a', clock.wallMs + 60_000);
+    expect(guard.trustedNowMs(2)).toBe(clock.wallMs);
+  });
+
   it('lets a cluster of one node set its clock', () => {
     const { clock, guard } = guarded();
     clock.wallMs += 60_000;

@@ -5,7 +5,8 @@ import type { Clock } from '../../ports/clock.ts';
 /**
  * Decides whether this node's wall clock may stamp log entries (`clock.maxJumpMs`). The clock loses the trust at once
  * when it jumps against the monotonic clock. It is trusted again when the clocks of a majority of the cluster agree
- * with it.
+ * with it. A clock may also be wrong from the start, with too few nodes running for a majority to say so. So until a majority
+ * has agreed with it once, it is enough that most of the other nodes that are heard contradict it.
  */
 export class ClockGuard {
   readonly #clock: Clock;
@@ -14,6 +15,7 @@ export class ClockGuard {
   #wallMs: number;
   #monotonicMs: number;
   #jumped = false;
+  #wasConfirmed = false;
 
   constructor(clock: Clock, maxJumpMs: number) {
     this.#clock = clock;
@@ -47,8 +49,12 @@ export class ClockGuard {
     this.#wallMs = nowMs;
     this.#monotonicMs = monotonicMs;
     const { agree, disagree } = this.#votes(monotonicMs);
-    if (this.#jumped && (agree + 1) * 2 > clusterSize) this.#jumped = false;
-    return this.#jumped || disagree * 2 > clusterSize ? undefined : nowMs;
+    if ((agree + 1) * 2 > clusterSize) {
+      this.#jumped = false;
+      this.#wasConfirmed ||= agree > 0;
+    }
+    const isDoubted = !this.#wasConfirmed && clusterSize >= leastNodesToJudge && disagree > agree;
+    return this.#jumped || isDoubted || disagree * 2 > clusterSize ? undefined : nowMs;
   }
 
   #votes(monotonicMs: number): { agree: number; disagree: number } {
@@ -65,3 +71,5 @@ export class ClockGuard {
 
 /** Clocks that were heard longer ago are ignored. */
 const freshMs = 10_000;
+/** Of two clocks that differ nobody can tell the right one. */
+const leastNodesToJudge = 3;
