@@ -177,11 +177,8 @@ export class Gateway {
     if (this.#reads++ % 4 === 0)
       return (await this.#links.get(code, { timeoutMs: this.timeoutMs, consistency: 'lease' })).url;
     const known = this.#redirects.now?.(code);
-    if (known?.kind === 'found') {
-      this.leasedCount++;
-      return known.url;
-    }
-    const [resolution] = await Promise.all((await this.#redirects.resolve([code])).map(async (one) => one));
+    if (known !== undefined) this.leasedCount++;
+    const resolution = known ?? (await (await this.#redirects.resolve([code]))[0]);
     if (resolution?.kind === 'found') return resolution.url;
     throw refusalOf(resolution, code);
   }
