@@ -35,6 +35,8 @@ export class StreamChecker {
   readonly #refused = new Set<SentBatch>();
   readonly #texts = new Map<number, string>();
   readonly #numbers = new Map<string, number>();
+  /** When somebody was first told of each number. Its message is no younger, but may have been sent long before it was taken. */
+  readonly #knownSinceUs = new Map<number, number>();
   /** The number that the next message had when somebody was told it last. */
   #tail = 1;
   #first = 1;
@@ -115,6 +117,7 @@ export class StreamChecker {
     // Nothing is left of a stream that was so new, so the next one of its name counts from 1.
     this.#texts.clear();
     this.#numbers.clear();
+    this.#knownSinceUs.clear();
   }
 
   /** A reader was told that there is no such stream. */
@@ -166,7 +169,7 @@ export class StreamChecker {
     const gone = new Set(this.#erased.slice(0, sight.erased));
     const late = messages.find(({ number }) => number < sight.first || gone.has(number));
     if (late !== undefined) this.#report('gone messages', `${late.number} is read again, after it was deleted`);
-    const old = this.limits.overdue(head, this.#sentUs(head.first), sight.atUs);
+    const old = this.limits.overdue(head, this.#knownSinceUs.get(head.first), sight.atUs);
     if (old !== undefined) this.#report('gone messages', `${head.first} is read, although ${old}`);
   }
 
@@ -180,6 +183,7 @@ export class StreamChecker {
     const known = this.#numbers.get(text) ?? number;
     if (known !== number) this.#report('messages once', `${text} has the numbers ${known} and ${number}`);
     this.#texts.set(number, text);
+    if (!this.#knownSinceUs.has(number)) this.#knownSinceUs.set(number, this.#nowUs());
     this.#numbers.set(text, number);
     const batch = this.#batches.get(text);
     if (batch === undefined) this.#report('stream numbers', `nobody has sent ${text}, which has the number ${number}`);

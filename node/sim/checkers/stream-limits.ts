@@ -29,11 +29,11 @@ export class StreamLimits {
     return seconds < Infinity && (sentUs === undefined || nowUs - sentUs >= seconds * second - errorUs);
   }
 
-  /** Returns why the first message, which was sent at `sentUs`, must have been gone at a time; undefined if it may be there. */
-  overdue({ first, next, rewinds }: StreamHead, sentUs: number | undefined, atUs: number): string | undefined {
+  /** Returns why the first message, which was there at `knownUs`, must have been gone at a time; undefined if it may be there. */
+  overdue({ first, next, rewinds }: StreamHead, knownUs: number | undefined, atUs: number): string | undefined {
     const { messages = Infinity, seconds = Infinity } = this.#set;
     if (rewinds.length === 0 && next - first > messages) return `only ${messages} messages are kept of ${next - first}`;
-    const ageUs = atUs - (sentUs ?? atUs);
+    const ageUs = atUs - (knownUs ?? atUs);
     if (first === next || ageUs <= seconds * second * (1 + delay) + errorUs) return undefined;
     return `it is ${Math.round(ageUs / second)} s old, and messages are kept for ${seconds} s`;
   }
