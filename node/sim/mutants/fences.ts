@@ -11,8 +11,11 @@ import type { AppliedEntry, EntryResults } from '../../src/engine/machines/machi
 import type { ShardMachine } from '../../src/engine/machines/shard-machine.ts';
 import type { ColdTier } from '../../src/ports/cold-tier.ts';
 import type { ProcessParts } from '../process/process-parts.ts';
+import { chunkProfileOf } from '../run/chunk-profile.ts';
 import type { Mutant } from '../run/mutant.ts';
 import type { Profile } from '../run/profile.ts';
+import { SimRandom } from '../world/sim-random.ts';
+import { busyShard } from './base/profiles.ts';
 import { changedEngine } from './changed-engine.ts';
 import { commandsOf } from './request-commands.ts';
 
@@ -67,10 +70,21 @@ function withShortGenerations(settings: ChunkWorkSettings): ChunkWorkSettings {
 
 const replayAfterMs = 4_000;
 
-/** Uses many clients with short delays in a cluster without faults. */
-function withManyClients(profile: Profile): Profile {
-  const delayUs = { least: 50, most: 500 };
-  return { ...profile, faults: [], chunkFaults: [], initialShards: 1, delayUs, clients: 12, thinkMs: 40 };
+/**
+ * Uses many clients with short delays in a cluster without faults. They leave their keys soon: a key that is written all the time is
+ * always in the hot tier, where no fence is needed. The object store does not fail, since one time-out there keeps all generations
+ * from retiring for longer than any look takes.
+ */
+function withPassingKeys(profile: Profile): Profile {
+  const chunks = profile.chunks ?? chunkProfileOf(new SimRandom(1));
+  const more = {
+    delayUs: { least: 50, most: 500 },
+    clients: 24,
+    operationsPerKeySet: 30,
+    hasFlakyStore: false,
+    chunks,
+  };
+  return busyShard([], more)(profile);
 }
 
 /** Repeats the announcements of exports after a while, like a log that is replayed from too early a position. */
@@ -141,14 +155,14 @@ export const fenceMutants: readonly Mutant[] = [
     name: 'no fence across tiers',
     knownFrom:
       'SlateDB #352, #1622: a check was trusted after a pause (docs/spec/chunk-lifecycle.md: existence across tiers)',
-    seed: 1,
+    seed: 3,
     breaks: 'linearizability',
     orBreaks: ['unique codes', 'durability'],
     mutation: {
       alterMachine: withoutFence,
       coldTier: withSlowAnswers,
       chunkSettings: withShortGenerations,
-      profile: withManyClients,
+      profile: withPassingKeys,
     },
   },
   {

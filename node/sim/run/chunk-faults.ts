@@ -34,7 +34,7 @@ const toxics: readonly ObjectFault[] = [
   'staleList',
 ];
 /** Faults that are possible at any time. */
-const usual: FaultRates = { probability: 0.03, faults: toxics, maxDelayMs: 30 };
+const flaky: FaultRates = { probability: 0.03, faults: toxics, maxDelayMs: 30 };
 const none: FaultRates = { probability: 0, faults: [], maxDelayMs: 0 };
 
 /** Runs a repair after a delay, or earlier if all faults end before. */
@@ -46,10 +46,12 @@ export type RepairLater = (delayUs: number, repair: () => void) => void;
 export class ChunkFaults implements ObjectFaults {
   readonly #random: SimRandom;
   readonly #rates: SeededFaults;
+  readonly #usual: FaultRates;
 
-  constructor(random: SimRandom) {
+  constructor(random: SimRandom, isFlaky: boolean) {
     this.#random = random;
-    this.#rates = new SeededFaults(random.split('object store'), usual);
+    this.#usual = isFlaky ? flaky : { ...flaky, probability: 0 };
+    this.#rates = new SeededFaults(random.split('object store'), this.#usual);
   }
 
   /**
@@ -83,7 +85,7 @@ export class ChunkFaults implements ObjectFaults {
           maxDelayMs: 20,
         });
       case 'object store slow':
-        return this.#change(repairLater, { ...usual, maxDelayMs: random.pick([2_000, 12_000]) });
+        return this.#change(repairLater, { ...this.#usual, maxDelayMs: random.pick([2_000, 12_000]) });
       case 'crash in work on chunks':
         process?.crashInChunkWork(random.int(12));
         return true;
@@ -106,7 +108,7 @@ export class ChunkFaults implements ObjectFaults {
   #change(repairLater: RepairLater, rates: FaultRates): boolean {
     this.#rates.rates = rates;
     repairLater(this.#random.between(second, 25 * second), () => {
-      if (this.#rates.rates === rates) this.#rates.rates = usual;
+      if (this.#rates.rates === rates) this.#rates.rates = this.#usual;
     });
     return true;
   }

@@ -81,7 +81,7 @@ export class Cluster {
     this.chunkEvents = before?.chunkEvents ?? new Map<ChunkEvent, number>();
     this.coverage = before?.coverage ?? new Coverage();
     this.#gateways = before === undefined ? new Map<SimProcess, Gateway>() : before.#gateways;
-    this.chunkFaults = before?.chunkFaults ?? new ChunkFaults(world.random('chunk faults'));
+    this.chunkFaults = before?.chunkFaults ?? new ChunkFaults(world.random('chunk faults'), profile.hasFlakyStore);
     this.bucket = before?.bucket ?? new MemoryBucket();
     const promises = promisesOf(profile.chunks);
     const { bucket } = this;

@@ -13,12 +13,13 @@ export interface KeyWritersOptions extends Connections {
   readonly history: History;
   /** The number of the first writer among the processes of the history. */
   readonly firstProcess: number;
+  /** Mean time that a writer waits between two requests. */
+  readonly thinkMs: number;
   /** False if a run has no such clients. */
   readonly isWanted: boolean;
 }
 
 const writers = 2;
-const writeEveryUs = 400_000;
 const writesMax = 5;
 const keysPerSet = 4;
 /** After this many requests writers use new keys, so that the history of each key stays short enough to be checked. */
@@ -58,9 +59,9 @@ export class KeyWriters {
   }
 
   async #run(writer: number, random: SimRandom): Promise<void> {
-    const { world, nodes, history, firstProcess } = this.#options;
+    const { world, nodes, history, firstProcess, thinkMs } = this.#options;
     for (;;) {
-      await world.sleep(random.int(2 * writeEveryUs));
+      await world.sleep(random.int(2 * thinkMs * 1_000));
       if (this.#isStopped) return;
       const started = nodes.filter(({ lastNodeId }) => lastNodeId !== undefined);
       const inputs = this.#nextInputs(random);

@@ -47,12 +47,16 @@ export interface Profile {
   readonly faults: readonly FaultName[];
   /** The faults of the object store and of chunk copies. */
   readonly chunkFaults: readonly FaultName[];
+  /** True if some calls of the object store fail between its faults, too. */
+  readonly hasFlakyStore: boolean;
   /** The mean time between two faults. */
   readonly faultEveryUs: number;
   /** True if faults begin at once, so that they also affect the formation. */
   readonly faultsFromStart: boolean;
   readonly clients: number;
   readonly thinkMs: number;
+  /** After this many operations clients use new keys, so that the history of each key stays short enough to be checked. */
+  readonly operationsPerKeySet: number;
   readonly popularity: Popularity;
   readonly hasRoomyCaches: boolean;
   /** True if there are links that expire, besides those that change. */
@@ -114,10 +118,12 @@ export function profileOf(random: SimRandom): Profile {
       ...(random.split('cut off').chance(0.3) ? (['cut off'] as const) : []),
     ],
     chunkFaults: chunks === undefined ? [] : some(chunkFaultNames, 2, chunkFaultNames.length),
+    hasFlakyStore: true,
     faultEveryUs: random.pick([800_000, 2_000_000, 4_000_000]),
     faultsFromStart: random.chance(0.4),
     clients: random.between(3, 8),
     thinkMs: random.pick([150, 300, 600]),
+    operationsPerKeySet: 150,
     popularity: random.split('popularity').pick([
       { links: 3, editEveryUs: 250_000, visitEveryUs: 40_000 },
       { links: 12, editEveryUs: 2_000_000, visitEveryUs: 40_000 },

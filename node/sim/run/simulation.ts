@@ -173,9 +173,9 @@ function usersOf(
   { profile, history, violations }: { readonly profile: Profile } & Pick<Run, 'history' | 'violations'>,
 ): Pick<Run, 'workload' | 'users' | 'streams'> {
   const { world, nodes } = cluster;
-  const { clients, thinkMs, popularity, faults } = profile;
+  const { clients, thinkMs, operationsPerKeySet, popularity, faults } = profile;
   const connections = { world, nodes, gatewayOf: cluster.gatewayOf.bind(cluster), history, violations };
-  const workload = new Workload({ ...connections, clients, thinkMs });
+  const workload = new Workload({ ...connections, clients, thinkMs, operationsPerKeySet });
   const firstVisitor = clients + 1;
   const firstWriter = firstVisitor + popularity.links + nodes.length;
   const areClocksRight = !faults.includes('clock jump') && !faults.includes('clock drift');
@@ -187,7 +187,7 @@ function usersOf(
     streams,
     new Visitors({ ...connections, popularity, workload, firstProcess: firstVisitor }),
     new ExpiringLinks({ cluster, violations, isWanted: profile.hasExpiringLinks }),
-    new KeyWriters({ ...connections, firstProcess: firstWriter, isWanted: profile.hasKeyWriters }),
+    new KeyWriters({ ...connections, firstProcess: firstWriter, thinkMs, isWanted: profile.hasKeyWriters }),
     new StaleReaders({ ...connections, isWanted: profile.hasStaleReaders && areClocksRight }),
   ];
   return { workload, users, streams };

@@ -15,14 +15,13 @@ export interface WorkloadOptions extends Connections {
   readonly clients: number;
   /** Mean time that a client waits between two operations. */
   readonly thinkMs: number;
+  readonly operationsPerKeySet: number;
 }
 
 /** The maximum number of tries of a client's operation. All tries have the same idempotency key. */
 const maxTries = 4;
 /** The maximum number of tries of a read after all faults were repaired. */
 const finalTries = 8;
-/** After this many operations clients use new keys, so that the history of each key stays short enough to be checked. */
-const operationsPerKeySet = 150;
 const keysPerSet = 6;
 const oldKeysChance = 0.2;
 const batchMaxLinks = 3;
@@ -162,7 +161,7 @@ export class Workload {
 
   /** Returns mostly the newest set of keys, and sometimes an old one, whose rows have left the hot tier. */
   #pickSet(random: SimRandom): number {
-    const newest = Math.floor(this.#started / operationsPerKeySet);
+    const newest = Math.floor(this.#started / this.#options.operationsPerKeySet);
     return random.chance(oldKeysChance) ? random.int(newest + 1) : newest;
   }
 
