@@ -4,13 +4,16 @@ import type { DrainOrder, DrainReport, LiveThreadData, RedirectThreadData } from
 import { WorkerThread } from './worker-thread.ts';
 import type { WorkerEvents, WorkerPlan } from './worker-thread.ts';
 
+/** Some seconds of the pages of a busy stream, which are mostly buffers. */
+const liveHeapRoomMib = 128;
+
 /** A thread with a listener of its own, as the main thread handles it. */
 export class ListenerWorker {
   readonly #thread: WorkerThread<DrainOrder, DrainReport>;
   readonly #drained = Promise.withResolvers<void>();
 
   private constructor(
-    plan: Pick<WorkerPlan<DrainReport>, 'url' | 'name'>,
+    plan: Pick<WorkerPlan<DrainReport>, 'url' | 'name' | 'heapRoomMib'>,
     data: RedirectThreadData,
     events: WorkerEvents,
   ) {
@@ -26,7 +29,8 @@ export class ListenerWorker {
 
   /** Runs live-thread.ts. */
   static live(data: LiveThreadData, events: WorkerEvents): ListenerWorker {
-    return new ListenerWorker({ url: new URL('live-thread.ts', import.meta.url), name: 'live' }, data, events);
+    const url = new URL('live-thread.ts', import.meta.url);
+    return new ListenerWorker({ url, name: 'live', heapRoomMib: liveHeapRoomMib }, data, events);
   }
 
   /** Resolves when the thread listens. */
