@@ -18,6 +18,24 @@ it('a new leader is there soon when the connections to the old one break', async
   }
 });
 
+it('and also when the first attempt fails, because the other follower noticed later and its own log is behind', async () => {
+  for (let seed = 1; seed <= 12; seed++) {
+    const cluster = await formedCluster(3, {}, seed);
+    const old = cluster.engines.find(({ replicas }) => replicas.leads(shard));
+    const [ahead, behind] = cluster.engines.filter((engine) => engine !== old);
+    if (old === undefined || ahead === undefined || behind === undefined) throw new Error('a leader and two followers');
+    const send = old.deps.peers.send.bind(old.deps.peers);
+    old.deps.peers.send = (to, frame) => (to === behind.nodeId ? undefined : send(to, frame));
+    await write(cluster, old, create('a', 'https://example.com/'));
+    cluster.network.cut(old.nodeId);
+    const startMs = cluster.nowMs;
+    const isConnected = behind.deps.peers.isConnected.bind(behind.deps.peers);
+    behind.deps.peers.isConnected = (node) => cluster.nowMs <= startMs + 200 || isConnected(node);
+    await cluster.until('a new leader', () => ahead.replicas.leads(shard));
+    expect(cluster.nowMs - startMs).toBeLessThanOrEqual(1000);
+  }
+});
+
 it('a follower that alone has lost the connection disturbs nobody', async () => {
   const cluster = await formedCluster(3);
   await write(cluster, engineAt(cluster, 0), create('a', 'https://example.com/'));
