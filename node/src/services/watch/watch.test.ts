@@ -145,6 +145,32 @@ it('a thousand clients that come back together share what is read for them', asy
   expect(shards.calls.length).toBeLessThan(100);
 });
 
+it('a client that hangs among a thousand delays none of the others, and nothing is read for it', async () => {
+  const run = async (hanging: number) => {
+    const { shards, time, put, newNode } = newWorld();
+    const node = newNode();
+    const clients = Array.from({ length: 1000 }, () => new WatchingClient());
+    for (const client of clients) client.connect(node, interest);
+    await time.pass(100);
+    for (const client of clients.slice(0, hanging)) client.hang();
+    let writtenMs = 0;
+    const delaysMs: number[] = [];
+    for (const client of clients.slice(1)) client.onMark = () => void delaysMs.push(time.monotonicMs() - writtenMs);
+    for (let i = 0; i < 10; i++) {
+      writtenMs = time.monotonicMs();
+      await put(`value ${i}`);
+      await time.pass(37);
+    }
+    for (const client of clients) client.close();
+    return { delaysMs, reads: shards.calls.length, first: clients[0]?.known.get('a') };
+  };
+  const [healthy, hindered] = [await run(0), await run(1)];
+  expect([healthy.first, hindered.first]).toEqual(['value 9', 'value 0']);
+  expect(healthy.delaysMs).toHaveLength(10 * 999);
+  expect(hindered.delaysMs).toEqual(healthy.delaysMs);
+  expect(hindered.reads).toBe(healthy.reads);
+});
+
 it('a token from before a shard was split begins again, so that nothing stays that is gone', async () => {
   const before = newWorld('m');
   const after = newWorld('g', 'm');
