@@ -11,7 +11,7 @@ import { threadCpuSeconds } from '../load/cpu-time.ts';
 import { measure } from '../load/measure.ts';
 import { memoryOf } from '../machine/memory.ts';
 import type { Processes } from '../machine/processes.ts';
-import { interleave, median } from '../report/rounds.ts';
+import { interleave, median, spread } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';
 import { livePortOf, startDevCluster } from '../shortlink/dev-cluster.ts';
 import type { NodeOfCluster } from '../shortlink/dev-cluster.ts';
@@ -142,6 +142,7 @@ function render(result: WatchersResult): string {
   const row = (title: string, rounds: readonly CreateRound[]): string[] => [
     title,
     Math.round(of(rounds, 'createsPerSecond')).toLocaleString('en-US'),
+    (spread(rounds.map(({ createsPerSecond }) => createsPerSecond)) * 100).toFixed(0),
     of(rounds, 'p99Ms').toFixed(1),
     of(rounds, 'engineMicros').toFixed(1),
     of(rounds, 'nodeMicros').toFixed(1),
@@ -149,13 +150,13 @@ function render(result: WatchersResult): string {
   const ratio = (name: keyof CreateRound): string => (of(withWatchers, name) / of(without, name)).toFixed(3);
   const count = watchers.toLocaleString('en-US');
   return [
-    `one node; ${creates} clients create links, and ${count} others watch a key; medians of ${without.length} rounds of each, in turn`,
+    `one node; ${creates} clients create links, and ${count} others watch a key; medians of ${without.length} rounds of each, in turn; ± is half of the range of their rates`,
     renderTable(
-      ['clients that watch', 'creates/s', 'p99 ms', 'engine µs a create', 'node µs a create'],
+      ['clients that watch', 'creates/s', '± %', 'p99 ms', 'engine µs a create', 'node µs a create'],
       [
         row('none', without),
         row(count, withWatchers),
-        ['ratio', ratio('createsPerSecond'), ratio('p99Ms'), ratio('engineMicros'), ratio('nodeMicros')],
+        ['ratio', ratio('createsPerSecond'), '', ratio('p99Ms'), ratio('engineMicros'), ratio('nodeMicros')],
       ],
     ),
     [
