@@ -36,6 +36,31 @@ it('and also when the first attempt fails, because the other follower noticed la
   }
 });
 
+it('an election whose votes are slow is not begun again by the next attempt', async () => {
+  const cluster = await formedCluster(3);
+  const old = cluster.engines.find(({ replicas }) => replicas.leads(shard));
+  const others = cluster.engines.filter((engine) => engine !== old);
+  if (old === undefined) throw new Error('a leader');
+  const term = (): number =>
+    Math.max(...others.map(({ replicas }) => replicas.byShard.get(shard)?.status().hardState.term ?? 0));
+  const before = term();
+  const late: (() => void)[] = [];
+  for (const { deps } of others) {
+    const send = deps.peers.send.bind(deps.peers);
+    deps.peers.send = (to, frame) => {
+      if (frame.raft.some(({ message }) => message.type === 'MsgVoteResp')) late.push(() => send(to, frame));
+      else send(to, frame);
+    };
+  }
+  cluster.network.cut(old.nodeId);
+  await cluster.until('an election', () => term() > before);
+  await cluster.run(7);
+  for (const send of late) send();
+  await cluster.run(1);
+  expect(term()).toBe(before + 1);
+  expect(others.some(({ replicas }) => replicas.leads(shard))).toBe(true);
+});
+
 it('a follower that alone has lost the connection disturbs nobody', async () => {
   const cluster = await formedCluster(3);
   await write(cluster, engineAt(cluster, 0), create('a', 'https://example.com/'));

@@ -1,38 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId } from '@shortlink/common/ids.ts';
 import type { Peers } from '../../ports/peers.ts';
-import type { Random } from '../../ports/random.ts';
 import type { Replica } from './replica.ts';
 import type { Replicas } from './replicas.ts';
 
 /** A connection that breaks is mostly back sooner. */
 const patienceTicks = 2;
-/** Followers of one leader draw their delay from so many ticks, so that mostly one of them is first. */
-const spreadTicks = 3;
-/** An election has at least this time before the next attempt. */
-const attemptTicks = 3;
-/** After these, elections follow each other by the election timeout, which a slow network may need. */
-const attemptsMax = 3;
+/** Between the attempts of two followers. Their nodes tick up to one tick apart, so they do not split the votes. */
+const gapTicks = 2;
+/** Of each follower. After these, elections follow each other by the election timeout. */
+const attempts = 2;
 
 /** A leader that cannot be reached, and has no successor yet. */
 interface Loss {
   readonly node: NodeId;
+  /** The leader's. */
+  readonly term: number;
+  /** When this replica asks for pre-votes, in `ticks`. */
+  readonly dueTicks: readonly number[];
   ticks: number;
-  attempts: number;
-  /** When the next attempt is due, in `ticks`. */
-  dueTicks: number;
 }
 
 export interface LostLeadersOptions {
   readonly replicas: Replicas;
   readonly peers: Pick<Peers, 'isConnected'>;
-  readonly random: Random;
 }
 
 /**
  * Starts an election soon when the connection to a leader's node is gone, instead of after a whole election timeout. The
  * connections of a process that dies break at once. Where others still hear the leader, they refuse the pre-vote, and
- * nothing happens. An attempt may fail: the others have not noticed yet, this log is behind, or the votes are split. So there are several.
+ * nothing happens. They also refuse a log that is behind, so the followers take turns until a pre-vote succeeds. The
+ * election that follows needs fsyncs, and is not disturbed.
  */
 export class LostLeaders {
   readonly #options: LostLeadersOptions;
@@ -43,18 +41,12 @@ export class LostLeaders {
   }
 
   tick(): void {
-    const { replicas, random } = this.#options;
-    for (const replica of replicas.byShard.values()) {
+    for (const replica of this.#options.replicas.byShard.values()) {
       const loss = this.#lossOf(replica);
-      if (loss === undefined) continue;
+      if (loss === undefined || termOf(replica) > loss.term) continue;
       loss.ticks++;
-      if (loss.ticks === patienceTicks) {
-        replica.raw.forgetLeader();
-        loss.dueTicks = loss.ticks + random.int(spreadTicks);
-      }
-      if (loss.ticks !== loss.dueTicks) continue;
-      replica.raw.electIn(1);
-      if (++loss.attempts < attemptsMax) loss.dueTicks += attemptTicks + random.int(spreadTicks);
+      if (loss.ticks === patienceTicks) replica.raw.forgetLeader();
+      if (loss.dueTicks.includes(loss.ticks)) replica.raw.electIn(1);
     }
   }
 
@@ -66,8 +58,21 @@ export class LostLeaders {
       this.#losses.delete(replica);
       return undefined;
     }
-    const loss = known?.node === node ? known : { node, ticks: 0, attempts: 0, dueTicks: Infinity };
+    if (replica.lead === 0 || known?.term === termOf(replica)) return known;
+    const loss = { node, term: termOf(replica), dueTicks: turnsOf(replica), ticks: 0 };
     this.#losses.set(replica, loss);
     return loss;
   }
+}
+
+/** The first turn comes when the others have forgotten the leader, too. Whose it is differs by shard, so that no node gets them all. */
+function turnsOf({ machine, lead, replicaId, shard }: Replica): readonly number[] {
+  const followers = machine.confState.voters.filter((id) => id !== lead).sort((a, b) => a - b);
+  if (!followers.includes(replicaId)) return [];
+  const place = (followers.indexOf(replicaId) + shard) % followers.length;
+  return Array.from({ length: attempts }, (_, i) => patienceTicks + 1 + gapTicks * (place + i * followers.length));
+}
+
+function termOf(replica: Replica): number {
+  return replica.status().hardState.term;
 }
