@@ -66,7 +66,7 @@ describe('the clock guard', () => {
     { nodes: 3, heard: 1 },
     { nodes: 7, heard: 3 },
   ])(
-    'does not trust a clock that was wrong at the start, while only $heard others of $nodes nodes run',
+    'does not trust a clock that was ahead at the start, while only $heard others of $nodes nodes run',
     ({ nodes, heard }) => {
       const { clock, guard } = guarded();
       expect(guard.trustedNowMs(nodes)).toBe(clock.wallMs);
@@ -75,18 +75,24 @@ describe('the clock guard', () => {
     },
   );
 
+  it('trusts the earlier of two clocks after a start, so that one of two running nodes can lead', () => {
+    const { clock, guard } = guarded();
+    guard.observe('a', clock.wallMs + 3_600_000);
+    expect(guard.trustedNowMs(3)).toBe(clock.wallMs);
+  });
+
   it('goes on trusting a clock that a majority has agreed with, when only a node with a wrong one is left', () => {
     const { clock, guard, pass } = guarded();
     guard.observe('a', clock.wallMs);
     guard.trustedNowMs(3);
     pass(60_000);
-    guard.observe('b', clock.wallMs + 60_000);
+    guard.observe('b', clock.wallMs - 60_000);
     expect(guard.trustedNowMs(3)).toBe(clock.wallMs);
   });
 
   it('lets two nodes go on whose clocks differ: nobody can tell which one is right', () => {
     const { clock, guard } = guarded();
-    guard.observe('a', clock.wallMs + 60_000);
+    guard.observe('a', clock.wallMs - 60_000);
     expect(guard.trustedNowMs(2)).toBe(clock.wallMs);
   });
 

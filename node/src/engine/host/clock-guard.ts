@@ -6,7 +6,8 @@ import type { Clock } from '../../ports/clock.ts';
  * Decides whether this node's wall clock may stamp log entries (`clock.maxJumpMs`). The clock loses the trust at once
  * when it jumps against the monotonic clock. It is trusted again when the clocks of a majority of the cluster agree
  * with it. A clock may also be wrong from the start, with too few nodes running for a majority to say so. So until a majority
- * has agreed with it once, it is enough that most of the other nodes that are heard contradict it.
+ * has agreed with it once, it is enough that more nodes have an earlier time than the same. Of two clocks the earlier one goes
+ * on: the time of a shard never goes back, so only one that is ahead does harm that lasts.
  */
 export class ClockGuard {
   readonly #clock: Clock;
@@ -48,24 +49,26 @@ export class ClockGuard {
     }
     this.#wallMs = nowMs;
     this.#monotonicMs = monotonicMs;
-    const { agree, disagree } = this.#votes(monotonicMs);
+    const { agree, disagree, earlier } = this.#votes(monotonicMs);
     if ((agree + 1) * 2 > clusterSize) {
       this.#jumped = false;
       this.#wasConfirmed ||= agree > 0;
     }
-    const isDoubted = !this.#wasConfirmed && clusterSize >= leastNodesToJudge && disagree > agree;
+    const isDoubted = !this.#wasConfirmed && clusterSize >= leastNodesToJudge && earlier > agree;
     return this.#jumped || isDoubted || disagree * 2 > clusterSize ? undefined : nowMs;
   }
 
-  #votes(monotonicMs: number): { agree: number; disagree: number } {
+  #votes(monotonicMs: number): { agree: number; disagree: number; earlier: number } {
     let agree = 0;
     let disagree = 0;
+    let earlier = 0;
     for (const { offsetMs, atMs } of this.#offsetsMs.values()) {
       if (monotonicMs - atMs > freshMs) continue;
       if (Math.abs(offsetMs) > this.#maxJumpMs) disagree++;
       else agree++;
+      if (offsetMs < -this.#maxJumpMs) earlier++;
     }
-    return { agree, disagree };
+    return { agree, disagree, earlier };
   }
 }
 
