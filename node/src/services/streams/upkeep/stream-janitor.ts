@@ -2,11 +2,11 @@
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { streamLevel } from '@shortlink/common/levels.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
-import type { CancelTimer, Timers } from '../../ports/clock.ts';
-import type { ServiceDependencies } from '../shared/dependencies.ts';
+import { levelOf } from '../../../core/cluster/cluster-map.ts';
+import type { CancelTimer, Timers } from '../../../ports/clock.ts';
+import type { ServiceDependencies } from '../../shared/dependencies.ts';
+import { freeUnneededParts } from '../large/unneeded-parts.ts';
 import { collectEndedStreams } from './ended-streams.ts';
-import { freeUnneededParts } from './large/unneeded-parts.ts';
 
 interface JanitorTools extends ServiceDependencies {
   readonly timers: Timers;

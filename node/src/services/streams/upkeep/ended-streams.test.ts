@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, it } from 'vitest';
-import type { StreamSettings } from '../../core/statemachine/rows/stream-head.ts';
-import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
-import { FakeTime } from '../watch/testing/fake-time.ts';
-import { WatchingClient } from '../watch/testing/watching-client.ts';
-import { newWatchService } from '../watch/watches.ts';
+import type { StreamSettings } from '../../../core/statemachine/rows/stream-head.ts';
+import { FakeShards, fakeDependencies } from '../../testing/fake-shards.ts';
+import { FakeTime } from '../../watch/testing/fake-time.ts';
+import { WatchingClient } from '../../watch/testing/watching-client.ts';
+import { newWatchService } from '../../watch/watches.ts';
+import { newStreamService } from '../streams.ts';
 import { collectEndedStreams } from './ended-streams.ts';
 import { StreamJanitor } from './stream-janitor.ts';
-import { newStreamService } from './streams.ts';
 
 const options = { timeoutMs: 1, consistency: 'linearizable' } as const;
 const lasting = { contentType: 'a/b', ttlSeconds: undefined, expiresAtMs: undefined, startsClosed: false };

@@ -2,8 +2,8 @@
 // Collects the streams of a shard that have ended by their time, so that watchers learn of it and their names leave the index.
 import { assert } from '@shortlink/common/assert.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { reminderOf, remindersPrefix } from '../../core/statemachine/rows/stream-index.ts';
-import type { ServiceDependencies } from '../shared/dependencies.ts';
+import { reminderOf, remindersPrefix } from '../../../core/statemachine/rows/stream-index.ts';
+import type { ServiceDependencies } from '../../shared/dependencies.ts';
 
 const options = { timeoutMs: 30_000, consistency: 'linearizable' } as const;
 const pageNames = 200;
