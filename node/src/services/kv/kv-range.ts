@@ -9,6 +9,7 @@ import type { KvRow } from '../../core/statemachine/reads/reads.ts';
 import { fromBase64Url, toBase64Url } from '../shared/base64url.ts';
 import type { QueryOptions, ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap } from '../shared/find-shard.ts';
+import { timeLeft } from '../shared/time-left.ts';
 
 /** Keys in [gte, lt). */
 export interface KvBounds {
@@ -42,7 +43,7 @@ const reverseMark = 2;
 
 /** Reads one page, across shards. It ends at `limit` rows or at limits.rangePageMaxBytes. */
 export async function rangePage(
-  { shards }: ServiceDependencies,
+  { shards, clock }: ServiceDependencies,
   query: KvPageQuery,
   options: QueryOptions,
 ): Promise<KvPage> {
@@ -50,13 +51,14 @@ export async function rangePage(
   const range = afterCursor(query);
   const rows: KvRow[] = [];
   let bytes = 0;
+  const left = timeLeft(clock, options);
   const inRange = shardsOfRange(currentMap(shards).shards, range);
   for (const shard of range.reverse ? inRange.reverse() : inRange) {
     const limit = query.limit - rows.length;
     const maxBytes = limits.rangePageMaxBytes - bytes;
     const { reverse, keysOnly } = range;
     const operation = { type: 'kvRange', ...withinShard(range, shard), reverse, keysOnly, limit, maxBytes } as const;
-    const [part] = await shards.read(shard.id, [operation], options);
+    const [part] = await shards.read(shard.id, [operation], left());
     assert(part?.kind === 'kvRange', 'a read of a range is answered with rows');
     assert(!part.more || part.rows.length > 0, 'a page that is not the last one has rows');
     for (const row of part.rows) {

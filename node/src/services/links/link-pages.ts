@@ -6,6 +6,7 @@ import { limits } from '@shortlink/common/limits.ts';
 import type { Link } from '../../core/statemachine/rows/link-in-answers.ts';
 import type { QueryOptions, ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap } from '../shared/find-shard.ts';
+import { timeLeft } from '../shared/time-left.ts';
 import { answerBytes } from './answer-size.ts';
 import { checkCreatorId } from './link-fields.ts';
 import { decodeListCursor, encodeListCursor } from './list-cursor.ts';
@@ -74,9 +75,10 @@ export async function listAcrossShards(
     return { shard, links: [], taken: 0, after, next: after };
   });
   const pageSize = Math.min(limit, Math.max(sourcePageMin, Math.ceil((2 * limit) / sources.length)));
+  const left = timeLeft(dependencies.clock, options);
   const refill = async (source: Source): Promise<void> => {
     const operation = { type: 'links', creatorId, afterRevision: source.after, limit: pageSize } as const;
-    const [result] = await dependencies.shards.read(source.shard, [operation], options);
+    const [result] = await dependencies.shards.read(source.shard, [operation], left());
     assert(result?.kind === 'links', 'a read of links is answered with links');
     source.links = result.links;
     source.taken = 0;

@@ -22,6 +22,7 @@ import { currentMap, shardOfKey } from '../shared/find-shard.ts';
 import { requestDedup } from '../shared/idempotency-keys.ts';
 import { proposeCommand } from '../shared/propose-command.ts';
 import { failureOf } from '../shared/result-errors.ts';
+import { timeLeft } from '../shared/time-left.ts';
 import { listAllStreams } from './list-streams.ts';
 import type { StreamNames } from './list-streams.ts';
 import { demandStreamLevel } from './stream-level.ts';
@@ -110,9 +111,10 @@ export function newStreamService(dependencies: ServiceDependencies): StreamServi
     change: async (name, change, options) => {
       const command = changeCommand(dependencies, name, change);
       if (change.action !== 'erase') return propose(command, options);
+      const left = timeLeft(dependencies.clock, options);
       const page = await read(name, change.number, { ...options, consistency: 'linearizable', maxBytes: 1 });
       // A repetition may find another batch, or none.
-      return propose({ ...command, batch: page?.batches[0]?.number ?? 0 }, options, command);
+      return propose({ ...command, batch: page?.batches[0]?.number ?? 0 }, left(), command);
     },
     head: async (name, options) => (await read(name, undefined, options))?.head,
     read: async (name, from, options) => {

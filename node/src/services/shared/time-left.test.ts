@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+import { utf8 } from '@shortlink/common/bytes.ts';
+import { expect, it } from 'vitest';
+import { rangePage } from '../kv/kv-range.ts';
+import { listAcrossShards } from '../links/link-pages.ts';
+import { newStreamService } from '../streams/streams.ts';
+import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
+
+const options = { timeoutMs: 1000, consistency: 'linearizable' } as const;
+
+/** Three shards, of which each read takes 300 ms. */
+function slowShards() {
+  const shards = new FakeShards(['h', 'p']);
+  const read = shards.read.bind(shards);
+  shards.read = async (...call) => read(...call).finally(() => (shards.nowMs += 300));
+  return {
+    shards,
+    dependencies: fakeDependencies(shards),
+    timeouts: () => shards.calls.map((call) => call.options.timeoutMs),
+  };
+}
+
+it('the deletion of a message is written in the time that finding it has left', async () => {
+  const { dependencies, timeouts } = slowShards();
+  await newStreamService(dependencies).change('news', { action: 'erase', number: 1 }, options);
+  expect(timeouts()).toEqual([1000, 700]);
+});
+
+it('the shards of a page of keys share the time of the request', async () => {
+  const { dependencies, timeouts } = slowShards();
+  const query = { start: utf8('a'), end: undefined, reverse: false, keysOnly: false, limit: 10, cursor: undefined };
+  await rangePage(dependencies, query, options);
+  expect(timeouts()).toEqual([1000, 700, 400]);
+});
+
+it('so do the rounds of a page of links', async () => {
+  const { shards, dependencies, timeouts } = slowShards();
+  const read = shards.read.bind(shards);
+  // Pages of links that were all deleted.
+  shards.read = async (...call) =>
+    read(...call).then(() => [{ kind: 'links', links: [], nextRevision: shards.calls.length }]);
+  await listAcrossShards(dependencies, { creatorId: 'me', limit: 10, cursor: undefined }, options);
+  expect(timeouts().slice(0, 9)).toEqual([1000, 1000, 1000, 100, 100, 100, 1, 1, 1]);
+});
