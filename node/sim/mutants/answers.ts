@@ -8,7 +8,7 @@ export const answerMutants: readonly Mutant[] = [
     name: 'a new leader answers reads before its first commit',
     knownFrom: 'etcd #7331: it did not know yet what the leader before it had committed',
     breaks: 'linearizability',
-    seed: 2,
+    seed: 9,
     source: [
       {
         file: 'core/raft/replication/commit.ts',
@@ -59,7 +59,7 @@ export const answerMutants: readonly Mutant[] = [
     name: 'a change of leader is the fault of the client',
     knownFrom: 'invariant H-I9: where another try may help, the error says so',
     breaks: 'answers',
-    seed: 2,
+    seed: 1,
     source: [
       {
         file: 'engine/host/proposal-queue.ts',
@@ -74,7 +74,7 @@ export const answerMutants: readonly Mutant[] = [
     knownFrom: 'invariant S-I5: a repeated request gets the first answer and has no second effect',
     breaks: 'linearizability',
     orBreaks: ['revisions'],
-    seed: 1,
+    seed: 3,
     source: [
       {
         file: 'core/statemachine/apply.ts',

@@ -69,7 +69,7 @@ export const collectorMutants: readonly Mutant[] = [
   {
     name: 'age alone makes an orphan',
     knownFrom: 'SlateDB #1707, #1758, #1822 (RFC-0029): uploaded, not yet published, deleted',
-    seed: 1,
+    seed: 2,
     breaks: 'referenced objects stay',
     orBreaks: ['referenced objects exist'],
     mutation: {

@@ -135,7 +135,7 @@ export const exportMutants: readonly Mutant[] = [
   {
     name: 'a conflict is taken for success',
     knownFrom: 'opendal #6741, arrow-rs-object-store #852: 409 mapped to "exists"',
-    seed: 3,
+    seed: 21,
     breaks: 'referenced objects exist',
     mutation: { objectStore: conflictIsSuccess },
   },

@@ -82,7 +82,7 @@ export const gatewayMutants: readonly Mutant[] = [
   {
     name: 'new key for each attempt',
     knownFrom: 'invariant S-I5: a repeated request gets the first answer and has no second effect',
-    seed: 4,
+    seed: 12,
     breaks: 'batches',
     mutation: { engineFor: newKeyForEachAttempt },
   },

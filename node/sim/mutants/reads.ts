@@ -101,7 +101,7 @@ export const readMutants: readonly Mutant[] = [
   {
     name: 'the oldest of overlapping chunks answers',
     knownFrom: 'Redpanda #10688, #17839: overlapping segments, merges on stale manifests',
-    seed: 6,
+    seed: 18,
     breaks: 'linearizability',
     mutation: { coldReader: oldestFirst },
   },

@@ -78,7 +78,7 @@ export const streamMutants: readonly Mutant[] = [
     name: 'a new reader believes the nearest replica',
     knownFrom: 'docs/guarantees.md: a reader sees what was written before it came',
     breaks: 'stream order',
-    seed: 1,
+    seed: 4,
     source: [
       {
         file: 'services/streams/stream-tails.ts',

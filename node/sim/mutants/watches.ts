@@ -43,7 +43,7 @@ export const watchMutants: readonly Mutant[] = [
   {
     name: 'a mark without a second look',
     knownFrom: 'invariant W-I1: a mark comes only after the rows that changed while others were read',
-    seed: 6,
+    seed: 2,
     breaks: 'watches',
     mutation: { watchedShards: changesFirst, profile: watched },
   },
