@@ -99,7 +99,7 @@ export function testStages(): Stage[] {
     // The first run builds the servers.
     whenPresent(s3Servers, vitest('object-store', 45 * minuteMs)),
     vitest('package', 20 * minuteMs),
-    vitest('processes', 40 * minuteMs),
+    vitest('processes', 50 * minuteMs),
     vitest('operator-processes', 30 * minuteMs),
     // The first start compiles Kubernetes, while the other stages run.
     whenPresent(kindFolder, kindStage()),
