@@ -36,20 +36,19 @@ async function leastUsedBytes(): Promise<number> {
   return least;
 }
 
-/** A client that takes 64 KiB of its answer, and nothing more until it is told to go on. */
+/** A client that takes the first bytes of its answer, and nothing more until it is told to go on. */
 class StuckClient {
-  text = '';
-  #isStuck = true;
   readonly #socket: Socket;
+  #text = '';
+  #isStuck = true;
 
   constructor(url: string) {
     const { port, pathname, search } = new URL(url);
-    const take = (length: number, bytes: Uint8Array): boolean => {
-      this.text += Buffer.from(bytes.subarray(0, length)).toString('latin1');
+    const callback = (length: number, bytes: Uint8Array): boolean => {
+      this.#text += Buffer.from(bytes.subarray(0, length)).toString('latin1');
       return !this.#isStuck;
     };
-    const onread = { buffer: Buffer.alloc(64 * 1024), callback: take };
-    this.#socket = connect({ host: '127.0.0.1', port: Number(port), onread });
+    this.#socket = connect({ host: '127.0.0.1', port: Number(port), onread: { buffer: Buffer.alloc(8192), callback } });
     this.#socket.write(`GET ${pathname}${search}&access_token=${apiToken} HTTP/1.0\r\n\r\n`);
   }
 
@@ -57,49 +56,66 @@ class StuckClient {
   async valuesOnce(key: string): Promise<ReadonlyMap<string, string>> {
     this.#isStuck = false;
     this.#socket.resume();
-    const isTold = (): boolean =>
-      this.text.includes('event: mark', Math.max(0, this.text.indexOf(`"id":"${key}"`)) || Infinity);
-    await vi.waitUntil(isTold, { timeout: 20_000 });
+    const isTold = (): boolean => {
+      const toldAt = this.#text.indexOf(`"id":"${key}"`);
+      return toldAt >= 0 && this.#text.includes('event: mark', toldAt);
+    };
+    await vi.waitUntil(isTold, { timeout: 60_000, interval: 200 });
+    const told = [...this.#text.matchAll(/"id":"(\w+)","value":"(\w)/g)];
+    return new Map(told.map(([, id = '', letter = '']) => [id, letter]));
+  }
+
+  close(): void {
     this.#socket.destroy();
-    return new Map(
-      [...this.text.matchAll(/"id":"(\w+)","value":"(\w)/g)].map(([, id = '', letter = '']) => [id, letter]),
-    );
   }
 }
 
-it(
-  'a client that takes nothing costs less than 512 KiB, and has exactly what there is once it goes on',
-  { timeout: 90_000 },
-  async () => {
-    const live = await startLive();
-    const put = async (key: string, value: Uint8Array): Promise<unknown> =>
-      live.kv.put({ key: utf8(key), value }, { timeoutMs: 5000 });
-    const putAll = async (value: Uint8Array): Promise<void> => {
-      for (let i = 0; i < keys.length; i += 64) {
-        const operations = keys.slice(i, i + 64).map((key) => ({ key: utf8(key), value, ifRevision: undefined }));
-        await live.kv.batch(operations, { timeoutMs: 5000 });
-      }
-    };
-    const firstValue = new Uint8Array(valueBytes).fill(0x30);
-    await putAll(firstValue);
-    using healthy = await live.watch('prefix=mid&key=k0');
-    await healthy.untilMark();
-    const before = await leastUsedBytes();
-    const stuck = Array.from({ length: clients }, () => new StuckClient(`${live.url}?prefix=k&key=end`));
-    for (const letter of sweeps) {
-      const value = new Uint8Array(valueBytes).fill(letter.charCodeAt(0));
-      await putAll(value);
-      await put(`mid ${letter}`, utf8(letter));
-      // The others have had as much time as this one.
-      while (!healthy.text.includes(`mid ${letter}`)) await healthy.untilMark();
-      healthy.text = '';
+/** Starts a node with clients that are stuck, while all that they watch has changed several times. */
+async function startStuck(count: number) {
+  const live = await startLive();
+  const putAll = async (letter: string): Promise<void> => {
+    const value = new Uint8Array(valueBytes).fill(letter.charCodeAt(0));
+    for (let i = 0; i < keys.length; i += 64) {
+      const operations = keys.slice(i, i + 64).map((key) => ({ key: utf8(key), value, ifRevision: undefined }));
+      await live.kv.batch(operations, { timeoutMs: 5000 });
     }
-    await vi.waitUntil(() => (usedBytes() - before) / clients < 512 * 1024, { timeout: 20_000, interval: 200 });
+  };
+  /** Resolves once the connections take no more events. */
+  const untilFull = async (): Promise<void> => {
+    for (let before = '', same = 0; same < 6; same++) {
+      await sleep(50);
+      const counted = JSON.stringify(live.metrics.report());
+      if (counted !== before) same = 0;
+      before = counted;
+    }
+  };
+  await putAll('0');
+  const stuck = Array.from({ length: count }, () => new StuckClient(`${live.url}?prefix=k`));
+  await vi.waitUntil(() => live.watches.count === count, { timeout: 20_000 });
+  for (const letter of sweeps) {
+    await untilFull();
+    await putAll(letter);
+  }
+  await untilFull();
+  return { live, stuck };
+}
 
-    await put('end', utf8('end'));
-    for (const known of await Promise.all(stuck.map(async (client) => client.valuesOnce('end'))))
-      expect(keys.filter((key) => known.get(key) !== sweeps.at(-1))).toEqual([]);
-    await live.server.close();
-    expect(live.errors).toEqual([]);
-  },
-);
+it('a client that takes nothing costs the text of one event, less than 256 KiB', { timeout: 90_000 }, async () => {
+  const { live, stuck } = await startStuck(clients);
+  const withThem = await leastUsedBytes();
+  for (const client of stuck) client.close();
+  await vi.waitUntil(() => live.watches.count === 0, { timeout: 20_000 });
+  const without = await leastUsedBytes();
+  expect((withThem - without) / clients).toBeLessThan(256 * 1024);
+  await live.server.close();
+});
+
+it('a client that took nothing has exactly what there is once it goes on', { timeout: 90_000 }, async () => {
+  const { live, stuck } = await startStuck(2);
+  await live.kv.put({ key: utf8('kend'), value: utf8('end') }, { timeoutMs: 5000 });
+  for (const known of await Promise.all(stuck.map(async (client) => client.valuesOnce('kend'))))
+    expect(keys.filter((key) => known.get(key) !== sweeps.at(-1))).toEqual([]);
+  for (const client of stuck) client.close();
+  await live.server.close();
+  expect(live.errors).toEqual([]);
+});

@@ -77,7 +77,8 @@ class WatchStreams {
     this.#add(request, watch);
     try {
       response.writeHead(200, streamHeaders).write(`retry: ${this.#retryMs()}\n\n`);
-      await this.#tell(watch, new EventWriter(token, lastEventId), request);
+      const writer = new EventWriter(token, lastEventId);
+      while (await this.#tellNext(watch, writer, response));
     } catch (error) {
       this.#endForNow(response, error);
     } finally {
@@ -125,15 +126,19 @@ class WatchStreams {
     });
   }
 
-  /** The next event is asked for when the client has taken the one before, so that nothing waits here for a slow client. */
-  async #tell(watch: Watch, writer: EventWriter, { response }: LiveRequest): Promise<void> {
-    for (let told = await nextText(watch, writer); told !== undefined; told = await nextText(watch, writer)) {
-      for (const piece of told.pieces) {
-        if (response.writableEnded || response.destroyed) return;
-        await new Promise<void>((resolve) => response.write(piece, () => resolve()));
-      }
-      this.#options.metrics.add('shortlink_node_watch_events_total', 1, { transport, event: told.type });
+  /**
+   * Resolves with false once there is no more to tell. The next event is asked for when the client has taken this one, so that
+   * nothing else waits here for a slow client. A call for each event: a loop that waits would keep its earlier texts alive.
+   */
+  async #tellNext(watch: Watch, writer: EventWriter, response: ServerResponse): Promise<boolean> {
+    const told = await nextText(watch, writer);
+    if (told === undefined) return false;
+    for (const piece of told.pieces) {
+      if (response.writableEnded || response.destroyed) return false;
+      await new Promise<void>((resolve) => response.write(piece, () => resolve()));
     }
+    this.#options.metrics.add('shortlink_node_watch_events_total', 1, { transport, event: told.type });
+    return true;
   }
 
   /** Ends an answer whose client should come back, with the reason as a comment. */
