@@ -9,27 +9,33 @@ function scenariosOf(last: string, folder = 'scenarios'): string[] {
   return wanted.map((each) => `e2e/kubernetes/${folder}/${each}/*.k8s.ts`);
 }
 
-// `unit` is everything that needs no process of its own. `charts` renders charts with Helm. `object-store` starts real S3 servers and `processes` real nodes, one
-// file after the other, so that their ports and the two cores of CI are theirs. `kubernetes` and `operator-processes` are the
-// same scenarios, the one on a real Kubernetes, the other on its double with real nodes.
+const unitExclude = ['**/node_modules/**', '**/*.s3.test.ts', '**/*.helm.test.ts'];
+const alerts = 'e2e/monitoring/rules.e2e.ts';
+
+// `unit` and `operator` are everything that needs no process of its own. `charts` renders charts with Helm and tries their alerts.
+// `object-store` starts real S3 servers and `processes` real nodes, one file after the other, so that their ports and the two cores of CI
+// are theirs. `kubernetes` and `operator-processes` are the same scenarios, the one on a real Kubernetes, the other on its double with real nodes.
 export default defineConfig({
   test: {
     projects: [
       {
         test: {
           name: 'unit',
-          include: ['{client,common,proto,node,operator,e2e,bench,compat,fuzz,tools}/**/*.test.ts'],
-          exclude: ['**/node_modules/**', '**/*.s3.test.ts', '**/*.helm.test.ts'],
+          include: ['{client,common,proto,node,e2e,bench,compat,fuzz,tools}/**/*.test.ts'],
+          exclude: unitExclude,
           testTimeout: 30_000,
         },
       },
       {
+        test: { name: 'operator', include: ['operator/**/*.test.ts'], exclude: unitExclude, testTimeout: 30_000 },
+      },
+      {
         test: {
           name: 'charts',
-          include: ['e2e/charts/**/*.helm.test.ts'],
+          include: ['e2e/charts/**/*.helm.test.ts', alerts],
           // Two of them at once would fetch Helm twice.
           fileParallelism: false,
-          testTimeout: 60_000,
+          testTimeout: 180_000,
           // The first run fetches Helm and builds kubeconform.
           hookTimeout: 15 * 60_000,
         },
@@ -58,6 +64,7 @@ export default defineConfig({
         test: {
           name: 'processes',
           include: ['{e2e,compat}/**/*.e2e.ts'],
+          exclude: ['**/node_modules/**', alerts],
           fileParallelism: false,
           testTimeout: 180_000,
           hookTimeout: 120_000,

@@ -40,9 +40,13 @@ function runner(
   return { name, command: [node, ...command], report: { kind }, timeoutMs: 10 * minuteMs };
 }
 
-/** Vitest leaves one core free, which the simulator takes. */
+/** Vitest leaves one core free. It goes to stages that start no nodes, and so do not mind what runs beside them. */
+function ahead(stage: Stage): Stage {
+  return { ...stage, runsAhead: true };
+}
+
 function simulator(name: string, args: readonly string[], kind: 'seeds' | 'mutants'): Stage {
-  return { ...runner(name, ['node/sim/main.ts', ...args], kind), runsAhead: true, timeoutMs: 20 * minuteMs };
+  return ahead({ ...runner(name, ['node/sim/main.ts', ...args], kind), timeoutMs: 20 * minuteMs });
 }
 
 /** The stages of `make verify`. They start no nodes, and do not change the repository. */
@@ -57,6 +61,7 @@ export function verifyStages(): Stage[] {
     check('unused code', [node, bin('knip')]),
     // CI may compile a Kubernetes at the same time.
     vitest('unit', 35 * minuteMs),
+    ahead(vitest('operator', 25 * minuteMs)),
   ];
 }
 
@@ -91,14 +96,14 @@ export function testStages(): Stage[] {
     runner('conformance raft', [raftRunner, 'node/src/core/raft/testdata']),
     whenPresent(etcdScripts, runner('conformance etcd-raft', [raftRunner, etcdScripts])),
     whenPresent(histories, runner('conformance histories', ['e2e/checkers/main.ts', histories], 'verdicts')),
+    // The first run builds the servers.
+    whenPresent(s3Servers, vitest('object-store', 45 * minuteMs)),
+    vitest('package', 20 * minuteMs),
     simulator('sim', ['--seeds', '1..40', '--seconds', '60'], 'seeds'),
     // Long runs reach every branch that matters. One that none took any more fails the stage.
     simulator('sim production', ['--seeds', '1..40', '--production', '--marks'], 'seeds'),
     simulator('sim mutants', ['mutants'], 'mutants'),
-    vitest('charts', 20 * minuteMs),
-    // The first run builds the servers.
-    whenPresent(s3Servers, vitest('object-store', 45 * minuteMs)),
-    vitest('package', 20 * minuteMs),
+    ahead(vitest('charts', 25 * minuteMs)),
     vitest('processes', 50 * minuteMs),
     vitest('operator-processes', 30 * minuteMs),
     // The first start compiles Kubernetes, while the other stages run.
