@@ -54,11 +54,11 @@ export class RawNode {
     this.#raft.randomizedElectionTicks = ticks;
   }
 
-  /** Makes this replica start an election after so many ticks, unless it hears of a leader until then. */
-  electIn(ticks: number): void {
+  /** Makes this replica start an election at its next tick, unless it hears of a leader until then. */
+  electAtNextTick(): void {
     const { electionElapsed, randomizedElectionTicks } = this.#raft;
     // The election timeout stays as it is: when the leader is heard again, nothing is left of this.
-    this.#raft.electionElapsed = Math.max(electionElapsed, randomizedElectionTicks - ticks);
+    this.#raft.electionElapsed = Math.max(electionElapsed, randomizedElectionTicks - 1);
   }
 
   /** Starts an election regardless of the election timeout. */

@@ -36,6 +36,24 @@ it('and also when the first attempt fails, because the other follower noticed la
   }
 });
 
+it('and also with five replicas, whichever two followers lack the last entry', async () => {
+  const pairs = [0, 1, 2].flatMap((i) => [1, 2, 3].filter((j) => j > i).map((j) => [i, j]));
+  for (const pair of pairs) {
+    const cluster = await formedCluster(5, { shardReplicas: 5 });
+    const old = cluster.engines.find(({ replicas }) => replicas.leads(shard));
+    const others = cluster.engines.filter((engine) => engine !== old);
+    if (old === undefined) throw new Error('a leader');
+    const behind = pair.map((i) => others[i]?.nodeId);
+    const send = old.deps.peers.send.bind(old.deps.peers);
+    old.deps.peers.send = (to, frame) => (behind.includes(to) ? undefined : send(to, frame));
+    await write(cluster, old, create('a', 'https://example.com/'));
+    cluster.network.cut(old.nodeId);
+    const startMs = cluster.nowMs;
+    await cluster.until('a new leader', () => others.some(({ replicas }) => replicas.leads(shard)));
+    expect(cluster.nowMs - startMs).toBeLessThanOrEqual(1000);
+  }
+});
+
 it('an election whose votes are slow is not begun again by the next attempt', async () => {
   const cluster = await formedCluster(3);
   const old = cluster.engines.find(({ replicas }) => replicas.leads(shard));

@@ -46,7 +46,7 @@ export class LostLeaders {
       if (loss === undefined || termOf(replica) > loss.term) continue;
       loss.ticks++;
       if (loss.ticks === patienceTicks) replica.raw.forgetLeader();
-      if (loss.dueTicks.includes(loss.ticks)) replica.raw.electIn(1);
+      if (loss.dueTicks.includes(loss.ticks)) replica.raw.electAtNextTick();
     }
   }
 

@@ -80,6 +80,8 @@ export class TestCluster {
   readonly copiesByNode = new Map<number, ChunkCopies>();
   /** What the disks of nodes have no room for. */
   readonly shortagesByNode = new Map<number, Shortage>();
+  /** How far the wall clocks of nodes are ahead. */
+  readonly aheadMsByNode = new Map<number, number>();
   /** Why the object store forbids a new cluster; undefined when it does not. */
   refusal: string | undefined | Promise<never>;
   nowMs = 1_700_000_000_000;
@@ -131,7 +133,7 @@ export class TestCluster {
         coldTier: {
           query: async (query, timeoutMs) => (this.coldTiersByNode.get(i) ?? this.coldTier).query(query, timeoutMs),
         },
-        clock: { nowMs: () => this.nowMs, monotonicMs: () => this.nowMs },
+        clock: { nowMs: () => this.nowMs + (this.aheadMsByNode.get(i) ?? 0), monotonicMs: () => this.nowMs },
         timers: { after: (delayMs, run) => this.#after(delayMs, run) },
         random: this.#random(),
         formationGuard: { refusal: async () => this.refusal },

@@ -14,6 +14,7 @@ import type { CallOptions } from '../../ports/shards.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap, shardOfKey } from '../shared/find-shard.ts';
 import { asServiceError, failureOf } from '../shared/result-errors.ts';
+import { timeLeft } from '../shared/time-left.ts';
 import { checkOperation, dedupOf } from './kv-operations.ts';
 
 export interface KvWriteRequest {
@@ -57,7 +58,7 @@ interface Write extends KvWriteRequest {
 
 export function newKvWriteMany(dependencies: ServiceDependencies): KvWriteMany {
   return async (requests, { timeoutMs }, settle) => {
-    const deadlineMs = dependencies.clock.monotonicMs() + timeoutMs;
+    const left = timeLeft(dependencies.clock, { timeoutMs });
     const byShard = new Map<ShardId, Write[]>();
     for (const [index, request] of requests.entries()) {
       try {
@@ -71,7 +72,7 @@ export function newKvWriteMany(dependencies: ServiceDependencies): KvWriteMany {
       }
     }
     const proposals = [...byShard].flatMap(([shard, writes]) =>
-      together(dependencies, writes).map((part): Proposal => ({ shard, writes: part, deadlineMs })),
+      together(dependencies, writes).map((part): Proposal => ({ shard, writes: part, left })),
     );
     await Promise.all(proposals.map(async (proposal) => propose(dependencies, proposal, settle)));
   };
@@ -81,7 +82,7 @@ interface Proposal {
   readonly shard: ShardId;
   /** Several ones share a command. */
   readonly writes: readonly Write[];
-  readonly deadlineMs: number;
+  readonly left: () => CallOptions;
 }
 
 /** Neighbours without a client's key share a command, if it fits into a proposal. The order stays. */
@@ -122,12 +123,11 @@ function commandOf(dependencies: ServiceDependencies, writes: readonly Write[]):
 }
 
 async function propose(dependencies: ServiceDependencies, proposal: Proposal, settle: Settle): Promise<void> {
-  const { shard, writes, deadlineMs } = proposal;
-  const timeoutMs = Math.max(1, deadlineMs - dependencies.clock.monotonicMs());
+  const { shard, writes, left } = proposal;
   let result: CommandResult;
   try {
     const command = { ...commandOf(dependencies, writes), actors: actorsOf(writes.map(({ actor }) => actor)) };
-    result = defined((await dependencies.shards.write(shard, [command], { timeoutMs }))[0], 'result of a command');
+    result = defined((await dependencies.shards.write(shard, [command], left()))[0], 'result of a command');
   } catch (thrown) {
     const error = asServiceError(thrown);
     for (const { index } of writes) settle(index, { ok: false, error });

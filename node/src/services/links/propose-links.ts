@@ -17,6 +17,7 @@ import type { ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap, shardOfCommand } from '../shared/find-shard.ts';
 import { requestKey } from '../shared/idempotency-keys.ts';
 import { asServiceError, failureOf } from '../shared/result-errors.ts';
+import { timeLeft } from '../shared/time-left.ts';
 import { anonymousCreatorId } from './link-fields.ts';
 import type { LinkPolicy, NewLink } from './link-fields.ts';
 import { checkNewLink, createLinkCommand, createLinksCommand } from './new-links.ts';
@@ -59,9 +60,9 @@ const codeLengthSpan = 256;
 export function newCreateMany(dependencies: ServiceDependencies, policy: LinkPolicy): CreateMany {
   const context = { ...dependencies, policy };
   return async (requests, { timeoutMs }, settle) => {
-    const deadlineMs = context.clock.monotonicMs() + timeoutMs;
+    const left = timeLeft(context.clock, { timeoutMs });
     const proposals = groupRequests(context, requests, settle);
-    await Promise.all(proposals.map(async (units) => propose(context, { units, deadlineMs, redraws: 0 }, settle)));
+    await Promise.all(proposals.map(async (units) => propose(context, { units, left, redraws: 0 }, settle)));
   };
 }
 
@@ -152,20 +153,19 @@ function unitOf(context: CreateContext, links: readonly IndexedLink[], codeLengt
 interface Proposal {
   /** All for one shard. */
   readonly units: readonly Unit[];
-  readonly deadlineMs: number;
+  readonly left: () => CallOptions;
   /** Proposals that were made for these links before, each time with other codes. */
   readonly redraws: number;
 }
 
 /** Makes one proposal, and further ones for the links whose generated code was taken in the meantime. */
 async function propose(context: CreateContext, proposal: Proposal, settle: Settle): Promise<void> {
-  const { units, deadlineMs, redraws } = proposal;
-  const timeoutMs = Math.max(1, deadlineMs - context.clock.monotonicMs());
+  const { units, left, redraws } = proposal;
   const commands = units.map(({ command }) => command);
   const shard = shardOfCommand(currentMap(context.shards), defined(commands[0], 'command of a proposal'));
   let results: readonly CommandResult[];
   try {
-    results = await context.shards.write(shard, commands, { timeoutMs });
+    results = await context.shards.write(shard, commands, left());
   } catch (thrown) {
     const error = asServiceError(thrown);
     // A shard refuses the whole proposal for one command that it cannot take: each command is tried alone.
@@ -181,8 +181,7 @@ async function propose(context: CreateContext, proposal: Proposal, settle: Settl
     return;
   }
   const byShard = Map.groupBy(again, ({ command }) => shardOfCommand(currentMap(context.shards), command));
-  for (const open of byShard.values())
-    await propose(context, { units: open, deadlineMs, redraws: redraws + 1 }, settle);
+  for (const open of byShard.values()) await propose(context, { units: open, left, redraws: redraws + 1 }, settle);
 }
 
 function settleAll(units: readonly Unit[], outcome: CreateOutcome, settle: Settle): void {

@@ -18,12 +18,8 @@ interface Owned {
   readonly owner: PartsOwner;
 }
 
-/** @param attempt runs the work for one page of hidden streams, and decides whether its failure ends the search */
-export async function freeUnneededParts(
-  tools: ServiceDependencies,
-  shard: ShardId,
-  attempt: (work: () => Promise<void>) => Promise<void>,
-): Promise<void> {
+/** Yields the names of the hidden streams of a shard, a page at a time, once shard time is up to date. */
+export async function* hiddenStreamsOf(tools: ServiceDependencies, shard: ShardId): AsyncGenerator<readonly string[]> {
   let isTimeMoved = false;
   for (let after: string | undefined = ''; after !== undefined;) {
     const [page] = await read(tools, shard, [{ type: 'streams', prefix: partsPrefix, after, limit: pageNames }]);
@@ -33,11 +29,18 @@ export async function freeUnneededParts(
       await moveTimeOn(tools, first);
       isTimeMoved = true;
     }
-    await attempt(async () => {
-      for (const name of await unneeded(tools, shard, page.names)) await freeHidden(tools, name);
-    });
+    yield page.names;
     after = page.next;
   }
+}
+
+/** Frees those of some hidden streams that nobody can read any more. */
+export async function freeUnneededParts(
+  tools: ServiceDependencies,
+  shard: ShardId,
+  names: readonly string[],
+): Promise<void> {
+  for (const name of await unneeded(tools, shard, names)) await freeHidden(tools, name);
 }
 
 /** Returns the hidden streams that have ended without a message, and those whose message is gone. Neither can change any more. */

@@ -5,7 +5,7 @@ import { streamLevel } from '@shortlink/common/levels.ts';
 import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { CancelTimer, Timers } from '../../../ports/clock.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
-import { freeUnneededParts } from '../large/unneeded-parts.ts';
+import { freeUnneededParts, hiddenStreamsOf } from '../large/unneeded-parts.ts';
 import { collectEndedStreams } from './ended-streams.ts';
 
 interface JanitorTools extends ServiceDependencies {
@@ -42,9 +42,14 @@ export class StreamJanitor {
       const led = await this.#led();
       for (const { id } of map.shards.filter((shard) => led.has(shard.id))) {
         await this.#try(async () => collectEndedStreams(this.#tools, id));
-        await this.#try(async () => freeUnneededParts(this.#tools, id, async (work) => this.#try(work)));
+        await this.#try(async () => this.#freeParts(id));
       }
     });
+  }
+
+  async #freeParts(shard: ShardId): Promise<void> {
+    for await (const names of hiddenStreamsOf(this.#tools, shard))
+      await this.#try(async () => freeUnneededParts(this.#tools, shard, names));
   }
 
   async #led(): Promise<ReadonlySet<ShardId>> {
