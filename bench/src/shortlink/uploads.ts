@@ -59,10 +59,14 @@ export async function uploadOnce(node: NodeOfCluster): Promise<void> {
 
 /** The metric is updated once a second at least, so a new generation is certain to show after the second update. */
 export async function untilRetired(node: NodeOfCluster): Promise<void> {
-  const giveUpMs = performance.now() + retireLimitMs;
+  let least = { waiting: Infinity, atMs: 0 };
   await sleep(2 * updateMs);
-  while ((await gauge(node, 'shortlink_node_generations_waiting')) > 0) {
-    if (performance.now() > giveUpMs) throw new Error(`a generation was not retired within ${retireLimitMs} ms`);
+  for (;;) {
+    const waiting = await gauge(node, 'shortlink_node_generations_waiting');
+    if (waiting === 0) return;
+    if (waiting < least.waiting) least = { waiting, atMs: performance.now() };
+    if (performance.now() > least.atMs + retireLimitMs)
+      throw new Error(`a generation was not retired within ${retireLimitMs} ms`);
     await sleep(pollMs);
   }
 }

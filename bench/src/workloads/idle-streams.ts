@@ -5,6 +5,7 @@ import { measure } from '../load/measure.ts';
 import { memoryOf } from '../machine/memory.ts';
 import { findProgram } from '../machine/processes.ts';
 import type { Processes } from '../machine/processes.ts';
+import { untilQuiet } from '../machine/until-quiet.ts';
 import { runWrk, writeWrkFiles } from '../redirects/wrk.ts';
 import { interleave, median } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';
@@ -41,6 +42,7 @@ export interface IdleStreamsReport {
 const seed = 12_000_000;
 const links = 10_000;
 const creates = 64;
+const quietMs = 1000;
 /** The ports of the second node, beside those of the first one. */
 const secondPorts = 50;
 
@@ -82,9 +84,11 @@ async function measureOne(plan: BenchPlan, { cluster, files }: Contender, proces
   const startMs = performance.now() - startedMs;
   const memoryBytes = defined(memoryOf(defined(cluster.pids()[0], 'process id')), 'memory of the node').ownBytes;
   plan.progress('creates');
+  await untilQuiet(cluster.pids(), quietMs);
   const load = { clients: creates, warmUpMs: plan.warmUpMs, measureMs: plan.measureMs };
   const created = await measure(createTarget(cluster, seed + Math.floor(startedMs)), load);
   plan.progress('redirects');
+  await untilQuiet(cluster.pids(), quietMs);
   const redirects = await redirectRate(plan, node.redirect, files);
   return {
     startMs,

@@ -7,6 +7,7 @@ import { rowSource } from '../load/rows.ts';
 import { residentBytesOf } from '../machine/memory.ts';
 import { findProgram } from '../machine/processes.ts';
 import type { Processes } from '../machine/processes.ts';
+import { untilQuiet } from '../machine/until-quiet.ts';
 import { runWrk, writeWrkFiles } from '../redirects/wrk.ts';
 import { renderTable } from '../report/text.ts';
 import { addNode, killNode, pidOf, startDevCluster, startNode } from '../shortlink/dev-cluster.ts';
@@ -24,6 +25,8 @@ interface SizeResult {
   readonly links: number;
   /** Links a second while they were created in batches. */
   readonly filledPerSecond: number;
+  /** The same until their chunks were uploaded, checked and merged. */
+  readonly settledPerSecond: number;
   /** From the start of a killed node until it is ready. */
   readonly startMs: number;
   readonly memoryBytes: number;
@@ -49,6 +52,9 @@ const partLinks = 100_000;
 const creates = 64;
 const snapshotLimitMs = 600_000;
 const pollMs = 250;
+/** Longer than the pause between two merges. */
+const mergesQuietMs = 10_000;
+const quietMs = 1000;
 
 /** Measures one node with a number of links, and with a tenth of them. */
 export async function benchSize(plan: SizePlan, processes: Processes): Promise<SizeReport> {
@@ -65,8 +71,16 @@ export async function benchSize(plan: SizePlan, processes: Processes): Promise<S
     const codes = await fill(node, { ...plan, links });
     const filledPerSecond = (links / (performance.now() - startedMs)) * 1000;
     await untilRetired(node);
+    await untilQuiet(pidOf(node), mergesQuietMs);
+    const settledPerSecond = (links / (performance.now() - startedMs - mergesQuietMs)) * 1000;
     const measured = await measureAt(plan, { cluster, node, processes, codes });
-    results.push({ links, filledPerSecond, ...measured, ...(await measureSnapshot(processes, node)) });
+    results.push({
+      links,
+      filledPerSecond,
+      settledPerSecond,
+      ...measured,
+      ...(await measureSnapshot(processes, node)),
+    });
     await processes.stopAll();
   }
   return { results, text: render(results) };
@@ -113,8 +127,10 @@ async function measureAt(plan: SizePlan, { cluster, node, processes, codes }: Be
   const startedMs = performance.now();
   await startNode(processes, node);
   const startMs = performance.now() - startedMs;
+  await untilQuiet(pidOf(node), quietMs);
   const load = { clients: creates, warmUpMs: plan.firstWarmUpMs, measureMs: plan.measureMs };
   const created = await measure(createTarget(cluster, seed + 1), load);
+  await untilQuiet(pidOf(node), quietMs);
   const redirects = await redirectRate(plan, node, codes);
   return {
     startMs,
@@ -142,6 +158,7 @@ function render(results: readonly SizeResult[]): string {
   const rows = results.map((one) => [
     whole(one.links),
     whole(one.filledPerSecond),
+    whole(one.settledPerSecond),
     (one.startMs / 1000).toFixed(1),
     mib(one.memoryBytes),
     mib(one.tableBytes),
@@ -152,7 +169,16 @@ function render(results: readonly SizeResult[]): string {
     whole(one.redirectsPerSecond),
     one.redirectP99Ms.toFixed(1),
   ]);
-  const columns = ['links', 'filled/s', 'start s', 'MiB memory', 'MiB tables', 'snapshot s', 'MiB snapshot'];
+  const columns = [
+    'links',
+    'filled/s',
+    'settled/s',
+    'start s',
+    'MiB memory',
+    'MiB tables',
+    'snapshot s',
+    'MiB snapshot',
+  ];
   const rates = [`creates/s (${creates} clients)`, 'p99 ms', 'redirects/s', 'p99 ms'];
   return [
     'one node, started again after a kill -9; redirects of links from all of them in turn, through one thread',
