@@ -20,6 +20,7 @@ import { benchRedirects } from './workloads/redirects.ts';
 import { benchSeal } from './workloads/seal.ts';
 import { benchSize } from './workloads/size.ts';
 import { benchSoak } from './workloads/soak.ts';
+import { benchStoppedFollower } from './workloads/stopped-follower.ts';
 import { benchStreams } from './workloads/streams.ts';
 import { benchTiers } from './workloads/tiers.ts';
 import { benchWatchers } from './workloads/watchers.ts';
@@ -86,6 +87,8 @@ async function reportOf(
       return benchSeal({ ...plan, settings: flags.set }, processes);
     case 'failover':
       return benchFailover(plan, processes);
+    case 'stopped-follower':
+      return benchStoppedFollower(plan, processes);
     case 'size':
       return benchSize({ ...plan, links: flags.links }, processes);
     case 'tiers':

@@ -4,12 +4,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '@shortlink/common/assert.ts';
 import { killEtcdLeader } from '../failover/etcd-kills.ts';
 import { firstSuccessMs } from '../failover/first-success.ts';
-import { startVisitor } from '../failover/visitors.ts';
-import type { Visits } from '../failover/visitors.ts';
 import { describeMachine } from '../machine/machine.ts';
 import type { Machine } from '../machine/machine.ts';
 import { findProgram, programVersion } from '../machine/processes.ts';
 import type { Processes } from '../machine/processes.ts';
+import { Visitor } from '../redirects/visitors.ts';
+import type { Visits } from '../redirects/visitors.ts';
 import { median } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';
 import { killNode, startDevCluster, startNode } from '../shortlink/dev-cluster.ts';
@@ -68,7 +68,9 @@ async function killLeader(cluster: DevCluster, processes: Processes): Promise<Ki
   await sleep(settleMs);
   const { leader, followers } = await rolesOf(cluster);
   const target = defined(followers[0], 'a follower');
-  const visitors = followers.map((node) => startVisitor(node, popular));
+  const visitors = await Promise.all(
+    followers.map(async (node) => Visitor.start(`http://${node.redirect}/${popular}`)),
+  );
   await sleep(visitorsFirstMs);
   const killed = killNode(leader);
   const url = `https://example.com/${performance.now()}`;
@@ -76,7 +78,8 @@ async function killLeader(cluster: DevCluster, processes: Processes): Promise<Ki
     firstSuccessMs(async () => sendJson(target, 'POST', 'links', { url })),
     firstSuccessMs(async () => sendJson(target, 'PATCH', `links/${edited}`, { url })),
   ]);
-  const visits = await Promise.all(visitors.map(async ({ stop }) => stop()));
+  const visits = await Promise.all(visitors.map(async (visitor) => visitor.take()));
+  await Promise.all(visitors.map(async (visitor) => visitor.stop()));
   await killed;
   await startNode(processes, leader);
   return { createMs, updateMs, visits };

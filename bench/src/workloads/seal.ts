@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { threadCpuSeconds } from '../load/cpu-time.ts';
 import { measure } from '../load/measure.ts';
 import { runOpenLoop } from '../load/open-loop.ts';
@@ -9,6 +8,7 @@ import type { Target } from '../load/target.ts';
 import { describeMachine } from '../machine/machine.ts';
 import type { Machine } from '../machine/machine.ts';
 import type { Processes } from '../machine/processes.ts';
+import { untilQuiet } from '../machine/until-quiet.ts';
 import { median } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';
 import { startDevCluster } from '../shortlink/dev-cluster.ts';
@@ -69,11 +69,9 @@ const shareOfMax = 1 / 4;
 const seed = 7_000_000;
 /** The log is short, so that the size of the tables is that of the rows. */
 const shortLog = 'raft.compactEntries=1000';
-const idleCores = 0.05;
 /** Threads that used less are not shown. */
 const leastCores = 0.005;
-const idleLimitMs = 60_000;
-const pollMs = 1000;
+const quietMs = 1000;
 
 interface Bench {
   readonly plan: SealPlan;
@@ -115,7 +113,7 @@ async function fill({ plan, target }: Bench, warmUpMs: number): Promise<number> 
 
 async function sealRound(bench: Bench, perSecond: number): Promise<SealRound> {
   const { plan, cluster, leader } = bench;
-  await untilIdle(cluster);
+  await untilQuiet(cluster.pids(), quietMs);
   plan.progress(`${perSecond} creates a second, and nothing else`);
   const busyBefore = coresByThread(cluster);
   const before = latenciesOf(await openLoad(bench, perSecond));
@@ -130,18 +128,8 @@ async function sealRound(bench: Bench, perSecond: number): Promise<SealRound> {
   const generations = uploads.retired;
   plan.progress('the rest leaves');
   await uploadOnce(leader);
-  await untilIdle(cluster);
+  await untilQuiet(cluster.pids(), quietMs);
   return { before, during, generations, coresBefore, coresDuring, full, swept: await spaceOf(leader) };
-}
-
-/** Merges continue after generations are retired, and must not slow down the writers of the next measurement. */
-async function untilIdle(cluster: DevCluster): Promise<void> {
-  const giveUpMs = performance.now() + idleLimitMs;
-  while (performance.now() < giveUpMs) {
-    const busy = coresByThread(cluster);
-    await sleep(pollMs);
-    if ((busy().get('chunk') ?? 0) < idleCores) return;
-  }
 }
 
 async function openLoad({ target, plan }: Bench, perSecond: number): Promise<OpenLoadResult> {

@@ -16,6 +16,8 @@ import { renderTable } from '../report/text.ts';
 import { livePortOf, startDevCluster } from '../shortlink/dev-cluster.ts';
 import type { NodeOfCluster } from '../shortlink/dev-cluster.ts';
 import { createTarget } from '../shortlink/targets.ts';
+import { measureComeBack } from '../watching/come-back.ts';
+import type { ComeBack } from '../watching/come-back.ts';
 import { IdleClients } from '../watching/idle-clients.ts';
 import type { BenchPlan } from './plan.ts';
 
@@ -40,8 +42,7 @@ interface WatchersResult {
   readonly bytesPerWatcher: number;
   /** From the answer to a write until the last of them was told. */
   readonly fanOutMs: readonly number[];
-  /** From the moment at which all came back at once until each has a mark. */
-  readonly comeBackMs: readonly number[];
+  readonly comeBack: ComeBack;
 }
 
 export interface WatchersReport extends WatchersResult {
@@ -95,7 +96,6 @@ export async function benchWatchers(plan: WatchersPlan, processes: Processes): P
     };
   };
   const fanOutMs: number[] = [];
-  const comeBackMs: number[] = [];
   const [without = [], withWatchers = []] = await interleave(
     [
       async () => {
@@ -111,14 +111,16 @@ export async function benchWatchers(plan: WatchersPlan, processes: Processes): P
         const result = await round();
         progress('changes for all of them');
         for (let i = 0; i < fanOuts; i++) fanOutMs.push(await clients.fanOut(async () => put(node, `${i}`)));
-        comeBackMs.push(await clients.comeBack());
         return result;
       },
     ],
     plan.rounds,
   );
+  progress('all of them come back at once');
+  await clients.open(watchers);
+  const comeBack = await measureComeBack(node, clients, plan.rounds);
   clients.close();
-  const result = { watchers, without, withWatchers, bytesPerWatcher, fanOutMs, comeBackMs };
+  const result = { watchers, without, withWatchers, bytesPerWatcher, fanOutMs, comeBack };
   return { ...result, text: render(result) };
 }
 
@@ -136,7 +138,7 @@ async function put(node: NodeOfCluster, value: string): Promise<void> {
 }
 
 function render(result: WatchersResult): string {
-  const { watchers, without, withWatchers, bytesPerWatcher, fanOutMs, comeBackMs } = result;
+  const { watchers, without, withWatchers, bytesPerWatcher, fanOutMs, comeBack } = result;
   const of = (rounds: readonly CreateRound[], name: keyof CreateRound): number =>
     median(rounds.map((one) => one[name]));
   const row = (title: string, rounds: readonly CreateRound[]): string[] => [
@@ -162,7 +164,9 @@ function render(result: WatchersResult): string {
     [
       `memory of the node for each: ${(bytesPerWatcher / 1000).toFixed(1)} kB`,
       `a change has reached all of them after ${median(fanOutMs).toFixed(0)} ms, at most ${Math.max(...fanOutMs).toFixed(0)} ms`,
-      `all have their next mark ${(median(comeBackMs) / 1000).toFixed(1)} s after they came back at once`,
+      `all have their next mark ${(comeBack.markedMs / 1000).toFixed(1)} s after they came back at once`,
+      `p99 of redirects meanwhile: ${comeBack.p99MeanwhileMs.toFixed(1)} ms, before: ${comeBack.p99BeforeMs.toFixed(1)} ms`,
+      `memory of the node a minute later: ${(comeBack.bytesAfter / 1e6).toFixed(0)} MB, before: ${(comeBack.bytesBefore / 1e6).toFixed(0)} MB`,
     ].join('\n'),
   ].join('\n\n');
 }

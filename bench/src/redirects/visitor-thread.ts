@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+// Follows one link over one connection, and answers each message with the visits since the last one (visitors.ts).
+import { Agent, get } from 'node:http';
+import type { IncomingMessage } from 'node:http';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parentPort, workerData } from 'node:worker_threads';
+import { defined } from '@shortlink/common/assert.ts';
+import { LatencyHistogram } from '../load/latency.ts';
+import type { Visits } from './visitors.ts';
+
+const pauseMs = 5;
+/** Until then the code of this thread is not compiled. */
+const firstVisits = 50;
+
+const parent = defined(parentPort, 'the thread of the benchmark');
+const agent = new Agent({ keepAlive: true });
+
+async function visit(): Promise<IncomingMessage | undefined> {
+  return new Promise((resolve) => {
+    get(String(workerData), { agent }, (response) => resolve(response.resume())).on('error', () => resolve(undefined));
+  });
+}
+
+for (let i = 0; i < firstVisits; i++) await visit();
+parent.postMessage(undefined, []);
+let isAsked = false;
+parent.on('message', () => (isAsked = true));
+
+async function visitUntilAsked(): Promise<Visits> {
+  const latency = new LatencyHistogram();
+  let [failed, stale] = [0, 0];
+  for (isAsked = false; !isAsked; await sleep(pauseMs)) {
+    const startMs = performance.now();
+    const response = await visit();
+    latency.record(performance.now() - startMs);
+    if (response?.statusCode !== 302) failed++;
+    if (response?.headers.age !== undefined) stale++;
+  }
+  return { count: latency.total, failed, stale, p99Ms: latency.percentileMs(99), slowestMs: latency.percentileMs(100) };
+}
+
+for (;;) parent.postMessage(await visitUntilAsked(), []);

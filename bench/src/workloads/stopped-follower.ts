@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { defined } from '@shortlink/common/assert.ts';
+import { runOpenLoop } from '../load/open-loop.ts';
+import type { Processes } from '../machine/processes.ts';
+import { interleave, median } from '../report/rounds.ts';
+import { renderTable } from '../report/text.ts';
+import { pidOf, startDevCluster } from '../shortlink/dev-cluster.ts';
+import type { DevCluster, NodeOfCluster } from '../shortlink/dev-cluster.ts';
+import { sendJson } from '../shortlink/http-api.ts';
+import { rolesOf } from '../shortlink/leadership.ts';
+import { createTarget } from '../shortlink/targets.ts';
+import type { BenchPlan } from './plan.ts';
+
+interface StoppedRound {
+  readonly createP50Ms: number;
+  readonly createP99Ms: number;
+  readonly slowestChangeMs: number;
+  readonly failures: number;
+}
+
+export interface StoppedFollowerReport {
+  readonly withLeases: readonly StoppedRound[];
+  readonly without: readonly StoppedRound[];
+  readonly text: string;
+}
+
+const createsPerSecond = 1000;
+const changesPerSecond = 20;
+const code = 'edited';
+const seed = 13_000_000;
+/** The ports of the second cluster, beside those of the first one. */
+const secondPorts = 50;
+/** Time in which a follower catches up, and gets its read lease again. */
+const settleMs = 3000;
+
+/** Measures creates from the moment at which a follower stops, while changes of a link wait for its read lease; and the same without leases. */
+export async function benchStoppedFollower(plan: BenchPlan, processes: Processes): Promise<StoppedFollowerReport> {
+  const start = async (hasLeases: boolean): Promise<DevCluster> => {
+    const cluster = await startDevCluster(processes, {
+      folder: join(plan.folder, `leases-${hasLeases}`),
+      nodes: 3,
+      basePort: plan.basePort + (hasLeases ? 0 : secondPorts),
+      settings: [`redirect.leases=${hasLeases}`],
+    });
+    const { leader } = await rolesOf(cluster);
+    await sendJson(leader, 'POST', 'links', { url: 'https://example.com/', code });
+    plan.progress('the first creates');
+    await load(cluster, leader, plan.firstWarmUpMs);
+    return cluster;
+  };
+  const clusters = [await start(true), await start(false)];
+  const [withLeases = [], without = []] = await interleave(
+    clusters.map((cluster) => async () => stopOne(cluster, plan)),
+    plan.rounds,
+  );
+  return { withLeases, without, text: render(withLeases, without) };
+}
+
+async function stopOne(cluster: DevCluster, plan: BenchPlan): Promise<StoppedRound> {
+  await sleep(settleMs);
+  const { leader, followers } = await rolesOf(cluster);
+  const follower = defined(followers[0], 'a follower');
+  plan.progress(`${follower.name} is stopped`);
+  await load(cluster, leader, plan.warmUpMs);
+  const pid = defined(pidOf(follower)[0], 'process id');
+  process.kill(pid, 'SIGSTOP');
+  try {
+    return await load(cluster, leader, plan.measureMs);
+  } finally {
+    process.kill(pid, 'SIGCONT');
+  }
+}
+
+async function load(cluster: DevCluster, leader: NodeOfCluster, measureMs: number): Promise<StoppedRound> {
+  const session = await createTarget({ ...cluster, nodes: [leader] }, seed + Math.floor(performance.now())).open();
+  const change = async (number: number): Promise<void> => {
+    const isDone = await sendJson(leader, 'PATCH', `links/${code}`, { url: `https://example.com/${number}` });
+    if (!isDone) throw new Error('a change was refused');
+  };
+  const [creates, changes] = await Promise.all([
+    runOpenLoop(session.operate, { perSecond: createsPerSecond, warmUpMs: 0, measureMs }),
+    runOpenLoop(change, { perSecond: changesPerSecond, warmUpMs: 0, measureMs }),
+  ]);
+  await session.close();
+  return {
+    createP50Ms: creates.latency.percentileMs(50),
+    createP99Ms: creates.latency.percentileMs(99),
+    slowestChangeMs: changes.latency.percentileMs(100),
+    failures: [...creates.failures.values(), ...changes.failures.values()].reduce((sum, count) => sum + count, 0),
+  };
+}
+
+function render(withLeases: readonly StoppedRound[], without: readonly StoppedRound[]): string {
+  const times = ['createP50Ms', 'createP99Ms', 'slowestChangeMs'] as const;
+  const of = (rounds: readonly StoppedRound[], name: keyof StoppedRound): number =>
+    median(rounds.map((one) => one[name]));
+  const row = (title: string, rounds: readonly StoppedRound[]): string[] => [
+    title,
+    ...times.map((name) => of(rounds, name).toFixed(1)),
+    String(rounds.reduce((sum, { failures }) => sum + failures, 0)),
+  ];
+  return [
+    `${createsPerSecond} creates and ${changesPerSecond} changes a second through the leader, from the SIGSTOP of a follower on; medians of ${without.length} rounds of each, in turn`,
+    renderTable(
+      ['read leases', 'create p50 ms', 'p99 ms', 'slowest change ms', 'failed'],
+      [
+        row('on', withLeases),
+        row('off', without),
+        ['ratio', ...times.map((name) => (of(withLeases, name) / of(without, name)).toFixed(2)), ''],
+      ],
+    ),
+  ].join('\n\n');
+}
