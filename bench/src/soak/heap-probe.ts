@@ -13,10 +13,9 @@ let collections = 0;
 
 function collect(): void {
   setFlagsFromString('--expose-gc');
-  const gc = runInNewContext('globalThis.gc') as () => void;
-  // The first collection may only finish one that had begun earlier.
-  gc();
-  gc();
+  const gc = runInNewContext('globalThis.gc') as (options: object) => void;
+  // After other collections V8 keeps the free pages in a pool, which is no part of the heap and would look like a leak outside of it.
+  gc({ type: 'major', execution: 'sync', flavor: 'last-resort' });
   collections++;
   write(getHeapStatistics().used_heap_size);
 }
