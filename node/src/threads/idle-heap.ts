@@ -18,7 +18,7 @@ const idleLooks = 5;
  * the free pages back to the system, little by little.
  */
 export class IdleHeap {
-  readonly #isCollected: boolean;
+  #collectionsLeft: number;
   #before = performance.eventLoopUtilization();
   #idleLooks = 0;
   /** The smallest size since the last collection. */
@@ -27,9 +27,9 @@ export class IdleHeap {
   #liveBytes = 0;
   #bytes = 0;
 
-  /** @param isCollected false for a thread that must be quick after a pause: a collection slows it down for seconds */
-  constructor(isCollected = true) {
-    this.#isCollected = isCollected;
+  /** @param times 1 for a thread that must be quick after a pause: a collection slows it down for seconds, so only its start is worth one */
+  constructor(times = Infinity) {
+    this.#collectionsLeft = times;
   }
 
   /** Size of the heap at the last look. */
@@ -45,7 +45,7 @@ export class IdleHeap {
     const { total_physical_size: heapBytes, used_heap_size: usedBytes } = getHeapStatistics();
     this.#bytes = heapBytes;
     this.#idleLooks = utilization < idleUtilization ? this.#idleLooks + 1 : 0;
-    if (!this.#isCollected || this.#idleLooks < idleLooks) return false;
+    if (this.#collectionsLeft === 0 || this.#idleLooks < idleLooks) return false;
     this.#idleLooks = 0;
     const isGrown = heapBytes >= this.#leastBytes + growthBytes;
     if (!isGrown || Math.min(usedBytes, this.#liveBytes) > usedMaxBytes) {
@@ -53,6 +53,7 @@ export class IdleHeap {
       return false;
     }
     collect();
+    this.#collectionsLeft--;
     const after = getHeapStatistics();
     this.#leastBytes = after.total_physical_size;
     this.#liveBytes = after.used_heap_size;

@@ -7,7 +7,7 @@ import type { PausedThreadData, PausedThreadReport } from './testing/paused-thre
 
 class PausedThread {
   readonly #worker: Worker;
-  latest: PausedThreadReport = { type: 'paused', reports: 0, isCollected: false };
+  latest: PausedThreadReport = { type: 'paused', reports: 0, collections: 0 };
 
   constructor(thread: ThreadName) {
     const workerData: PausedThreadData = { config: configWith({}), thread };
@@ -22,14 +22,15 @@ class PausedThread {
   }
 }
 
-test('a pause makes threads collect their heaps, but not those that must be quick when visitors are back', async () => {
+test('a pause makes threads collect their heaps, but only once those that must be quick when visitors are back', async () => {
   const threads = { cold: new PausedThread('cold'), redirect: new PausedThread('redirect') };
   const { cold, redirect } = threads;
   try {
-    await expect.poll(() => cold.latest.isCollected, { timeout: 60_000 }).toBe(true);
-    const reports = 3 * cold.latest.reports;
+    await expect.poll(() => cold.latest.collections, { timeout: 60_000 }).toBeGreaterThan(1);
+    await expect.poll(() => redirect.latest.collections, { timeout: 60_000 }).toBeGreaterThan(0);
+    const reports = redirect.latest.reports + 2 * cold.latest.reports;
     await expect.poll(() => redirect.latest.reports, { timeout: 60_000 }).toBeGreaterThan(reports);
-    expect(redirect.latest.isCollected).toBe(false);
+    expect(redirect.latest.collections).toBe(1);
   } finally {
     await Promise.all([cold.end(), redirect.end()]);
   }

@@ -68,7 +68,7 @@ export class ThreadRoot<Data extends { readonly config: Config }, Order, Report 
   /** Reports the metrics at this interval, and once more when the thread stops. `collect` brings them up to date. */
   reportMetrics(intervalMs: number, collect: () => void = () => {}): void {
     const loop = watchEventLoop(this.#name, this.metrics);
-    const heap = new IdleHeap(this.#name !== 'redirect');
+    const heap = new IdleHeap(this.#name === 'redirect' ? 1 : Infinity);
     const report = (): void => {
       heap.look();
       this.metrics.set('shortlink_node_heap_bytes', heap.bytes, { thread: this.#name });
