@@ -7,12 +7,20 @@ export interface WorkObserver {
   done(name: string): void;
 }
 
+interface Waiting {
+  readonly name: string;
+  readonly work: () => Promise<void>;
+  readonly sinceMs: number;
+}
+
 /**
- * Runs long pieces of work on chunks, such as uploads and merges, one after the other, in the order in which they were
- * started. Each has a name and is queued only once.
+ * Runs long pieces of work on chunks, such as uploads and merges, one after the other: that for the oldest data first, and
+ * otherwise in the order in which they were started. Each has a name and is queued only once.
  */
 export class BackgroundWork {
-  readonly #waiting = new Map<string, () => Promise<void>>();
+  readonly #waiting = new Map<string, Waiting>();
+  /** Since the queue was last empty. Such work goes last, or two pieces that fail in turn would hold up all others. */
+  readonly #failed = new Set<string>();
   readonly #observer: WorkObserver;
   #running: string | undefined;
   #stopped = false;
@@ -21,10 +29,10 @@ export class BackgroundWork {
     this.#observer = observer;
   }
 
-  /** Starts the work, unless work of the same name is already queued or running. */
-  start(name: string, work: () => Promise<void>): void {
+  /** Starts the work, unless work of the same name is already queued or running. `sinceMs`: from when its data has waited. */
+  start(name: string, work: () => Promise<void>, sinceMs = Infinity): void {
     if (this.#stopped || this.#running === name || this.#waiting.has(name)) return;
-    this.#waiting.set(name, work);
+    this.#waiting.set(name, { name, work, sinceMs: this.#failed.has(name) ? Infinity : sinceMs });
     if (this.#running === undefined) void this.#runAll();
   }
 
@@ -38,20 +46,22 @@ export class BackgroundWork {
   }
 
   async #runAll(): Promise<void> {
-    for (;;) {
-      const next = this.#waiting.entries().next().value;
-      if (next === undefined) return;
-      const [name, work] = next;
+    while (this.#waiting.size > 0) {
+      const { name, work } = [...this.#waiting.values()].reduce((first, one) =>
+        one.sinceMs < first.sinceMs ? one : first,
+      );
       this.#waiting.delete(name);
       this.#running = name;
       try {
         await work();
         this.#observer.done(name);
       } catch (error) {
+        this.#failed.add(name);
         this.#observer.failed(name, error);
       } finally {
         this.#running = undefined;
       }
     }
+    this.#failed.clear();
   }
 }

@@ -19,7 +19,7 @@ import { uploadGeneration } from './upload-generation.ts';
 export class GenerationDriver {
   readonly #context: ChunkContext;
   readonly #policy: ChunkPolicy;
-  /** Digests, uploads and read-backs. They need CPU, so they run one after the other. */
+  /** Digests, uploads and read-backs. They need CPU, so they run one after the other, and the oldest generation frees its room first. */
   readonly #work: BackgroundWork;
   /** When this process first saw rows in the active generation of a shard, and the shard time of the first of them. */
   readonly #activeSince = new Map<
@@ -75,16 +75,17 @@ export class GenerationDriver {
     }
     const { record } = work;
     const name = `${work.kind} of generation ${record.id} of shard ${shard}`;
-    if (work.kind === 'readback') return this.#work.start(name, async () => readBackObject(context, shard, record));
+    const start = (run: () => Promise<void>): void => this.#work.start(name, run, record.sealedAtMs);
+    if (work.kind === 'readback') return start(async () => readBackObject(context, shard, record));
     const local = replicas.get(shard);
     if (local === undefined) return;
     const { scope, replica } = local;
     if (work.kind === 'export') {
       if (!context.mayWrite()) return;
-      this.#work.start(name, async () => uploadGeneration(context, { clusterId, node: self, scope }, record));
+      start(async () => uploadGeneration(context, { clusterId, node: self, scope }, record));
       return;
     }
-    this.#work.start(name, async () => {
+    start(async () => {
       const digest = await digestOfGeneration(context, scope, record);
       if (digest !== undefined)
         await propose(context, shard, { type: 'digest', generation: record.id, replica, digest });

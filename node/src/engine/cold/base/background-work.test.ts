@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { expect, it } from 'vitest';
+import { BackgroundWork } from './background-work.ts';
+
+/** Work that runs until the test ends it. */
+function queue() {
+  const work = new BackgroundWork({ failed: () => {}, done: () => {} });
+  const begun: string[] = [];
+  let running = Promise.withResolvers<void>();
+  const start = (name: string, sinceMs?: number): void => {
+    const run = async (): Promise<void> => {
+      begun.push(name);
+      running = Promise.withResolvers();
+      return running.promise;
+    };
+    work.start(name, run, sinceMs);
+  };
+  const end = async (error?: Error): Promise<void> => {
+    if (error === undefined) running.resolve();
+    else running.reject(error);
+    await nextTurn();
+  };
+  return { begun, start, end };
+}
+
+it('runs work in the order in which it was started, and each name once', async () => {
+  const { begun, start, end } = queue();
+  for (const name of 'abacb') start(name);
+  for (let i = 0; i < 5; i++) await end();
+  expect(begun).toEqual(['a', 'b', 'c']);
+});
+
+it('takes the next step of an old generation before the first step of a newer one', async () => {
+  const { begun, start, end } = queue();
+  for (const generation of [1, 2, 3]) start(`export ${generation}`, generation);
+  await end();
+  start('readback 1', 1);
+  await end();
+  await end();
+  expect(begun).toEqual(['export 1', 'export 2', 'readback 1', 'export 3']);
+});
+
+it('old work that fails again and again does not keep newer work from running', async () => {
+  const { begun, start, end } = queue();
+  for (let i = 0; i < 3; i++) {
+    start('old', 1);
+    start('also old', 2);
+    start('new', 3);
+    await end(new Error('the store is away'));
+  }
+  expect(begun.slice(0, 3)).toEqual(['old', 'also old', 'new']);
+});
