@@ -59,6 +59,19 @@ export function isFullDue(parts: readonly CheckpointPart[]): boolean {
 }
 
 /**
+ * Returns the part that has all rows of a generation from after its seal. They cannot change any more, so it need not be written again.
+ * `sealedIndex`: undefined for the active generation.
+ */
+export function sealedPart(
+  parts: readonly CheckpointPart[],
+  generation: number,
+  sealedIndex: number | undefined,
+): CheckpointPart | undefined {
+  if (sealedIndex === undefined) return undefined;
+  return parts.find((part) => part.kind === 'all' && part.generation === generation && part.index >= sealedIndex);
+}
+
+/**
  * Returns whether to write all rows again because an old part is only kept for its idempotency records. Its rows are in chunks, where
  * deleted messages are erased in time; those of the part would stay until an entry comes that ends the memory.
  */

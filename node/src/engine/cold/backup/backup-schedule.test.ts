@@ -3,7 +3,9 @@ import { defined } from '@shortlink/common/assert.ts';
 import { expect, it } from 'vitest';
 import { checkpointGarbageMinAgeMs } from '../../../core/backup/checkpoint-plan.ts';
 import type { CheckpointManifest, ClusterManifest, ShardManifest } from '../../../core/backup/manifests.ts';
+import { namespaces } from '../../../core/statemachine/rows/keys.ts';
 import { create, engineAt, write } from '../../testing/engine-client.ts';
+import { hotRows } from '../rebuild/hot-rows.ts';
 import { rebuildContext } from '../rebuild/testing/rebuild-in-memory.ts';
 import { ChunkCluster } from '../testing/chunk-cluster.ts';
 import { getDocument } from './documents.ts';
@@ -68,6 +70,32 @@ it('writes only what has changed, and all rows where the log does not reach back
   expect(third.garbage.map(({ name }) => name)).toEqual(
     expect.arrayContaining(second.parts.map(({ object }) => object.name)),
   );
+});
+
+it('writes a generation that waits for its upload once after its seal, however often all rows are due', async () => {
+  // More entries than the log keeps. Two such loads fill a generation.
+  const links = 260;
+  const chunks = await ChunkCluster.start({ nodes: 3, sealAfterBytes: 30_000 });
+  const written = new Map<string, number>();
+  for (const [i, prefix] of [...'abcdef'].entries()) {
+    chunks.isHeld = ({ type }) => type === 'digest' || type === 'seal';
+    await load(chunks, prefix, links);
+    await checkpointed(chunks);
+    const taken = await checkpoint(chunks);
+    for (const { object, generation } of taken.parts) written.set(object.name, generation);
+    let found = 0;
+    for await (const rows of hotRows(rebuildContext(chunks.bucket, 0).from, { chunks: [] }, taken))
+      found += rows.filter(({ key }) => key[0] === namespaces.link).length;
+    expect(found).toBe((i + 1) * links + i);
+    expect(taken.garbage.filter(({ name }) => taken.parts.some(({ object }) => object.name === name))).toEqual([]);
+    // The part that was just written lacks this link, although it is of the same generation.
+    await load(chunks, `late-${prefix}`, 1);
+    chunks.isHeld = ({ type }) => type === 'digest';
+    await checkpointed(chunks);
+  }
+  // After each of its loads, and once as a sealed one.
+  expect([...written.values()].filter((generation) => generation === 1).length).toBeLessThanOrEqual(3);
+  expect(Math.max(...written.values())).toBe(3);
 });
 
 it('writes nothing while nothing changes', async () => {

@@ -8,6 +8,7 @@ import {
   isFullDue,
   neededParts,
   nextGarbage,
+  sealedPart,
 } from '../../../core/backup/checkpoint-plan.ts';
 import { describeCheckpointRow } from '../../../core/backup/describe-checkpoint-row.ts';
 import { documentVersion } from '../../../core/backup/manifests.ts';
@@ -128,8 +129,9 @@ export class ShardCheckpoints {
     if (changes !== undefined) return { isFull: false, parts: changes };
     const parts: CheckpointPart[] = [];
     for (const { id } of snapshot.state.generations.toReversed()) {
-      const pages = generationRowsNow(snapshot, id);
-      const part = await this.#upload(snapshot, { kind: 'all', after: 0, generation: id }, pages);
+      const part =
+        sealedPart(before?.manifest.parts ?? [], id, snapshot.sealedIndexOf(id)) ??
+        (await this.#upload(snapshot, { kind: 'all', after: 0, generation: id }, generationRowsNow(snapshot, id)));
       if (part !== undefined) parts.push(part);
     }
     return { isFull: true, parts };

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { compareBytes, equalBytes } from '@shortlink/common/bytes.ts';
-import { shardStateKey } from '../../../core/statemachine/rows/keys.ts';
+import { decodeGenerationRecord } from '../../../core/lifecycle/records-codec.ts';
+import { generationRecordKey, shardStateKey } from '../../../core/statemachine/rows/keys.ts';
 import type { ShardScope, StateRange } from '../../../core/statemachine/rows/keys.ts';
 import { decodeShardState } from '../../../core/statemachine/state/shard-state.ts';
 import type { ShardState } from '../../../core/statemachine/state/shard-state.ts';
@@ -33,6 +34,12 @@ export class ShardSnapshot implements StateReader {
     if (row !== undefined) return new ShardSnapshot(cursor, scope, decodeShardState(row));
     cursor.close();
     return undefined;
+  }
+
+  /** Returns the index of the entry that sealed a generation; undefined for the active one. */
+  sealedIndexOf(generation: number): number | undefined {
+    const row = this.get(generationRecordKey(this.scope, generation));
+    return row && decodeGenerationRecord(row).sealedIndex;
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
