@@ -206,7 +206,7 @@ it('does what its parts do one after the other, or nothing', () => {
         expect(rowsOf(together)).toEqual(before);
       }
     }),
-    { numRuns: 150 },
+    { numRuns: 500 },
   );
   expect(done).toBeGreaterThan(20);
 });
