@@ -41,6 +41,18 @@ it('takes the next step of an old generation before the first step of a newer on
   expect(begun).toEqual(['export 1', 'export 2', 'readback 1', 'export 3']);
 });
 
+it('work that has failed is not overtaken by what comes after it', async () => {
+  const { begun, start, end } = queue();
+  start('old', 1);
+  start('second', 2);
+  start('third', 3);
+  await end(new Error('the store is away'));
+  start('old', 1);
+  start('fourth', 4);
+  for (let i = 0; i < 3; i++) await end();
+  expect(begun).toEqual(['old', 'second', 'third', 'old', 'fourth']);
+});
+
 it('old work that fails again and again does not keep newer work from running', async () => {
   const { begun, start, end } = queue();
   for (let i = 0; i < 3; i++) {

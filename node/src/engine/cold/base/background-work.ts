@@ -19,7 +19,7 @@ interface Waiting {
  */
 export class BackgroundWork {
   readonly #waiting = new Map<string, Waiting>();
-  /** Since the queue was last empty. Such work goes last, or two pieces that fail in turn would hold up all others. */
+  /** Since the queue was last empty. Such work goes behind what waits, or two pieces that fail in turn would hold up all others. */
   readonly #failed = new Set<string>();
   readonly #observer: WorkObserver;
   #running: string | undefined;
@@ -32,7 +32,8 @@ export class BackgroundWork {
   /** Starts the work, unless work of the same name is already queued or running. `sinceMs`: from when its data has waited. */
   start(name: string, work: () => Promise<void>, sinceMs = Infinity): void {
     if (this.#stopped || this.#running === name || this.#waiting.has(name)) return;
-    this.#waiting.set(name, { name, work, sinceMs: this.#failed.has(name) ? Infinity : sinceMs });
+    const ahead = this.#failed.has(name) ? [...this.#waiting.values()] : [];
+    this.#waiting.set(name, { name, work, sinceMs: Math.max(sinceMs, ...ahead.map((one) => one.sinceMs)) });
     if (this.#running === undefined) void this.#runAll();
   }
 
