@@ -37,6 +37,17 @@ interface FakeShard {
   readonly log: FakeLog;
 }
 
+/** A real shard answers nothing before the empty entry of its first leader is applied. */
+function electedShard(info: ShardInfo): FakeShard {
+  const [state, rows, log] = [initialShardState(oneVoter), new MemoryState(), new FakeLog()];
+  const scope = { shard: info.id, slot: 1 };
+  const tx = new StateTx(rows, scope);
+  applyEntry(state, { index: 1, term: 1, data: emptyBytes }, tx);
+  rows.commit(tx);
+  log.add(state, [], { reader: rows, scope, generations: state.generations });
+  return { info, state, rows, log };
+}
+
 export interface FakeCall {
   readonly type: 'write' | 'read';
   readonly shard: ShardId;
@@ -74,12 +85,7 @@ export class FakeShards implements Shards {
   /** `starts`: first routing keys of the shards after the first one, in their order. */
   constructor(starts: readonly string[] = []) {
     this.#map = fakeMap(starts);
-    this.#shards = new Map(
-      this.#map.shards.map((info) => [
-        info.id,
-        { info, state: initialShardState(oneVoter), rows: new MemoryState(), log: new FakeLog() },
-      ]),
-    );
+    this.#shards = new Map(this.#map.shards.map((info) => [info.id, electedShard(info)]));
   }
 
   map(): ClusterMap | undefined {

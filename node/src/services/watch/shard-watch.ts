@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { assert } from '@shortlink/common/assert.ts';
 import { concatBytes, fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { getUint64, setUint64 } from '../../core/statemachine/rows/keys.ts';
 import type { PointRow } from '../../core/statemachine/rows/keys.ts';
@@ -31,7 +32,7 @@ const entryBytes = 64;
 /** Bytes of rows that are told at once: they wait here until the client has taken them. */
 const toldMaxBytes = 128 * 1024;
 const start: ListingPlace = { done: 0, after: undefined };
-/** Nothing was told yet. */
+/** Nothing was told yet. No read shows index 0: a shard answers once its first leader's entry is applied. */
 export const notBegun: ShardPosition = { index: 0, listing: start };
 
 function placeOf(revision: number): Uint8Array {
@@ -155,6 +156,7 @@ export class ShardWatch implements Follower {
   }
 
   #listFromHere(): void {
+    assert(this.feed.position > notBegun.index, 'a listing that has begun must not look like one that has not');
     this.#listing = start;
     this.#told = this.feed.position;
     this.#position = { index: this.feed.position, listing: start };
