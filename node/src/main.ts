@@ -22,6 +22,7 @@ import { ChunkThreads } from './threads/chunk-threads.ts';
 import { openClientAccess } from './threads/client-access.ts';
 import { limitConnections } from './threads/connection-budget.ts';
 import { EngineWorker } from './threads/engine-worker.ts';
+import { limitHeapGrowth } from './threads/heap-growth.ts';
 import { IdleHeap } from './threads/idle-heap.ts';
 import { measureLimits } from './threads/measure-limits.ts';
 import type { EngineStart } from './threads/messages.ts';
@@ -32,6 +33,7 @@ const publishIntervalMs = 1000;
 /** Runs one storage node until a signal or its fence ends it. A fatal error ends the process with exit code 1. */
 export async function runNode(given: Config): Promise<void> {
   const logger = newLogger({ level: given.log.level, node: given.node.name, thread: 'main' });
+  limitHeapGrowth();
   const limits = measureLimits();
   const { config, warnings } = fitToComponents(given, limits);
   for (const warning of warnings) logger.warn({}, warning);
