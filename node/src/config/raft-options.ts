@@ -14,7 +14,7 @@ export const raftOptions = {
     default: 10_000,
     min: 100,
     max: 60 * minuteMs,
-    help: 'A node whose clock differs from those of a majority by more than this does not lead. After a start, neither does one whose clock is that far ahead of most nodes that it hears.',
+    help: 'A node whose clock differs from those of a majority by more than this gives up the lead, also if it is elected again. After a start, so does one whose clock is that far ahead of most nodes that it hears.',
   },
   'raft.tickMs': {
     kind: 'durationMs',
