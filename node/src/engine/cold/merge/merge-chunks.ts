@@ -29,6 +29,8 @@ export async function mergeChunks(context: ChunkContext, job: MergeJob): Promise
   await context.supersession.assertNot(job.clusterId);
   try {
     const merged = await buildOutputs(context, job, written);
+    // From here on the outputs may be on record, whatever the answer is, so only the garbage collector deletes them (CL-I13).
+    written.writer = undefined;
     const verdict = await verdictOn(context, job.shard, merged);
     if (verdict === 'done' || (verdict === 'late' && (await isOnRecord(context, job.shard, merged))))
       return context.observer.count('merged', sizeOf(merged.outputs));
@@ -78,7 +80,7 @@ async function isOnRecord(context: ChunkContext, shard: ShardId, { merge, output
   return outputs.every(({ name }) => there.has(name));
 }
 
-/** Abandons the merge. Once it is over, no record can refer to its outputs, so they are deleted. */
+/** Abandons the merge, and deletes the outputs of `writer`, which were never proposed. */
 async function abandon(
   context: ChunkContext,
   { clusterId, shard, record }: MergeJob,

@@ -135,6 +135,25 @@ it('nothing is lost when answers are: what was taken twice is not given up', asy
     expect(await read(chunks.cluster, engineAt(chunks.cluster, 0), `c${i}`)).toMatchObject({ kind: 'link' });
 });
 
+it('outputs of a merge that were recorded without an answer wait like all garbage (CL-I13)', async () => {
+  const chunks = await ChunkCluster.start({ nodes: 3, merges });
+  chunks.isHeld = (command) => {
+    if (command.type !== 'merged') return false;
+    chunks.isHeld = () => false;
+    // The shard takes the command, and the node that merges is told of a failure.
+    for (const { context } of chunks.nodes) void context.shards.write(1, [command], { timeoutMs: 5000 });
+    return true;
+  };
+  await load(chunks, 0, 120);
+  await chunks.until('the end of the merge', () =>
+    chunks.nodes.some(({ events }) => events.includes('mergeAbandoned')),
+  );
+  for (let round = 0; round < 5; round++) await chunks.round();
+  const garbage = recordsOf(chunks).garbage.map(({ name }) => name);
+  expect(garbage).not.toEqual([]);
+  expect(namesIn(chunks)).toEqual(expect.arrayContaining(garbage));
+});
+
 describe('objects that were never on record', () => {
   it('are deleted when no entry can name them any more and they are old, and uploads left behind are aborted', async () => {
     const chunks = await ChunkCluster.start({ nodes: 3, collector });
