@@ -38,6 +38,7 @@ export function checkedTurn(
       sendDurable: (work) => phases.sendDurable(work),
       apply: (work) => {
         chunks.applying(work, process.store);
+        timeline.applying(work);
         phases.apply(work);
         invariants.applied(work);
         chunks.applied(work, process.store);

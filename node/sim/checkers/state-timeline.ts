@@ -25,6 +25,8 @@ interface Value {
 
 interface ShardTimeline {
   lastIndex: number;
+  /** The rows that entries after `lastIndex` name, by their index. */
+  readonly named: Map<number, readonly PointRow[]>;
   readonly valuesByPoint: Map<string, Value[]>;
 }
 
@@ -35,26 +37,44 @@ interface ShardTimeline {
 export class StateTimeline {
   readonly #shards = new Map<ShardId, ShardTimeline>();
 
+  /** Call it before a turn applies its entries: a process may die in that write, and have applied them when it is back. */
+  applying({ applies }: Pick<TurnWork, 'applies'>): void {
+    for (const { replica, entries } of applies) {
+      const first = entries[0];
+      if (first === undefined || !(replica.machine instanceof ShardMachine)) continue;
+      const shard: ShardTimeline = this.#shards.get(replica.shard) ?? {
+        lastIndex: first.index - 1,
+        named: new Map(),
+        valuesByPoint: new Map(),
+      };
+      this.#shards.set(replica.shard, shard);
+      for (const { type, data, index } of entries) {
+        if (type !== 'normal' || data.length === 0 || index <= shard.lastIndex) continue;
+        shard.named.set(
+          index,
+          decodeEntry(data).commands.flatMap((command) => specOf(command).rows(command)),
+        );
+      }
+    }
+  }
+
   /** Call it after a turn has applied its entries. */
   applied({ applies }: Pick<TurnWork, 'applies'>, store: KvReader): void {
     for (const { replica, entries } of applies) {
-      const first = entries[0];
+      const shard = this.#shards.get(replica.shard);
       const last = entries.at(-1);
-      if (first === undefined || last === undefined || !(replica.machine instanceof ShardMachine)) continue;
-      const shard = this.#shards.get(replica.shard) ?? { lastIndex: first.index - 1, valuesByPoint: new Map() };
-      this.#shards.set(replica.shard, shard);
-      if (first.index > shard.lastIndex + 1 || last.index <= shard.lastIndex) continue;
+      if (shard === undefined || last === undefined || !(replica.machine instanceof ShardMachine)) continue;
+      if (last.index <= shard.lastIndex) continue;
       const scope = { shard: replica.shard, slot: replica.machine.slot };
       const state = store.get('state', shardStateKey(scope));
       if (state === undefined) continue;
       const { generations, chunkSetVersion } = decodeShardState(state);
       const tier = { reader: stateReader(store), scope, generations };
       const changed = new Map<string, { readonly point: PointRow; readonly from: number }>();
-      for (const { type, data, index } of entries) {
-        if (type !== 'normal' || data.length === 0 || index <= shard.lastIndex) continue;
-        for (const command of decodeEntry(data).commands)
-          for (const point of specOf(command).rows(command))
-            if (!changed.has(pointId(point))) changed.set(pointId(point), { point, from: index });
+      for (let index = shard.lastIndex + 1; index <= last.index; index++) {
+        for (const point of shard.named.get(index) ?? [])
+          if (!changed.has(pointId(point))) changed.set(pointId(point), { point, from: index });
+        shard.named.delete(index);
       }
       for (const [id, { point, from }] of changed) {
         const row = hotGet(tier, point.namespace, point.suffix);
