@@ -5,6 +5,7 @@ import type { ClusterMap, ReplicaInfo } from '../../core/cluster/cluster-map.ts'
 import { foundingMap } from '../../core/cluster/initialize.ts';
 import type { FormationRecord } from '../../core/cluster/meta-commands.ts';
 import type { ConfState } from '../../core/raft/model/types.ts';
+import { shardStateKey } from '../../core/statemachine/rows/keys.ts';
 import { emptyConfState } from '../../core/statemachine/state/shard-state.ts';
 import type { KvEngine } from '../../ports/kv-engine.ts';
 import type { Random } from '../../ports/random.ts';
@@ -133,6 +134,8 @@ export class ReplicaLifecycle {
     const batch = kv.batch();
     putReplicaRecord(record, batch);
     markStaging({ shard, slot }, batch);
+    // Reads on other threads go by this row, so it must not outlive the record.
+    batch.delete('state', shardStateKey({ shard, slot }));
     batch.delete('raft', hardStateKey(replica.key));
     batch.delete('raft', truncationKey(replica.key));
     batch.delete('raft', releasedKey(replica.key));
