@@ -5,31 +5,35 @@ import { TestCluster } from '../harness/test-cluster.ts';
 import { addressOf, Balancer } from './balancer.ts';
 import { addConformanceTests } from './conformance-groups.ts';
 
-const resources = new AsyncDisposableStack();
-const servers = [
-  { title: 'three nodes', killed: 0, baseUrl: '' },
-  { title: 'three nodes of which one is killed', killed: 1, baseUrl: '' },
-];
+/** Streams cannot be forked, and clients follow them instead of subscribing. */
+const notOffered = /^Fork|subscription/;
+/** Its tests go by the wall clock, and fail when the machine or this process stands still for half a second. */
+const timed = 'TTL Expiration Behavior';
 
-async function start(killed: number): Promise<string> {
-  const cluster = resources.use(await TestCluster.start({ nodes: 3, shards: 2 }));
-  // The level that has streams is reached only while all nodes are there.
-  await streamsReady(cluster.nodes.map(addressOf));
-  for (const node of cluster.nodes.slice(0, killed)) await node.kill();
-  const balancer = resources.use(await Balancer.open(cluster.nodes.slice(killed).map(addressOf)));
-  return `${balancer.url}/streams`;
-}
+// One cluster after the other: some tests compute for half a second, which the timed ones of another cluster would not survive.
+describe.each([
+  { title: 'three nodes', killed: 0 },
+  { title: 'three nodes of which one is killed', killed: 1 },
+])('$title', ({ killed }) => {
+  const resources = new AsyncDisposableStack();
+  const server = { baseUrl: '' };
 
-beforeAll(async () => {
-  for (const server of servers) server.baseUrl = await start(server.killed);
-});
+  beforeAll(async () => {
+    const cluster = resources.use(await TestCluster.start({ nodes: 3, shards: 2 }));
+    // The level that has streams is reached only while all nodes are there.
+    await streamsReady(cluster.nodes.map(addressOf));
+    for (const node of cluster.nodes.slice(0, killed)) await node.kill();
+    const balancer = resources.use(await Balancer.open(cluster.nodes.slice(killed).map(addressOf)));
+    server.baseUrl = `${balancer.url}/streams`;
+  });
 
-afterAll(async () => resources.disposeAsync());
+  afterAll(async () => resources.disposeAsync());
 
-// The suite waits most of its time, so the clusters are tested side by side, each by one test after the other.
-describe.concurrent.each(servers)('$title', (server) => {
-  describe('Durable Streams', { concurrent: false }, () => {
-    // Streams cannot be forked, and clients follow them instead of subscribing.
-    addConformanceTests(server, (group) => !/^Fork|subscription/.test(group));
+  describe('Durable Streams', () => {
+    addConformanceTests(server, (group) => group !== timed && !notOffered.test(group));
+  });
+
+  describe('Durable Streams by the clock', { retry: 2 }, () => {
+    addConformanceTests(server, (group) => group === timed);
   });
 });
