@@ -46,8 +46,8 @@ export function connect(options: ConnectOptions): Shortlink {
     keys: new Keys(transport),
     change: async (parts) => change(transport, parts),
     // A watch changes nodes at its own pace.
-    watch: (watched) => watch(new Transport(options), watched),
-    stream: <T>(name: string) => new Stream<T>(new Transport(options), name),
+    watch: (watched) => watch(new Transport(options, transport.turn), watched),
+    stream: <T>(name: string) => new Stream<T>(transport, name),
     issueToken: async (wish) => issueToken(transport, wish),
   };
 }

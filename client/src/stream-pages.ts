@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads a stream page by page, through other nodes when one fails.
-import { isFinal, UsageError } from './errors.ts';
-import { pauseMs, sleep } from './transport.ts';
+import { UsageError } from './errors.ts';
 import type { Transport } from './transport.ts';
 
 /** One message, and where it stands. */
@@ -45,9 +44,8 @@ interface Page<T> extends Omit<Messages<T>, 'next'> {
   readonly isJson: boolean;
 }
 
-/** A node that has not answered after this time hangs; a long poll waits 15 s for messages. */
-const pageMs = 10_000;
-const pollMs = 25_000;
+/** Followers wait for as long as it takes, and a long poll waits 15 s for messages. */
+const following = { endMs: Infinity, silenceMs: 25_000 };
 
 /** Ends at the end of the stream, or with `isLive` when it is closed. */
 export async function* pages<T>(
@@ -75,21 +73,11 @@ async function readPage<T>(
   signal: AbortSignal | undefined,
   isLive: boolean,
 ): Promise<Page<T> | undefined> {
-  // Followers wait for as long as it takes.
-  const endMs = isLive ? Infinity : Date.now() + transport.timeoutMs;
-  for (let attempt = 0; signal?.aborted !== true; attempt++) {
-    const { turn } = transport;
-    try {
-      const silence = AbortSignal.timeout(isLive ? pollMs : pageMs);
-      const ending = signal === undefined ? silence : AbortSignal.any([signal, silence]);
-      const response = await transport.send({ method: 'GET', path, isLive: true, signal: ending });
-      return (await response.json()) as Page<T>;
-    } catch (error) {
-      if (isFinal(error) || Date.now() > endMs) throw error;
-      transport.change(turn);
-      // Returns at once when the signal has ended the request.
-      await sleep(pauseMs(attempt), signal);
-    }
+  try {
+    const response = await transport.ask({ method: 'GET', path, isLive: true, signal }, isLive ? following : {});
+    return (await response.json()) as Page<T>;
+  } catch (error) {
+    if (signal?.aborted === true) return undefined;
+    throw error;
   }
-  return undefined;
 }

@@ -5,7 +5,7 @@ import { ShortlinkError } from './errors.ts';
 import { mutationHeaders } from './links.ts';
 import { pages } from './stream-pages.ts';
 import type { Message, Messages, ReadOptions } from './stream-pages.ts';
-import type { Request, Transport } from './transport.ts';
+import type { Patience, Request, Transport } from './transport.ts';
 
 export interface AppendOptions {
   /** The number that the first message must get: refused with the status 412 otherwise. */
@@ -139,12 +139,13 @@ export class Stream<T> {
 
   async #append(messages: readonly T[]): Promise<Numbers> {
     const body = JSON.stringify(messages);
+    const patience = { endMs: Date.now() + this.#transport.timeoutMs };
     try {
-      const response = await this.#send(body).catch(async (error: unknown) => {
+      const response = await this.#send(body, patience).catch(async (error: unknown) => {
         if (!(error instanceof ShortlinkError) || error.status !== 404) throw error;
-        await this.#ask({ method: 'PUT', headers: { 'content-type': json } });
+        await this.#ask({ method: 'PUT', headers: { 'content-type': json } }, patience);
         this.#beginEpoch();
-        return this.#send(body);
+        return this.#send(body, patience);
       });
       this.#sequence++;
       // An offset begins with the number of the next message.
@@ -157,14 +158,14 @@ export class Stream<T> {
     }
   }
 
-  async #send(body: string): Promise<Response> {
+  async #send(body: string, patience: Patience): Promise<Response> {
     const headers = {
       'content-type': json,
       'producer-id': this.#producer,
       'producer-epoch': String(this.#epoch),
       'producer-seq': String(this.#sequence),
     };
-    return this.#ask({ method: 'POST', headers, body });
+    return this.#ask({ method: 'POST', headers, body }, patience);
   }
 
   #beginEpoch(): void {
@@ -172,8 +173,8 @@ export class Stream<T> {
     this.#sequence = 0;
   }
 
-  async #ask(request: Omit<Request, 'path' | 'isLive'>): Promise<Response> {
-    return this.#transport.ask({ ...request, path: this.#path, isLive: true });
+  async #ask(request: Omit<Request, 'path' | 'isLive'>, patience?: Patience): Promise<Response> {
+    return this.#transport.ask({ ...request, path: this.#path, isLive: true }, patience);
   }
 }
 

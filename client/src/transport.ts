@@ -24,23 +24,30 @@ export interface Request {
   readonly body?: string;
   /** For watches and streams. */
   readonly isLive?: boolean;
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface Patience {
+  /** When the call is given up; `timeoutMs` from now by default. */
+  readonly endMs?: number;
+  /** A node that sends nothing for this time hangs, and the next one is asked. */
+  readonly silenceMs?: number;
 }
 
 const firstPauseMs = 50;
 const maxPauseMs = 5000;
 const usualTimeoutMs = 10_000;
-/** An attempt is given up after this time, and the next node is asked. */
-const attemptMs = 4000;
+const usualSilenceMs = 4000;
 
 export class Transport {
   readonly #options: ConnectOptions;
   readonly #live = new Map<string, string>();
-  #turn = 0;
+  #turn: number;
 
-  constructor(options: ConnectOptions) {
+  constructor(options: ConnectOptions, turn = 0) {
     if (options.nodes.length === 0) throw new TypeError('connect: name at least one node');
     this.#options = options;
+    this.#turn = turn;
   }
 
   /** How long a request may take with all its attempts. */
@@ -55,37 +62,68 @@ export class Transport {
 
   /** Goes on with the node after that of a turn. Requests that fail together change it once. */
   change(failedTurn: number): void {
-    if (failedTurn === this.#turn) this.#turn++;
+    if (failedTurn !== this.#turn) return;
+    // It may come back with another port.
+    this.#live.delete(this.#address(this.#turn++ % this.#options.nodes.length));
   }
 
-  /** Asks until a node answers or the time is over. The request must be safe to repeat. */
-  async ask(request: Request): Promise<Response> {
-    const endMs = Date.now() + this.timeoutMs;
+  /** Asks until a node has sent its whole answer or the time is over. The request must be safe to repeat. */
+  async ask(request: Request, patience: Patience = {}): Promise<Response> {
+    const { endMs = Date.now() + this.timeoutMs, silenceMs = usualSilenceMs } = patience;
+    let failure: unknown;
     for (let attempt = 0; ; attempt++) {
+      request.signal?.throwIfAborted();
       const { turn } = this;
       try {
-        const signals = [AbortSignal.timeout(attemptMs), ...(request.signal === undefined ? [] : [request.signal])];
-        return await this.send({ ...request, signal: AbortSignal.any(signals) });
+        return await this.#attempt(request, { endMs, silenceMs });
       } catch (error) {
+        // That a follower ends says nothing about its node.
+        if (isFinal(error) || (request.signal?.aborted === true && endMs === Infinity)) throw error;
+        // Also when this call is over: the next one must not wait for the same node.
+        this.change(turn);
         const pause = pauseMs(attempt);
         // Where there is no room, there will be none for longer than anybody waits.
         const leastMs = error instanceof ShortlinkError ? (error.retryAfterMs ?? 0) : 0;
-        if (isFinal(error) || request.signal?.aborted === true || Date.now() + Math.max(pause, leastMs) > endMs)
-          throw error;
-        this.change(turn);
+        // An attempt that the end of the call has cut short says less than the one before it.
+        if (attempt === 0 || Date.now() < endMs) failure = error;
+        if (Date.now() + Math.max(pause, leastMs) >= endMs) throw failure;
         await sleep(pause, request.signal);
       }
     }
   }
 
+  /** Reads the body too, since a node may hang in the middle of it. */
+  async #attempt(request: Request, { endMs, silenceMs }: Required<Patience>): Promise<Response> {
+    const silence = new AbortController();
+    const giveUp = (): void => silence.abort(new DOMException('the node did not answer in time', 'TimeoutError'));
+    const wait = () => setTimeout(giveUp, Math.max(0, Math.min(silenceMs, endMs - Date.now())));
+    const signal = request.signal === undefined ? silence.signal : AbortSignal.any([request.signal, silence.signal]);
+    let timer = wait();
+    try {
+      const response = await this.send({ ...request, signal });
+      const reader = response.body?.getReader();
+      const decoder = new TextDecoder();
+      for (let text = ''; ; ) {
+        clearTimeout(timer);
+        timer = wait();
+        const piece = (await reader?.read())?.value;
+        if (piece === undefined) return new Response(text === '' ? null : text, response);
+        text += decoder.decode(piece, { stream: true });
+      }
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
   /** Asks one node once. @throws ShortlinkError for an answer that is no success */
-  async send({ isLive = false, path, headers, ...request }: Request): Promise<Response> {
+  async send(request: Request & { readonly signal: AbortSignal }): Promise<Response> {
+    const { isLive = false, path, headers, ...init } = request;
     const { token, nodes } = this.#options;
     const node = this.#turn % nodes.length;
-    const known = typeof token === 'function' ? await token() : token;
+    const known = typeof token === 'function' ? await untilAborted(token(), request.signal) : token;
     const base = isLive ? await this.#liveAddress(node, known, request.signal) : this.#address(node);
     const authorization: Record<string, string> = known === undefined ? {} : { authorization: `Bearer ${known}` };
-    const response = await fetch(`${base}${path}`, { ...request, headers: { ...authorization, ...headers } });
+    const response = await fetch(`${base}${path}`, { ...init, headers: { ...authorization, ...headers } });
     if (!response.ok) throw await errorOf(response);
     return response;
   }
@@ -95,15 +133,14 @@ export class Transport {
   }
 
   /** A node names the address of its listener for watches by a redirect, which browsers do not show. */
-  async #liveAddress(node: number, token: string | undefined, signal: AbortSignal | undefined): Promise<string> {
+  async #liveAddress(node: number, token: string | undefined, signal: AbortSignal): Promise<string> {
     const given = this.#options.live?.[node];
     if (given !== undefined) return given.replace(/\/$/, '');
     const address = this.#address(node);
     const found = this.#live.get(address);
     if (found !== undefined) return found;
     const headers: Record<string, string> = token === undefined ? {} : { authorization: `Bearer ${token}` };
-    const ending = signal === undefined ? {} : { signal };
-    const response = await fetch(`${address}/api/v1/watch`, { redirect: 'manual', headers, ...ending });
+    const response = await fetch(`${address}/api/v1/watch`, { redirect: 'manual', headers, signal });
     // A proxy may answer for a node that is down.
     if (response.status >= 500) throw await errorOf(response);
     await response.body?.cancel();
@@ -111,9 +148,21 @@ export class Transport {
       throw new UsageError('name the addresses for watches and streams: connect({ nodes, live })');
     const location = response.headers.get('location');
     const live = location === null ? address : new URL(location, address).origin;
-    this.#live.set(address, live);
+    // A node that has no such listener may get one.
+    if (response.status !== 404) this.#live.set(address, live);
     return live;
   }
+}
+
+async function untilAborted<T>(work: T | Promise<T>, signal: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const end = (): void => reject(signal.reason as Error);
+    signal.addEventListener('abort', end);
+    if (signal.aborted) end();
+    void Promise.resolve(work)
+      .then(resolve, reject)
+      .finally(() => signal.removeEventListener('abort', end));
+  });
 }
 
 /** Full jitter, so that the clients of one failure do not come back together. */

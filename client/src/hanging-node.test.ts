@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { connect } from './index.ts';
+import type { ConnectOptions, Shortlink } from './index.ts';
+
+const [silent, stalling, slow, up] = [
+  'http://silent.invalid',
+  'http://stalling.invalid',
+  'http://slow.invalid',
+  'http://up.invalid',
+];
+const page = JSON.stringify({ messages: [{ value: 1 }], position: 'p', isAtEnd: true, isJson: true });
+const calls: Record<string, (shortlink: Shortlink) => Promise<unknown>> = {
+  get: async (shortlink) => shortlink.keys.get('a'),
+  read: async (shortlink) => Array.fromAsync(shortlink.stream('a').read()),
+  append: async (shortlink) => shortlink.stream('a').append(1),
+};
+let asked: string[];
+
+beforeEach(() => {
+  asked = [];
+  vi.useFakeTimers();
+  vi.stubGlobal('fetch', async (url: string, { signal }: { readonly signal: AbortSignal }) => {
+    const { origin, pathname } = new URL(url);
+    asked.push(origin);
+    if (origin === up) return new Response(pathname === '/api/v1/watch' ? 'event: mark\nid: 1\ndata: {}\n\n' : page);
+    if (origin === silent) await new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason)));
+    const start = (body: ReadableStreamDefaultController): void => {
+      signal.addEventListener('abort', () => body.error(signal.reason));
+      if (origin !== slow) return;
+      setTimeout(() => body.enqueue(Buffer.from(page.slice(0, 9))), 3000);
+      setTimeout(() => body.enqueue(Buffer.from(page.slice(9))), 6000);
+      setTimeout(() => body.close(), 9000);
+    };
+    return new Response(new ReadableStream({ start }));
+  });
+});
+afterEach(() => {
+  vi.useRealTimers();
+  vi.unstubAllGlobals();
+});
+
+function connectTo(first: string, options: Partial<ConnectOptions> = {}): Shortlink {
+  return connect({ nodes: [first, up], live: [first, up], ...options });
+}
+
+/** Says how a call stands after this much of the fake time. */
+async function after(ms: number, call: Promise<unknown>): Promise<string> {
+  let outcome = 'waits';
+  call.then(
+    () => (outcome = 'done'),
+    (error: Error) => (outcome = error.name),
+  );
+  await vi.advanceTimersByTimeAsync(ms);
+  return outcome;
+}
+
+for (const [name, call] of Object.entries(calls)) {
+  it.each([silent, stalling])(`${name}: with the defaults, a node that hangs fails no call: %s`, async (node) => {
+    const shortlink = connectTo(node);
+    expect(await after(10_000, call(shortlink))).toBe('done');
+    expect(await after(0, call(shortlink))).toBe('done');
+    expect(asked).toEqual([node, up, up]);
+  });
+
+  it.each([silent, stalling])(`${name}: a call keeps its time, and the next asks another node: %s`, async (node) => {
+    const shortlink = connectTo(node, { timeoutMs: 1000 });
+    expect(await after(1000, call(shortlink))).toBe('TimeoutError');
+    expect(await after(0, call(shortlink))).toBe('done');
+  });
+
+  it(`${name}: a call keeps its time when the token does not come`, async () => {
+    const shortlink = connectTo(up, { timeoutMs: 1000, token: async () => new Promise(() => {}) });
+    expect(await after(1000, call(shortlink))).toBe('TimeoutError');
+  });
+}
+
+it('an answer that keeps coming is waited for', async () => {
+  expect(await after(9000, connectTo(slow).stream('a').read().next())).toBe('done');
+  expect(asked).toEqual([slow]);
+});
+
+it('after a read that its program gave up, another node is asked', async () => {
+  const shortlink = connectTo(silent);
+  const stop = new AbortController();
+  setTimeout(() => stop.abort(), 1000);
+  expect(await after(1000, shortlink.stream('a').read({ signal: stop.signal }).next())).toBe('done');
+  expect(await after(0, shortlink.stream('a').read().next())).toBe('done');
+});
+
+it('a watch begins at the node that answered last', async () => {
+  const shortlink = connectTo(silent);
+  await after(10_000, shortlink.keys.get('a'));
+  expect(await after(0, shortlink.watch({ keys: ['a'] }).next())).toBe('done');
+});
+
+it('a call whose time ends in an attempt tells the failure before it', async () => {
+  const hanging = fetch;
+  vi.stubGlobal('fetch', vi.fn<typeof fetch>(hanging).mockResolvedValueOnce(new Response('', { status: 503 })));
+  const shortlink = connect({ nodes: [silent], timeoutMs: 1000 });
+  expect(await after(1000, shortlink.keys.get('a'))).toBe('ShortlinkError');
+});
