@@ -88,3 +88,33 @@ it('says why it cannot go on', async () => {
   await expect(away.keys.get('a')).rejects.toThrow('fetch failed');
   expect(() => connect({ nodes: [] })).toThrow('name at least one node');
 });
+
+it('a code or a number is no path', async () => {
+  const { links, keys } = shortlink;
+  await links.create({ url: 'https://example.com/', code: 'spared' });
+  await keys.set('spared', 'yes');
+  for (const code of ['a/../spared', './spared', '../keys/spared', '..']) {
+    await expect(links.delete(code)).rejects.toThrow('steps in the path');
+    await expect(links.get(code)).rejects.toThrow('steps in the path');
+    await expect(links.update(code, { disabled: true })).rejects.toThrow('steps in the path');
+  }
+  // Programs without types pass on what their users have typed.
+  const number = '../../../keys/spared' as unknown as number;
+  await expect(shortlink.stream('a').deleteMessage(number)).rejects.toMatchObject({ kind: 'invalid' });
+  expect(await links.get('spared')).toMatchObject({ disabled: false });
+  expect(await keys.get('spared')).toMatchObject({ value: 'yes' });
+});
+
+it.each(['.', '..', 'x/../y', '%2e%2e'])('the key %s is one like any other', async (key) => {
+  const { keys } = shortlink;
+  await keys.set(`${key}longer`, 'other');
+  expect(await keys.get(key)).toBeUndefined();
+  const written = await keys.set(key, 'one', { ifRevision: 0 });
+  const { revision } = written;
+  expect(written).toEqual({ revision, existed: false });
+  await expect(keys.set(key, 'two', { ifRevision: 0 })).rejects.toMatchObject({ status: 412 });
+  expect(await keys.get(key)).toEqual({ key, value: 'one', revision, createRevision: revision, version: 1 });
+  await expect(keys.delete(key, { ifRevision: revision + 1 })).rejects.toMatchObject({ status: 412 });
+  expect(await keys.delete(key, { ifRevision: revision })).toMatchObject({ existed: true });
+  expect(await keys.delete(key)).toMatchObject({ existed: false });
+});

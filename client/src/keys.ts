@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+import { change } from './changes.ts';
 import { ShortlinkError } from './errors.ts';
 import { conditionHeaders, mutationHeaders } from './links.ts';
 import type { IfRevision } from './links.ts';
+import { isDotSegment, segmentOf } from './paths.ts';
 import type { Transport } from './transport.ts';
 
 export interface Key {
@@ -20,6 +22,7 @@ export interface Written {
   readonly existed: boolean;
 }
 
+/** No path can name the keys `.` and `..`, so they go by routes that have the key in the query or the body. */
 export class Keys {
   readonly #transport: Transport;
 
@@ -29,6 +32,11 @@ export class Keys {
 
   /** Returns undefined when there is no such key. */
   async get(key: string): Promise<Key | undefined> {
+    if (isDotSegment(key)) {
+      const path = `/api/v1/keys?prefix=${key}&limit=1`;
+      const { keys } = await this.#json<{ readonly keys: readonly Key[] }>({ method: 'GET', path });
+      return keys.find((first) => first.key === key);
+    }
     try {
       return await this.#json<Key>({ method: 'GET', path: pathOf(key) });
     } catch (error) {
@@ -38,14 +46,15 @@ export class Keys {
   }
 
   /** `ifRevision: 0`: the key must not exist. */
-  async set(key: string, value: string, { ifRevision }: IfRevision = {}): Promise<Written> {
-    const condition =
-      ifRevision === 0 ? { 'if-none-match': '*' } : conditionHeaders(ifRevision === undefined ? {} : { ifRevision });
-    const headers = { 'content-type': 'application/json', ...mutationHeaders(), ...condition };
+  async set(key: string, value: string, condition: IfRevision = {}): Promise<Written> {
+    if (isDotSegment(key)) return (await change(this.#transport, [{ putKey: { ...condition, key, value } }])).results[0];
+    const match = condition.ifRevision === 0 ? { 'if-none-match': '*' } : conditionHeaders(condition);
+    const headers = { 'content-type': 'application/json', ...mutationHeaders(), ...match };
     return this.#json({ method: 'PUT', path: pathOf(key), headers, body: JSON.stringify({ value }) });
   }
 
   async delete(key: string, condition: IfRevision = {}): Promise<Written> {
+    if (isDotSegment(key)) return (await change(this.#transport, [{ deleteKey: { ...condition, key } }])).results[0];
     const headers = { ...mutationHeaders(), ...conditionHeaders(condition) };
     return this.#json({ method: 'DELETE', path: pathOf(key), headers });
   }
@@ -70,5 +79,5 @@ export class Keys {
 }
 
 function pathOf(key: string): string {
-  return `/api/v1/keys/${encodeURIComponent(key)}`;
+  return `/api/v1/keys/${segmentOf(key)}`;
 }

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { segmentOf } from './paths.ts';
 import type { Transport } from './transport.ts';
 
 export interface Link {
@@ -83,7 +84,7 @@ export class Links {
 }
 
 function pathOf(code: string): string {
-  return `/${code.split('/').map(encodeURIComponent).join('/')}`;
+  return `/${code.split('/').map(segmentOf).join('/')}`;
 }
 
 /** With the same key a repeated request has no second effect. */

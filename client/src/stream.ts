@@ -3,6 +3,7 @@ import { change } from './changes.ts';
 import type { Numbers } from './changes.ts';
 import { ShortlinkError } from './errors.ts';
 import { mutationHeaders } from './links.ts';
+import { segmentOf } from './paths.ts';
 import { pages } from './stream-pages.ts';
 import type { Message, Messages, ReadOptions } from './stream-pages.ts';
 import type { Patience, Request, Transport } from './transport.ts';
@@ -33,11 +34,9 @@ export class Stream<T> {
   #last: Promise<unknown> = Promise.resolve();
 
   constructor(transport: Transport, name: string) {
-    // URLs take these for steps in the path, however they are encoded.
-    if (name === '.' || name === '..') throw new TypeError(`stream: no URL can name the stream "${name}"`);
     this.#transport = transport;
     this.#name = name;
-    this.#path = `/streams/${encodeURIComponent(name)}`;
+    this.#path = `/streams/${segmentOf(name)}`;
   }
 
   /** Appends a message, exactly once. Creates the stream if there is none. Appends take effect in their order. */
@@ -82,7 +81,7 @@ export class Stream<T> {
   /** Returns undefined when there is no such message. */
   async get(number: number): Promise<Message<T> | undefined> {
     try {
-      const response = await this.#transport.ask({ method: 'GET', path: `${this.#messages}/${number}` });
+      const response = await this.#transport.ask({ method: 'GET', path: this.#message(number) });
       return (await response.json()) as Message<T>;
     } catch (error) {
       if (error instanceof ShortlinkError && error.status === 404) return undefined;
@@ -93,7 +92,7 @@ export class Stream<T> {
   /** Deletes one message; no other one gets its number. Returns whether there was one. */
   async deleteMessage(number: number): Promise<boolean> {
     try {
-      await this.#transport.ask({ method: 'DELETE', path: `${this.#messages}/${number}`, headers: mutationHeaders() });
+      await this.#transport.ask({ method: 'DELETE', path: this.#message(number), headers: mutationHeaders() });
       return true;
     } catch (error) {
       if (error instanceof ShortlinkError && error.status === 404) return false;
@@ -103,7 +102,7 @@ export class Stream<T> {
 
   /** Deletes all messages before this number. */
   async trim(firstNumber: number): Promise<void> {
-    const path = `${this.#messages}?before=${firstNumber}`;
+    const path = `${this.#messages}?before=${encodeURIComponent(firstNumber)}`;
     await this.#transport.ask({ method: 'DELETE', path, headers: mutationHeaders() });
   }
 
@@ -124,11 +123,15 @@ export class Stream<T> {
   }
 
   get #resource(): string {
-    return `/api/v1/streams/${encodeURIComponent(this.#name)}`;
+    return `/api/v1/streams/${segmentOf(this.#name)}`;
   }
 
   get #messages(): string {
     return `${this.#resource}/messages`;
+  }
+
+  #message(number: number): string {
+    return `${this.#messages}/${segmentOf(number)}`;
   }
 
   async #appendAt(expectedNumber: number, messages: readonly T[]): Promise<Numbers> {
