@@ -31,17 +31,21 @@ export async function issueToken(transport: Transport, wish: NewToken): Promise<
 const usedPart = 0.75;
 
 /**
- * For `connect({ token })`: keeps a signed token, and calls `ask` for the next one before it ends. `ask` gets it from a server that has a
- * token of its own.
+ * For `connect({ token })`: keeps a signed token, and calls `ask` for the next one before it ends, or when a node has refused it.
+ * `ask` gets it from a server that has a token of its own.
  */
-export function renewedToken(ask: () => Promise<SignedToken>): () => Promise<string> {
+export function renewedToken(ask: () => Promise<SignedToken>): (refused?: string) => Promise<string> {
   let asked: Promise<SignedToken> | undefined;
   let renewAtMs = Number.POSITIVE_INFINITY;
-  return async () => {
-    if (asked === undefined || Date.now() >= renewAtMs) {
+  /** Undefined while the next one is asked for, so that calls that are refused together ask once. */
+  let kept: string | undefined;
+  return async (refused) => {
+    if (asked === undefined || Date.now() >= renewAtMs || (refused !== undefined && refused === kept)) {
+      kept = undefined;
       renewAtMs = Number.POSITIVE_INFINITY;
       asked = ask().then((next) => {
         renewAtMs = Date.now() + next.ttlSeconds * 1000 * usedPart;
+        kept = next.token;
         return next;
       });
       // The next call asks again.

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Sends requests to the nodes of a cluster: to the next one when one does not answer, with growing pauses.
-import { errorOf, isFinal, ShortlinkError, UsageError } from './errors.ts';
+import { CallToken } from './call-token.ts';
+import type { TokenSource } from './call-token.ts';
+import { errorOf, ShortlinkError, UsageError } from './errors.ts';
 
 export interface ConnectOptions {
   /** Addresses of nodes, or of what is before them, such as `https://links.example`. */
@@ -10,8 +12,8 @@ export interface ConnectOptions {
    * proxy serves both under one address.
    */
   readonly live?: readonly string[] | undefined;
-  /** A function may return a new token each time. */
-  readonly token?: string | (() => string | Promise<string>) | undefined;
+  /** A function is called for each attempt. After a 401 it is given the token that was refused, and should return a new one. */
+  readonly token?: TokenSource | undefined;
   /** How long a request may take with all its attempts; 10 s by default. */
   readonly timeoutMs?: number | undefined;
 }
@@ -60,6 +62,11 @@ export class Transport {
     return this.#turn;
   }
 
+  /** For all attempts of one call. */
+  newToken(): CallToken {
+    return new CallToken(this.#options.token);
+  }
+
   /** Goes on with the node after that of a turn. Requests that fail together change it once. */
   change(failedTurn: number): void {
     if (failedTurn !== this.#turn) return;
@@ -70,15 +77,17 @@ export class Transport {
   /** Asks until a node has sent its whole answer or the time is over. The request must be safe to repeat. */
   async ask(request: Request, patience: Patience = {}): Promise<Response> {
     const { endMs = Date.now() + this.timeoutMs, silenceMs = usualSilenceMs } = patience;
+    const token = this.newToken();
     let failure: unknown;
     for (let attempt = 0; ; attempt++) {
       request.signal?.throwIfAborted();
       const { turn } = this;
       try {
-        return await this.#attempt(request, { endMs, silenceMs });
+        return await this.#attempt(request, token, { endMs, silenceMs });
       } catch (error) {
+        token.failed(error);
         // That a follower ends says nothing about its node.
-        if (isFinal(error) || (request.signal?.aborted === true && endMs === Infinity)) throw error;
+        if (request.signal?.aborted === true && endMs === Infinity) throw error;
         // Also when this call is over: the next one must not wait for the same node.
         this.change(turn);
         const pause = pauseMs(attempt);
@@ -93,14 +102,14 @@ export class Transport {
   }
 
   /** Reads the body too, since a node may hang in the middle of it. */
-  async #attempt(request: Request, { endMs, silenceMs }: Required<Patience>): Promise<Response> {
+  async #attempt(request: Request, token: CallToken, { endMs, silenceMs }: Required<Patience>): Promise<Response> {
     const silence = new AbortController();
     const giveUp = (): void => silence.abort(new DOMException('the node did not answer in time', 'TimeoutError'));
     const wait = () => setTimeout(giveUp, Math.max(0, Math.min(silenceMs, endMs - Date.now())));
     const signal = request.signal === undefined ? silence.signal : AbortSignal.any([request.signal, silence.signal]);
     let timer = wait();
     try {
-      const response = await this.send({ ...request, signal });
+      const response = await this.send({ ...request, signal }, token);
       const reader = response.body?.getReader();
       const decoder = new TextDecoder();
       for (let text = ''; ; ) {
@@ -116,11 +125,10 @@ export class Transport {
   }
 
   /** Asks one node once. @throws ShortlinkError for an answer that is no success */
-  async send(request: Request & { readonly signal: AbortSignal }): Promise<Response> {
+  async send(request: Request & { readonly signal: AbortSignal }, token: CallToken): Promise<Response> {
     const { isLive = false, path, headers, ...init } = request;
-    const { token, nodes } = this.#options;
-    const node = this.#turn % nodes.length;
-    const known = typeof token === 'function' ? await untilAborted(token(), request.signal) : token;
+    const node = this.#turn % this.#options.nodes.length;
+    const known = await untilAborted(token.get(), request.signal);
     const base = isLive ? await this.#liveAddress(node, known, request.signal) : this.#address(node);
     const authorization: Record<string, string> = known === undefined ? {} : { authorization: `Bearer ${known}` };
     const response = await fetch(`${base}${path}`, { ...init, headers: { ...authorization, ...headers } });
@@ -154,14 +162,12 @@ export class Transport {
   }
 }
 
-async function untilAborted<T>(work: T | Promise<T>, signal: AbortSignal): Promise<T> {
+async function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise((resolve, reject) => {
     const end = (): void => reject(signal.reason as Error);
     signal.addEventListener('abort', end);
     if (signal.aborted) end();
-    void Promise.resolve(work)
-      .then(resolve, reject)
-      .finally(() => signal.removeEventListener('abort', end));
+    void work.then(resolve, reject).finally(() => signal.removeEventListener('abort', end));
   });
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { isFinal } from './errors.ts';
+import type { CallToken } from './call-token.ts';
 import { readEvents } from './event-reader.ts';
 import type { Link } from './links.ts';
 import { pauseMs, sleep } from './transport.ts';
@@ -66,18 +66,21 @@ export async function* watch(transport: Transport, options: WatchOptions): Async
   const query = new URLSearchParams();
   const watched = { code: codes, key: keys, prefix: prefixes, creatorId: [creator].flat(), stream: streams };
   for (const [name, values] of Object.entries(watched)) for (const value of values) query.append(name, value);
-  let token = options.from;
+  const path = `/api/v1/watch?${query}`;
+  const token = transport.newToken();
+  let from = options.from;
   for (let attempt = 0; signal?.aborted !== true; attempt++) {
     const { turn } = transport;
     try {
-      for await (const event of connection(transport, `/api/v1/watch?${query}`, token, signal)) {
-        token = event.token ?? token;
+      for await (const event of connection(transport, token, { path, from, signal })) {
+        from = event.from ?? from;
+        token.accepted();
         attempt = 0;
         if (event.changes.isReset || event.changes.changes.length > 0 || event.changes.mark !== undefined)
           yield event.changes;
       }
     } catch (error) {
-      if (isFinal(error)) throw error;
+      token.failed(error);
     }
     transport.change(turn);
     await sleep(pauseMs(attempt), signal);
@@ -87,28 +90,28 @@ export async function* watch(transport: Transport, options: WatchOptions): Async
 interface Told {
   readonly changes: Changes;
   /** Where to go on once the changes were taken. */
-  readonly token: string | undefined;
+  readonly from: string | undefined;
+}
+
+interface Wish {
+  readonly path: string;
+  readonly from: string | undefined;
+  readonly signal: AbortSignal | undefined;
 }
 
 /** One connection, until it ends. */
 async function* connection(
   transport: Transport,
-  path: string,
-  token: string | undefined,
-  signal: AbortSignal | undefined,
+  token: CallToken,
+  { path, from, signal }: Wish,
 ): AsyncGenerator<Told> {
   const silence = new AbortController();
   const signals = [silence.signal, ...(signal === undefined ? [] : [signal])];
-  const headers: Record<string, string> = token === undefined ? {} : { 'last-event-id': token };
+  const headers: Record<string, string> = from === undefined ? {} : { 'last-event-id': from };
   let timer = setTimeout(() => silence.abort(), silenceMs);
   try {
-    const response = await transport.send({
-      method: 'GET',
-      path,
-      headers,
-      isLive: true,
-      signal: AbortSignal.any(signals),
-    });
+    const request = { method: 'GET', path, headers, isLive: true, signal: AbortSignal.any(signals) };
+    const response = await transport.send(request, token);
     if (response.body === null) return;
     let changes: Change[] = [];
     let isReset = false;
@@ -121,7 +124,7 @@ async function* connection(
       } else if (name === 'change') changes.push(JSON.parse(data) as Change);
       if (name === 'mark' || changes.length >= partSize || Date.now() - toldMs > partMs) {
         const mark = name === 'mark' ? id : undefined;
-        yield { changes: { isReset, changes, mark }, token: id === '' ? undefined : id };
+        yield { changes: { isReset, changes, mark }, from: id === '' ? undefined : id };
         changes = [];
         isReset = false;
         toldMs = Date.now();

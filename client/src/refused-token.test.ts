@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { connect, renewedToken } from './index.ts';
+import type { ConnectOptions, Shortlink, SignedToken } from './index.ts';
+
+const [first, second] = ['http://first.invalid', 'http://second.invalid'];
+const page = JSON.stringify({ messages: [{ value: 1 }], position: 'p', isAtEnd: true, isJson: true });
+const calls: Record<string, (shortlink: Shortlink) => Promise<unknown>> = {
+  get: async (shortlink) => shortlink.keys.get('a'),
+  watch: async (shortlink) => shortlink.watch({ keys: ['a'] }).next(),
+  follow: async (shortlink) => shortlink.stream('a').follow().next(),
+};
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => {
+  vi.useRealTimers();
+  vi.unstubAllGlobals();
+});
+
+/** Nodes that answer with this status, and a server that numbers its tokens from 1. */
+function start(statusFor: (token: string, node: string) => number, options: Partial<ConnectOptions> = {}) {
+  const sent: string[] = [];
+  vi.stubGlobal('fetch', async (url: string, { headers }: RequestInit) => {
+    const { origin, pathname } = new URL(url);
+    const token = new Headers(headers).get('authorization')?.replace('Bearer ', '') ?? '';
+    sent.push(token);
+    const body = pathname === '/api/v1/watch' ? 'event: mark\nid: 1\ndata: {}\n\n' : page;
+    return new Response(body, { status: statusFor(token, origin) });
+  });
+  let issued = 0;
+  const ask = vi.fn<() => Promise<SignedToken>>(async () => ({ token: `${++issued}`, expiresAt: '', ttlSeconds: 900 }));
+  const nodes = [first, second];
+  return { sent, ask, shortlink: connect({ nodes, live: nodes, token: renewedToken(ask), ...options }) };
+}
+
+/** Returns `done`, the status of the error, or `waits`, after a minute of the fake time. */
+async function outcomeOf(call: Promise<unknown>): Promise<unknown> {
+  let outcome: unknown = 'waits';
+  call.then(
+    () => (outcome = 'done'),
+    (error: { readonly status?: number }) => (outcome = error.status),
+  );
+  await vi.advanceTimersByTimeAsync(60_000);
+  return outcome;
+}
+
+for (const [name, call] of Object.entries(calls)) {
+  it(`${name}: calls whose token is refused get one new token together`, async () => {
+    const { shortlink, ask } = start((token) => (token === '1' ? 401 : 200));
+    expect(await outcomeOf(Promise.all([call(shortlink), call(shortlink)]))).toBe('done');
+    expect(ask).toHaveBeenCalledTimes(2);
+  });
+
+  it(`${name}: a node that knows no token yet is left`, async () => {
+    const { shortlink } = start((_, node) => (node === first ? 401 : 200), { token: () => 'same' });
+    expect(await outcomeOf(call(shortlink))).toBe('done');
+  });
+
+  it(`${name}: ends when five new tokens are refused too`, async () => {
+    const { shortlink, sent } = start(() => 401);
+    expect(await outcomeOf(call(shortlink))).toBe(401);
+    expect(sent).toEqual(['1', '2', '3', '4', '5', '6']);
+  });
+
+  it(`${name}: ends when no token is given after the one that was refused`, async () => {
+    const { shortlink, ask } = start(() => {
+      ask.mockRejectedValue(new Error('signed out'));
+      return 401;
+    });
+    expect(await outcomeOf(call(shortlink))).toBe(401);
+  });
+
+  it(`${name}: ends at once without the right, or with a fixed token`, async () => {
+    const forbidden = start(() => 403);
+    expect([await outcomeOf(call(forbidden.shortlink)), forbidden.sent]).toEqual([403, ['1']]);
+    const fixed = start(() => 401, { token: 'fixed' });
+    expect([await outcomeOf(call(fixed.shortlink)), fixed.sent]).toEqual([401, ['fixed']]);
+  });
+}
+
+it('a watch counts refusals anew after each connection that told something', async () => {
+  const { shortlink, sent } = start(() => (sent.length % 2 === 1 ? 401 : 200));
+  const watching = shortlink.watch({ keys: ['a'] });
+  for (let round = 0; round < 10; round++) expect(await outcomeOf(watching.next())).toBe('done');
+});
