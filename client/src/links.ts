@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { segmentOf } from './paths.ts';
+import { randomId } from './random-id.ts';
 import type { Transport } from './transport.ts';
 
 export interface Link {
@@ -89,7 +90,7 @@ function pathOf(code: string): string {
 
 /** With the same key a repeated request has no second effect. */
 export function mutationHeaders(): Record<string, string> {
-  return { 'idempotency-key': crypto.randomUUID() };
+  return { 'idempotency-key': randomId() };
 }
 
 export function conditionHeaders({ ifRevision }: IfRevision): Record<string, string> {

@@ -107,3 +107,11 @@ it('a follower from now on gets what came while its first wait failed', async ()
   await stream.append('new');
   expect((await told).messages).toMatchObject([{ value: 'new' }]);
 });
+
+it('a page that came over plain HTTP, which has no randomUUID, can write', async () => {
+  const { shortlink } = await start('a');
+  vi.stubGlobal('crypto', { getRandomValues: crypto.getRandomValues.bind(crypto) });
+  const stream = shortlink.stream('b');
+  expect(await stream.append('b')).toEqual({ firstNumber: 1, nextNumber: 2 });
+  await stream.delete();
+});

@@ -4,6 +4,7 @@ import type { Numbers } from './changes.ts';
 import { ShortlinkError } from './errors.ts';
 import { mutationHeaders } from './links.ts';
 import { segmentOf } from './paths.ts';
+import { randomId } from './random-id.ts';
 import { pages } from './stream-pages.ts';
 import type { Message, Messages, ReadOptions } from './stream-pages.ts';
 import type { Patience, Request, Transport } from './transport.ts';
@@ -28,7 +29,7 @@ export class Stream<T> {
   readonly #name: string;
   readonly #path: string;
   /** With it, the stream recognizes an append that was repeated because its answer was lost. */
-  readonly #producer = crypto.randomUUID();
+  readonly #producer = randomId();
   #epoch = 0;
   #sequence = 0;
   #last: Promise<unknown> = Promise.resolve();
