@@ -4,6 +4,7 @@ import { change } from './changes.ts';
 import type { Changed, Part } from './changes.ts';
 import { Keys } from './keys.ts';
 import { Links } from './links.ts';
+import { Producer } from './producer.ts';
 import { Stream } from './stream.ts';
 import { issueToken } from './tokens.ts';
 import type { NewToken, SignedToken } from './tokens.ts';
@@ -41,13 +42,14 @@ export interface Shortlink {
 /** Connects with nothing yet: each call finds a node that answers. */
 export function connect(options: ConnectOptions): Shortlink {
   const transport = new Transport(options);
+  const producer = new Producer();
   return {
     links: new Links(transport),
     keys: new Keys(transport),
     change: async (parts) => change(transport, parts),
     // A watch changes nodes at its own pace.
     watch: (watched) => watch(new Transport(options, transport.turn), watched),
-    stream: <T>(name: string) => new Stream<T>(transport, name),
+    stream: <T>(name: string) => new Stream<T>(transport, producer, name),
     issueToken: async (wish) => issueToken(transport, wish),
   };
 }

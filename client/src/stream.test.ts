@@ -115,3 +115,43 @@ it('a page that came over plain HTTP, which has no randomUUID, can write', async
   expect(await stream.append('b')).toEqual({ firstNumber: 1, nextNumber: 2 });
   await stream.delete();
 });
+
+it('a client is one producer with one order, however many objects it makes for a stream', async () => {
+  const { shortlink, stream } = await start('first');
+  const producers = new Set<string | null>();
+  vi.stubGlobal('fetch', async (url: string, init: RequestInit) => {
+    if (init.method === 'POST') producers.add(new Headers(init.headers).get('producer-id'));
+    return realFetch(url, init);
+  });
+  const values = ['a', 'b', 'c', 'd'];
+  await Promise.all(values.flatMap((value) => ['a', 'b'].map(async (name) => shortlink.stream(name).append(value))));
+  await stream.append('last');
+  expect(producers.size).toBe(1);
+  expect(await Array.fromAsync(stream.read())).toEqual(['first', ...values, 'last']);
+  expect(await Array.fromAsync(shortlink.stream('b').read())).toEqual(values);
+});
+
+it('an append whose answer was lost is written once', async () => {
+  const { stream } = await start('a');
+  vi.stubGlobal('fetch', async (url: string, init: RequestInit) => {
+    vi.unstubAllGlobals();
+    await realFetch(url, init);
+    throw new TypeError('fetch failed');
+  });
+  expect(await stream.append('b')).toEqual({ firstNumber: 2, nextNumber: 3 });
+  await stream.append('c');
+  expect(await Array.fromAsync(stream.read())).toEqual(['a', 'b', 'c']);
+});
+
+it('an append that failed is not written behind a later one', async () => {
+  const { stream } = await start('a');
+  const late = Promise.withResolvers<Parameters<typeof fetch>>();
+  vi.stubGlobal('fetch', async (url: string, init: RequestInit) => {
+    vi.unstubAllGlobals();
+    late.resolve([url, init]);
+    return new Response('', { status: 400 });
+  });
+  await Promise.all([expect(stream.append('late')).rejects.toMatchObject({ status: 400 }), stream.append('b')]);
+  expect((await realFetch(...(await late.promise))).status).toBe(403);
+  expect(await Array.fromAsync(stream.read())).toEqual(['a', 'b']);
+});

@@ -4,7 +4,7 @@ import type { Numbers } from './changes.ts';
 import { ShortlinkError } from './errors.ts';
 import { mutationHeaders } from './links.ts';
 import { segmentOf } from './paths.ts';
-import { randomId } from './random-id.ts';
+import type { Producer } from './producer.ts';
 import { pages } from './stream-pages.ts';
 import type { Message, Messages, ReadOptions } from './stream-pages.ts';
 import type { Patience, Request, Transport } from './transport.ts';
@@ -28,14 +28,11 @@ export class Stream<T> {
   readonly #transport: Transport;
   readonly #name: string;
   readonly #path: string;
-  /** With it, the stream recognizes an append that was repeated because its answer was lost. */
-  readonly #producer = randomId();
-  #epoch = 0;
-  #sequence = 0;
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #producer: Producer;
 
-  constructor(transport: Transport, name: string) {
+  constructor(transport: Transport, producer: Producer, name: string) {
     this.#transport = transport;
+    this.#producer = producer;
     this.#name = name;
     this.#path = `/streams/${segmentOf(name)}`;
   }
@@ -49,11 +46,9 @@ export class Stream<T> {
   async appendAll(messages: readonly T[], { expect }: AppendOptions = {}): Promise<Numbers> {
     if (messages.length === 0) throw new TypeError('appendAll: there is no message');
     const all = [...messages];
-    const work = this.#last
-      .catch(() => {})
-      .then(async () => (expect === undefined ? this.#append(all) : this.#appendAt(expect, all)));
-    this.#last = work;
-    return work;
+    return this.#producer.inTurn(this.#name, async () =>
+      expect === undefined ? this.#append(all) : this.#appendAt(expect, all),
+    );
   }
 
   /** The values of all messages that there are now. @throws ShortlinkError with the status 410 rather than leave out what was cut off or lost */
@@ -142,39 +137,17 @@ export class Stream<T> {
   }
 
   async #append(messages: readonly T[]): Promise<Numbers> {
-    const body = JSON.stringify(messages);
+    const headers = { 'content-type': json, ...this.#producer.nextHeaders() };
+    const request = { method: 'POST', headers, body: JSON.stringify(messages) };
     const patience = { endMs: Date.now() + this.#transport.timeoutMs };
-    try {
-      const response = await this.#send(body, patience).catch(async (error: unknown) => {
-        if (!(error instanceof ShortlinkError) || error.status !== 404) throw error;
-        await this.#ask({ method: 'PUT', headers: { 'content-type': json } }, patience);
-        this.#beginEpoch();
-        return this.#send(body, patience);
-      });
-      this.#sequence++;
-      // An offset begins with the number of the next message.
-      const nextNumber = Number.parseInt(response.headers.get('stream-next-offset') ?? '', 10);
-      return { firstNumber: nextNumber - messages.length, nextNumber };
-    } catch (error) {
-      // Whether the messages were written may be unknown, and the next ones must not be taken for them.
-      this.#beginEpoch();
-      throw error;
-    }
-  }
-
-  async #send(body: string, patience: Patience): Promise<Response> {
-    const headers = {
-      'content-type': json,
-      'producer-id': this.#producer,
-      'producer-epoch': String(this.#epoch),
-      'producer-seq': String(this.#sequence),
-    };
-    return this.#ask({ method: 'POST', headers, body }, patience);
-  }
-
-  #beginEpoch(): void {
-    this.#epoch++;
-    this.#sequence = 0;
+    const response = await this.#ask(request, patience).catch(async (error: unknown) => {
+      if (!(error instanceof ShortlinkError) || error.status !== 404) throw error;
+      await this.#ask({ method: 'PUT', headers: { 'content-type': json } }, patience);
+      return this.#ask(request, patience);
+    });
+    // An offset begins with the number of the next message.
+    const nextNumber = Number.parseInt(response.headers.get('stream-next-offset') ?? '', 10);
+    return { firstNumber: nextNumber - messages.length, nextNumber };
   }
 
   async #ask(request: Omit<Request, 'path' | 'isLive'>, patience?: Patience): Promise<Response> {
