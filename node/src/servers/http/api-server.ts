@@ -15,6 +15,7 @@ import { StreamUses } from '../../services/streams/stream-uses.ts';
 import type { StreamService } from '../../services/streams/streams.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 import type { Authenticator } from '../shared/auth.ts';
+import { apiCorsHeaders, preflightHeaders } from '../shared/cors.ts';
 import { withDeadline } from '../shared/deadline.ts';
 import { endResponse } from '../shared/end-response.ts';
 import type { SignedTokens } from '../shared/holders.ts';
@@ -49,6 +50,8 @@ export interface ApiServerOptions {
   readonly upkeep: UpkeepService;
   /** The listener `live` of this node; undefined when it has none that is as safe as this server. */
   readonly live?: LiveTarget | undefined;
+  /** As the option live.origins has them. Pages of those that it names may use the API, if that has tokens. */
+  readonly origins?: readonly string[] | undefined;
   readonly authenticator: Authenticator;
   readonly signed: SignedTokens;
   readonly metrics: MetricsSink;
@@ -64,6 +67,7 @@ export interface ApiServerOptions {
 
 const headMaxBytes = 16 * 1024;
 const maxConnections = 10_000;
+const methods = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE'];
 
 /** All operations of the HTTP API, including /openapi.json, which describes them. */
 export function apiRoutes({
@@ -153,10 +157,16 @@ export class ApiServer {
 
   async #serve(message: IncomingMessage, response: ServerResponse): Promise<void> {
     const startMs = performance.now();
-    const { metrics, onError } = this.#options;
+    const { metrics, onError, authenticator, origins = [] } = this.#options;
+    // Without tokens a page could do everything, such as remove nodes.
+    const cors = authenticator.isConfigured ? apiCorsHeaders(origins, message.headers) : undefined;
+    for (const [name, value] of Object.entries(cors ?? {})) response.setHeader(name, value);
     let answer: ApiResponse;
     try {
-      answer = await this.#answer(message);
+      answer =
+        cors !== undefined && message.method === 'OPTIONS'
+          ? { status: 204, headers: preflightHeaders(methods, message.headers) }
+          : await this.#answer(message);
     } catch (error) {
       if (!(error instanceof ServiceError) && !(error instanceof HttpError)) onError(error);
       answer = problemAnswer(error);

@@ -4,10 +4,10 @@ import type { IncomingMessage } from 'node:http';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { credentialsOf } from '../http/authorize.ts';
 import type { Authenticator } from '../shared/auth.ts';
+import { mayUseCookies } from '../shared/cors.ts';
 import type { Credentials } from '../shared/credentials.ts';
 import type { Right } from '../shared/grants.ts';
 import { tokenOfCookie } from '../shared/token-cookie.ts';
-import { mayUseCookies } from './cors.ts';
 
 /** The token was good, and the client may have a new one soon. */
 export class EndedToken extends ServiceError {}

@@ -6,12 +6,12 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import type { HostPort } from '@shortlink/common/host-port.ts';
 import { HttpError, problemAnswer } from '../http/error-body.ts';
 import type { Authenticator } from '../shared/auth.ts';
+import { corsHeaders, originsWithoutTokens, preflightHeaders } from '../shared/cors.ts';
 import { endResponse } from '../shared/end-response.ts';
 import type { Right } from '../shared/grants.ts';
 import { HttpListener } from '../shared/http-listener.ts';
 import { requestTarget } from '../shared/request-target.ts';
 import { browserCredentials, checkAny, EndedToken } from './browser-credentials.ts';
-import { corsHeaders, originsWithoutTokens, preflightHeaders } from './cors.ts';
 import { comeBack, isEventSource } from './event-source.ts';
 import type { LiveRoute } from './live-route.ts';
 

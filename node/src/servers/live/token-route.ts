@@ -6,7 +6,7 @@ import { credentialsOf } from '../http/authorize.ts';
 import { readJson } from '../http/body.ts';
 import { answerWithToken, tokensPath } from '../http/tokens-route.ts';
 import type { TokenIssuer } from '../http/tokens-route.ts';
-import { mayUseCookies } from './cors.ts';
+import { mayUseCookies } from '../shared/cors.ts';
 import type { LiveRequest, LiveRoute } from './live-route.ts';
 
 interface TokenRouteOptions extends TokenIssuer {

@@ -13,9 +13,26 @@ export function corsHeaders(
   const isForAll = origins.includes('*');
   // Caches must not give the answer for one origin to another one.
   const vary = origins.some((one) => one !== '*') ? { vary: 'Origin' } : {};
-  if (origin !== undefined && origin !== '*' && origins.includes(origin))
+  if (origin !== undefined && isNamed(origins, origin))
     return { ...vary, 'access-control-allow-origin': origin, 'access-control-allow-credentials': 'true' };
   return isForAll ? { ...vary, 'access-control-allow-origin': '*' } : vary;
+}
+
+/**
+ * For the HTTP API, which is for named origins alone; undefined for every other client. Credentials are not allowed: a page must not act with
+ * the client certificate of its browser.
+ */
+export function apiCorsHeaders(
+  origins: readonly string[],
+  { origin }: IncomingHttpHeaders,
+): Readonly<Record<string, string>> | undefined {
+  if (origin === undefined || !isNamed(origins, origin)) return undefined;
+  const exposed = 'age, etag, location, retry-after';
+  return { vary: 'Origin', 'access-control-allow-origin': origin, 'access-control-expose-headers': exposed };
+}
+
+function isNamed(origins: readonly string[], origin: string): boolean {
+  return origin !== '*' && origins.includes(origin);
 }
 
 /** Returns the origins that count where every client may do everything: those that are named, and pages of this machine. */
@@ -45,5 +62,5 @@ export function mayUseCookies(origins: readonly string[], headers: IncomingHttpH
   const { origin, host, 'sec-fetch-site': site } = headers;
   // Pages of this host, clients that are no browser, and images or scripts in pages of others.
   if (origin === undefined) return site !== 'cross-site' && site !== 'same-site';
-  return (origin !== '*' && origins.includes(origin)) || URL.parse(origin)?.host === host;
+  return isNamed(origins, origin) || URL.parse(origin)?.host === host;
 }

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, it, onTestFinished } from 'vitest';
+import { noMetrics } from '../../telemetry/sink.ts';
+import { newAuthenticator } from '../shared/auth.ts';
+import { apiToken, fakeServices } from '../testing/api-fixture.ts';
+import { ApiServer } from './api-server.ts';
+import type { ApiServerOptions } from './api-server.ts';
+
+const named = 'https://a.example';
+const asking = { 'access-control-request-method': 'PUT', 'access-control-request-headers': 'authorization,if-match' };
+const authorization = `Bearer ${apiToken}`;
+
+/** Returns a function that asks for a key, and gives the status of the answer and its headers for CORS. */
+async function start(options: Partial<ApiServerOptions>) {
+  const times = { timeoutMs: 5000, idleTimeoutMs: 60_000 };
+  const server = new ApiServer({ ...fakeServices(), ...times, metrics: noMetrics, onError: () => {}, ...options });
+  const { port } = await server.listen({ host: '127.0.0.1', port: 0 });
+  onTestFinished(async () => server.close());
+  return async (method: string, headers: Record<string, string>) => {
+    const answer = await fetch(`http://127.0.0.1:${port}/api/v1/keys/a`, { method, headers });
+    await answer.text();
+    const cors = [...answer.headers].filter(([name]) => name.startsWith('access-control-') || name === 'vary');
+    return { status: answer.status, ...Object.fromEntries(cors) };
+  };
+}
+
+it('a page of an origin that is named may ask first, and read results and errors, without credentials of the browser', async () => {
+  const ask = await start({ origins: ['*', named] });
+  const allowed = {
+    'access-control-allow-origin': named,
+    'access-control-expose-headers': 'age, etag, location, retry-after',
+    vary: 'Origin',
+  };
+  expect(await ask('OPTIONS', { origin: named, ...asking })).toEqual({
+    status: 204,
+    ...allowed,
+    'access-control-allow-methods': 'GET, HEAD, POST, PUT, PATCH, DELETE',
+    'access-control-allow-headers': 'authorization,if-match',
+    'access-control-max-age': '7200',
+  });
+  expect(await ask('DELETE', { origin: named, authorization })).toEqual({ status: 200, ...allowed });
+  expect(await ask('DELETE', { origin: named })).toEqual({ status: 401, ...allowed });
+});
+
+it.each([[['*']], [['*', named]]])('with the origins %j, no other page may', async (origins) => {
+  const ask = await start({ origins });
+  for (const origin of ['https://b.example', 'https://a.example:8443', 'http://localhost:3000', 'null', '*']) {
+    expect(await ask('OPTIONS', { origin, ...asking })).toEqual({ status: 405 });
+    expect(await ask('GET', { origin, authorization })).toEqual({ status: 404 });
+  }
+});
+
+it('without tokens no page may, whether it is named or not', async () => {
+  const ask = await start({ origins: ['*', named], authenticator: newAuthenticator(undefined) });
+  for (const origin of [named, 'https://b.example', 'http://localhost:3000']) {
+    expect(await ask('OPTIONS', { origin, ...asking })).toEqual({ status: 405 });
+    expect(await ask('GET', { origin })).toEqual({ status: 404 });
+  }
+});
