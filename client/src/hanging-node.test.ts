@@ -88,6 +88,14 @@ it('after a read that its program gave up, another node is asked', async () => {
   expect(await after(0, shortlink.stream('a').read().next())).toBe('done');
 });
 
+it('a timer that fires early begins no attempt that has no time', async () => {
+  vi.spyOn(Math, 'random').mockReturnValueOnce(0);
+  const call = connectTo(silent, { timeoutMs: 1000 }).keys.get('a');
+  vi.setSystemTime(Date.now() - 1);
+  expect(await after(1001, call)).toBe('TimeoutError');
+  expect(asked).toEqual([silent]);
+});
+
 it('a watch begins at the node that answered last', async () => {
   const shortlink = connectTo(silent);
   await after(10_000, shortlink.keys.get('a'));

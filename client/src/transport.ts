@@ -40,6 +40,8 @@ const firstPauseMs = 50;
 const maxPauseMs = 5000;
 const usualTimeoutMs = 10_000;
 const usualSilenceMs = 4000;
+/** With less time left, a call is over: timers may fire a little early by the clock. */
+const leastAttemptMs = 10;
 
 export class Transport {
   readonly #options: ConnectOptions;
@@ -93,9 +95,10 @@ export class Transport {
         const pause = pauseMs(attempt);
         // Where there is no room, there will be none for longer than anybody waits.
         const leastMs = error instanceof ShortlinkError ? (error.retryAfterMs ?? 0) : 0;
+        const leftMs = endMs - Date.now() - leastAttemptMs;
         // An attempt that the end of the call has cut short says less than the one before it.
-        if (attempt === 0 || Date.now() < endMs) failure = error;
-        if (Date.now() + Math.max(pause, leastMs) >= endMs) throw failure;
+        if (attempt === 0 || leftMs > 0) failure = error;
+        if (Math.max(pause, leastMs) >= leftMs) throw failure;
         await sleep(pause, request.signal);
       }
     }
