@@ -4,6 +4,7 @@ import { Client, credentials, status } from '@grpc/grpc-js';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import * as kvProto from '@shortlink/proto/kv.ts';
 import * as linksProto from '@shortlink/proto/links.ts';
+import * as streamsProto from '@shortlink/proto/streams.ts';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { asApp, startGrpc } from './testing/grpc-fixture.ts';
 import type { GrpcFixture } from './testing/grpc-fixture.ts';
@@ -58,4 +59,33 @@ test('a batch with a large answer creates its links, and a client with a higher 
   client.close();
   const codes = results.map(({ outcome }) => (outcome.case === 'link' ? outcome.value.code : outcome.case));
   expect(codes.sort()).toEqual(created.links.map(({ code }) => code).sort());
+});
+
+const bytesOf = (length: number) => ({ headers: [], value: new Uint8Array(length) });
+const manyHeaders = { headers: Array.from({ length: 4000 }, () => ['a', 'b'] as const), value: new Uint8Array(0) };
+const times = <T>(length: number, one: T): T[] => Array.from({ length }, () => one);
+
+test.each([
+  ['a batch of many small messages', [times(250_000, bytesOf(2))]],
+  ['messages with many small headers', [times(60, manyHeaders), times(130, manyHeaders)]],
+  ['the most bytes in the most messages', [[bytesOf(1_048_000)], times(26_000, bytesOf(77))]],
+])('a client can read and follow %s', { timeout: 60_000 }, async (_, batches) => {
+  const settings = { contentType: 'text/plain', ttlSeconds: undefined, expiresAtMs: undefined, startsClosed: false };
+  for (const messages of batches) await grpc.streams.append('s', { messages, create: settings }, { timeoutMs: 5000 });
+  await grpc.streams.append('s', { messages: [], closes: true }, { timeoutMs: 5000 });
+  const client = serviceClient(streamsProto.StreamService, grpc.client);
+  const all = batches.flat().map((_one, i) => i + 1);
+
+  const read: number[] = [];
+  for (let position = '', isAtEnd = false; !isAtEnd;) {
+    const page = await client.read(create(streamsProto.ReadRequestSchema, { stream: 's', position }), asApp);
+    for (const { number } of page.messages) read.push(Number(number));
+    ({ position, isAtEnd } = page);
+  }
+  expect(read.join()).toBe(all.join());
+
+  const followed: number[] = [];
+  for await (const answer of client.follow(create(streamsProto.FollowRequestSchema, { stream: 's' }), asApp))
+    for (const { number } of (answer as streamsProto.FollowResponse).messages) followed.push(Number(number));
+  expect(followed.join()).toBe(all.join());
 });

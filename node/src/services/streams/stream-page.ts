@@ -19,19 +19,28 @@ export interface StreamPage {
   readonly isAtEnd: boolean;
 }
 
-/** Takes the messages from the number `from` on out of the batches that hold them. */
+/**
+ * Messages and headers after which a page ends. Its batches have up to 3 MiB, and in gRPC each of these takes up to 30 bytes more: a client
+ * with the default limit of 4 MiB must be able to read it.
+ */
+const pageMaxItems = 25_000;
+
+/** Takes a page of messages from the number `from` on out of the batches that hold them. */
 export function pageOf(
   { head, batches, more }: { readonly head: StreamHead; readonly batches: readonly BatchRow[]; readonly more: boolean },
   from: number,
 ): StreamPage {
   const messages: NumberedMessage[] = [];
   let next = Math.max(from, head.first);
+  let items = 0;
   for (const { number: first, batch } of batches) {
     const { timeMs, messages: all } = decodeBatch(batch);
     for (const [i, message] of all.entries()) {
       const number = first + i;
       if (number < from || number < head.first || number >= head.next) continue;
       if (message === undefined) continue;
+      if (items >= pageMaxItems) return { head, messages, next: number, isAtEnd: false };
+      items += 1 + message.headers.length;
       messages.push({ headers: message.headers, value: message.value, parts: message.parts, number, timeMs });
       // Its value is read apart, and nobody gets two of them in one answer.
       if (message.parts !== undefined) return { head, messages, next: number + 1, isAtEnd: number + 1 >= head.next };

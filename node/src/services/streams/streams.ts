@@ -73,7 +73,7 @@ export interface StreamService {
 }
 
 export interface ReadSize {
-  /** A page ends after the batch that passes this. */
+  /** A page ends after the batch that passes this, at the latest. */
   readonly maxBytes?: number | undefined;
 }
 

@@ -78,7 +78,8 @@ function emptyAnswer(head: StreamHead): StreamAnswer {
 
 /** Messages never change, and can only be deleted: with the same number of them, a range has the same ones. */
 function etagOf({ head, next, isAtEnd, messages }: StreamPage, from: number): string {
-  const end = isAtEnd && head.isClosed ? 'closed' : 'open';
+  // A cache keeps the headers that a 304 lacks, so it would go on saying that the page is the last one.
+  const end = isAtEnd ? (head.isClosed ? 'closed' : 'open') : 'more';
   const place = formatPlace({ number: next, lineage: head.lineage });
   return `"${head.incarnation}-${Math.max(from, head.first)}-${place}-${messages.length}-${end}"`;
 }

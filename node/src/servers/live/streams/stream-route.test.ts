@@ -130,3 +130,14 @@ it('a body that comes after its token was taken back is not written', async () =
   expect(await statusOf('PUT', 'b', { headers: text, body: 'late' })).toBe(403);
   expect(await (await fixture.ask('GET', 'a')).text()).toBe('');
 });
+
+it('a full page that was the end of its stream has another ETag when more has come', async () => {
+  const headers = { 'content-type': 'application/json' };
+  await fixture.ask('PUT', 'a', { headers, body: JSON.stringify(Array.from({ length: 25_000 }, () => 1)) });
+  const before = await fixture.ask('GET', 'a');
+  expect(before.headers.get('stream-up-to-date')).toBe('true');
+  await fixture.ask('POST', 'a', { headers, body: '2' });
+  const after = await fixture.ask('GET', 'a', { headers: { 'if-none-match': before.headers.get('etag') ?? '' } });
+  expect([after.status, after.headers.get('stream-up-to-date')]).toEqual([200, null]);
+  expect(await (await fixture.ask('GET', `a?offset=${after.headers.get('stream-next-offset')}`)).json()).toEqual([2]);
+});

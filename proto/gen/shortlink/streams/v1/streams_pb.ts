@@ -402,7 +402,7 @@ export type ReadRequest = Message$1<"shortlink.streams.v1.ReadRequest"> & {
   fromNumber: bigint;
 
   /**
-   * A page ends after the batch that passes this; 0: 1 MiB.
+   * A page ends after the batch that passes this; 0: 1 MiB. It ends earlier when it has 25,000 messages and headers.
    *
    * @generated from field: uint32 max_bytes = 3;
    */
