@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it, vi } from 'vitest';
 import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
 import { ShardFeeds } from '../watch/shard-feeds.ts';
 import { FakeTime } from '../watch/testing/fake-time.ts';
@@ -116,4 +116,36 @@ it('the readers of a quiet stream with a limit of age share what is read for the
   const reads = shards.calls.length;
   await time.pass(20_000);
   expect(shards.calls.length - reads).toBeLessThanOrEqual(40);
+});
+
+it.each([
+  ['fails', async () => Promise.reject(new ServiceError('unavailable', 'the object store is away'))],
+  ['takes long', async () => new Promise<never>(() => {})],
+])('a reader at the end goes on when the read of older messages for another one %s', async (_, readCold) => {
+  await append('old', 'new');
+  const [atEnd, behind] = await Promise.all([tails.open('news'), tails.open('news'), time.pass(50)]);
+  await atEnd.read(3);
+  await append('newer');
+  await time.pass(50);
+  vi.spyOn(streams, 'read').mockImplementationOnce(readCold);
+  behind.read(1).catch(() => {});
+  const page = await Promise.race([atEnd.read(3), time.pass(0)]);
+  expect(page).toMatchObject({ messages: [{ number: 3 }], isAtEnd: true });
+});
+
+it('a read that has failed is made again for the next reader', async () => {
+  await append('old');
+  const [followed] = await Promise.all([tails.open('news'), time.pass(50)]);
+  vi.spyOn(streams, 'read').mockRejectedValueOnce(new ServiceError('unavailable', 'the object store is away'));
+  await expect(followed.read(1)).rejects.toMatchObject({ kind: 'unavailable' });
+  expect(await followed.read(1)).toMatchObject({ next: 2 });
+});
+
+it('a reader of a quiet stream learns that it has ended by its time', async () => {
+  await streams.append('news', { messages: [], create: { ...create, ttlSeconds: 1 } }, { timeoutMs: 1000 });
+  const [followed] = await Promise.all([tails.open('news'), time.pass(50)]);
+  expect(await followed.read(1)).toBeDefined();
+  shards.nowMs += 2000;
+  await time.pass(250);
+  expect(await followed.read(1)).toBeUndefined();
 });

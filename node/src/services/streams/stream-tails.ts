@@ -2,6 +2,7 @@
 // Lets any number of readers follow streams: each page is read once for all who want it.
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { streamEndMs } from '../../core/statemachine/rows/stream-head.ts';
+import type { StreamHead } from '../../core/statemachine/rows/stream-head.ts';
 import { streamHeadKey, streamPoint, streamPointRow } from '../../core/statemachine/rows/stream-keys.ts';
 import type { CancelTimer, Timers } from '../../ports/clock.ts';
 import type { Shards } from '../../ports/shards.ts';
@@ -40,7 +41,7 @@ const pagesMax = 8;
  */
 const pauseMsPerReader = 2;
 const pauseMaxMs = 80;
-/** Messages pass a limit of age without a write, of which a page that is kept knows nothing. So it is kept for this long only. */
+/** Messages pass a limit of age, and streams end by their time, without a write. So pages of such streams are kept for this long only. */
 const ageingPageKeptMs = 250;
 /** After this time without a word from a majority, a node may have been cut off. */
 const confirmedMaxAgeMs = 2500;
@@ -78,6 +79,16 @@ export class StreamTails {
   }
 }
 
+interface KeptPage {
+  readonly page: Promise<StreamPage | undefined>;
+  /** Set when the shard has answered; not for the rest of another page. */
+  found: StreamPage | undefined;
+}
+
+function isAgeing(head: StreamHead): boolean {
+  return head.retention.seconds !== undefined || streamEndMs(head) !== undefined;
+}
+
 /** What all readers of a stream share. */
 class StreamTail implements Follower {
   readonly started: Promise<void>;
@@ -89,8 +100,7 @@ class StreamTail implements Follower {
   readonly #tools: Tools;
   readonly #shard: ShardId;
   readonly #interest;
-  readonly #pages = new Map<number, Promise<StreamPage | undefined>>();
-  #newest: { readonly from: number; readonly page: Promise<StreamPage | undefined> } | undefined;
+  readonly #pages = new Map<number, KeptPage>();
   /** Ends the pause after readers were told. */
   #endPause: CancelTimer | undefined;
   #hasChanged = false;
@@ -129,50 +139,48 @@ class StreamTail implements Follower {
 
   /** `isFresh`: the page must not be from before this call. */
   async read(from: number, isFresh: boolean): Promise<StreamPage | undefined> {
-    let page = isFresh ? undefined : this.#pages.get(from);
-    if (page === undefined) {
-      const newest = isFresh ? undefined : this.#newest;
-      page = newest !== undefined && newest.from < from ? this.#readAfter(newest.page, from) : this.#readAnew(from);
-      this.#keep(from, page);
-    }
-    return page;
+    const kept = isFresh ? undefined : (this.#pages.get(from) ?? this.#restOfEarlier(from));
+    return (kept ?? this.#readAnew(from)).page;
   }
 
-  async #readAnew(from: number): Promise<StreamPage | undefined> {
+  /**
+   * Takes the rest of a page that was just read for others. So readers at places near each other go on together. Nobody waits for the page of
+   * another place: it may have to come from the object store, or fail.
+   */
+  #restOfEarlier(from: number): KeptPage | undefined {
+    const earlier = [...this.#pages].findLast(([start, { found }]) => start < from && found !== undefined)?.[1].found;
+    const rest = earlier && pageFrom(earlier, from);
+    return rest && this.#keep(from, Promise.resolve(rest));
+  }
+
+  #readAnew(from: number): KeptPage {
     const options = { consistency: 'linearizable', timeoutMs: readTimeoutMs } as const;
-    const page = this.#tools.streams.read(this.#name, from, options);
-    this.#newest = { from, page };
-    return page;
-  }
-
-  /** Takes the rest of a page that was just read for others. So readers at places near each other go on together. */
-  async #readAfter(earlier: Promise<StreamPage | undefined>, from: number): Promise<StreamPage | undefined> {
-    const page = await earlier;
-    const rest = page && streamEndMs(page.head) === undefined ? pageFrom(page, from) : undefined;
-    return rest ?? this.#readAnew(from);
-  }
-
-  /** Readers at the same place share a page. One of a stream that may end by its time is read again each time. */
-  #keep(from: number, page: Promise<StreamPage | undefined>): void {
-    const forget = (): void => {
-      if (this.#pages.get(from) === page) this.#pages.delete(from);
+    const kept = this.#keep(from, this.#tools.streams.read(this.#name, from, options));
+    const settle = (found: StreamPage | undefined): void => {
+      if (this.#pages.get(from) !== kept) return;
+      kept.found = found;
+      if (found === undefined) this.#pages.delete(from);
+      else if (isAgeing(found.head))
+        this.#cancelAgeing ??= this.#tools.timers.after(ageingPageKeptMs, () => this.#forgetPages());
     };
+    kept.page.then(settle, () => settle(undefined));
+    return kept;
+  }
+
+  /** Readers at the same place share a page. */
+  #keep(from: number, page: Promise<StreamPage | undefined>): KeptPage {
+    const kept = { page, found: undefined };
     this.#pages.delete(from);
-    this.#pages.set(from, page);
+    this.#pages.set(from, kept);
     const [oldest] = this.#pages.keys();
     if (this.#pages.size > pagesMax && oldest !== undefined) this.#pages.delete(oldest);
-    page.then((found) => {
-      if (found === undefined || streamEndMs(found.head) !== undefined) forget();
-      else if (found.head.retention.seconds !== undefined && this.readers > 0)
-        this.#cancelAgeing ??= this.#tools.timers.after(ageingPageKeptMs, () => this.#forgetPages());
-    }, forget);
+    return kept;
   }
 
   #forgetPages(): void {
     this.#cancelAgeing?.();
     this.#cancelAgeing = undefined;
     this.#pages.clear();
-    this.#newest = undefined;
   }
 
   close(): void {
