@@ -34,7 +34,8 @@ export interface LargeTools {
 
 export function appendResponse(result: StreamResult): AppendResponse {
   const { first, next, verdict } = written(result);
-  const numbers = { firstNumber: BigInt(first), nextNumber: BigInt(next) };
+  // Of a batch whose numbers are forgotten, `next` is only the end of the stream.
+  const numbers = first === 0 ? {} : { firstNumber: BigInt(first), nextNumber: BigInt(next) };
   return create(AppendResponseSchema, { ...numbers, repeated: verdict === 'repeated' });
 }
 

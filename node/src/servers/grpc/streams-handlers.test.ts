@@ -188,3 +188,11 @@ it('many appends at once, each once, and none after another writer has taken ove
   });
   expect(await read()).toEqual(['1 first', '2 m0', '3 m1']);
 });
+
+it('a batch whose numbers are forgotten is answered as repeated, with 0 for both', async () => {
+  const { append } = await start();
+  const send = async (sequence: bigint) => append('a', { producer: { id: 'p', sequence } });
+  for (let sequence = 0n; sequence < 9n; sequence++) await send(sequence);
+  expect(await send(0n)).toMatchObject({ repeated: true, firstNumber: 0n, nextNumber: 0n });
+  expect(await send(1n)).toMatchObject({ repeated: true, firstNumber: 2n, nextNumber: 3n });
+});

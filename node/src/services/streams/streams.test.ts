@@ -141,3 +141,15 @@ it('a repeated deletion of a message gets the first answer also after a trim', a
   await streams.change('log', { action: 'trim', number: 2 }, options);
   expect(await erase()).toEqual(done);
 });
+
+it('a repeated batch gets its own numbers, or none when they are forgotten', async () => {
+  const send = async (sequence: number) => {
+    const producer = { id: 'p', epoch: 0, sequence };
+    return streams.append('log', { messages: messages('x'), create: typed('text/plain'), producer }, options);
+  };
+  for (let i = 0; i < 20; i++) await send(i);
+  for (let i = 0; i < 20; i++) {
+    const numbers = i < 12 ? { first: 0, next: 21 } : { first: i + 1, next: i + 2 };
+    expect(await send(i)).toMatchObject({ verdict: 'repeated', ...numbers });
+  }
+});

@@ -233,7 +233,8 @@ export const AppendRequestSchema: GenMessage<AppendRequest> = /*@__PURE__*/
  */
 export type AppendResponse = Message$1<"shortlink.streams.v1.AppendResponse"> & {
   /**
-   * Number of the first message, and of the one that comes after the last.
+   * Number of the first message, and of the one that comes after the last. Both are 0 for a repeated batch that is older than
+   * the last 8 of its producer: it was written, and its numbers are not known any more.
    *
    * @generated from field: uint64 first_number = 1;
    */

@@ -69,6 +69,7 @@ function producerRefusal({ epoch, sequence }: Producer, { head, state, count }: 
   if (sequence === last + 1) return undefined;
   if (sequence > last) return streamResult('gap', head, { epoch, sequence: last + 1 });
   const answer = state.answers.find((one) => one.sequence === sequence);
-  const next = answer?.next ?? head.next;
-  return streamResult('repeated', head, { ...known, first: Math.max(1, next - count), next });
+  // No message has the number 0: those of this batch are forgotten, and `next` is the end of the stream.
+  if (answer === undefined) return streamResult('repeated', head, { ...known, first: 0 });
+  return streamResult('repeated', head, { ...known, first: Math.max(1, answer.next - count), next: answer.next });
 }
