@@ -54,6 +54,19 @@ export async function sendPiece(response: ServerResponse, piece: string | Uint8A
   response.off('close', resolve);
 }
 
+/** Sends pieces until the client has left. Breaks the connection when its right is lost, so that a part is not taken for the whole. */
+export async function sendPieces(
+  response: ServerResponse,
+  pieces: AsyncIterable<string | Uint8Array>,
+  { timers, isAllowed }: { readonly timers: Timers; readonly isAllowed: () => boolean },
+): Promise<void> {
+  for await (const piece of pieces) {
+    if (isAllowed()) await sendPiece(response, piece, timers);
+    else response.destroy();
+    if (response.destroyed) return;
+  }
+}
+
 export interface BodyLimits {
   /** A longer body stays in pieces. */
   readonly wholeBytes: number;

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { request } from 'node:http';
 import type { ClientRequest, IncomingMessage } from 'node:http';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { defined } from '@shortlink/common/assert.ts';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { isPartsName } from '../../../core/statemachine/rows/message-parts.ts';
 import { serveStreams } from './testing/stream-server.ts';
 import type { StreamFixture } from './testing/stream-server.ts';
 
@@ -109,4 +112,37 @@ it.each([
   expect(seen.equals(isText ? Buffer.from(all.toString().replace(/\r\n?/g, '\n')) : all)).toBe(true);
   // Only the end of what is in base64 may be padded.
   expect(isText || !lines.slice(0, -1).join('').includes('=')).toBe(true);
+});
+
+/** Stores a large message, and does something while its second page of parts is read. Returns the count of pages so far. */
+async function whileItIsRead(happen: () => unknown): Promise<() => number> {
+  await fixture.ask('PUT', 'a', { headers: { ...binary, 'stream-closed': 'true' }, body: Buffer.alloc(8 * mib) });
+  const read = fixture.shards.read.bind(fixture.shards);
+  let pages = 0;
+  vi.spyOn(fixture.shards, 'read').mockImplementation(async (shard, reads, options) => {
+    if (reads.some((one) => one.type === 'stream' && isPartsName(one.name)) && ++pages === 2) await happen();
+    return read(shard, reads, options);
+  });
+  return () => pages;
+}
+
+const largeReads = ['a', 'a?offset=-1&live=long-poll', 'a?offset=-1&live=sse'];
+
+it.each(largeReads)('one that is read breaks off when the token is taken back: %s', async (path) => {
+  const pages = await whileItIsRead(fixture.forbid);
+  await expect(bytesOf(path)).rejects.toThrow('terminated');
+  expect(pages()).toBe(2);
+});
+
+it.each(largeReads)('no more of it is read when the client has left: %s', async (path) => {
+  const client = new AbortController();
+  const pages = await whileItIsRead(async () => {
+    client.abort();
+    await once(defined(handle.mock.lastCall, 'request')[0].response, 'close');
+  });
+  const handle = vi.spyOn(fixture.route, 'handle');
+  const body = fixture.ask('GET', path, { signal: client.signal }).then(async (answer) => answer.arrayBuffer());
+  await expect(body).rejects.toThrow('aborted');
+  await handle.mock.results[0]?.value;
+  expect(pages()).toBe(2);
 });

@@ -2,7 +2,7 @@
 import type { ServerResponse } from 'node:http';
 import { isText } from '../../shared/content-type.ts';
 import type { Headers } from './answer.ts';
-import { sendPiece } from './body.ts';
+import { sendPiece, sendPieces } from './body.ts';
 import { nextCursor } from './cursor.ts';
 import { controlOf, dataEventOf, longEventsOf } from './event-text.ts';
 import { livePages } from './live-pages.ts';
@@ -35,13 +35,14 @@ export async function sendEvents(
     }
     if (!isFirst && page.messages.length === 0 && !page.head.isClosed) continue;
     if (isLarge(page)) {
-      for await (const text of longEventsOf(page, cursor, piecesOfPage(tools, name, page)))
-        await sendPiece(response, text, tools.timers);
+      const texts = longEventsOf(page, cursor, piecesOfPage(tools, name, page));
+      await sendPieces(response, texts, { timers: tools.timers, isAllowed });
     } else {
       // Both events leave together, and the wait for the second one is that for both.
       if (page.messages.length > 0) response.write(dataEventOf(page));
       await sendPiece(response, controlOf(page, cursor), tools.timers);
     }
+    if (response.destroyed) return;
   }
   response.end();
 }

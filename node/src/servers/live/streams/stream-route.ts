@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Serves streams over HTTP in the dialect of Durable Streams: PUT, POST, GET, HEAD and DELETE of /streams/NAME.
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { ServerResponse } from 'node:http';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
 import { StreamUses } from '../../../services/streams/stream-uses.ts';
 import { endResponse } from '../../shared/end-response.ts';
@@ -8,7 +8,7 @@ import { comeBack, isEventSource } from '../event-source.ts';
 import type { LiveRequest, LiveRoute } from '../live-route.ts';
 import { failureAnswer, Refusal } from './answer.ts';
 import type { StreamAnswer } from './answer.ts';
-import { sendPiece } from './body.ts';
+import { sendPieces } from './body.ts';
 import { longPoll } from './long-poll.ts';
 import { readNumbered } from './numbered-read.ts';
 import { describeStream, readOnce } from './read-stream.ts';
@@ -58,7 +58,7 @@ async function serve(tools: StreamTools, request: LiveRequest): Promise<void> {
       comeBack(response, { reason: error.message, retryMs: retryMinMs + tools.random.int(retrySpreadMs) });
     else answer = failureAnswer(error);
   }
-  if (answer !== undefined && !response.destroyed) await send(tools, message, response, answer);
+  if (answer !== undefined && !response.destroyed) await send(tools, request, answer);
 }
 
 /** Nobody learns whether there is a stream that is not for them. */
@@ -103,8 +103,7 @@ function requestOf({ message, path, query, isAllowed }: LiveRequest): Omit<Strea
 
 async function send(
   { stopping, timers }: StreamTools,
-  message: IncomingMessage,
-  response: ServerResponse,
+  { message, response, isAllowed }: LiveRequest,
   { status, headers, body }: StreamAnswer,
 ): Promise<void> {
   const isLong = typeof body === 'object' && 'pieces' in body;
@@ -118,9 +117,6 @@ async function send(
     ...headers,
   });
   if (!isLong) return endResponse(message, response, body, stopping);
-  for await (const piece of body.pieces) {
-    await sendPiece(response, piece, timers);
-    if (response.destroyed) return;
-  }
-  response.end();
+  await sendPieces(response, body.pieces, { timers, isAllowed });
+  if (!response.destroyed) response.end();
 }
