@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { randomBytes } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { create } from '@bufbuild/protobuf';
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
@@ -13,6 +13,9 @@ import {
 } from '@shortlink/proto/streams.ts';
 import type { AppendLargeResponse, ReadValueResponse } from '@shortlink/proto/streams.ts';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { newLargeMessages } from '../../services/streams/large/large-messages.ts';
+import { fakeDependencies } from '../../services/testing/fake-shards.ts';
+import { FakeTime } from '../../services/watch/testing/fake-time.ts';
 import { asApp, startGrpc } from './testing/grpc-fixture.ts';
 import type { GrpcFixture } from './testing/grpc-fixture.ts';
 
@@ -100,4 +103,19 @@ it('a call that is cancelled in the middle leaves nothing', async () => {
   await expect.poll(() => fixture.shards.storedBytes, patiently).toBeLessThan(20_000);
   await expect(valueOf(1n)).rejects.toThrow('there is no such stream');
   expect(fixture.errors).toEqual([]);
+});
+
+it.each([
+  ['before its first request', () => client.appendLarge(asApp)],
+  ['before its first piece', () => open(newStream)],
+])('a writer who stops %s is given up', async (_, begin) => {
+  const time = new FakeTime();
+  const tools = { ...fakeDependencies(fixture.shards), clock: time, timers: time, maxMessageBytes: 8 * mib };
+  const largeMessages = newLargeMessages({ ...tools, newSha256: () => createHash('sha256') }, fixture.streams);
+  await fixture.close();
+  fixture = await startGrpc({ largeMessages });
+  client = serviceClient(StreamService, fixture.client);
+  let failure = '';
+  begin().response.catch((error: unknown) => (failure = String(error)));
+  await expect.poll(async () => time.pass(20_000).then(() => failure), patiently).toContain('comes too slowly');
 });

@@ -13,7 +13,6 @@ import {
 } from '@shortlink/proto/streams.ts';
 import type { AppendRequest, AppendResponse } from '@shortlink/proto/streams.ts';
 import type { StreamResult } from '../../core/statemachine/results/stream-result.ts';
-import { wholeOrPieces } from '../../services/streams/large/cut-parts.ts';
 import type { Pieces } from '../../services/streams/large/cut-parts.ts';
 import type { LargeMessages } from '../../services/streams/large/large-messages.ts';
 import { written } from '../../services/streams/stream-errors.ts';
@@ -69,7 +68,7 @@ async function appendFrom(
   timeoutMs: number,
 ): Promise<AppendResponse> {
   const requests = requestsOf(call);
-  const first = await requests.next();
+  const first = await largeMessages.inTime(requests.next());
   if (first.done === true || first.value.part.case !== 'append') throw nothingAsked('append');
   const request: AppendRequest = first.value.part.value;
   const { messages, ...append } = appendOf(request);
@@ -77,7 +76,7 @@ async function appendFrom(
   if (message === undefined || messages.length > 1 || message.value.length > 0)
     throw new ServiceError('invalid', 'append has one message, whose value comes after it', { field: 'append' });
   const options = { timeoutMs, actor: actorOf(call), idempotencyKey: textOf(request.idempotencyKey) };
-  const value = await wholeOrPieces(piecesOf(requests), limits.streamMessageMaxBytes);
+  const value = await largeMessages.receive(piecesOf(requests), limits.streamMessageMaxBytes);
   const { headers } = message;
   const result =
     value instanceof Uint8Array

@@ -3,8 +3,8 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Timers } from '../../../ports/clock.ts';
-import { wholeOrPieces } from '../../../services/streams/large/cut-parts.ts';
 import type { Pieces } from '../../../services/streams/large/cut-parts.ts';
+import type { LargeMessages } from '../../../services/streams/large/large-messages.ts';
 
 /** A body that is not in memory as a whole. */
 export interface LongBody {
@@ -75,16 +75,16 @@ export interface BodyLimits {
 
 /**
  * Returns the body of a request, in pieces if it is long. One that says that it is too long is refused at once.
- * @throws ServiceError malformed or tooLarge
+ * @throws ServiceError malformed, timeout or tooLarge
  */
 export async function readBody(
   message: IncomingMessage,
-  timers: Timers,
+  { timers, largeMessages }: { readonly timers: Timers; readonly largeMessages: LargeMessages },
   { wholeBytes, maxBytes }: BodyLimits,
 ): Promise<Uint8Array | Pieces> {
   const tooLarge = () => new ServiceError('tooLarge', `a body has at most ${maxBytes} bytes here`);
   if (Number(message.headers['content-length'] ?? 0) > maxBytes) throw tooLarge();
-  const body = await wholeOrPieces(piecesOf(message, timers), wholeBytes);
+  const body = await largeMessages.receive(piecesOf(message, timers), wholeBytes);
   if (!(body instanceof Uint8Array) && wholeBytes >= maxBytes) throw tooLarge();
   return body;
 }

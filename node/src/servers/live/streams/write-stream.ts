@@ -91,7 +91,7 @@ async function readContent(
   const bodyLimits = isJson(contentType)
     ? { wholeBytes: limits.streamBatchMaxBytes, maxBytes: limits.streamBatchMaxBytes }
     : { wholeBytes: limits.streamMessageMaxBytes, maxBytes: largeMessages.maxBytes };
-  const body = await readBody(message, timers, bodyLimits);
+  const body = await readBody(message, { timers, largeMessages }, bodyLimits);
   if (!(body instanceof Uint8Array)) return { isEmpty: false, pieces: body };
   const messages = messagesOf(contentType, body).map((value) => ({ headers: [], value }));
   return { isEmpty: body.length === 0, messages, isJson: isJson(contentType) };

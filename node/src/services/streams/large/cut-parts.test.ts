@@ -52,3 +52,16 @@ it('what has arrived is let go when nobody wants the rest', async () => {
   for await (const piece of found as Pieces) if (piece.length > 0) break;
   expect(isLetGo).toBe(true);
 });
+
+it('a value may come in any number of pieces, also empty ones, of which none is held', async () => {
+  async function* tiny(): Pieces {
+    const piece = new Uint8Array(1);
+    for (let i = 0; i < 200_000; i++) {
+      yield piece.fill(i);
+      yield piece.subarray(1);
+    }
+  }
+  const found = (await wholeOrPieces(tiny(), 2 ** 20)) as Uint8Array;
+  expect(found).toHaveLength(200_000);
+  expect(found.every((byte, i) => byte === i % 256)).toBe(true);
+});

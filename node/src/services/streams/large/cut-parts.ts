@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Cuts a value that arrives in pieces into parts of one size, and tells small values from large ones.
-import { concatBytes } from '@shortlink/common/bytes.ts';
+import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 
 /** Bytes in their order. The next piece is asked for when there is room for it. */
 export type Pieces = AsyncIterable<Uint8Array>;
@@ -27,19 +27,19 @@ export async function* cutParts(pieces: Pieces, partBytes: number): AsyncGenerat
 /** Returns a value that has at most `maxBytes`; a longer one stays in pieces, of which the first ones are in memory. */
 export async function wholeOrPieces(pieces: Pieces, maxBytes: number): Promise<Uint8Array | Pieces> {
   const iterator = pieces[Symbol.asyncIterator]();
-  const first: Uint8Array[] = [];
-  for (let length = 0; length <= maxBytes;) {
+  // Copied, since the writer decides how many pieces there are, and each may hold on to a larger buffer.
+  const first = new ByteWriter();
+  while (first.length <= maxBytes) {
     const next = await iterator.next();
-    if (next.done === true) return concatBytes(...first);
-    first.push(next.value);
-    length += next.value.length;
+    if (next.done === true) return first.finish();
+    first.raw(next.value);
   }
-  return joined(first, iterator);
+  return joined(first.finish(), iterator);
 }
 
-async function* joined(first: readonly Uint8Array[], rest: AsyncIterator<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* joined(first: Uint8Array, rest: AsyncIterator<Uint8Array>): AsyncGenerator<Uint8Array> {
   try {
-    yield* first;
+    yield first;
     for (let next = await rest.next(); next.done !== true; next = await rest.next()) yield next.value;
   } finally {
     await rest.return?.();

@@ -11,9 +11,11 @@ import type { MessageParts } from '../../../core/statemachine/rows/message-parts
 import type { NewMessage } from '../../../core/statemachine/rows/stream-batch.ts';
 import type { MutationOptions, QueryOptions } from '../../shared/dependencies.ts';
 import type { Append, StreamService } from '../streams.ts';
+import { wholeOrPieces } from './cut-parts.ts';
 import type { Pieces } from './cut-parts.ts';
 import { freeHidden } from './hidden-streams.ts';
 import { readParts } from './read-parts.ts';
+import { beforeLong, steadyPieces } from './steady-pieces.ts';
 import { newPartsId, tooLarge, writeParts } from './write-parts.ts';
 import type { PartsTools } from './write-parts.ts';
 
@@ -25,6 +27,10 @@ export interface LargeMessage {
 export interface LargeMessages {
   /** Of one message. */
   readonly maxBytes: number;
+  /** Waits for what a writer sends before its value. @throws ServiceError timeout */
+  inTime<T>(sent: Promise<T>): Promise<T>;
+  /** Returns a value that has at most `wholeBytes`; a longer one stays in pieces. @throws ServiceError timeout */
+  receive(pieces: Pieces, wholeBytes: number): Promise<Uint8Array | Pieces>;
   /** Appends one message. `timeoutMs` is for its last step: its value may take as long as it comes. */
   append(
     stream: string,
@@ -43,6 +49,8 @@ export function newLargeMessages(tools: PartsTools, streams: StreamService): Lar
   let underWay = 0;
   return {
     maxBytes: tools.maxMessageBytes,
+    inTime: async (sent) => beforeLong(sent, tools.timers),
+    receive: async (pieces, wholeBytes) => wholeOrPieces(steadyPieces(pieces, tools), wholeBytes),
     append: async (stream, append, message, options) => {
       if (underWay >= appendsMax)
         throw new ServiceError('overloaded', `this node takes ${appendsMax} large messages at a time`);

@@ -33,7 +33,8 @@ export async function* steadyPieces(
   }
 }
 
-async function beforeLong<T>(work: Promise<T>, timers: Timers, limitMs: number): Promise<T> {
+/** Waits for something that a writer is to send. @throws ServiceError timeout */
+export async function beforeLong<T>(work: Promise<T>, timers: Timers, limitMs = windowMs): Promise<T> {
   const { promise, reject } = Promise.withResolvers<never>();
   const cancel = timers.after(limitMs, () => reject(tooSlow()));
   try {

@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { systemTimers } from '../../../../adapters/system/system-timers.ts';
+import type { Clock, Timers } from '../../../../ports/clock.ts';
 import { newLargeMessages } from '../../../../services/streams/large/large-messages.ts';
 import { StreamTails } from '../../../../services/streams/stream-tails.ts';
 import type { StreamService } from '../../../../services/streams/streams.ts';
@@ -37,9 +38,12 @@ export interface Ask {
 
 const maxMessageBytes = 8 * 1024 * 1024;
 
-export async function serveStreams(limits: { pollMs?: number; eventsMs?: number } = {}): Promise<StreamFixture> {
+export async function serveStreams(
+  limits: { pollMs?: number; eventsMs?: number } = {},
+  time?: Clock & Timers,
+): Promise<StreamFixture> {
   const shards = new FakeShards(['i']);
-  const tools = { ...fakeDependencies(shards), timers: systemTimers };
+  const tools = { ...fakeDependencies(shards), timers: systemTimers, ...(time && { clock: time, timers: time }) };
   const streams = newStreamService(tools);
   const newSha256 = () => createHash('sha256');
   const largeMessages = newLargeMessages({ ...tools, newSha256, maxMessageBytes }, streams);

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+import { request } from 'node:http';
+import { expect, it } from 'vitest';
+import { FakeTime } from '../../../services/watch/testing/fake-time.ts';
+import { serveStreams } from './testing/stream-server.ts';
+
+it('a writer who sends a byte now and then is given up, however small the body still is', async () => {
+  const time = new FakeTime();
+  await using fixture = await serveStreams({}, time);
+  let answer = '';
+  const call = request(`${fixture.url}/a`, { method: 'PUT' }, (response) => {
+    response.on('data', (piece) => (answer += String(piece)));
+  });
+  call.on('error', () => {});
+  const drip = async (): Promise<string> => {
+    await new Promise((resolve) => call.write('x', resolve));
+    await time.pass(2000);
+    return answer;
+  };
+  await expect.poll(drip, { interval: 1, timeout: 20_000 }).toContain('comes too slowly');
+});
