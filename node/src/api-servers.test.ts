@@ -56,6 +56,7 @@ describe.skipIf(!hasOpenssl())('the ports of the APIs for TLS (needs the openssl
     const files = { 'tls.api.certFile': at('cert'), 'tls.api.keyFile': at('key'), 'auth.adminTokenFile': at('token') };
     const argv = [
       ...['--node.name=a', '--cluster.initialNodes=a=127.0.0.1:8083', '--data.dir=/data'],
+      '--live.origins=https://app.example',
       ...names.map((name) => `--${name}=127.0.0.1:0`),
       ...Object.entries(files).map(([name, path]) => `--${name}=${path}`),
     ];
@@ -126,6 +127,12 @@ describe.skipIf(!hasOpenssl())('the ports of the APIs for TLS (needs the openssl
   it('serve no plain text, and the released ports go on to', async () => {
     expect(await ask('api.tlsAddress', undefined)).toBe('ECONNRESET');
     expect(await ask('api.address', undefined)).toBe(200);
+  });
+
+  it('let in the pages that live.origins names', async () => {
+    const url = `http://127.0.0.1:${ports.get('api.address')}/api/v1/links`;
+    const { headers } = await fetch(url, { method: 'OPTIONS', headers: { origin: 'https://app.example' } });
+    expect(headers.get('access-control-allow-origin')).toBe('https://app.example');
   });
 
   it('show a new certificate when the files have changed', async () => {

@@ -38,13 +38,13 @@ export function apiAddresses(config: Pick<Config, 'api' | 'grpc'>): readonly Api
 export function newApiServers(
   config: Pick<Config, 'api' | 'grpc' | 'live'>,
   access: Pick<ClientAccess, 'certificate' | 'tlsCertificate'>,
-  options: Omit<ApiServerOptions & GrpcServerOptions, 'tls' | 'live'>,
+  options: Omit<ApiServerOptions & GrpcServerOptions, 'tls' | 'live' | 'origins'>,
 ): readonly ListeningApi[] {
   return apiAddresses(config).map((one) => {
     const certificate = one.isTls ? access.tlsCertificate : access.certificate;
     assert(!one.isTls || certificate !== undefined, 'the options were checked: a port for TLS has a certificate');
     const live = liveTarget(config, { isTls: one.isTls, hasCertificate: access.certificate !== undefined });
-    const all = { ...options, live, tls: certificate?.tls };
+    const all = { ...options, live, origins: config.live.origins, tls: certificate?.tls };
     const server = one.kind === 'api' ? new ApiServer(all) : new GrpcServer(all);
     certificate?.onChange((next) => server.useCertificate(next));
     return { ...one, server };

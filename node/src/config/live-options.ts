@@ -30,6 +30,6 @@ export const liveOptions = {
     maxItems: 64,
     unit: 'https://host',
     check: checkOrigin,
-    help: 'Origins of the web pages that may watch in a browser, such as https://example.com; *: all. Browsers send cookies only from origins that are named.',
+    help: 'Origins of the web pages that may watch in a browser, such as https://example.com; *: all. Browsers send cookies only from origins that are named, and only those may use the HTTP API, if it has tokens.',
   },
 } as const satisfies OptionTable;
