@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { Written } from './keys.ts';
 import { mutationHeaders } from './links.ts';
 import type { IfRevision, Link, LinkChanges, NewLink } from './links.ts';
 import type { Transport } from './transport.ts';
@@ -34,6 +33,12 @@ export type Part =
   | { readonly trimStream: { readonly stream: string; readonly before: number } }
   /** From now on, appends that name a fence must name this one. */
   | { readonly setFence: { readonly stream: string; readonly fence?: string } };
+
+export interface Written {
+  readonly revision: number;
+  /** Whether the key existed before. */
+  readonly existed: boolean;
+}
 
 /** Numbers of the first message that was appended or is kept, and of the next one. */
 export interface Numbers {

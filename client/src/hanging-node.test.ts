@@ -24,7 +24,8 @@ beforeEach(() => {
     const { origin, pathname } = new URL(url);
     asked.push(origin);
     if (origin === up) return new Response(pathname === '/api/v1/watch' ? 'event: mark\nid: 1\ndata: {}\n\n' : page);
-    if (origin === silent) await new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason)));
+    if (origin === silent)
+      await new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason)));
     const start = (body: ReadableStreamDefaultController): void => {
       signal.addEventListener('abort', () => body.error(signal.reason));
       if (origin !== slow) return;

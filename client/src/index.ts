@@ -14,9 +14,9 @@ import { watch } from './watch.ts';
 import type { Changes, WatchOptions } from './watch.ts';
 
 export { ShortlinkError } from './errors.ts';
-export type { Append, Changed, Numbers, Part } from './changes.ts';
+export type { Append, Changed, Numbers, Part, Written } from './changes.ts';
 export type { IfRevision, Link, LinkChanges, Links, NewLink } from './links.ts';
-export type { Key, Keys, Written } from './keys.ts';
+export type { Key, Keys } from './keys.ts';
 export type { AppendOptions, Kept, Stream } from './stream.ts';
 export type { Gone, Message, Messages, ReadOptions } from './stream-pages.ts';
 export type { Change, Changes, StreamState, WatchOptions } from './watch.ts';

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { change } from './changes.ts';
+import type { Written } from './changes.ts';
 import { ShortlinkError } from './errors.ts';
 import { conditionHeaders, mutationHeaders } from './links.ts';
 import type { IfRevision } from './links.ts';
@@ -14,12 +15,6 @@ export interface Key {
   readonly revision: number;
   readonly createRevision: number;
   readonly version: number;
-}
-
-export interface Written {
-  readonly revision: number;
-  /** Whether the key existed before. */
-  readonly existed: boolean;
 }
 
 /** No path can name the keys `.` and `..`, so they go by routes that have the key in the query or the body. */
@@ -47,7 +42,8 @@ export class Keys {
 
   /** `ifRevision: 0`: the key must not exist. */
   async set(key: string, value: string, condition: IfRevision = {}): Promise<Written> {
-    if (isDotSegment(key)) return (await change(this.#transport, [{ putKey: { ...condition, key, value } }])).results[0];
+    if (isDotSegment(key))
+      return (await change(this.#transport, [{ putKey: { ...condition, key, value } }])).results[0];
     const match = condition.ifRevision === 0 ? { 'if-none-match': '*' } : conditionHeaders(condition);
     const headers = { 'content-type': 'application/json', ...mutationHeaders(), ...match };
     return this.#json({ method: 'PUT', path: pathOf(key), headers, body: JSON.stringify({ value }) });

@@ -115,7 +115,7 @@ export class Transport {
       const response = await this.send({ ...request, signal }, token);
       const reader = response.body?.getReader();
       const decoder = new TextDecoder();
-      for (let text = ''; ; ) {
+      for (let text = ''; ;) {
         clearTimeout(timer);
         timer = wait();
         const piece = (await reader?.read())?.value;

@@ -100,11 +100,7 @@ interface Wish {
 }
 
 /** One connection, until it ends. */
-async function* connection(
-  transport: Transport,
-  token: CallToken,
-  { path, from, signal }: Wish,
-): AsyncGenerator<Told> {
+async function* connection(transport: Transport, token: CallToken, { path, from, signal }: Wish): AsyncGenerator<Told> {
   const silence = new AbortController();
   const signals = [silence.signal, ...(signal === undefined ? [] : [signal])];
   const headers: Record<string, string> = from === undefined ? {} : { 'last-event-id': from };
