@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
-import { MutateResponseSchema, ReadResponseSchema } from '@shortlink/proto/links.ts';
+import { BatchCreateLinksResponseSchema, MutateResponseSchema, ReadResponseSchema } from '@shortlink/proto/links.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { encodeLinkAnswer } from './link-answer.ts';
+import { encodeLinkAnswer, encodeLinkResult } from './link-answer.ts';
 import { linkMessage } from './link-message.ts';
 
 const ms = fc.oneof(
@@ -39,5 +39,15 @@ test('the bytes of an answer to a link are those of the general encoder, as a cr
       expect(fromBinary(ReadResponseSchema, bytes).outcome).toMatchObject({ case: 'get', value: { link: message } });
     }),
     { numRuns: 500 },
+  );
+});
+
+test('results of links, one after the other, are the bytes that the general encoder makes of the answer to a batch', () => {
+  fc.assert(
+    fc.property(fc.array(link, { maxLength: 4 }), (links) => {
+      const results = links.map((value) => ({ outcome: { case: 'link' as const, value: linkMessage(value) } }));
+      const general = toBinary(BatchCreateLinksResponseSchema, create(BatchCreateLinksResponseSchema, { results }));
+      expect(Buffer.concat(links.map(encodeLinkResult)).equals(general)).toBe(true);
+    }),
   );
 });

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// Encodes the gRPC answers that have a link. They are the most frequent ones, and the general encoder takes eight times as long.
 import type { Link } from '../../core/statemachine/rows/link-in-answers.ts';
 
 /** The wire types of Protobuf that a link needs. */
@@ -8,10 +9,22 @@ const maxVarintBytes = 10;
 
 /**
  * Encodes the answer of a stream that has one link: `{ request_id, create | get: { link } }`. MutateResponse and
- * ReadResponse have the same field numbers here, so one encoder serves both. It is the most frequent message, and the
- * general encoder takes eight times as long for it.
+ * ReadResponse have the same field numbers here, so one encoder serves both.
  */
 export function encodeLinkAnswer(requestId: bigint, link: Link): Buffer {
+  return encodeWithLink(requestId, 2, link);
+}
+
+/**
+ * Encodes a BatchCreateLinksResponse whose one result is a link. Protobuf joins the repeated fields of messages that follow each
+ * other, so the answer to a batch is one of these after the other.
+ */
+export function encodeLinkResult(link: Link): Buffer {
+  return encodeWithLink(0n, 1, link);
+}
+
+/** Encodes a message whose `field` has a link as its first field. */
+function encodeWithLink(requestId: bigint, field: number, link: Link): Buffer {
   const urlBytes = Buffer.byteLength(link.url);
   const codeBytes = Buffer.byteLength(link.code);
   const creatorBytes = Buffer.byteLength(link.creatorId);
@@ -30,7 +43,7 @@ export function encodeLinkAnswer(requestId: bigint, link: Link): Buffer {
   const responseSize = nestedSize(linkSize);
   const writer = new AnswerWriter(1 + maxVarintBytes + nestedSize(responseSize));
   if (requestId !== 0n) writer.bigVarint(1, requestId);
-  writer.nested(2, responseSize);
+  writer.nested(field, responseSize);
   writer.nested(1, linkSize);
   writer.text(1, link.code, codeBytes);
   writer.text(2, link.url, urlBytes);

@@ -16,6 +16,7 @@ import {
 } from '@shortlink/proto/links.ts';
 import type {
   BatchCreateLinksRequest,
+  BatchCreateLinksResponse,
   CreateLinkRequest,
   DeleteLinkRequest,
   GetLinkRequest,
@@ -29,17 +30,17 @@ import type {
 import type { Link } from '../../core/statemachine/rows/link-in-answers.ts';
 import { pageMaxBytes } from '../../services/links/answer-size.ts';
 import type { LinksService } from '../../services/links/links.ts';
-import type { CreateRequest } from '../../services/links/propose-links.ts';
+import type { CreateOutcome, CreateRequest } from '../../services/links/propose-links.ts';
 import type { GrpcContext } from './call-context.ts';
 import { errorMessage } from './grpc-errors.ts';
-import { encodeLinkAnswer } from './link-answer.ts';
+import { encodeLinkAnswer, encodeLinkResult } from './link-answer.ts';
 import { changesOf, linkMessage, newLinkOf } from './link-message.ts';
 import { pipelined, settle } from './pipeline.ts';
 import type { Exchange } from './pipeline.ts';
 import { decodeMessage, encodeMessage } from './raw-service.ts';
 import type { RawHandlers } from './raw-service.ts';
 import { RequestBatcher } from './request-batcher.ts';
-import { unary } from './unary.ts';
+import { encodedUnary, unary } from './unary.ts';
 import { nothingAsked, numberOf, readAs, textOf } from './values.ts';
 
 const defaultPageSize = 100;
@@ -59,7 +60,9 @@ export function linksHandlers(context: GrpcContext, links: LinksService): RawHan
   const { method } = LinksContract;
   return {
     createLink: unary(context, method.createLink, calls.create),
-    batchCreateLinks: unary(context, method.batchCreateLinks, calls.batchCreate),
+    batchCreateLinks: encodedUnary(context, method.batchCreateLinks.input, async (...asked) =>
+      Buffer.concat((await calls.batchCreate(...asked)).map(encodeResult)),
+    ),
     getLink: unary(context, method.getLink, calls.get),
     updateLink: unary(context, method.updateLink, calls.update),
     deleteLink: unary(context, method.deleteLink, calls.delete),
@@ -97,6 +100,21 @@ function encodeReadResponse(requestId: bigint, outcome: ReadOutcome): Buffer {
   return encodeMessage(ReadResponseSchema, create(ReadResponseSchema, { requestId, outcome }));
 }
 
+function encodeResult(outcome: CreateOutcome): Buffer {
+  return outcome.ok
+    ? encodeLinkResult(outcome.link)
+    : encodeMessage(BatchCreateLinksResponseSchema, batchAnswer([outcome]));
+}
+
+function batchAnswer(outcomes: readonly CreateOutcome[]): BatchCreateLinksResponse {
+  const results = outcomes.map((outcome) => ({
+    outcome: outcome.ok
+      ? { case: 'link' as const, value: linkMessage(outcome.link) }
+      : { case: 'error' as const, value: errorMessage(outcome.error) },
+  }));
+  return create(BatchCreateLinksResponseSchema, { results });
+}
+
 function linkOutcome(link: Link): OneLink {
   return { case: 'link', value: link };
 }
@@ -126,13 +144,7 @@ function linksCalls(links: LinksService) {
     batchCreate: async (request: BatchCreateLinksRequest, timeoutMs: number, actor: string) => {
       const rows = request.links.map((link, i) => newLinkOf(link, `links[${i}]`));
       const options = { timeoutMs, actor, idempotencyKey: textOf(request.idempotencyKey) };
-      const outcomes = await links.createBatch(rows, options);
-      const results = outcomes.map((outcome) => ({
-        outcome: outcome.ok
-          ? { case: 'link' as const, value: linkMessage(outcome.link) }
-          : { case: 'error' as const, value: errorMessage(outcome.error) },
-      }));
-      return create(BatchCreateLinksResponseSchema, { results });
+      return links.createBatch(rows, options);
     },
     get: async (request: GetLinkRequest, timeoutMs: number) => {
       const { value: link, ageField } = await readLink(links, request, timeoutMs);
@@ -177,7 +189,10 @@ async function mutate(
 ): Promise<MutateOutcome> {
   switch (mutation.case) {
     case 'batchCreate':
-      return { case: 'batchCreate', value: await calls.batchCreate(mutation.value, timeoutMs, actor) } as const;
+      return {
+        case: 'batchCreate',
+        value: batchAnswer(await calls.batchCreate(mutation.value, timeoutMs, actor)),
+      } as const;
     case 'update':
       return { case: 'update', value: await calls.update(mutation.value, timeoutMs, actor) } as const;
     case 'delete':

@@ -23,13 +23,21 @@ export function unary<I extends DescMessage, O extends DescMessage>(
   { input, output }: Method<I, O>,
   run: (request: MessageShape<I>, timeoutMs: number, actor: string) => Promise<MessageShape<O>>,
 ): handleUnaryCall<Buffer, Buffer> {
+  return encodedUnary(context, input, async (...asked) => encodeMessage(output, await run(...asked)));
+}
+
+/** The same for a call whose `run` encodes the answer. */
+export function encodedUnary<I extends DescMessage>(
+  context: GrpcContext,
+  input: I,
+  run: (request: MessageShape<I>, timeoutMs: number, actor: string) => Promise<Buffer>,
+): handleUnaryCall<Buffer, Buffer> {
   return (call, done) => {
     if (call.cancelled) return;
     const startedMs = context.clock.monotonicMs();
     const work = async (): Promise<Buffer> => {
       const timeoutMs = timeLeftMs(context, call);
-      const reply = run(decodeMessage(input, call.request), timeoutMs, actorOf(call));
-      return encodeMessage(output, await withDeadline(reply, timeoutMs));
+      return withDeadline(run(decodeMessage(input, call.request), timeoutMs, actorOf(call)), timeoutMs);
     };
     work().then(
       (reply) => {
