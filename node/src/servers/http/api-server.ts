@@ -114,6 +114,10 @@ export function apiRoutes({
   return routes;
 }
 
+function withText(answer: ApiResponse): ApiResponse {
+  return answer.body === undefined ? answer : { ...answer, text: JSON.stringify(answer.body) };
+}
+
 /** The HTTP API on its own listener. */
 export class ApiServer {
   readonly #options: ApiServerOptions;
@@ -166,10 +170,10 @@ export class ApiServer {
       answer =
         cors !== undefined && message.method === 'OPTIONS'
           ? { status: 204, headers: preflightHeaders(methods, message.headers) }
-          : await this.#answer(message);
+          : withText(await this.#answer(message));
     } catch (error) {
       if (!(error instanceof ServiceError) && !(error instanceof HttpError)) onError(error);
-      answer = problemAnswer(error);
+      answer = withText(problemAnswer(error));
     }
     const outcome = answer.status < 400 ? 'ok' : answer.status < 500 ? 'clientError' : 'serverError';
     metrics.add('shortlink_node_api_requests_total', 1, { transport: 'http', outcome });
@@ -208,10 +212,9 @@ export class ApiServer {
   async #send(
     message: IncomingMessage,
     response: ServerResponse,
-    { status, headers, body }: ApiResponse,
+    { status, headers, text }: ApiResponse,
   ): Promise<void> {
     if (response.destroyed) return;
-    const text = body === undefined ? undefined : JSON.stringify(body);
     const all: Record<string, string | number> = { 'cache-control': 'no-store', 'x-content-type-options': 'nosniff' };
     if (text !== undefined) all['content-type'] = 'application/json';
     if (text !== undefined || status !== 204) all['content-length'] = text === undefined ? 0 : Buffer.byteLength(text);

@@ -120,6 +120,19 @@ function keyOf(fields: Fields) {
   return { type: 'writeKey', key: bytesOf(fields, 'key'), ifRevision: fields.optionalInteger('ifRevision') } as const;
 }
 
+function messageText(message: unknown, contentType: string, field: string): string {
+  if (!isJson(contentType)) {
+    if (typeof message === 'string') return message;
+    throw new ServiceError('invalid', `a message of ${contentType} is a text`, { field });
+  }
+  try {
+    return JSON.stringify(message);
+  } catch {
+    // What was parsed can be written, unless the stack overflows.
+    throw new ServiceError('invalid', 'the message has too many levels', { field });
+  }
+}
+
 function readAppend(value: unknown, path: string): Change {
   const names = ['messages', 'contentType', 'create', 'ttlSeconds', 'close', 'expectedNumber', 'fence', 'producer'];
   const fields = new Fields(value, ['stream', ...names], path);
@@ -128,11 +141,9 @@ function readAppend(value: unknown, path: string): Change {
   const settings = { contentType, ttlSeconds, expiresAtMs: undefined, startsClosed: false };
   const producer = fields.optionalObject('producer', ['id', 'epoch', 'sequence']);
   const append: Append = {
-    messages: fields.array('messages').map((message, i) => {
-      if (!isJson(contentType) && typeof message !== 'string')
-        throw new ServiceError('invalid', `a message of ${contentType} is a text`, { field: `${path}.messages[${i}]` });
-      return { headers: [], value: utf8(isJson(contentType) ? JSON.stringify(message) : String(message)) };
-    }),
+    messages: fields
+      .array('messages')
+      .map((message, i) => ({ headers: [], value: utf8(messageText(message, contentType, `${path}.messages[${i}]`)) })),
     contentType,
     create: fields.optionalBoolean('create') === true ? settings : undefined,
     closes: fields.optionalBoolean('close'),

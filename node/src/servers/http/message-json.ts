@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Gives the messages of a stream, and pages of them, their form in JSON.
-import { toHex } from '@shortlink/common/bytes.ts';
+import { fromUtf8, toHex } from '@shortlink/common/bytes.ts';
 import { isJson } from '@shortlink/common/json-type.ts';
 import type { StreamHead } from '../../core/statemachine/rows/stream-head.ts';
 import type { StreamNews } from '../../services/streams/stream-news.ts';
@@ -8,9 +8,9 @@ import type { NumberedMessage } from '../../services/streams/stream-page.ts';
 import { formatPosition } from '../../services/streams/stream-position.ts';
 import { bytesFields } from './bytes-fields.ts';
 
-export function newsJson({ page: { head, messages, next, isAtEnd }, gone, position }: StreamNews) {
-  return {
-    messages: messages.map((one) => messageJson(head, one)),
+/** Returns the text of a page. */
+export function newsJson({ page: { head, messages, next, isAtEnd }, gone, position }: StreamNews): string {
+  const rest = {
     nextNumber: next,
     position: formatPosition(position),
     isAtEnd,
@@ -18,15 +18,27 @@ export function newsJson({ page: { head, messages, next, isAtEnd }, gone, positi
     isJson: isJson(head.settings.contentType),
     gone,
   };
+  return withField(rest, 'messages', `[${messages.map((one) => messageJson(head, one)).join(',')}]`);
 }
 
-export function messageJson({ settings }: StreamHead, { number, timeMs, headers, value, parts }: NumberedMessage) {
+/** Returns the text of a message. */
+export function messageJson(
+  { settings }: StreamHead,
+  { number, timeMs, headers, value, parts }: NumberedMessage,
+): string {
   const json = {
     number,
     time: new Date(timeMs).toISOString(),
     headers: headers.map(([name, text]) => ({ name, value: text })),
   };
-  if (parts !== undefined) return { ...json, large: { size: parts.bytes, sha256: toHex(parts.sha256) } };
-  if (!isJson(settings.contentType)) return { ...json, ...bytesFields('value', value) };
-  return { ...json, value: JSON.parse(new TextDecoder().decode(value)) as unknown };
+  if (parts !== undefined)
+    return JSON.stringify({ ...json, large: { size: parts.bytes, sha256: toHex(parts.sha256) } });
+  if (!isJson(settings.contentType)) return JSON.stringify({ ...json, ...bytesFields('value', value) });
+  // It was checked when it was appended. Parsed and written again, large numbers would change, and many levels overflow the stack.
+  return withField(json, 'value', fromUtf8(value));
+}
+
+/** `fields` must not be empty. */
+function withField(fields: object, name: string, json: string): string {
+  return `${JSON.stringify(fields).slice(0, -1)},"${name}":${json}}`;
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { expect, it, onTestFinished } from 'vitest';
-import { startApi } from '../testing/api-fixture.ts';
+import { apiToken, startApi } from '../testing/api-fixture.ts';
 
 const options = { timeoutMs: 1000, consistency: 'linearizable' } as const;
 const path = '/api/v1/streams/a/messages';
@@ -32,4 +32,34 @@ it('a page from a position says what was deleted or lost since', async () => {
   expect((await ask('GET', `${path}?position=there`)).status).toBe(422);
   const rebuilt = await start('rebuilt');
   expect((await rebuilt.ask('GET', `${path}?position=${position}`)).body).toMatchObject({ gone: { rewoundTo: 1 } });
+});
+
+it.each([
+  ['numbers that JavaScript cannot hold', '{"id":9007199254740993,"x":1e400}'],
+  ['a hundred thousand levels', `${'['.repeat(100_000)}${']'.repeat(100_000)}`],
+])('a JSON message with %s is read as it was written', async (_, text) => {
+  const { streams, origin, server } = await startApi();
+  onTestFinished(async () => server.close());
+  const create = {
+    contentType: 'application/json',
+    ttlSeconds: undefined,
+    expiresAtMs: undefined,
+    startsClosed: false,
+  };
+  await streams.append('a', { create, messages: [{ headers: [], value: utf8(text) }] }, options);
+  for (const asked of [path, `${path}/1`]) {
+    const body = await (await fetch(`${origin}${asked}`, { headers: { authorization: `Bearer ${apiToken}` } })).text();
+    expect(body.includes(`"value":${text}`)).toBe(true);
+    expect(() => JSON.parse(body)).not.toThrow();
+  }
+});
+
+it('a change names the message that has too many levels', async () => {
+  const { ask } = await start();
+  const deep = `${'['.repeat(100_000)}${']'.repeat(100_000)}`;
+  const body = `[{"appendStream":{"stream":"b","create":true,"messages":[1,${deep}]}}]`;
+  expect(await ask('POST', '/api/v1/changes', { body })).toMatchObject({
+    status: 422,
+    body: { field: expect.stringMatching(/messages\[1]$/) },
+  });
 });

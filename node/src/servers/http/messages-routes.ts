@@ -58,7 +58,7 @@ function messagesRoute(streams: StreamService, uses: StreamUses): Route {
       return answerRead(request, async (options) => {
         const news = await readNews(streams, nameOf(request), start, options);
         uses.note(nameOf(request), news.page.head);
-        return { status: 200, body: newsJson(news) };
+        return { status: 200, text: newsJson(news) };
       });
     },
   };
@@ -86,7 +86,7 @@ function messageRoute(streams: StreamService, uses: StreamUses): Route {
         const message = page?.messages.find((one) => one.number === number);
         if (page === undefined || message === undefined)
           throw new ServiceError('notFound', 'there is no such stream or message');
-        return { status: 200, body: messageJson(page.head, message) };
+        return { status: 200, text: messageJson(page.head, message) };
       }),
   };
 }

@@ -35,6 +35,8 @@ export interface ApiResponse {
   readonly headers?: Readonly<Record<string, string>>;
   /** Sent as JSON; undefined: no body. */
   readonly body?: unknown;
+  /** The body as JSON that is written already, in place of `body`. */
+  readonly text?: string | undefined;
 }
 
 export interface OpenApiParameter {

@@ -27,7 +27,7 @@ export async function readNumbered(
       ? await readNews(tools.streams, name, start, { timeoutMs: tools.timeoutMs, consistency: 'linearizable' })
       : await awaitNews(tools, request, start, response);
   tools.uses.note(name, news.page.head);
-  return { status: 200, headers: { 'content-type': 'application/json' }, body: JSON.stringify(newsJson(news)) };
+  return { status: 200, headers: { 'content-type': 'application/json' }, body: newsJson(news) };
 }
 
 async function findStart(tools: StreamTools, { name, query }: StreamRequest): Promise<ReadStart> {
