@@ -30,3 +30,7 @@ it('tells a place whose messages were lost with the cluster that had them', () =
   expect(isRewound({ lineage: 2, number: 2 ** 40 + 12 }, head)).toBe(false);
   expect(isRewound({ lineage: 3, number: 1 }, head)).toBe(true);
 });
+
+it('an offset beyond all numbers is none', () => {
+  expect(parsePlace('9999999999999999_00000000')).toBeUndefined();
+});

@@ -28,7 +28,7 @@ export function formatPlace({ number, lineage = 0 }: StreamPlace): string {
 /** Returns undefined for what `formatPlace` never gives. */
 export function parsePlace(text: string): StreamPlace | undefined {
   const [, number, lineage] = /^(\d{16})_([0-9a-f]{8})$/.exec(text) ?? [];
-  if (number === undefined || lineage === undefined) return undefined;
+  if (lineage === undefined || Number(number) >= Number.MAX_SAFE_INTEGER) return undefined;
   return { number: Number(number), lineage: Number.parseInt(lineage, 16) };
 }
 

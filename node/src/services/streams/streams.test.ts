@@ -153,3 +153,16 @@ it('a repeated batch gets its own numbers, or none when they are forgotten', asy
     expect(await send(i)).toMatchObject({ verdict: 'repeated', ...numbers });
   }
 });
+
+const long = 'x'.repeat(9000);
+
+it.each([
+  ['producer', { producer: { id: long, epoch: 0, sequence: 0 } }],
+  ['contentType', { contentType: long }],
+  ['contentType', { contentType: 'a/b', create: typed(long) }],
+  ['order', { order: long }],
+  ['fence', { fence: long }],
+])('an append with too long a text as its %s is refused: no chunk could hold its row', async (field, more) => {
+  const asked = { messages: messages('m'), create: typed('a/b'), ...more };
+  await expect(streams.append('a', asked, options)).rejects.toMatchObject({ kind: 'invalid', field });
+});

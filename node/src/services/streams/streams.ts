@@ -149,7 +149,8 @@ export function appendCommand(
 ): AppendStream {
   checkName(name);
   checkMessages(append.messages);
-  checkTexts({ producer: append.producer?.id, contentType: append.create?.contentType, ...append });
+  checkTexts({ ...append, producer: append.producer?.id });
+  checkTexts({ contentType: append.create?.contentType });
   const lineage = lineageOf(sha256, currentMap(shards).clusterId);
   const { create, contentType, expected, order, fence, producer, closes = false, onlyCreates = false } = append;
   const messages = encodeMessages(append.messages);
@@ -191,10 +192,12 @@ function checkName(name: string): void {
 }
 
 /** @throws ServiceError */
-function checkTexts(texts: Readonly<Partial<Record<'producer' | 'contentType' | 'order' | 'fence', unknown>>>): void {
+function checkTexts(
+  texts: Readonly<Partial<Record<'producer' | 'contentType' | 'order' | 'fence', string | undefined>>>,
+): void {
   for (const field of ['producer', 'contentType', 'order', 'fence'] as const) {
     const text = texts[field];
-    if (typeof text === 'string' && utf8(text).length > textMaxBytes)
+    if (text !== undefined && utf8(text).length > textMaxBytes)
       throw new ServiceError('invalid', `${field} has at most ${textMaxBytes} bytes`, { field });
   }
 }

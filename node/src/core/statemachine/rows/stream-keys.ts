@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds the keys of the rows of streams, and decides which names are valid and where a stream lies.
-import { concatBytes, emptyBytes, newBytes, utf8 } from '@shortlink/common/bytes.ts';
+import { concatBytes, emptyBytes, newBytes, textOrUndefined, utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { getUint64, namespaces, setUint64 } from './keys.ts';
 import type { PointRow } from './keys.ts';
@@ -115,7 +115,7 @@ export function nameOfHead(suffix: Uint8Array): string | undefined {
   if (suffix.at(-1) !== rowKinds.head || suffix.at(-2) !== 0) return undefined;
   const from = suffix.indexOf(0) + 1;
   const name = suffix.subarray(from, -2);
-  return name.length > 0 && !name.includes(0) ? new TextDecoder().decode(name) : undefined;
+  return name.length > 0 && !name.includes(0) ? textOrUndefined(name) : undefined;
 }
 
 export function streamPointRow(suffix: Uint8Array): PointRow {

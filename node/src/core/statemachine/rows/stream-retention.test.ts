@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { firstKept, heldBytes, marksAfter, numbersAfterRewind } from './stream-retention.ts';
+import { firstKept, heldBytes, marksAfter, marksWithout, numbersAfterRewind } from './stream-retention.ts';
 import type { Retention, StreamMark } from './stream-retention.ts';
 
 const appends = fc.array(
@@ -75,4 +75,8 @@ it('numbers that a rebuilt cluster has left out do not count as messages', () =>
   const retention = { messages: 10, seconds: undefined, bytes: undefined };
   const next = 100 + numbersAfterRewind + 4;
   expect(firstKept({ first: 1, next, rewinds: [{ next: 100 }], retention, marks: [] }, 0)).toBe(94);
+});
+
+it('a deleted message that no mark has counted leaves none below nothing', () => {
+  expect(marksWithout([{ number: 3, timeMs: 0, bytes: 1 }], 1, 1000)).toMatchObject([{ bytes: 0 }]);
 });

@@ -82,7 +82,7 @@ export function marksAfter(
 
 /** Returns the marks when one of the messages before some of them, the one with this number, was deleted by itself. */
 export function marksWithout(marks: readonly StreamMark[], number: number, bytes: number): readonly StreamMark[] {
-  return marks.map((mark) => (mark.number > number ? { ...mark, bytes: mark.bytes - bytes } : mark));
+  return marks.map((mark) => (mark.number > number ? { ...mark, bytes: Math.max(0, mark.bytes - bytes) } : mark));
 }
 
 /** Returns how many bytes the messages have that are kept. Those of the oldest ones may count for some time after these are gone. */
