@@ -161,3 +161,41 @@ test('a shard that is known to have no majority need not be silent for each visi
   nowMs = 3000;
   expect(await follow()).toEqual([{ kind: 'stale', url, ageMs: 3000 }]);
 });
+
+/** A shard that confirms no read, and a node whose lease ended at `leasedUntilMs`. */
+function withoutMajority() {
+  const time = { nowMs: 0, leasedUntilMs: 0 };
+  const lapsedMs = (): number => time.nowMs - time.leasedUntilMs;
+  const stale = new StaleLinks({ afterMs: 3000, maxMs: 60_000, monotonicMs: () => time.nowMs, lapsedMs });
+  const source: Shards = Object.assign(Object.create(shards) as Shards, {
+    map: () => shards.map(),
+    resolve: async (shard: number, codes: readonly string[], options: ReadOptions) => {
+      if (options.consistency === 'stale') return shards.resolve(shard, codes, options);
+      throw new ServiceError('unavailable', 'no answer');
+    },
+  });
+  const service = newRedirectService(source, policy, undefined, stale);
+  const followAt = async (nowMs: number) => {
+    time.nowMs = nowMs;
+    return (await service.resolve(['a']))[0];
+  };
+  return { time, followAt };
+}
+
+test('a link is as old as the rows that it comes from, also when other nodes have answered since (L-I7)', async () => {
+  const { followAt } = withoutMajority();
+  await followAt(1000);
+  shards.staleAgeMs = 50_000;
+  expect(await followAt(5000)).toEqual({ kind: 'stale', url, ageMs: 50_000 });
+  shards.staleAgeMs = 60_001;
+  expect(await followAt(6000)).toEqual({ kind: 'unavailable' });
+});
+
+test('a silence is over when there was a lease again', async () => {
+  const { time, followAt } = withoutMajority();
+  await followAt(1000);
+  expect(await followAt(5000)).toMatchObject({ kind: 'stale' });
+  time.leasedUntilMs = 3_600_000;
+  expect(await followAt(3_600_100)).toEqual({ kind: 'unavailable' });
+  expect(await followAt(3_603_100)).toMatchObject({ kind: 'stale' });
+});

@@ -5,7 +5,7 @@ import type { ShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { isLinkCode } from '../../core/statemachine/codes/link-code.ts';
 import type { LinkResolution } from '../../core/statemachine/reads/resolution.ts';
-import type { Consistency, Shards } from '../../ports/shards.ts';
+import type { Consistency, ReadOptions, Shards } from '../../ports/shards.ts';
 import { shardOfCode } from '../shared/find-shard.ts';
 import type { StaleLinks } from './stale-links.ts';
 
@@ -121,9 +121,12 @@ async function resolveOrStale(
       return resolutions;
     }
   }
-  const ageMs = stale.ageMs(shard);
-  if (ageMs === undefined) return undefined;
-  const before = await resolveCodes(shards, shard, codes, { ...policy, consistency: 'stale' });
+  const leastAgeMs = stale.ageMs(shard);
+  if (leastAgeMs === undefined) return undefined;
+  let ageMs = leastAgeMs;
+  const onAge = (rowsMs: number): void => void (ageMs = Math.max(ageMs, rowsMs));
+  const before = await resolveCodes(shards, shard, codes, { ...policy, consistency: 'stale', onAge });
+  if (!stale.allows(ageMs)) return undefined;
   return before?.map(async (resolution): Promise<Resolution> => {
     const link = await resolution;
     // Whoever deleted or disabled a link wants it gone, and this node may not know of its return.
@@ -136,7 +139,7 @@ async function resolveCodes(
   shards: Shards,
   shard: ShardId,
   codes: readonly string[],
-  { onLostMajority, ...policy }: RedirectPolicy & { readonly onLostMajority?: () => void },
+  { onLostMajority, ...policy }: ReadOptions & { readonly onLostMajority?: () => void },
 ) {
   try {
     const resolutions = await shards.resolve(shard, codes, policy);

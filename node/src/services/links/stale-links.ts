@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId } from '@shortlink/common/ids.ts';
+import { leaseLengthMs } from '../../core/lease/lease-times.ts';
 
 /** How redirects go on while a shard has no quorum. */
 export interface StalePolicy {
@@ -42,14 +43,19 @@ export class StaleLinks {
     this.#options = options;
   }
 
-  /** Returns the age of what this node has of a shard, if it may be shown now; undefined otherwise. */
+  /** Returns the least age of what this node has of a shard, if it may be shown now; undefined otherwise. */
   ageMs(shard: ShardId): number | undefined {
     const { afterMs, maxMs, monotonicMs } = this.#options;
-    const silence = this.#silences.get(shard);
+    const silence = this.#silenceOf(shard);
     const ageMs = this.#withoutWordMs(shard);
     if (silence === undefined || ageMs === undefined || ageMs > maxMs) return undefined;
     const silentMs = silence.lacksMajority ? ageMs : monotonicMs() - silence.sinceMs;
     return silentMs >= afterMs ? ageMs : undefined;
+  }
+
+  /** Returns whether rows of this age may be shown. They may be older than the last answer, which another node can have given. */
+  allows(ageMs: number): boolean {
+    return ageMs <= this.#options.maxMs;
   }
 
   /** Returns whether to ask the shard before a stale link is shown: now and then. */
@@ -61,7 +67,7 @@ export class StaleLinks {
   /** Takes note of a question. Returns how long to wait for the answer: not for long when a stale link can be shown instead. */
   ask(shard: ShardId, timeoutMs: number): number {
     const nowMs = this.#options.monotonicMs();
-    const silence = this.#silences.get(shard) ?? { sinceMs: nowMs, lastAskedMs: nowMs, lacksMajority: false };
+    const silence = this.#silenceOf(shard) ?? { sinceMs: nowMs, lastAskedMs: nowMs, lacksMajority: false };
     silence.lastAskedMs = nowMs;
     this.#silences.set(shard, silence);
     const { afterMs, maxMs } = this.#options;
@@ -78,6 +84,13 @@ export class StaleLinks {
   answered(shard: ShardId): void {
     this.#silences.delete(shard);
     this.#answeredMs.set(shard, this.#options.monotonicMs());
+  }
+
+  /** A lease that was granted after the last question ends a silence, too. */
+  #silenceOf(shard: ShardId): Silence | undefined {
+    const silence = this.#silences.get(shard);
+    const leaseEndMs = this.#options.monotonicMs() - (this.#options.lapsedMs(shard) ?? Infinity);
+    return silence !== undefined && leaseEndMs - leaseLengthMs > silence.lastAskedMs ? undefined : silence;
   }
 
   /** Returns for how long there was neither a lease nor an answer; undefined when there was never a lease. */
