@@ -180,6 +180,38 @@ describe('read leases', () => {
     expect(await Promise.all(answers)).toMatchObject([{ row: { version: 1 } }, { row: { version: 1 } }]);
   });
 
+  it('a write that is refused because of a change waits for it, and no write of another name does (L-I3)', async () => {
+    const { cluster, leader, other, visitors } = await leasedCluster();
+    await write(cluster, leader, create('b', old));
+    cluster.network.cut(other.nodeId);
+    const dedup = (id: number) => ({ key: new Uint8Array(16).fill(id), fingerprint: new Uint8Array(8) });
+    const put = (id: number, key: string) =>
+      ({ type: 'kvPut', dedup: dedup(id), key: utf8(key), value: utf8('moved'), ifRevision: 0 }) as const;
+    const change = write(cluster, leader, {
+      type: 'atomicChange',
+      dedup: dedup(1),
+      parts: [update('a', next), put(1, 'a')],
+    });
+    await cluster.run(2);
+    expect(await write(cluster, leader, create('b', next))).toMatchObject({ kind: 'taken' });
+    await write(cluster, leader, put(2, 'b'));
+    expect(visitors[2]?.now()).toBe(old);
+    expect(await write(cluster, leader, put(3, 'a'))).toMatchObject({ kind: 'revisionMismatch' });
+    expect(visitors[2]?.now()).not.toBe(old);
+    await change;
+  });
+
+  it('a read that another node passes on waits for no change of another link', async () => {
+    const { cluster, leader, other, visitors } = await leasedCluster();
+    await write(cluster, leader, create('b', old));
+    cluster.network.cut(other.nodeId);
+    const change = write(cluster, leader, update('a', next));
+    await cluster.run(2);
+    expect(await readOne(cluster, leader, { type: 'link', code: 'b' })).toMatchObject({ kind: 'link' });
+    expect(visitors[2]?.now()).toBe(old);
+    await change;
+  });
+
   it('of an old leader are over before a new one releases a change', async () => {
     const { cluster, leader, follower, other, visitors } = await leasedCluster();
     cluster.network.cut(leader.nodeId);

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
+import { textOrUndefined } from '@shortlink/common/bytes.ts';
+import { singleCommands } from './commands/single-commands.ts';
+import { specOf } from './commands/table.ts';
 import type { Command } from './commands/table.ts';
 import { decodeEntryAhead } from './entry-codec.ts';
 import type { CommandResult } from './results/command-result.ts';
@@ -34,15 +37,27 @@ function codesChangedBy(command: Command): readonly string[] {
 }
 
 /**
+ * Returns the codes of the links of whose changes the answers to commands may tell: keys and streams are changed together with the link of
+ * their name. A code that is never given out again is taken whatever becomes of its link.
+ */
+export function linksBeside(commands: readonly Command[]): readonly string[] {
+  return singleCommands(commands).flatMap((command) => {
+    if (command.type === 'createLinks' || (command.type === 'createLink' && !command.reuseDeadCodes)) return [];
+    return specOf(command)
+      .routingKeys(command)
+      .flatMap((key) => textOrUndefined(key) ?? []);
+  });
+}
+
+/**
  * Returns whether an answer may tell of a change that is not released yet: that of a change itself, also when the
- * request is a repetition, and every refusal. `isChanged` says whether the command's own entry changes a link.
+ * request is a repetition, and refusals. `isChanged` says whether the command's own entry changes a link.
  */
 export function tellsOfChange(result: CommandResult, isChanged: (code: string) => boolean): boolean {
   switch (result.kind) {
     case 'link':
       return isChanged(result.link.code);
     case 'deleted':
-    case 'taken':
     case 'notFound':
     case 'gone':
     case 'revisionMismatch':

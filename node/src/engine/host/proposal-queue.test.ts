@@ -19,6 +19,8 @@ function releasedUpTo(index: number) {
   const waiting: (() => void)[] = [];
   const leases: Releases = {
     changes: () => false,
+    hasChanges: false,
+    isChanging: () => false,
     whenReleased: (wanted, { released }) => (wanted <= index ? released() : void waiting.push(released)),
   };
   return { leases, waiting };

@@ -18,7 +18,7 @@ interface PendingEntry {
 }
 
 /** The part of the leases that decides when a change may be told. */
-export type Releases = Pick<ReplicaLeases, 'changes' | 'whenReleased'>;
+export type Releases = Pick<ReplicaLeases, 'changes' | 'hasChanges' | 'isChanging' | 'whenReleased'>;
 
 /** Limits for requests that wait for a turn, and for their bytes. More are answered with `overloaded` at once. */
 const maxWaitingRequests = 20_000;
@@ -85,13 +85,17 @@ export class ProposalQueue {
     if (pending === undefined) return;
     this.#pendingByIndex.delete(entry.index);
     const isChanged = (code: string): boolean => leases.changes(entry.index, code);
+    const isChanging = (code: string): boolean => leases.isChanging(code);
     for (const { request, from, count, isAboutLinks } of pending.proposed) {
       if (pending.term !== entry.term) {
         request.answer('unavailable', explain('the leader changed before the write was committed'));
         continue;
       }
       const answer = (): void => request.answer('ok', machine.encodeResults(results, from, count));
-      if (!isAboutLinks || !machine.tellOfChange(results, from, count, isChanged)) answer();
+      const mayTell =
+        (isAboutLinks && machine.tellOfChange(results, from, count, isChanged)) ||
+        (leases.hasChanges && machine.meetsChange(request.payload, isChanging));
+      if (!mayTell) answer();
       else
         leases.whenReleased(entry.index, {
           released: answer,

@@ -137,6 +137,19 @@ export class ReplicaLeases {
     );
   }
 
+  /** True while any link may have a change that is not settled. */
+  get hasChanges(): boolean {
+    return !this.#changes.isEmpty || this.#settled < this.#unknownUpTo;
+  }
+
+  /** Returns whether the link with this code may have one. */
+  isChanging(code: string): boolean {
+    const { linkVersions } = this.#tools;
+    return (
+      this.#settled < this.#unknownUpTo || linkVersions.isChanging(linkVersions.placeOf(this.#replica.shard, code))
+    );
+  }
+
   /** Calls back once everything up to `index` is released, at once if it is already. */
   whenReleased(index: LogIndex, waiting: WaitsForRelease): void {
     if (this.#closedBecause !== undefined) waiting.failed(this.#closedBecause);

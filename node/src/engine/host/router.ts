@@ -183,7 +183,8 @@ export class Router {
     }
     // What was read may include changes that are not released yet.
     const whenReleased: Answer = (status, result) => {
-      if (status !== 'ok' || !replica.leases.isWaiting || !replica.machine.showsLinks(payload))
+      const isChanging = (code: string): boolean => replica.leases.isChanging(code);
+      if (status !== 'ok' || !replica.leases.isWaiting || !replica.machine.showsChange(payload, isChanging))
         return answer(status, result);
       replica.leases.whenReleased(replica.machine.appliedIndex, {
         released: () => answer(status, result),

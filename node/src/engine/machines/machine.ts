@@ -65,8 +65,10 @@ export interface Machine {
   apply(entries: readonly AppliedEntry[], batch: WriteBatch): readonly EntryResults[];
   /** Invalidates caches. Called after the batch of the last `apply` is written, and before any client can learn of it. */
   written(): void;
-  /** Returns whether the answer to a read may show links. */
-  showsLinks(payload: Uint8Array): boolean;
+  /** Returns whether the answer to a read may show a link that is changing, or what is changed together with it. */
+  showsChange(payload: Uint8Array, isChanging: (code: string) => boolean): boolean;
+  /** Returns the same of the answer to a write, whatever it is. */
+  meetsChange(payload: Uint8Array, isChanging: (code: string) => boolean): boolean;
   /** Returns the codes of the links that an entry changes although visitors may follow them already. */
   changedLinks(data: Uint8Array): readonly string[];
   /**

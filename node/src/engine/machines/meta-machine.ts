@@ -147,7 +147,11 @@ export class MetaMachine implements Machine {
   /** Does nothing: no cache holds the rows of the meta group. */
   written(): void {}
 
-  showsLinks(): boolean {
+  showsChange(): boolean {
+    return false;
+  }
+
+  meetsChange(): boolean {
     return false;
   }
 

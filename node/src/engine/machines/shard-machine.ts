@@ -5,7 +5,7 @@ import { leaseLevel, streamLevel } from '@shortlink/common/levels.ts';
 import type { ShardInfo } from '../../core/cluster/cluster-map.ts';
 import type { ConfState } from '../../core/raft/model/types.ts';
 import { applyEntry } from '../../core/statemachine/apply.ts';
-import { changedLinks, tellsOfChange } from '../../core/statemachine/changed-links.ts';
+import { changedLinks, linksBeside, tellsOfChange } from '../../core/statemachine/changed-links.ts';
 import { planColdCheck, withoutTakenCodes } from '../../core/statemachine/cold-check.ts';
 import { findExpired } from '../../core/statemachine/collect.ts';
 import { decodeCommand, encodeCommand } from '../../core/statemachine/command-codec.ts';
@@ -224,8 +224,13 @@ export class ShardMachine implements Machine {
     this.#touchedCodes = [];
   }
 
-  showsLinks(payload: Uint8Array): boolean {
-    return decodeList(payload, decodeReadOp).some((operation) => linkBeside(operation) !== false);
+  showsChange(payload: Uint8Array, isChanging: (code: string) => boolean): boolean {
+    const links = decodeList(payload, decodeReadOp).map(linkBeside);
+    return links.some((beside) => (typeof beside === 'string' ? isChanging(beside) : beside));
+  }
+
+  meetsChange(payload: Uint8Array, isChanging: (code: string) => boolean): boolean {
+    return linksBeside(decodeList(payload, decodeCommand)).some(isChanging);
   }
 
   changedLinks(data: Uint8Array): readonly string[] {
