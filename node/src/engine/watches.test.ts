@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { createHash } from 'node:crypto';
+import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { describe, expect, it } from 'vitest';
 import type { Dedup } from '../core/statemachine/commands/base/dedup.ts';
+import { shardStateKey } from '../core/statemachine/rows/keys.ts';
 import { noColdTier } from '../ports/cold-tier.ts';
 import { WatchingClient } from '../services/watch/testing/watching-client.ts';
 import { newWatchService } from '../services/watch/watches.ts';
@@ -10,7 +12,7 @@ import { ShardsClient } from './client/shards-client.ts';
 import type { Engine } from './engine.ts';
 import { slotHere } from './storage/replica-changes.ts';
 import { create, engineAt, formedCluster, write } from './testing/engine-client.ts';
-import type { TestCluster } from './testing/test-cluster.ts';
+import { TestCluster } from './testing/test-cluster.ts';
 
 const interest = { codes: ['old', 'new0', 'new159'], keys: [], ranges: [{ gte: utf8('k'), lt: undefined }] };
 
@@ -90,6 +92,41 @@ describe('a watch', () => {
     await cluster.until('what was missed', () => client.known.has('k1') && client.events.at(-1)?.type === 'mark');
     expect(client.events.some(({ type }) => type === 'reset')).toBe(false);
     client.close();
+  });
+
+  it('goes on as quickly as before when the replica that it reads moves away', async () => {
+    const cluster = await formedCluster(4, { removalNoticeMs: 60_000 });
+    const [writer, leaving] = [engineAt(cluster, 1), engineAt(cluster, 0)];
+    const client = new WatchingClient();
+    client.connect(watchedNode(leaving), interest);
+    await cluster.until('the first state', () => client.events.at(-1)?.type === 'mark');
+    expect(slotHere(leaving.deps.kv, 1)).toBeDefined();
+    writer.admin({ type: 'removeNode', nodeId: leaving.nodeId }, () => {});
+    await cluster.until('the replica to go', () => slotHere(leaving.deps.kv, 1) === undefined, 1000);
+    for (const key of ['k1', 'k2', 'k3']) {
+      await put(cluster, writer, key, 'new');
+      const writtenMs = cluster.nowMs;
+      await cluster.until(key, () => client.known.has(key));
+      expect(cluster.nowMs - writtenMs).toBeLessThan(2000);
+    }
+    client.close();
+  });
+
+  it('never finds the state of a replica whose record says that it is gone', async () => {
+    let halves = 0;
+    let slot: number | undefined = undefined;
+    const onStep = (node: number, { engines }: TestCluster): void => {
+      const kv = engines[node]?.deps.kv;
+      if (node !== 0 || kv === undefined || slot === undefined || slotHere(kv, 1) !== undefined) return;
+      if (kv.get('state', shardStateKey({ shard: 1, slot })) !== undefined) halves++;
+    };
+    const cluster = new TestCluster(4, {}, { onStep });
+    await cluster.until('the cluster', () => cluster.engines.every((engine) => engine.health().ready));
+    const leaving = engineAt(cluster, 0);
+    slot = defined(slotHere(leaving.deps.kv, 1), 'replica').slot;
+    engineAt(cluster, 1).admin({ type: 'removeNode', nodeId: leaving.nodeId }, () => {});
+    await cluster.until('the replica to go', () => slotHere(leaving.deps.kv, 1) === undefined, 1000);
+    expect(halves).toBe(0);
   });
 
   it('is exact again after a snapshot has replaced the copy that it reads', async () => {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { Changes } from '../../core/statemachine/reads/change-log.ts';
+import type { Clock } from '../../ports/clock.ts';
 import type { KvReader } from '../../ports/kv-engine.ts';
 import type { ShardPulse } from '../contract/shard-pulse.ts';
 import { ReplicaChanges, slotHere } from '../storage/replica-changes.ts';
@@ -8,27 +9,35 @@ import { ReplicaChanges, slotHere } from '../storage/replica-changes.ts';
 interface Known {
   readonly pulse: number;
   readonly changes: Changes;
+  readonly atMs: number;
 }
 
-/** Tells what has changed on the replicas of this node. It asks nobody, and reads nothing while nothing is applied. */
+/** A replica is removed, replaced by a snapshot or found damaged without a pulse. */
+const knownForMs = 1000;
+
+/** Tells what has changed on the replicas of this node. It asks nobody, and reads next to nothing while nothing is applied. */
 export class LocalChanges {
   readonly #reader: KvReader;
   readonly #pulse: ShardPulse;
+  readonly #clock: Clock;
   readonly #newest = new Map<ShardId, Known>();
 
-  constructor(reader: KvReader, pulse: ShardPulse) {
+  constructor(reader: KvReader, pulse: ShardPulse, clock: Clock) {
     this.#reader = reader;
     this.#pulse = pulse;
+    this.#clock = clock;
   }
 
   /** Returns undefined when this node has no replica of the shard. */
   after(shard: ShardId, index: number, withOwners: boolean): Changes | undefined {
     const pulse = this.#pulse.at(shard);
     const newest = this.#newest.get(shard);
-    if (newest?.pulse === pulse && newest.changes.index <= index) return newest.changes;
+    const atMs = this.#clock.monotonicMs();
+    if (newest?.pulse === pulse && newest.changes.index <= index && atMs < newest.atMs + knownForMs)
+      return newest.changes;
     const scope = slotHere(this.#reader, shard);
     const changes = scope && new ReplicaChanges(this.#reader, scope).after(index, withOwners);
-    if (changes?.isWhole === true) this.#newest.set(shard, { pulse, changes: { ...changes, points: [] } });
+    if (changes?.isWhole === true) this.#newest.set(shard, { pulse, atMs, changes: { ...changes, points: [] } });
     return changes;
   }
 }

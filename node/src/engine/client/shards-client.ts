@@ -93,7 +93,7 @@ export class ShardsClient implements Shards {
     const { reader, coldTier, clock, leaseBoard: leases, linkVersions: versions, pulse } = options;
     const tiers = reader && new TieredReader(reader, coldTier, clock);
     this.#tiers = tiers;
-    this.#changes = reader && pulse && new LocalChanges(reader, pulse);
+    this.#changes = reader && pulse && new LocalChanges(reader, pulse, clock);
     this.#leased =
       reader && tiers && leases && versions && new LeasedReader({ reader, tiers, leases, versions, clock });
     options.engine.onMap((map) => {
