@@ -37,6 +37,7 @@ export function* eventMessages(event: WatchEvent): Generator<EventMessage, void,
 }
 
 function* changesMessages(changes: readonly Change[], token: string): Generator<EventMessage, void, undefined> {
+  if (changes.length === 0) yield { case: 'changes', value: create(ChangesSchema, { token }) };
   let first = 0;
   let bytes = 0;
   for (const [i, change] of changes.entries()) {

@@ -3,7 +3,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
-import type { KvRow, ReadOp, ReadResult } from '../../core/statemachine/reads/reads.ts';
+import type { KvRow, ReadResult } from '../../core/statemachine/reads/reads.ts';
 import { namespaces } from '../../core/statemachine/rows/keys.ts';
 import type { PointRow } from '../../core/statemachine/rows/keys.ts';
 import type { Link } from '../../core/statemachine/rows/link-in-answers.ts';
@@ -24,18 +24,15 @@ export type Change =
       readonly revision: Revision;
     };
 
+/** Bytes of rows that are told at once: they wait here until the client has taken them. */
+const toldMaxBytes = 128 * 1024;
+
 export function pointOfCode(code: string): PointRow {
   return { namespace: namespaces.link, suffix: utf8(code) };
 }
 
 export function pointOfKey(key: Uint8Array): PointRow {
   return { namespace: namespaces.kv, suffix: key };
-}
-
-export function readOf({ namespace, suffix }: PointRow): ReadOp {
-  if (namespace === namespaces.link) return { type: 'link', code: fromUtf8(suffix) };
-  if (namespace === namespaces.kv) return { type: 'kvGet', key: suffix };
-  return { type: 'stream', name: defined(nameOfHead(suffix), 'name of a stream'), from: undefined, maxBytes: 1 };
 }
 
 /** `revision`: of the shard when the row was read; it stands for that of a row which does not exist. */
@@ -61,4 +58,11 @@ export function changeOfRow(row: KvRow): Change {
 export function sizeOfChange(change: Change): number {
   if (change.kind === 'key') return change.row?.value.length ?? 0;
   return change.kind === 'link' ? (change.link?.url.length ?? 0) : 0;
+}
+
+/** Returns as many of the first ones as may wait for a client together. */
+export function fitting(changes: readonly Change[]): readonly Change[] {
+  let bytes = 0;
+  const end = changes.findIndex((change, i) => (bytes += sizeOfChange(change)) > toldMaxBytes && i > 0);
+  return end < 0 ? changes : changes.slice(0, end);
 }

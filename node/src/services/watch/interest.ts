@@ -3,6 +3,7 @@
 import { compareBytes } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
+import { limits } from '@shortlink/common/limits.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { isLinkCode } from '../../core/statemachine/codes/link-code.ts';
 import type { ChangedPoint } from '../../core/statemachine/reads/change-log.ts';
@@ -72,9 +73,16 @@ export function checkInterest({ codes, keys, ranges, creators = [], streams = []
     if (problem !== undefined) throw new ServiceError('invalid', problem, { field: 'stream' });
   }
   for (const key of keys) checkKey(key, 'key');
-  for (const { gte, lt } of ranges)
-    if (lt !== undefined && compareBytes(gte, lt) >= 0)
-      throw new ServiceError('invalid', 'a range ends before it starts', { field: 'lt' });
+  for (const range of ranges) checkRange(range);
+}
+
+function checkRange({ gte, lt }: KeyBounds): void {
+  // The place behind a key has one byte more than the key.
+  const maxBytes = limits.kvKeyMaxBytes + 1;
+  if (Math.max(gte.length, lt?.length ?? 0) > maxBytes)
+    throw new ServiceError('invalid', `a prefix, or an end of a range, has at most ${maxBytes} bytes`);
+  if (lt !== undefined && compareBytes(gte, lt) >= 0)
+    throw new ServiceError('invalid', 'a range ends before it starts', { field: 'lt' });
 }
 
 /** Returns the same interest however it was named: a place in its listing counts its items. */

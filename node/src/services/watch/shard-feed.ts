@@ -4,12 +4,13 @@ import { assert, defined } from '@shortlink/common/assert.ts';
 import type { Revision, ShardId } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { Changes } from '../../core/statemachine/reads/change-log.ts';
+import { readOf } from '../../core/statemachine/reads/changed-rows.ts';
 import type { KvRow, ReadOp, ReadResult } from '../../core/statemachine/reads/reads.ts';
 import type { PointRow } from '../../core/statemachine/rows/keys.ts';
 import { pointId } from '../../core/statemachine/rows/point-id.ts';
 import type { Clock, Timers } from '../../ports/clock.ts';
 import type { Shards } from '../../ports/shards.ts';
-import { changeOf, readOf } from './changes.ts';
+import { changeOf } from './changes.ts';
 import type { Change } from './changes.ts';
 import { ColdReads } from './cold-reads.ts';
 import { InterestTable } from './interest-table.ts';
@@ -17,6 +18,8 @@ import type { KeyBounds, ShardInterest } from './interest.ts';
 import { SharedLog } from './shared-log.ts';
 import type { Missed } from './shared-log.ts';
 import { SharedReads } from './shared-reads.ts';
+import { SharedStates } from './shared-states.ts';
+import type { ExactState, ShardChanges } from './shared-states.ts';
 
 export interface FeedTools {
   readonly shards: Shards;
@@ -26,8 +29,8 @@ export interface FeedTools {
 
 /** The part of a watch that lies in the shard of a feed. */
 export interface Follower {
-  /** A link or key that it watches may have changed. */
-  note(id: string, point: PointRow): void;
+  /** A link or key that it watches may have changed after an index. */
+  note(id: string, point: PointRow, after: number): void;
   /** Anything may have changed: the log does not reach back far enough, or does not say whose link it was. */
   lose(): void;
 }
@@ -51,6 +54,7 @@ export class ShardFeed {
   readonly #reads: SharedReads;
   readonly #coldReads: ColdReads;
   readonly #log: SharedLog<Follower>;
+  readonly #states: SharedStates<Follower>;
   #position: number | undefined;
   /** Of the shard at `position`, once that is whole. */
   #revision: Revision = 0;
@@ -69,6 +73,7 @@ export class ShardFeed {
       return defined(change, 'a row, wherever it is');
     }, tools.clock);
     this.#log = new SharedLog(this.#followers, async (index) => this.#changesAfter(index));
+    this.#states = new SharedStates(this.#followers, async (index) => this.#rowsAfter(index));
   }
 
   get position(): number {
@@ -127,7 +132,7 @@ export class ShardFeed {
 
   /** Reads the next names of streams that begin with a text. */
   async streamsFrom(prefix: string, after: string): Promise<Extract<ReadResult, { readonly kind: 'streams' }>> {
-    const [page] = await this.#ask([{ type: 'streams', prefix, after, limit: this.roomForPoints }]);
+    const [page] = await this.#ask([{ type: 'streams', prefix, after, limit: pageMaxRows }]);
     assert(page?.kind === 'streams', 'a read of names is answered with them');
     return page;
   }
@@ -135,6 +140,18 @@ export class ShardFeed {
   /** Resolves with what a follower has missed after an index, from before the time of this feed. */
   async missedBy(follower: Follower, index: number): Promise<Missed> {
     return this.#log.missedBy(follower, index);
+  }
+
+  /** Resolves with all that has changed for a follower after an index, as it is at one later index; undefined when that is too much. */
+  async stateFor(follower: Follower, index: number): Promise<ExactState | undefined> {
+    return this.#states.stateFor(follower, index);
+  }
+
+  async #rowsAfter(after: number): Promise<ShardChanges | undefined> {
+    const [read] = await this.#ask([{ type: 'changedRows', after, withOwners: this.#followers.hasCreators }]);
+    assert(read?.kind === 'changedRows', 'a question for changed rows is answered with them');
+    const rows = read.rows?.map(({ point, result }) => ({ point, change: this.#changeOf(point, result) }));
+    return rows && { index: read.index, rows };
   }
 
   async #changesAfter(index: number): Promise<Changes> {
@@ -170,9 +187,11 @@ export class ShardFeed {
   /** `isHot`: leaves out what only the chunks can tell. */
   async #readPoints(points: readonly PointRow[], isHot: boolean): Promise<readonly (Change | undefined)[]> {
     const results = await this.#ask(points.map(readOf), isHot);
-    return points.map((point, i) =>
-      results[i]?.kind === 'cold' ? undefined : changeOf(point, results[i], this.#revision),
-    );
+    return points.map((point, i) => this.#changeOf(point, results[i]));
+  }
+
+  #changeOf(point: PointRow, result: ReadResult | undefined): Change | undefined {
+    return result?.kind === 'cold' ? undefined : changeOf(point, result, this.#revision);
   }
 
   /** Reads, and takes over what has changed up to the state that was read. */
@@ -194,7 +213,8 @@ export class ShardFeed {
 
   #advance({ index, revision, isWhole, points }: Changes): void {
     this.#readRevision = Math.max(this.#readRevision, revision);
-    if (this.#position !== undefined && index < this.#position) return;
+    const before = this.#position ?? index;
+    if (index < before) return;
     this.#position = index;
     this.#revision = revision;
     this.#isWhole = isWhole;
@@ -202,7 +222,7 @@ export class ShardFeed {
     for (const follower of lost) follower.lose();
     for (const point of points ?? []) {
       const id = pointId(point);
-      this.#followers.each(point, id, (follower) => follower.note(id, point));
+      this.#followers.each(point, id, (follower) => follower.note(id, point, before));
     }
   }
 }

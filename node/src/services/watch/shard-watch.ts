@@ -5,10 +5,11 @@ import { getUint64, setUint64 } from '../../core/statemachine/rows/keys.ts';
 import type { PointRow } from '../../core/statemachine/rows/keys.ts';
 import { pointId } from '../../core/statemachine/rows/point-id.ts';
 import { streamHeadKey, streamPointRow } from '../../core/statemachine/rows/stream-keys.ts';
-import { changeOfRow, pointOfCode, sizeOfChange } from './changes.ts';
+import { changeOfRow, fitting, pointOfCode } from './changes.ts';
 import type { Change } from './changes.ts';
 import type { ShardInterest } from './interest.ts';
 import type { Follower, ShardFeed } from './shard-feed.ts';
+import type { ExactState } from './shared-states.ts';
 import { matchesPattern, prefixOfPattern } from './stream-pattern.ts';
 
 /** How far the first listing of what is watched has come. */
@@ -25,12 +26,18 @@ export interface ShardPosition {
   readonly listing: ListingPlace | undefined;
 }
 
+interface Noted {
+  readonly point: PointRow;
+  /** The client has it as it was at this index, or newer. */
+  readonly after: number;
+}
+
 /** Bytes of keys that may wait for a slow client. Beyond this, only the place in the log is remembered. */
 const pendingMaxBytes = 64 * 1024;
 /** Roughly what an entry of the map takes beside its key. */
 const entryBytes = 64;
-/** Bytes of rows that are told at once: they wait here until the client has taken them. */
-const toldMaxBytes = 128 * 1024;
+/** Of a page of names: their heads are read before those that other watches wait for. */
+const toldMaxStreams = 256;
 const start: ListingPlace = { done: 0, after: undefined };
 /** Nothing was told yet. No read shows index 0: a shard answers once its first leader's entry is applied. */
 export const notBegun: ShardPosition = { index: 0, listing: start };
@@ -41,13 +48,6 @@ function placeOf(revision: number): Uint8Array {
   return place;
 }
 
-/** Returns as many of the first ones as may wait for a client together. */
-function fitting(changes: readonly Change[]): readonly Change[] {
-  let bytes = 0;
-  const end = changes.findIndex((change, i) => (bytes += sizeOfChange(change)) > toldMaxBytes && i > 0);
-  return end < 0 ? changes : changes.slice(0, end);
-}
-
 /**
  * The part of a watch that lies in one shard. Each step tells some rows as they are now. What changes meanwhile is noted and told
  * again, so once nothing is noted any more, the client has exactly the state at the feed's position (W-I1).
@@ -56,7 +56,7 @@ export class ShardWatch implements Follower {
   readonly feed: ShardFeed;
   readonly #interest: ShardInterest;
   readonly #wake: () => void;
-  #pending = new Map<string, PointRow>();
+  #pending = new Map<string, Noted>();
   #pendingBytes = 0;
   #position: ShardPosition;
   /** Changes after this index have to be found in the log; undefined when all of them are told or pending. */
@@ -85,18 +85,18 @@ export class ShardWatch implements Follower {
    * than the feed, which then has to catch up with it.
    */
   get isExact(): boolean {
-    return this.#isStarted && this.#hasToldAll && this.feed.isWhole && this.feed.position >= this.#told;
+    return this.isCurrent && this.#pending.size === 0 && this.feed.isWhole && this.feed.position >= this.#told;
   }
 
-  get #hasToldAll(): boolean {
-    return this.#pending.size === 0 && this.#behind === undefined && this.#listing === undefined;
+  /** True while it neither lists nor catches up: all that the client lacks is noted. */
+  get isCurrent(): boolean {
+    return this.#isStarted && this.#behind === undefined && this.#listing === undefined;
   }
 
-  note(id: string, point: PointRow): void {
+  note(id: string, point: PointRow, after: number): void {
     // What is behind is found in the log, so nothing has to be remembered.
     if (this.#behind !== undefined || this.#pending.has(id)) return;
-    this.#pending.set(id, point);
-    this.#pendingBytes += id.length + entryBytes;
+    this.#notePoint(id, { point, after });
     if (this.#pendingBytes > pendingMaxBytes) this.#forgetPending();
     this.#wake();
   }
@@ -106,9 +106,20 @@ export class ShardWatch implements Follower {
     this.#wake();
   }
 
-  /** The client has been given a mark. */
-  marked(): void {
-    this.#position = { index: this.feed.position, listing: undefined };
+  /** The client has been given a mark at this index. */
+  marked(index: number): void {
+    this.#position = { index, listing: undefined };
+    this.#told = index;
+  }
+
+  /** Reads what brings the client to an exact state in one go, however much goes on changing; undefined when that is too much. */
+  async exactState(): Promise<ExactState | undefined> {
+    assert(this.isCurrent, 'only what is noted can be told in one go');
+    if (this.isExact) return { index: this.feed.position, changes: [] };
+    const from = [...this.#pending.values()].reduce((least, { after }) => Math.min(least, after), this.feed.position);
+    const state = await this.feed.stateFor(this, from);
+    if (state === undefined || state.index < this.#told) return undefined;
+    return { index: state.index, changes: state.changes.map((change) => this.#asWatched(change)) };
   }
 
   /** Begins again: everything is told once more. */
@@ -175,19 +186,20 @@ export class ShardWatch implements Follower {
       this.#pendingBytes -= id.length + entryBytes;
     }
     try {
-      const changes = fitting(await this.feed.read(taken.map(([, point]) => point)));
-      for (const [id, point] of taken.slice(changes.length)) this.#notePoint(id, point);
+      const changes = fitting(await this.feed.read(taken.map(([, { point }]) => point)));
+      for (const [id, noted] of taken.slice(changes.length)) this.#notePoint(id, noted);
       if (this.#pending.size === 0) this.#told = this.#behind ?? Math.max(this.#told, this.feed.position);
       return changes.map((change) => this.#asWatched(change));
     } catch (error) {
-      for (const [id, point] of taken) this.#notePoint(id, point);
+      for (const [id, noted] of taken) this.#notePoint(id, noted);
       throw error;
     }
   }
 
-  #notePoint(id: string, point: PointRow): void {
-    if (!this.#pending.has(id)) this.#pendingBytes += id.length + entryBytes;
-    this.#pending.set(id, point);
+  #notePoint(id: string, noted: Noted): void {
+    const known = this.#pending.get(id);
+    if (known === undefined) this.#pendingBytes += id.length + entryBytes;
+    if (known === undefined || noted.after < known.after) this.#pending.set(id, noted);
   }
 
   /** A link that has another creator now, under the same code, is gone for those who watch the links of the first one. */
@@ -208,7 +220,7 @@ export class ShardWatch implements Follower {
       this.restart();
       return [];
     }
-    for (const [id, point] of points) this.#notePoint(id, point);
+    for (const [id, point] of points) this.#notePoint(id, { point, after: from });
     this.#behind = index < this.feed.position ? index : undefined;
     return [];
   }
@@ -236,21 +248,19 @@ export class ShardWatch implements Follower {
     const creatorId = creators[place];
     if (creatorId !== undefined) {
       const { links, nextRevision } = await this.feed.linksOf(creatorId, after === undefined ? 0 : getUint64(after, 0));
-      this.#listed(
-        nextRevision === undefined ? { done: done + 1, after: undefined } : { done, after: placeOf(nextRevision) },
-      );
-      return links.map((link) => ({ kind: 'link', code: link.code, link, revision: link.revision }));
+      const changes = fitting(links.map((link) => ({ kind: 'link', code: link.code, link, revision: link.revision })));
+      const next = changes.length < links.length ? links[changes.length - 1]?.createRevision : nextRevision;
+      this.#listed(next === undefined ? { done: done + 1, after: undefined } : { done, after: placeOf(next) });
+      return changes;
     }
     const pattern = streams[place - creators.length];
     if (pattern === undefined) {
       this.#listing = undefined;
       return [];
     }
-    const { names, next } = await this.feed.streamsFrom(
-      prefixOfPattern(pattern),
-      after === undefined ? '' : fromUtf8(after),
-    );
-    const found = names.filter((name) => matchesPattern(pattern, name));
+    const page = await this.feed.streamsFrom(prefixOfPattern(pattern), after === undefined ? '' : fromUtf8(after));
+    const found = page.names.filter((name) => matchesPattern(pattern, name)).slice(0, toldMaxStreams);
+    const next = found.length === toldMaxStreams ? found.at(-1) : page.next;
     const changes = await this.feed.read(found.map((name) => streamPointRow(streamHeadKey(name))));
     this.#listed(next === undefined ? { done: done + 1, after: undefined } : { done, after: utf8(next) });
     return changes;

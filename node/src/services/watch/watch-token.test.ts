@@ -83,3 +83,10 @@ describe('a token', () => {
     expect(other).toEqual(one);
   });
 });
+
+it('a token whose indexes no log can have is none', () => {
+  const many = new Map(Array.from({ length: 1024 }, (_, i) => [i + 1, { index: 2 ** 40, listing: undefined }]));
+  const bytes = Buffer.from(encodeWatchToken(hash, many), 'base64url');
+  expect(decodeWatchToken(hash, bytes.toString('base64url'))?.size).toBe(1024);
+  expect(decodeWatchToken(hash, bytes.fill(0xff, bytes.length - 3).toString('base64url'))).toBeUndefined();
+});

@@ -152,7 +152,9 @@ function readPacked(reader: ByteReader, shards: readonly ShardId[]): Positions {
   for (const shard of [...shards].reverse()) {
     const packed = Number(bits & ((1n << BigInt(packedBits)) - 1n));
     bits >>= BigInt(packedBits);
-    positions.set(shard, { index: Math.floor(packed / 64) * 2 ** (packed % 64), listing: undefined });
+    const index = Math.floor(packed / 64) * 2 ** (packed % 64);
+    if (!Number.isSafeInteger(index)) throw new DecodeError('no log has such an index');
+    positions.set(shard, { index, listing: undefined });
   }
   return positions;
 }

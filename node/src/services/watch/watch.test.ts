@@ -214,3 +214,27 @@ it('a mark follows a reset at once, also when there is nothing to list', async (
   client.close();
   expect(client.events.map(({ type }) => type)).toEqual(['changes', 'mark', 'reset', 'mark']);
 });
+
+it('a client that has had its marks needs no reset after a burst, however long ago it was told something', async () => {
+  const { shards, time, put, client, newNode } = newWorld();
+  shards.logOf(1).pageEntries = 2000;
+  client.connect(newNode(), { codes: [], keys: [], ranges: [{ gte: utf8('k'), lt: undefined }] });
+  await time.pass(100);
+  await put('of no interest');
+  await time.pass(6000);
+  shards.logOf(1).cut();
+  for (let i = 0; i < 1000; i++) await put('new', `key ${i}`);
+  await time.pass(1000);
+  client.close();
+  expect(client.known.size).toBe(1000);
+  expect(client.events.map(({ type }) => type)).not.toContain('reset');
+});
+
+it.each(['gte', 'lt'])('a range whose %s is longer than any key is refused', (bound) => {
+  const range = { gte: utf8('a'), lt: undefined, [bound]: new Uint8Array(1024 * 1024).fill(98) };
+  const open = () =>
+    newWorld()
+      .newNode()
+      .open({ codes: [], keys: [], ranges: [range] }, undefined);
+  expect(open).toThrow(/at most \d+ bytes/);
+});

@@ -2,6 +2,7 @@
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { CancelTimer } from '../../ports/clock.ts';
 import type { Random } from '../../ports/random.ts';
+import { fitting } from './changes.ts';
 import type { Change } from './changes.ts';
 import type { FeedTools } from './shard-feed.ts';
 import type { ShardWatch } from './shard-watch.ts';
@@ -9,7 +10,7 @@ import type { ShardWatch } from './shard-watch.ts';
 export type WatchEvent =
   /** The client must forget what it knows: everything is told again. */
   | { readonly type: 'reset' }
-  /** `token`: where to go on once all of these changes have arrived. */
+  /** `token`: where to go on once all of these changes have arrived. Without changes it says that a long search goes on. */
   | { readonly type: 'changes'; readonly changes: readonly Change[]; readonly token: string }
   /** The client has exactly the state at this place (W-I1). */
   | { readonly type: 'mark'; readonly token: string };
@@ -32,6 +33,10 @@ interface Pause {
 export const markIntervalMs = 5000;
 /** Without a mark for this long, the client is better off with another node. */
 const markMaxPauseMs = 15_000;
+/** What is watched may never rest. After this time without a mark, the state at one index is read. */
+const markLateMs = 1000;
+/** Clients take a connection for dead that is silent for 5 s. */
+const silenceMaxMs = 2000;
 const firstBackoffMs = 50;
 const maxBackoffMs = 1000;
 
@@ -46,6 +51,11 @@ export class Watch {
   #isMarkDue = true;
   #isClosed = false;
   #markedMs: number;
+  #toldMs: number;
+  /** When the mark is late; undefined while nothing has happened since the last one. */
+  #lateMs: number | undefined;
+  /** The client has exactly the state at these indexes of the parts, and their mark comes next. */
+  #exactAt: ReadonlyMap<ShardWatch, number> | undefined;
   /** The part that worked last: the others come first. */
   #last = -1;
   readonly #pauses = new Map<ShardWatch | undefined, Pause>();
@@ -55,6 +65,7 @@ export class Watch {
     this.#options = options;
     this.#isResetDue = options.beginsWithReset;
     this.#markedMs = options.tools.clock.monotonicMs();
+    this.#toldMs = this.#markedMs;
     this.#parts = options.parts(() => this.#wake());
   }
 
@@ -80,7 +91,9 @@ export class Watch {
   async step(): Promise<WatchEvent | undefined> {
     if (this.#isClosed) return undefined;
     try {
-      return await this.#work();
+      const event = await this.#work();
+      if (event !== undefined) this.#toldMs = this.#nowMs;
+      return event;
     } catch (error) {
       if (!(error instanceof ServiceError) || error.kind === 'internal') throw error;
       if (this.#nowMs - this.#markedMs > markMaxPauseMs) throw error;
@@ -103,7 +116,7 @@ export class Watch {
 
   /** Time until there is something to do, unless a change comes before. */
   get #idleMs(): number {
-    if (this.#isResetDue || this.#nextPart !== undefined) return 0;
+    if (this.#isResetDue || this.#exactAt !== undefined || this.#nextPart !== undefined) return 0;
     const waiting = this.#parts.filter((part) => !part.isExact);
     if (waiting.length > 0) return Math.min(...waiting.map((part) => this.#pauseOf(part))) - this.#nowMs;
     const dueMs = this.#isMarkDue ? 0 : this.#markedMs + markIntervalMs;
@@ -126,15 +139,9 @@ export class Watch {
       this.#isResetDue = false;
       return { type: 'reset' };
     }
+    if (this.#exactAt !== undefined) return this.#mark();
     const part = this.#nextPart;
-    if (part !== undefined) {
-      this.#last = this.#parts.indexOf(part);
-      const changes = await this.#try(part, async () => part.step());
-      if (changes === 'forgotten') return this.#beginAgain();
-      if (changes.length === 0) return undefined;
-      this.#isMarkDue = true;
-      return { type: 'changes', changes, token: this.#options.token(this.#parts) };
-    }
+    if (part !== undefined) return this.#isMarkLate ? this.#tellExactState() : this.#tellPart(part);
     if (this.#parts.some(({ isExact }) => !isExact)) return undefined;
     if (this.#isMarkDue) return this.#mark();
     if (this.#nowMs < this.#markedMs + markIntervalMs) return undefined;
@@ -144,6 +151,37 @@ export class Watch {
     );
     this.#isMarkDue = true;
     return undefined;
+  }
+
+  async #tellPart(part: ShardWatch): Promise<WatchEvent | undefined> {
+    this.#last = this.#parts.indexOf(part);
+    this.#lateMs ??= this.#nowMs + markLateMs;
+    const changes = await this.#try(part, async () => part.step());
+    if (changes === 'forgotten') return this.#beginAgain();
+    const isLongSearch = !part.isCurrent && this.#nowMs >= this.#toldMs + silenceMaxMs;
+    return changes.length > 0 || isLongSearch ? this.#tell(changes) : undefined;
+  }
+
+  /** Only changes that go on hold up the mark: no listing, no catching up, no failure. */
+  get #isMarkLate(): boolean {
+    if (this.#nowMs < (this.#lateMs ?? Infinity)) return false;
+    return this.#parts.every((part) => part.isCurrent && !this.#pauses.has(part));
+  }
+
+  async #tellExactState(): Promise<WatchEvent | undefined> {
+    // If it fails, changes are told as usual until the next attempt.
+    this.#lateMs = undefined;
+    const states = await Promise.all(this.#parts.map(async (part) => ({ part, state: await part.exactState() })));
+    const exactAt = new Map(states.flatMap(({ part, state }) => (state ? [[part, state.index] as const] : [])));
+    const changes = states.flatMap(({ state }) => state?.changes ?? []);
+    if (exactAt.size < states.length || fitting(changes).length < changes.length) return undefined;
+    this.#exactAt = exactAt;
+    return changes.length > 0 ? this.#tell(changes) : undefined;
+  }
+
+  #tell(changes: readonly Change[]): WatchEvent {
+    this.#isMarkDue = true;
+    return { type: 'changes', changes, token: this.#options.token(this.#parts) };
   }
 
   /** After a failure, pauses for longer and longer, and for as long as the attempt took. Undefined stands for all parts. */
@@ -163,7 +201,9 @@ export class Watch {
   }
 
   #mark(): WatchEvent {
-    for (const part of this.#parts) part.marked();
+    for (const part of this.#parts) part.marked(this.#exactAt?.get(part) ?? part.feed.position);
+    this.#exactAt = undefined;
+    this.#lateMs = undefined;
     this.#isMarkDue = false;
     this.#markedMs = this.#nowMs;
     return { type: 'mark', token: this.#options.token(this.#parts) };

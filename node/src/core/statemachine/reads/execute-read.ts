@@ -3,13 +3,15 @@ import { defined, unreachable } from '@shortlink/common/assert.ts';
 import { compareBytes, concatBytes, emptyBytes } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { linkSuffix, namespaces } from '../rows/keys.ts';
+import { linkSuffix, namespaces, shardStateKey } from '../rows/keys.ts';
 import { decodeKvValue } from '../rows/kv-row.ts';
 import { decodeLinkRow, isExpired } from '../rows/link-row.ts';
 import type { HotTier } from '../state/generations.ts';
+import { decodeShardState } from '../state/shard-state.ts';
 import type { ShardState } from '../state/shard-state.ts';
 import type { StateReader } from '../state/state-reader.ts';
 import type { ChangeLog } from './change-log.ts';
+import { readChangedRows } from './changed-rows.ts';
 import { ColdOverlay } from './cold-overlay.ts';
 import { listLinks } from './list-links.ts';
 import { listStreams } from './list-stream-names.ts';
@@ -60,6 +62,11 @@ export function executeRead(operation: ReadOp, context: ReadContext): ReadResult
         kind: 'changes',
         ...defined(context.log, 'log of the replica').after(operation.after, operation.withOwners),
       };
+    case 'changedRows': {
+      const log = defined(context.log, 'log of the replica');
+      const read = (one: ReadOp): ReadResult => executeHotRead(one, context);
+      return readChangedRows({ log, read, seesAll: () => isNewest(context) }, operation);
+    }
     default:
       return unreachable(operation);
   }
@@ -70,6 +77,12 @@ export function executeHotRead(operation: ReadOp, context: ReadContext): ReadRes
   const cold = context.cold && new ColdOverlay();
   const result = executeRead(operation, { ...context, cold });
   return cold === undefined || cold.missing.length === 0 ? result : { kind: 'cold' };
+}
+
+/** Returns whether the replica still writes to the newest generation of the state that is read. */
+function isNewest({ reader, shard, slot, state }: ReadContext): boolean {
+  const row = reader.get(shardStateKey({ shard, slot }));
+  return row !== undefined && decodeShardState(row).generations[0]?.id === state.generations[0]?.id;
 }
 
 function readLink(tiers: Tiers, code: string, timeMs: number): ReadResult {

@@ -15,6 +15,7 @@ export function linkBeside(operation: ReadOp): string | boolean {
       return textOrUndefined(streamPoint(operation.name)) ?? false;
     case 'links':
     case 'kvRange':
+    case 'changedRows':
       return true;
     default:
       return false;

@@ -13,7 +13,7 @@ import { readDeadReason, readLink, writeDeadReason, writeLink } from '../rows/li
 import { decodeStreamHead, encodeStreamHead } from '../rows/stream-head.ts';
 import { expectVersion, readFlag, readOptional, writeFlag, writeOptional } from '../rows/wire-fields.ts';
 import type { ChangedPoint } from './change-log.ts';
-import type { KvRow, ReadOp, ReadResult } from './reads.ts';
+import type { ChangedRow, KvRow, ReadOp, ReadResult } from './reads.ts';
 
 const formatVersion = 1;
 
@@ -27,6 +27,7 @@ const operationTypes = {
   changes: 6,
   stream: 7,
   streams: 8,
+  changedRows: 9,
 } as const satisfies Record<ReadOp['type'], number>;
 const resultKinds = {
   link: 1,
@@ -40,6 +41,7 @@ const resultKinds = {
   streamRead: 9,
   streams: 10,
   cold: 11,
+  changedRows: 12,
 } as const satisfies Record<ReadResult['kind'], number>;
 
 export function encodeReadOp(operation: ReadOp): Uint8Array {
@@ -68,6 +70,9 @@ export function encodeReadOp(operation: ReadOp): Uint8Array {
     case 'changes':
       writeOptional(writer, operation.after, (index) => writer.varint(index));
       writeFlag(writer, operation.withOwners);
+      break;
+    case 'changedRows':
+      writeFlag(writer.varint(operation.after), operation.withOwners);
       break;
     case 'kvRange':
       writer.bytes(operation.gte);
@@ -130,6 +135,8 @@ function readOperation(reader: ByteReader): ReadOp {
       };
     case operationTypes.changes:
       return { type: 'changes', after: readOptional(reader, () => reader.varint()), withOwners: readFlag(reader) };
+    case operationTypes.changedRows:
+      return { type: 'changedRows', after: reader.varint(), withOwners: readFlag(reader) };
     case operationTypes.kvRange:
       return {
         type: 'kvRange',
@@ -177,6 +184,9 @@ export function encodeReadResult(result: ReadResult): Uint8Array {
       writer.varint(result.index).varint(result.revision);
       writeFlag(writer, result.isWhole);
       writeOptional(writer, result.points, (points) => writePoints(writer, points));
+      break;
+    case 'changedRows':
+      writeOptional(writer.varint(result.index), result.rows, (rows) => writeChangedRows(writer, rows));
       break;
     case 'gone':
       writeDeadReason(writer, result.reason);
@@ -245,6 +255,12 @@ function readResult(reader: ByteReader): ReadResult {
         isWhole: readFlag(reader),
         points: readOptional(reader, () => readList(reader, readPoint)),
       };
+    case resultKinds.changedRows:
+      return {
+        kind: 'changedRows',
+        index: reader.varint(),
+        rows: readOptional(reader, () => readList(reader, readChangedRow)),
+      };
     case resultKinds.links: {
       const links: Link[] = readList(reader, readLink);
       return { kind: 'links', links, nextRevision: readOptional(reader, () => reader.varint()) };
@@ -264,10 +280,27 @@ function readResult(reader: ByteReader): ReadResult {
 
 function writePoints(writer: ByteWriter, points: readonly ChangedPoint[]): void {
   writer.varint(points.length);
-  for (const { namespace, suffix, owners } of points) {
-    writer.uint8(namespace).bytes(suffix);
-    writeOptional(writer, owners, (names) => writeTexts(writer, names));
+  for (const point of points) writePoint(writer, point);
+}
+
+function writePoint(writer: ByteWriter, { namespace, suffix, owners }: ChangedPoint): void {
+  writer.uint8(namespace).bytes(suffix);
+  writeOptional(writer, owners, (names) => writeTexts(writer, names));
+}
+
+function writeChangedRows(writer: ByteWriter, rows: readonly ChangedRow[]): void {
+  writer.varint(rows.length);
+  for (const { point, result } of rows) {
+    writePoint(writer, point);
+    writer.bytes(encodeReadResult(result));
   }
+}
+
+function readChangedRow(reader: ByteReader): ChangedRow {
+  const point = readPoint(reader);
+  const bytes = reader.bytes();
+  if (bytes[1] === resultKinds.changedRows) throw new DecodeError('changed rows within a changed row');
+  return { point, result: decodeReadResult(bytes) };
 }
 
 function readPoint(reader: ByteReader): ChangedPoint {

@@ -4,7 +4,7 @@ import type { Revision } from '@shortlink/common/ids.ts';
 import type { LifecycleView } from '../../lifecycle/view.ts';
 import type { DeadReason, Link } from '../rows/link-in-answers.ts';
 import type { StreamHead } from '../rows/stream-head.ts';
-import type { Changes } from './change-log.ts';
+import type { ChangedPoint, Changes } from './change-log.ts';
 
 /** Messages of a stream that were appended together; the first one has this number. */
 export interface BatchRow {
@@ -36,6 +36,8 @@ export type ReadOp =
    * request were not executed on a later state than that index.
    */
   | { readonly type: 'changes'; readonly after: number | undefined; readonly withOwners: boolean }
+  /** The same with the rows, all as they are at one index. */
+  | { readonly type: 'changedRows'; readonly after: number; readonly withOwners: boolean }
   | {
       readonly type: 'kvRange';
       readonly gte: Uint8Array;
@@ -56,6 +58,12 @@ export interface KvRow {
   readonly version: number;
 }
 
+export interface ChangedRow {
+  readonly point: ChangedPoint;
+  /** Of the read of this point, without the chunks. */
+  readonly result: ReadResult;
+}
+
 export type ReadResult =
   | { readonly kind: 'link'; readonly link: Link }
   | { readonly kind: 'notFound' }
@@ -71,6 +79,8 @@ export type ReadResult =
   | { readonly kind: 'streams'; readonly names: readonly string[]; readonly next: string | undefined }
   | { readonly kind: 'lifecycle'; readonly view: LifecycleView }
   | ({ readonly kind: 'changes' } & Changes)
+  /** `rows`: undefined when too much has changed. */
+  | { readonly kind: 'changedRows'; readonly index: number; readonly rows: readonly ChangedRow[] | undefined }
   | { readonly kind: 'gone'; readonly reason: DeadReason }
   /** `nextRevision`: pass it as `afterRevision` for the next page; undefined at the end. */
   | { readonly kind: 'links'; readonly links: readonly Link[]; readonly nextRevision: Revision | undefined }

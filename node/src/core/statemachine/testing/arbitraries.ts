@@ -224,6 +224,7 @@ export const readOp: fc.Arbitrary<ReadOp> = fc.oneof(
   fc.record({ type: fc.constant('kvGet' as const), key: bytes(0, 30) }),
   fc.record({ type: fc.constant('lifecycle' as const), knownVersion: number }),
   fc.record({ type: fc.constant('changes' as const), after: orUndefined(number), withOwners: fc.boolean() }),
+  fc.record({ type: fc.constant('changedRows' as const), after: number, withOwners: fc.boolean() }),
   fc.record({
     type: fc.constant('stream' as const),
     name: streamName,
@@ -263,6 +264,13 @@ export const readResult: fc.Arbitrary<ReadResult> = fc.oneof(
     revision: number,
     isWhole: fc.boolean(),
     points: orUndefined(fc.array(point, { maxLength: 3 })),
+  }),
+  fc.record({
+    kind: fc.constant('changedRows' as const),
+    index: number,
+    rows: orUndefined(
+      fc.array(fc.record({ point, result: fc.record({ kind: fc.constant('link' as const), link }) }), { maxLength: 3 }),
+    ),
   }),
   fc.record({ kind: fc.constant('link' as const), link }),
   fc.constant<ReadResult>({ kind: 'notFound' }),

@@ -29,6 +29,7 @@ export class EventWriter {
   write(event: WatchEvent): readonly Uint8Array[] {
     if (event.type === 'reset') return [this.#plain('reset', nowhere)];
     if (event.type === 'mark') return [this.#plain('mark', event.token)];
+    if (event.changes.length === 0) return [this.#plain('progress', event.token)];
     // The token counts once the last change has arrived, and an event without an id leaves the one before it as it is.
     const last = event.changes.length - 1;
     const parts = event.changes.flatMap((change, i) => {
@@ -38,7 +39,7 @@ export class EventWriter {
     return joined(parts);
   }
 
-  #plain(type: 'reset' | 'mark', id: string): Buffer {
+  #plain(type: 'reset' | 'mark' | 'progress', id: string): Buffer {
     this.#id = id;
     return Buffer.from(`event: ${type}\nid: ${id}\ndata: {}\n\n`);
   }

@@ -211,6 +211,8 @@ export const WatchResponseSchema: GenMessage<WatchResponse> = /*@__PURE__*/
  */
 export type Changes = Message<"shortlink.watch.v1.Changes"> & {
   /**
+   * None while a long search has found nothing.
+   *
    * @generated from field: repeated shortlink.watch.v1.Change changes = 1;
    */
   changes: Change[];

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
+import { expect, it } from 'vitest';
+import { namespaces, shardStateKey } from '../rows/keys.ts';
+import { encodeShardState } from '../state/shard-state.ts';
+import { kvPut } from '../testing/commands.ts';
+import { TestShard } from '../testing/test-shard.ts';
+import type { ChangeLog } from './change-log.ts';
+import { executeRead } from './execute-read.ts';
+
+/** Reads what has changed since the beginning. `meanwhile` runs before each look at the log, as the engine's thread may. */
+function readWhile(meanwhile: (put: (key: string, value: string) => void, look: number, shard: TestShard) => void) {
+  const shard = new TestShard();
+  const written: string[] = [];
+  const put = (key: string, value: string): void => void (shard.apply(kvPut(key, value)), written.push(key));
+  let looks = 0;
+  const log: ChangeLog = {
+    after: (index) => {
+      meanwhile(put, looks++, shard);
+      shard.memory.put(shardStateKey(shard.scope), encodeShardState(shard.state));
+      const points = written.slice(index).map((key) => ({ namespace: namespaces.kv, suffix: utf8(key) }));
+      return { index: written.length, revision: 0, isWhole: true, points };
+    },
+  };
+  const context = { reader: shard.memory, ...shard.scope, state: structuredClone(shard.state), cold: undefined, log };
+  const read = executeRead({ type: 'changedRows', after: 0, withOwners: false }, context);
+  if (read.kind !== 'changedRows') throw new Error(read.kind);
+  const values = read.rows?.map(({ result }) => result.kind === 'kv' && result.row && fromUtf8(result.row.value));
+  return values && { index: read.index, values };
+}
+
+it('reads again what changes meanwhile, until all rows are those of one index (W-I1)', () => {
+  const read = readWhile((put, look) => {
+    if (look > 2) return;
+    put('counter', `count ${look}`);
+    put(`item ${look}`, `item ${look}`);
+  });
+  expect(read).toEqual({ index: 6, values: ['count 2', 'item 0', 'item 1', 'item 2'] });
+});
+
+it('gives up when rows change as fast as they are read', () => {
+  expect(readWhile((put) => put('counter', 'again'))).toBeUndefined();
+});
+
+it('gives up when the rows are more than one answer holds', () => {
+  const read = readWhile((put, look) => {
+    if (look === 0) for (const key of ['a', 'b']) put(key, 'x'.repeat(600_000));
+  });
+  expect(read).toBeUndefined();
+});
+
+it('gives up when a row goes to a generation that is newer than the read', () => {
+  const read = readWhile((put, look, shard) => {
+    if (look === 0) put('counter', 'old');
+    if (look !== 1) return;
+    shard.seal();
+    put('counter', 'new');
+  });
+  expect(read).toBeUndefined();
+});

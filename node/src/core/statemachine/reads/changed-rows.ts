@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads all links and keys that have changed since an index of the log, as they are at one later index, while entries are applied.
+import { defined } from '@shortlink/common/assert.ts';
+import { fromUtf8 } from '@shortlink/common/bytes.ts';
+import { limits } from '@shortlink/common/limits.ts';
+import { namespaces } from '../rows/keys.ts';
+import type { PointRow } from '../rows/keys.ts';
+import { pointId } from '../rows/point-id.ts';
+import { nameOfHead } from '../rows/stream-keys.ts';
+import type { ChangedPoint, ChangeLog } from './change-log.ts';
+import type { ChangedRow, ReadOp, ReadResult } from './reads.ts';
+
+export interface RowSource {
+  readonly log: ChangeLog;
+  readonly read: (operation: ReadOp) => ReadResult;
+  /** False once rows are written to a generation in which `read` does not look. */
+  readonly seesAll: () => boolean;
+}
+
+/** Rows are read faster than they are written, so each round has less to read than the one before it. */
+const roundsMax = 5;
+const tooMuch = { kind: 'changedRows', index: 0, rows: undefined } as const;
+
+export function readChangedRows(
+  { log, read, seesAll }: RowSource,
+  { after, withOwners }: Extract<ReadOp, { readonly type: 'changedRows' }>,
+): ReadResult {
+  const rows = new Map<string, ChangedRow>();
+  let bytes = 0;
+  for (let round = 0, from = after; round < roundsMax; round++) {
+    const { index, isWhole, points } = log.after(from, withOwners);
+    if (points === undefined || !isWhole) break;
+    if (points.length === 0) return seesAll() ? { kind: 'changedRows', index, rows: [...rows.values()] } : tooMuch;
+    for (const point of points.filter(canBeWatched)) {
+      const id = pointId(point);
+      const result = read(readOf(point));
+      bytes += sizeOf(result);
+      if (bytes > limits.rangePageMaxBytes) return tooMuch;
+      rows.set(id, { point: withOwnersOf(rows.get(id)?.point, point), result });
+    }
+    from = index;
+  }
+  return tooMuch;
+}
+
+/** Returns the read of a link, a key or the head of a stream. */
+export function readOf({ namespace, suffix }: PointRow): ReadOp {
+  if (namespace === namespaces.link) return { type: 'link', code: fromUtf8(suffix) };
+  if (namespace === namespaces.kv) return { type: 'kvGet', key: suffix };
+  return { type: 'stream', name: defined(nameOfHead(suffix), 'name of a stream'), from: undefined, maxBytes: 1 };
+}
+
+/** Of the rows of a stream, watches tell only the head. */
+function canBeWatched({ namespace, suffix }: PointRow): boolean {
+  return namespace !== namespaces.stream || nameOfHead(suffix) !== undefined;
+}
+
+function withOwnersOf(earlier: ChangedPoint | undefined, point: ChangedPoint): ChangedPoint {
+  if (earlier === undefined) return point;
+  return { ...point, owners: earlier.owners && point.owners && [...new Set([...earlier.owners, ...point.owners])] };
+}
+
+function sizeOf(result: ReadResult): number {
+  if (result.kind === 'kv') return result.row?.value.length ?? 0;
+  return result.kind === 'link' ? result.link.url.length : 0;
+}

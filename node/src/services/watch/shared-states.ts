@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { ChangedPoint } from '../../core/statemachine/reads/change-log.ts';
+import { pointId } from '../../core/statemachine/rows/point-id.ts';
+import type { Change } from './changes.ts';
+import type { InterestTable } from './interest-table.ts';
+
+/** What a watch has to tell, so that its client has exactly the state at `index`. */
+export interface ExactState {
+  readonly index: number;
+  readonly changes: readonly Change[];
+}
+
+/** Everything that has changed in a shard, as it is at `index`. */
+export interface ShardChanges {
+  readonly index: number;
+  /** `change`: undefined where only the chunks can tell. */
+  readonly rows: readonly { readonly point: ChangedPoint; readonly change: Change | undefined }[];
+}
+
+/** Resolves with undefined when too much has changed. */
+type ReadAfter = (index: number) => Promise<ShardChanges | undefined>;
+
+interface Waiting<Member> {
+  readonly member: Member;
+  readonly from: number;
+  readonly outcome: PromiseWithResolvers<ExactState | undefined>;
+}
+
+/** Reads the state at one index, once for all watches whose marks are late. Those that come during a read share the next one. */
+export class SharedStates<Member> {
+  readonly #members: InterestTable<Member>;
+  readonly #readAfter: ReadAfter;
+  #waiting: Waiting<Member>[] = [];
+  #isReading = false;
+
+  constructor(members: InterestTable<Member>, readAfter: ReadAfter) {
+    this.#members = members;
+    this.#readAfter = readAfter;
+  }
+
+  /** Resolves with what has changed for a member after an index, as it is after this call; undefined when that cannot be told at once. */
+  async stateFor(member: Member, from: number): Promise<ExactState | undefined> {
+    const outcome = Promise.withResolvers<ExactState | undefined>();
+    this.#waiting.push({ member, from, outcome });
+    if (!this.#isReading) void this.#run();
+    return outcome.promise;
+  }
+
+  async #run(): Promise<void> {
+    this.#isReading = true;
+    while (this.#waiting.length > 0) {
+      const served = this.#waiting.splice(0);
+      try {
+        const read = await this.#readAfter(served.reduce((least, { from }) => Math.min(least, from), Infinity));
+        const states = read && this.#divide(served, read);
+        for (const { member, outcome } of served) outcome.resolve(states?.get(member));
+      } catch (error) {
+        for (const { outcome } of served) outcome.reject(error);
+      }
+    }
+    this.#isReading = false;
+  }
+
+  #divide(served: readonly Waiting<Member>[], { index, rows }: ShardChanges): ReadonlyMap<Member, ExactState> {
+    const told = new Map(served.map(({ member }) => [member, new Set<Change>()]));
+    for (const member of this.#members.leftInDoubt(rows.map(({ point }) => point))) told.delete(member);
+    for (const { point, change } of rows) {
+      this.#members.each(point, pointId(point), (member) => {
+        if (change === undefined) told.delete(member);
+        else told.get(member)?.add(change);
+      });
+    }
+    return new Map([...told].map(([member, changes]) => [member, { index, changes: [...changes] }]));
+  }
+}
