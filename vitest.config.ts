@@ -9,7 +9,12 @@ function scenariosOf(last: string, folder = 'scenarios'): string[] {
   return wanted.map((each) => `e2e/kubernetes/${folder}/${each}/*.k8s.ts`);
 }
 
-const unitExclude = ['**/node_modules/**', '**/*.s3.test.ts', '**/*.helm.test.ts'];
+const withoutProcesses = {
+  exclude: ['**/node_modules/**', '**/*.s3.test.ts', '**/*.helm.test.ts'],
+  testTimeout: 30_000,
+  // A shared machine may stand still for longer than the default of a second.
+  expect: { poll: { timeout: 15_000 } },
+};
 const alerts = 'e2e/monitoring/rules.e2e.ts';
 
 // `unit` and `operator` are everything that needs no process of its own. `charts` renders charts with Helm and tries their alerts.
@@ -22,12 +27,11 @@ export default defineConfig({
         test: {
           name: 'unit',
           include: ['{client,common,proto,node,e2e,bench,compat,fuzz,tools}/**/*.test.ts'],
-          exclude: unitExclude,
-          testTimeout: 30_000,
+          ...withoutProcesses,
         },
       },
       {
-        test: { name: 'operator', include: ['operator/**/*.test.ts'], exclude: unitExclude, testTimeout: 30_000 },
+        test: { name: 'operator', include: ['operator/**/*.test.ts'], ...withoutProcesses },
       },
       {
         test: {

@@ -61,7 +61,8 @@ it('an EventSource stays over the end of its node and of two tokens, and ends wi
 
   const cookies: Issued[] = [];
   const renew = async (): Promise<void> => {
-    const next = await issue(third, 15);
+    // It outlives the token before it by more than a page may need to come back twice.
+    const next = await issue(third, 23);
     page.renew(next.token);
     cookies.push(next);
     await eventually('the cookie', () => page.count('renewed') === cookies.length);

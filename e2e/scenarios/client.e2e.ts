@@ -58,7 +58,9 @@ it('@shortlink/client watches, appends and follows over the death of its node', 
   expect(keys.filter((key) => !told().has(key))).toEqual([]);
   const nextNumber = appended.length + 1;
   const state = { kind: 'stream', id: 'orders/tea', value: { firstNumber: 1, nextNumber, isClosed: false } };
-  await eventually('the end of the stream', () => changes.some((one) => JSON.stringify(one).includes(`${nextNumber}`)));
+  await eventually('the end of the stream', () =>
+    changes.some((one) => JSON.stringify(one).includes(`"nextNumber":${nextNumber}`)),
+  );
   expect(changes.findLast(({ kind }) => kind === 'stream')).toMatchObject(state);
   expect(resets).toBe(0);
 

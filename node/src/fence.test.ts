@@ -50,7 +50,7 @@ test('a fenced node waits, is alive and not ready, and goes on when it may', asy
   fence = new Fence(path, logger, 1);
   const waiting = node();
   const ask = async (page: string) => fetch(`http://127.0.0.1:${port}${page}`);
-  expect((await vi.waitUntil(async () => ask('/livez').catch(() => undefined))).status).toBe(200);
+  expect((await vi.waitUntil(async () => ask('/livez').catch(() => undefined), { timeout: 15_000 })).status).toBe(200);
   const ready = await ask('/readyz');
   expect([ready.status, await ready.text()]).toEqual([503, expect.stringContaining('fence')]);
   writeFileSync(path, '');

@@ -122,9 +122,7 @@ describe('a node whose pod has a port for TLS', () => {
     await startNode(next, certificateNames(identity), before.port);
     await expect(clusterApi.report(overTls, signal)).rejects.toMatchObject({ name: 'ClusterError' });
     caBundle = next.certificate;
-    await expect
-      .poll(async () => clusterApi.report(overTls, signal).catch(String), { timeout: 15_000 })
-      .toMatchObject({ name: 'links-0' });
+    await expect.poll(async () => clusterApi.report(overTls, signal).catch(String)).toMatchObject({ name: 'links-0' });
   });
 });
 

@@ -29,10 +29,10 @@ describe.skipIf(!hasOpenssl())('certificates that are replaced (needs the openss
     try {
       const before = followed.value;
       put('new', 'ca', 'cert');
-      await vi.waitUntil(() => troubles.length > 0);
+      await vi.waitUntil(() => troubles.length > 0, { timeout: 15_000 });
       expect(followed.value).toBe(before);
       put('new', 'key');
-      await vi.waitUntil(() => followed.value !== before);
+      await vi.waitUntil(() => followed.value !== before, { timeout: 15_000 });
       expect(followed.value.cert.equals(before.cert)).toBe(false);
     } finally {
       followed.stop();

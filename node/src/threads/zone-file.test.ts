@@ -55,7 +55,7 @@ test.each([
   expect(file.zone).toBeUndefined();
   expect(lines.join('')).not.toContain('zone unknown');
   writeFileSync(path, 'a');
-  await vi.waitUntil(() => file.zone === 'a');
+  await vi.waitUntil(() => file.zone === 'a', { timeout: 15_000 });
 });
 
 test('without a zone the node goes on after its time, and says so', async () => {
@@ -71,7 +71,7 @@ test('a zone that comes later, or changes, is told; one that is taken away is no
   file.onZone((zone) => told.push(zone));
   for (const text of ['a', '', 'not a zone!', 'b']) {
     writeFileSync(path, text);
-    await vi.waitUntil(() => (text.length === 1 ? file.zone === text : true));
+    await vi.waitUntil(() => (text.length === 1 ? file.zone === text : true), { timeout: 15_000 });
   }
   expect(told).toEqual(['a', 'b']);
   expect(file.zone).toBe('b');

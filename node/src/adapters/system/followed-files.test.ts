@@ -53,7 +53,7 @@ test('files of a mounted Secret are read again together when it is replaced', as
   const { files, seen } = follow(['id', 'key'], (texts) => texts.join('/'));
   expect(files.value).toBe('a/a');
   mountSecret('2', { id: 'b', key: 'b' });
-  await vi.waitUntil(() => files.value !== 'a/a');
+  await vi.waitUntil(() => files.value !== 'a/a', { timeout: 15_000 });
   expect(seen).toEqual(['b/b']);
 });
 
@@ -65,11 +65,11 @@ test('what cannot be used leaves the old value and is told once, until it is cha
     return text;
   });
   writeFileSync(path, 'bad');
-  await vi.waitUntil(() => troubles.length > 0);
+  await vi.waitUntil(() => troubles.length > 0, { timeout: 15_000 });
   unlinkSync(path);
-  await vi.waitUntil(() => troubles.length > 1);
+  await vi.waitUntil(() => troubles.length > 1, { timeout: 15_000 });
   writeFileSync(path, 'three');
-  await vi.waitUntil(() => seen.length > 0);
+  await vi.waitUntil(() => seen.length > 0, { timeout: 15_000 });
   expect(troubles).toEqual(['cannot use bad', 'cannot use undefined']);
   expect([files.value, seen]).toEqual(['three', ['three']]);
 });

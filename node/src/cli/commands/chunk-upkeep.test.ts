@@ -72,7 +72,7 @@ describe('chunk gc', () => {
     const restarted = await apiWith(running, done({ id: 1 }));
     expect((await runCli(['chunk', 'gc', '--api', restarted.url])).err).toContain('restarted');
     const slow = await apiWith(running);
-    const late = await runCli(['chunk', 'gc', '--timeout', '300ms', '--api', slow.url]);
+    const late = await runCli(['chunk', 'gc', '--timeout', '2000ms', '--api', slow.url]);
     expect(late).toMatchObject({ exitCode: 5, err: expect.stringContaining('goes on by itself') });
   });
 });

@@ -82,7 +82,7 @@ describe('remove-node', () => {
 
   test('says how many replicas are left when the time is over', async () => {
     const api = await apiWithBodies(both, {}, both);
-    const ran = await runCli(['remove-node', 'aa', '--timeout', '200', '--api', api.url]);
+    const ran = await runCli(['remove-node', 'aa', '--timeout', '2000', '--api', api.url]);
     expect(ran.exitCode).toBe(5);
     expect(ran.err).toContain('a still has 2 replicas');
   });

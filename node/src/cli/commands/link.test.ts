@@ -145,7 +145,7 @@ describe('exit codes', () => {
 
   test('a cluster that never answers becomes 5, with the last failure', async () => {
     const api = await apiWith({ status: 503, body: { title: 'No leader' } });
-    const ran = await runCli(['link', 'get', 'abc', '--api', api.url, '--timeout', '300']);
+    const ran = await runCli(['link', 'get', 'abc', '--api', api.url, '--timeout', '2000']);
     expect(ran.exitCode).toBe(5);
     expect(ran.err).toContain('No leader');
   });

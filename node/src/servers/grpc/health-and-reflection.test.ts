@@ -56,7 +56,7 @@ describe('health and reflection', () => {
       ready = false;
     });
     const ended = new Promise((resolve) => call.on('end', resolve));
-    await expect.poll(() => seen, { timeout: 5000 }).toEqual([ServingStatus.SERVING, ServingStatus.NOT_SERVING]);
+    await expect.poll(() => seen).toEqual([ServingStatus.SERVING, ServingStatus.NOT_SERVING]);
     await server.drain();
     await ended;
   });

@@ -197,7 +197,7 @@ describe('the end of a message', () => {
     call.write(put(1, 'a'));
     await expect.poll(() => writesOf(server)).toBe(1);
     server.clock.aheadMs = 7000;
-    await expect.poll(() => replies.length, { timeout: 5000 }).toBe(1);
+    await expect.poll(() => replies.length).toBe(1);
     expect(replies).toMatchObject([{ requestId: 1n, outcome: { case: 'error', value: { kind: 'timeout' } } }]);
     call.write(put(2, 'b'));
     gate.resolve();
@@ -226,14 +226,14 @@ describe('the end of a stream', () => {
   test('its deadline bounds each message and ends it', async () => {
     const server = await start();
     const gate = holdWrites(server);
-    const call = server.kvCalls.mutate({ ...asApp, deadline: Date.now() + 400 });
+    const call = server.kvCalls.mutate({ ...asApp, deadline: Date.now() + 2000 });
     const { ended } = hear(call);
     call.write(put(1, 'a'));
     expect((await ended)?.code).toBe(status.DEADLINE_EXCEEDED);
     gate.resolve();
     const timeouts = server.shards.calls.map(({ options }) => options.timeoutMs);
     expect(timeouts).toHaveLength(1);
-    expect(timeouts[0]).toBeLessThanOrEqual(400);
+    expect(timeouts[0]).toBeLessThanOrEqual(2000);
   });
 
   test('a message that cannot be read ends it, with the reason', async () => {

@@ -257,17 +257,10 @@ describe('a client that takes nothing', () => {
     for (const [i, key] of keys.entries()) add(call, i, { keys: [key] });
     for (const key of keys) await put(key, value(1));
     const reads = (): number => shards.calls.filter(({ type }) => type === 'read').length;
-    let before = -1;
-    await expect
-      .poll(
-        () => {
-          const isStill = before === reads();
-          before = reads();
-          return isStill;
-        },
-        { interval: 200 },
-      )
-      .toBe(true);
+    const counts: number[] = [];
+    const isStill = (): boolean => counts.push(reads()) > 5 && reads() > 0 && counts.at(-6) === reads();
+    await expect.poll(isStill, { interval: 200 }).toBe(true);
+    const before = reads();
     for (let i = 2; i <= 6; i++) for (const key of keys) await put(key, value(i));
     expect(reads()).toBe(before);
     const newest = new Map<string, number | undefined>();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import type { Resolution } from '../../services/links/redirect.ts';
 import { CodeBatcher } from './code-batcher.ts';
 
@@ -161,7 +161,7 @@ test('while many codes come, calls of all groups wait together for the usual siz
   await nextTurn();
   expect(asked()).toEqual(['abcd', 'b']);
   wait(1);
-  await vi.waitFor(() => expect(asked()).toEqual(['abcd', 'b', 'c', 'y']));
+  await expect.poll(asked).toEqual(['abcd', 'b', 'c', 'y']);
 });
 
 test('each code is measured from the turn in which it came, without a look at the clock of its own', async () => {

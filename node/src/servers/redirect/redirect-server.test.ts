@@ -261,18 +261,20 @@ describe('connections', () => {
 describe('drain', () => {
   test('answers what was asked, then closes; new connections are refused', async () => {
     const gate = Promise.withResolvers<void>();
+    const asked = Promise.withResolvers<void>();
     const gated = {
       groupOf: () => 0,
       resolve: async (codes: readonly string[]) => {
+        asked.resolve();
         await gate.promise;
         return resolver.resolve(codes);
       },
     };
     const { server, open } = await start({ resolver: gated });
-    const busy = open();
     const idle = open();
+    const busy = open();
     busy.write(get('a'));
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    await asked.promise;
     const drained = server.drain();
     const refused = open();
     const failure = new Promise((resolve) => refused.on('error', resolve));

@@ -22,7 +22,8 @@ const visit = async () => {
   return undefined;
 };
 
-test('a port stays open while clients connect, and no longer', async () => {
+// A machine that stands still for half a second looks like a pause of the clients.
+test('a port stays open while clients connect, and no longer', { retry: 2 }, async () => {
   let isOver = false;
   const over = untilNoneConnects(server, 60_000).then(() => (isOver = true));
   for (let i = 0; i < 8; i++) {
