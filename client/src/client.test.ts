@@ -99,7 +99,7 @@ it('a code or a number is no path', async () => {
     await expect(links.update(code, { disabled: true })).rejects.toThrow('steps in the path');
   }
   // Programs without types pass on what their users have typed.
-  const number = '../../../keys/spared' as unknown as number;
+  const number = JSON.parse('"../../../keys/spared"') as number;
   await expect(shortlink.stream('a').deleteMessage(number)).rejects.toMatchObject({ kind: 'invalid' });
   expect(await links.get('spared')).toMatchObject({ disabled: false });
   expect(await keys.get('spared')).toMatchObject({ value: 'yes' });
