@@ -7,7 +7,7 @@ const quietCores = 0.1;
 const limitMs = 3_600_000;
 
 /** Resolves once the processes have used less than a tenth of a core each for `quietMs`; at the first look where /proc does not tell. */
-export async function untilQuiet(pids: readonly number[], quietMs: number): Promise<void> {
+export async function untilQuiet(pids: readonly number[], quietMs = 1000): Promise<void> {
   const giveUpMs = performance.now() + limitMs;
   while (performance.now() < giveUpMs) {
     const before = cpuSeconds(pids) ?? 0;

@@ -37,6 +37,20 @@ export function createTarget(cluster: DevCluster, seed: number): Target {
   });
 }
 
+/** Gives one link another URL in each message. */
+export function changeTarget(cluster: DevCluster, code: string, seed: number): Target {
+  return target(cluster, seed, (connection) => {
+    const calls = new PipelinedCalls<MutateRequest, MutateResponse>(
+      (events) => new GrpcStream(connection, LinksService.method.mutate, events),
+    );
+    return async (requestId, { url }) => {
+      const mutation = { case: 'update', value: { code, url } } as const;
+      const answer = await calls.call(requestId, create(MutateRequestSchema, { requestId, mutation }));
+      expectOutcome(answer.outcome, 'update');
+    };
+  });
+}
+
 /** Puts new keys, one in each message. */
 export function putTarget(cluster: DevCluster, seed: number): Target {
   return target(cluster, seed, (connection) => {

@@ -14,6 +14,7 @@ import type { DevCluster } from '../shortlink/dev-cluster.ts';
 import { seedLinks } from '../shortlink/seed-links.ts';
 import { seedStreams } from '../shortlink/seed-streams.ts';
 import { createTarget } from '../shortlink/targets.ts';
+import { secondPorts } from './plan.ts';
 import type { BenchPlan } from './plan.ts';
 
 export interface IdleStreamsPlan extends BenchPlan {
@@ -42,9 +43,6 @@ export interface IdleStreamsReport {
 const seed = 12_000_000;
 const links = 10_000;
 const creates = 64;
-const quietMs = 1000;
-/** The ports of the second node, beside those of the first one. */
-const secondPorts = 50;
 
 /** Measures a node with many streams that nobody uses, and one without any, in turn. */
 export async function benchIdleStreams(plan: IdleStreamsPlan, processes: Processes): Promise<IdleStreamsReport> {
@@ -84,11 +82,11 @@ async function measureOne(plan: BenchPlan, { cluster, files }: Contender, proces
   const startMs = performance.now() - startedMs;
   const memoryBytes = defined(memoryOf(defined(cluster.pids()[0], 'process id')), 'memory of the node').ownBytes;
   plan.progress('creates');
-  await untilQuiet(cluster.pids(), quietMs);
+  await untilQuiet(cluster.pids());
   const load = { clients: creates, warmUpMs: plan.warmUpMs, measureMs: plan.measureMs };
   const created = await measure(createTarget(cluster, seed + Math.floor(startedMs)), load);
   plan.progress('redirects');
-  await untilQuiet(cluster.pids(), quietMs);
+  await untilQuiet(cluster.pids());
   const redirects = await redirectRate(plan, node.redirect, files);
   return {
     startMs,

@@ -71,7 +71,6 @@ const seed = 7_000_000;
 const shortLog = 'raft.compactEntries=1000';
 /** Threads that used less are not shown. */
 const leastCores = 0.005;
-const quietMs = 1000;
 
 interface Bench {
   readonly plan: SealPlan;
@@ -113,7 +112,7 @@ async function fill({ plan, target }: Bench, warmUpMs: number): Promise<number> 
 
 async function sealRound(bench: Bench, perSecond: number): Promise<SealRound> {
   const { plan, cluster, leader } = bench;
-  await untilQuiet(cluster.pids(), quietMs);
+  await untilQuiet(cluster.pids());
   plan.progress(`${perSecond} creates a second, and nothing else`);
   const busyBefore = coresByThread(cluster);
   const before = latenciesOf(await openLoad(bench, perSecond));
@@ -128,7 +127,7 @@ async function sealRound(bench: Bench, perSecond: number): Promise<SealRound> {
   const generations = uploads.retired;
   plan.progress('the rest leaves');
   await uploadOnce(leader);
-  await untilQuiet(cluster.pids(), quietMs);
+  await untilQuiet(cluster.pids());
   return { before, during, generations, coresBefore, coresDuring, full, swept: await spaceOf(leader) };
 }
 

@@ -54,7 +54,6 @@ const snapshotLimitMs = 600_000;
 const pollMs = 250;
 /** Longer than the pause between two merges. */
 const mergesQuietMs = 10_000;
-const quietMs = 1000;
 
 /** Measures one node with a number of links, and with a tenth of them. */
 export async function benchSize(plan: SizePlan, processes: Processes): Promise<SizeReport> {
@@ -127,10 +126,10 @@ async function measureAt(plan: SizePlan, { cluster, node, processes, codes }: Be
   const startedMs = performance.now();
   await startNode(processes, node);
   const startMs = performance.now() - startedMs;
-  await untilQuiet(pidOf(node), quietMs);
+  await untilQuiet(pidOf(node));
   const load = { clients: creates, warmUpMs: plan.firstWarmUpMs, measureMs: plan.measureMs };
   const created = await measure(createTarget(cluster, seed + 1), load);
-  await untilQuiet(pidOf(node), quietMs);
+  await untilQuiet(pidOf(node));
   const redirects = await redirectRate(plan, node, codes);
   return {
     startMs,

@@ -10,7 +10,8 @@ import { pidOf, startDevCluster } from '../shortlink/dev-cluster.ts';
 import type { DevCluster, NodeOfCluster } from '../shortlink/dev-cluster.ts';
 import { sendJson } from '../shortlink/http-api.ts';
 import { rolesOf } from '../shortlink/leadership.ts';
-import { createTarget } from '../shortlink/targets.ts';
+import { changeTarget, createTarget } from '../shortlink/targets.ts';
+import { secondPorts } from './plan.ts';
 import type { BenchPlan } from './plan.ts';
 
 interface StoppedRound {
@@ -30,8 +31,6 @@ const createsPerSecond = 1000;
 const changesPerSecond = 20;
 const code = 'edited';
 const seed = 13_000_000;
-/** The ports of the second cluster, beside those of the first one. */
-const secondPorts = 50;
 /** Time in which a follower catches up, and gets its read lease again. */
 const settleMs = 3000;
 
@@ -74,16 +73,18 @@ async function stopOne(cluster: DevCluster, plan: BenchPlan): Promise<StoppedRou
 }
 
 async function load(cluster: DevCluster, leader: NodeOfCluster, measureMs: number): Promise<StoppedRound> {
-  const session = await createTarget({ ...cluster, nodes: [leader] }, seed + Math.floor(performance.now())).open();
-  const change = async (number: number): Promise<void> => {
-    const isDone = await sendJson(leader, 'PATCH', `links/${code}`, { url: `https://example.com/${number}` });
-    if (!isDone) throw new Error('a change was refused');
-  };
+  const alone = { ...cluster, nodes: [leader] };
+  const rowSeed = seed + Math.floor(performance.now());
+  // Over HTTP each change that waits would open a connection, which only the cluster with leases would pay for.
+  const [creating, changing] = [
+    await createTarget(alone, rowSeed).open(),
+    await changeTarget(alone, code, rowSeed).open(),
+  ];
   const [creates, changes] = await Promise.all([
-    runOpenLoop(session.operate, { perSecond: createsPerSecond, warmUpMs: 0, measureMs }),
-    runOpenLoop(change, { perSecond: changesPerSecond, warmUpMs: 0, measureMs }),
+    runOpenLoop(creating.operate, { perSecond: createsPerSecond, warmUpMs: 0, measureMs }),
+    runOpenLoop(changing.operate, { perSecond: changesPerSecond, warmUpMs: 0, measureMs }),
   ]);
-  await session.close();
+  await Promise.all([creating.close(), changing.close()]);
   return {
     createP50Ms: creates.latency.percentileMs(50),
     createP99Ms: creates.latency.percentileMs(99),
