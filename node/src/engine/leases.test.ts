@@ -201,6 +201,17 @@ describe('read leases', () => {
     await change;
   });
 
+  it('nobody learns from a refused create that a link was deleted while another node still shows it (L-I3)', async () => {
+    const { cluster, leader, other, visitors } = await leasedCluster();
+    cluster.network.cut(other.nodeId);
+    const { dedup } = update('a', next);
+    const deletion = write(cluster, leader, { type: 'deleteLink', dedup, code: 'a', ifRevision: undefined });
+    await cluster.run(2);
+    expect(await write(cluster, leader, create('a', next))).toMatchObject({ kind: 'taken', dead: true });
+    expect(visitors[2]?.now()).toBeUndefined();
+    await deletion;
+  });
+
   it('a read that another node passes on waits for no change of another link', async () => {
     const { cluster, leader, other, visitors } = await leasedCluster();
     await write(cluster, leader, create('b', old));

@@ -38,11 +38,11 @@ function codesChangedBy(command: Command): readonly string[] {
 
 /**
  * Returns the codes of the links of whose changes the answers to commands may tell: keys and streams are changed together with the link of
- * their name. A code that is never given out again is taken whatever becomes of its link.
+ * their name. A chosen code is refused with the word that its link is dead; one that is drawn says nothing.
  */
 export function linksBeside(commands: readonly Command[]): readonly string[] {
   return singleCommands(commands).flatMap((command) => {
-    if (command.type === 'createLinks' || (command.type === 'createLink' && !command.reuseDeadCodes)) return [];
+    if (command.type === 'createLinks' || (command.type === 'createLink' && command.code === undefined)) return [];
     return specOf(command)
       .routingKeys(command)
       .flatMap((key) => textOrUndefined(key) ?? []);
