@@ -19,6 +19,7 @@ async function start(options: Partial<ApiServerOptions>) {
   return async (method: string, headers: Record<string, string>) => {
     const answer = await fetch(`http://127.0.0.1:${port}/api/v1/keys/a`, { method, headers });
     await answer.text();
+    expect(answer.headers.get('connection')).not.toBe('close');
     const cors = [...answer.headers].filter(([name]) => name.startsWith('access-control-') || name === 'vary');
     return { status: answer.status, ...Object.fromEntries(cors) };
   };

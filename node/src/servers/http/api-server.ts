@@ -167,10 +167,7 @@ export class ApiServer {
     for (const [name, value] of Object.entries(cors ?? {})) response.setHeader(name, value);
     let answer: ApiResponse;
     try {
-      answer =
-        cors !== undefined && message.method === 'OPTIONS'
-          ? { status: 204, headers: preflightHeaders(methods, message.headers) }
-          : withText(await this.#answer(message));
+      answer = withText(await this.#answer(message, cors !== undefined));
     } catch (error) {
       if (!(error instanceof ServiceError) && !(error instanceof HttpError)) onError(error);
       answer = withText(problemAnswer(error));
@@ -181,7 +178,10 @@ export class ApiServer {
     await this.#send(message, response, answer);
   }
 
-  async #answer(message: IncomingMessage): Promise<ApiResponse> {
+  /** `isPage`: the request is from an origin that may use the API. Other origins may be those that a proxy with a certificate passes on. */
+  async #answer(message: IncomingMessage, isPage: boolean): Promise<ApiResponse> {
+    if (isPage && message.method === 'OPTIONS')
+      return { status: 204, headers: preflightHeaders(methods, message.headers) };
     const { path, query } = requestTarget(message.url ?? '/');
     const match = this.#match(message.method ?? '', path);
     if (match.kind === 'none') throw new HttpError('noSuchResource', 'no such path; /openapi.json lists all of them');
@@ -200,7 +200,7 @@ export class ApiServer {
       },
       json: async () => (json ??= readJson(message)),
       timeoutMs,
-      credentials: credentialsOf(message, message.headers.authorization),
+      credentials: credentialsOf(message, message.headers.authorization, isPage),
       isTls: message.socket instanceof TLSSocket,
     };
     const work = authorize(authenticator, match.route, request).then(async (actor) =>

@@ -4,6 +4,7 @@ import type { IncomingMessage } from 'node:http';
 import { TLSSocket } from 'node:tls';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Authenticator } from '../shared/auth.ts';
+import { isFromOtherHost } from '../shared/cors.ts';
 import type { Credentials } from '../shared/credentials.ts';
 import type { Route, UnnamedRequest } from './route.ts';
 
@@ -25,9 +26,13 @@ export async function authorize(
   return limited.name;
 }
 
+/** `allowsPages`: CORS may let a page of another host send this request. */
 export function credentialsOf(
-  { socket }: Pick<IncomingMessage, 'socket'>,
+  { socket, headers }: Pick<IncomingMessage, 'socket' | 'headers'>,
   authorization: string | undefined,
+  allowsPages = true,
 ): Credentials {
-  return { authorization, hasClientCertificate: socket instanceof TLSSocket && socket.authorized };
+  // Chromium shows its client certificate for every page, also where CORS allows no credentials.
+  const isPage = allowsPages && isFromOtherHost(headers);
+  return { authorization, hasClientCertificate: !isPage && socket instanceof TLSSocket && socket.authorized };
 }

@@ -19,8 +19,7 @@ export function corsHeaders(
 }
 
 /**
- * For the HTTP API, which is for named origins alone; undefined for every other client. Credentials are not allowed: a page must not act with
- * the client certificate of its browser.
+ * For the HTTP API, which is for named origins alone; undefined for every other client. It has no cookies.
  */
 export function apiCorsHeaders(
   origins: readonly string[],
@@ -59,8 +58,13 @@ export function preflightHeaders(
 
 /** Whether the request may use cookies: pages that are neither named nor of this host must not, whatever the browser sends with theirs. */
 export function mayUseCookies(origins: readonly string[], headers: IncomingHttpHeaders): boolean {
-  const { origin, host, 'sec-fetch-site': site } = headers;
+  const { origin, 'sec-fetch-site': site } = headers;
   // Pages of this host, clients that are no browser, and images or scripts in pages of others.
   if (origin === undefined) return site !== 'cross-site' && site !== 'same-site';
-  return isNamed(origins, origin) || URL.parse(origin)?.host === host;
+  return isNamed(origins, origin) || !isFromOtherHost(headers);
+}
+
+/** Whether a web page of another host or port has sent the request. */
+export function isFromOtherHost({ origin, host }: IncomingHttpHeaders): boolean {
+  return origin !== undefined && URL.parse(origin)?.host !== host;
 }

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import type { IncomingMessage } from 'node:http';
+import { request } from 'node:https';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { hasOpenssl, makePair } from '@shortlink/common/testing/certificates.ts';
+import { expect, it, onTestFinished } from 'vitest';
+import { noMetrics } from '../../telemetry/sink.ts';
+import { ApiServer } from '../http/api-server.ts';
+import { LiveServer } from '../live/live-server.ts';
+import { fakeServices } from '../testing/api-fixture.ts';
+import { newAuthenticator } from './auth.ts';
+
+const named = 'https://a.example';
+
+it.skipIf(!hasOpenssl()).each(['api', 'live'])(
+  'at %s, a page of another origin cannot act with the client certificate of its browser (needs openssl)',
+  async (listener) => {
+    const folder = mkdtempSync(join(tmpdir(), 'shortlink-pages-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const pair = makePair(folder, 'both');
+    const shared = {
+      tls: { ...pair, ca: pair.cert, requestCert: true, rejectUnauthorized: false },
+      authenticator: newAuthenticator(() => [], true),
+      origins: ['*', named],
+      idleTimeoutMs: 60_000,
+      onError: () => {},
+    };
+    const route = { owns: () => true, methods: ['GET'], drain: () => {} };
+    const server =
+      listener === 'api'
+        ? new ApiServer({ ...fakeServices(), ...shared, timeoutMs: 5000, metrics: noMetrics })
+        : new LiveServer({
+            ...shared,
+            maxConnections: 10,
+            routes: [{ ...route, handle: async ({ response }) => void response.end() }],
+          });
+    const { port } = await server.listen({ host: '127.0.0.1', port: 0 });
+    onTestFinished(async () => server.close());
+    const statusFrom = async (headers: Record<string, string>) => {
+      const target = { host: '127.0.0.1', port, path: '/api/v1/cluster', headers, agent: false };
+      const [answer] = await once(request({ ...target, ...pair, ca: pair.cert }).end(), 'response');
+      return (answer as IncomingMessage).resume().statusCode;
+    };
+    expect(await statusFrom({})).toBe(200);
+    expect(await statusFrom({ origin: `https://127.0.0.1:${port}` })).toBe(200);
+    expect(await statusFrom({ origin: named })).toBe(401);
+  },
+);
