@@ -15,6 +15,8 @@ const withoutProcesses = {
   // A shared machine may stand still for longer than the default of a second.
   expect: { poll: { timeout: 15_000 } },
 };
+/** CI keeps the first line of a failure, and a failure among real nodes may never come again: that line shows the values. */
+const chaiConfig = { truncateThreshold: 600 };
 const alerts = 'e2e/monitoring/rules.e2e.ts';
 
 // `unit` and `operator` are everything that needs no process of its own. `charts` renders charts with Helm and tries their alerts.
@@ -69,6 +71,7 @@ export default defineConfig({
           name: 'processes',
           include: ['{e2e,compat}/**/*.e2e.ts'],
           exclude: ['**/node_modules/**', alerts],
+          chaiConfig,
           fileParallelism: false,
           testTimeout: 180_000,
           hookTimeout: 120_000,
@@ -105,6 +108,7 @@ export default defineConfig({
         test: {
           name: 'operator-processes',
           env: { E2E_PROVIDER: 'process' },
+          chaiConfig,
           include: scenariosOf(level),
           fileParallelism: false,
         },

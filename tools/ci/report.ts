@@ -23,7 +23,7 @@ export function parseVitestReport(text: string): Counts | undefined {
   return { passed: numPassedTests, failed: numFailedTests, skipped: pending + todo };
 }
 
-const messageMaxChars = 300;
+const messageMaxChars = 900;
 
 /**
  * Returns a line for each failed test of vitest's JSON report: its file, its title, and the first line of its failure.
