@@ -118,6 +118,25 @@ describe('the level of a cluster', () => {
     expect(await ask(cluster, { type: 'raiseLevel', to: 3 })).toMatchObject({ type: 'refused' });
   });
 
+  it('is asked for again later, when only a node that was not heard yet holds it back', async () => {
+    const cluster = await oldCluster(60_000);
+    for (const i of [0, 1, 2]) await replace(cluster, i, { supportedLevel: 2, levelSoakMs: 60_000 });
+    const away = cluster.engines[2]?.nodeId ?? expect.fail('no node');
+    await cluster.stop(2);
+    for (const engine of cluster.engines.slice(0, 2)) engine.onDisconnect(away);
+    await cluster.run(60);
+    expect(await ask(cluster, { type: 'raiseLevel', to: 2 })).toEqual({
+      type: 'unavailable',
+      message: 'level 2 needs release 0.2 or later on every node that is not OUT; still missing: n2 (does not answer)',
+    });
+    await cluster.stop(1);
+    await cluster.run(60);
+    expect(await ask(cluster, { type: 'raiseLevel', to: 2 })).toEqual({
+      type: 'unavailable',
+      message: 'the meta group has no leader at the moment; try again',
+    });
+  });
+
   it('keeps nodes out that do not support it, in words', async () => {
     const cluster = await formedCluster(3);
     await cluster.until('the newest level', () => levelsOf(cluster).every((level) => level === newestLevel));

@@ -62,4 +62,6 @@ export type AdminResponse =
   | { readonly type: 'operatorEpoch'; readonly operatorEpoch: number }
   | { readonly type: 'accepted' }
   /** The request cannot be executed; `message` says why and what to do. */
-  | { readonly type: 'refused'; readonly message: string };
+  | { readonly type: 'refused'; readonly message: string }
+  /** The same request may succeed in a moment, for example after an election. */
+  | { readonly type: 'unavailable'; readonly message: string };

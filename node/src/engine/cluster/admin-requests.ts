@@ -35,11 +35,11 @@ export interface AdminParts {
 const byAdministrator = { reason: 'an administrator asked for it' } as const;
 
 const noLeader: AdminResponse = {
-  type: 'refused',
+  type: 'unavailable',
   message: 'the meta group has no leader at the moment; try again',
 };
 const notRaised: AdminResponse = {
-  type: 'refused',
+  type: 'unavailable',
   message: 'the level was not raised, because the nodes or the leader of the meta group are changing; try again',
 };
 /** Short, so that a leader that hangs does not delay a status for long. */
@@ -115,8 +115,7 @@ export class Admin {
     if (level === undefined)
       return { type: 'refused', message: 'the leader of the meta group runs release 0.1; upgrade all nodes first' };
     if (to <= level.current) return { type: 'accepted' };
-    const refusal = refusalToRaise(to, level, volume.map);
-    if (refusal !== undefined) return { type: 'refused', message: refusal };
+    if (to > level.possible) return whyNotRaised(to, level, volume.map);
     // Those that the leader counted, not those of a newer map.
     const members = report.nodes.filter(({ state }) => state !== 'OUT').map(({ id }) => id);
     const result = await driver.propose({ ...byAdministrator, type: 'raiseLevel', to, members });
@@ -136,7 +135,7 @@ export class Admin {
       payload: encodeOrder({ type: 'transfer', to: target.id }),
     });
     return answer === undefined
-      ? { type: 'refused', message: `shard ${shard} has no leader at the moment; try again` }
+      ? { type: 'unavailable', message: `shard ${shard} has no leader at the moment; try again` }
       : { type: 'accepted' };
   }
 
@@ -160,11 +159,19 @@ export class Admin {
 }
 
 /** Returns why the cluster cannot be raised to a level, naming the nodes that hold it back. */
-function refusalToRaise(to: number, { possible, newest, behind }: LevelReport, map: ClusterMap): string | undefined {
-  if (to <= possible) return undefined;
-  if (to > newest) return `the nodes support levels up to ${newest}; upgrade them to ${releaseFor(to)} first`;
+function whyNotRaised(to: number, { newest, behind }: LevelReport, map: ClusterMap): AdminResponse {
+  if (to > newest)
+    return {
+      type: 'refused',
+      message: `the nodes support levels up to ${newest}; upgrade them to ${releaseFor(to)} first`,
+    };
   const names = new Map(map.nodes.map(({ id, name }) => [id, name]));
-  return `level ${to} needs ${releaseFor(to)} on every node that is not OUT; still missing: ${nodesBelow(to, behind, names)}`;
+  // A node that has just started is ready before the leader has its first heartbeat.
+  const isOneTooOld = behind.some(({ level }) => level !== undefined && level < to);
+  return {
+    type: isOneTooOld ? 'refused' : 'unavailable',
+    message: `level ${to} needs ${releaseFor(to)} on every node that is not OUT; still missing: ${nodesBelow(to, behind, names)}`,
+  };
 }
 
 function answered(result: MetaResult | undefined): AdminResponse {

@@ -193,6 +193,8 @@ describe('the code keeps what the document says', () => {
       await expectAnswer(id, 403, { ...request, token: 'api-token' });
       api.shards.adminResponse = { type: 'refused', message: 'no' };
       await expectAnswer(id, 412, request);
+      api.shards.adminResponse = { type: 'unavailable', message: 'no leader' };
+      await expectAnswer(id, 503, request);
       api.shards.adminResponse = undefined;
     }
     await expectAnswer('raiseLevel', 202, { body: { level: 2 } });
@@ -200,9 +202,12 @@ describe('the code keeps what the document says', () => {
     await expectAnswer('raiseLevel', 403, { body: { level: 2 }, token: 'api-token' });
     await expectAnswer('takeOperatorEpoch', 200);
     await expectAnswer('takeOperatorEpoch', 403, { token: 'api-token' });
-    api.shards.adminResponse = { type: 'refused', message: 'no leader' };
+    api.shards.adminResponse = { type: 'refused', message: 'no' };
     await expectAnswer('takeOperatorEpoch', 412);
     await expectAnswer('raiseLevel', 412, { body: { level: 2 } });
+    api.shards.adminResponse = { type: 'unavailable', message: 'no leader' };
+    await expectAnswer('takeOperatorEpoch', 503);
+    await expectAnswer('raiseLevel', 503, { body: { level: 2 } });
     api.shards.adminResponse = undefined;
   });
 

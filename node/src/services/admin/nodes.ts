@@ -5,7 +5,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import { levels, newestLevel } from '@shortlink/common/levels.ts';
 import type { OperatorOrder } from '../../core/cluster/meta-commands.ts';
-import type { AdminRequest, NodeStatus } from '../../ports/admin.ts';
+import type { AdminRequest, AdminResponse, NodeStatus } from '../../ports/admin.ts';
 import type { RingReport } from '../../ports/ring-report.ts';
 import type { CallOptions, Shards } from '../../ports/shards.ts';
 
@@ -29,27 +29,30 @@ export interface AdminService {
 }
 
 export function newAdminService(shards: Shards): AdminService {
-  const order = async (request: AdminRequest, options: CallOptions): Promise<void> => {
+  const ask = async (request: AdminRequest, options: CallOptions): Promise<AdminResponse> => {
     const response = await shards.admin(request, options);
     if (response.type === 'refused') throw new ServiceError('preconditionFailed', response.message);
+    if (response.type === 'unavailable') throw new ServiceError('unavailable', response.message);
+    return response;
+  };
+  const order = async (request: AdminRequest, options: CallOptions): Promise<void> => {
+    const response = await ask(request, options);
     assert(response.type === 'accepted', 'an order is accepted or refused');
   };
   return {
     status: async (options) => {
-      const response = await shards.admin({ type: 'status' }, options);
-      if (response.type === 'refused') throw new ServiceError('unavailable', response.message);
+      const response = await ask({ type: 'status' }, options);
       assert(response.type === 'status', 'a status request is answered with a status');
       return response.status;
     },
     ring: async (options) => {
       const response = await shards.admin({ type: 'ring' }, options);
-      if (response.type === 'refused') return undefined;
+      if (response.type === 'unavailable') return undefined;
       assert(response.type === 'ring', 'a ring request is answered with a report');
       return response.report;
     },
     takeOperatorEpoch: async (options) => {
-      const response = await shards.admin({ type: 'takeOperatorEpoch' }, options);
-      if (response.type === 'refused') throw new ServiceError('preconditionFailed', response.message);
+      const response = await ask({ type: 'takeOperatorEpoch' }, options);
       assert(response.type === 'operatorEpoch', 'a request for an epoch is answered with one');
       return response.operatorEpoch;
     },

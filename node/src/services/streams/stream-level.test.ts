@@ -40,7 +40,7 @@ it('where somebody has to raise the level, writers learn how', async () => {
 });
 
 it('without a leader of the meta group nobody knows', async () => {
-  shards.adminResponse = { type: 'refused', message: 'no leader' };
+  shards.adminResponse = { type: 'unavailable', message: 'no leader' };
   const appended = newStreamService(fakeDependencies(shards)).append('news', append, { timeoutMs: 1000 });
   await expect(appended).rejects.toMatchObject({ kind: 'unavailable' });
 });

@@ -157,7 +157,7 @@ export class FakeShards implements Shards {
     await this.gate;
     if (this.adminResponse !== undefined) return this.adminResponse;
     if (request.type === 'ring')
-      return this.formed ? { type: 'ring', report: fakeRing } : { type: 'refused', message: 'no leader' };
+      return this.formed ? { type: 'ring', report: fakeRing } : { type: 'unavailable', message: 'no leader' };
     if (request.type === 'takeOperatorEpoch') return { type: 'operatorEpoch', operatorEpoch: 8 };
     if (request.type !== 'status') return { type: 'accepted' };
     const status = {
