@@ -11,7 +11,7 @@ import type {
   WriteBatch,
   WriteOptions,
 } from '../../src/ports/kv-engine.ts';
-import { StoreCorruptError, StoreFailedError } from '../../src/ports/kv-engine.ts';
+import { StoreCorruptError, StoreFailedError, cursorPageBytes } from '../../src/ports/kv-engine.ts';
 import type { Random } from '../../src/ports/random.ts';
 import { SortedBytesMap, iterateRows } from './sorted-bytes-map.ts';
 
@@ -278,10 +278,12 @@ class FakeCursor implements Cursor {
   next(limit: number): Row[] {
     this.#assertUsable();
     const page: Row[] = [];
-    while (!this.#closed && page.length < limit) {
+    let bytes = 0;
+    while (!this.#closed && page.length < limit && bytes <= cursorPageBytes) {
       const next = this.#rows.next();
       if (next.done === true) break;
       page.push(copyRow(next.value));
+      bytes += next.value.key.length + next.value.value.length;
     }
     return page;
   }

@@ -38,8 +38,14 @@ export interface KvReader {
   cursor(column: Column, range: KeyRange): Cursor;
 }
 
+/** A page of a cursor ends after the row that exceeds this many bytes of keys and values. */
+export const cursorPageBytes: number = 1024 * 1024;
+
 export interface Cursor {
-  /** Returns the next rows, at most `limit`; none at the end. */
+  /**
+   * Returns the next rows, at most `limit`, and fewer when they are large (`cursorPageBytes`). Only an empty page says
+   * that the cursor is at its end.
+   */
   next(limit: number): Row[];
   /** Moves forwards or backwards to the first row at or after `key`, which must lie in the cursor's range. */
   seek(key: Uint8Array): void;

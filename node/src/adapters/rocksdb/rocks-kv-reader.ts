@@ -9,6 +9,7 @@ import type {
   Page,
   ReadOptions,
 } from 'rocksdb/binding.js';
+import { cursorPageBytes } from '../../ports/kv-engine.ts';
 import type { Column, Cursor, KeyRange, KvReader, Row, ScanOptions } from '../../ports/kv-engine.ts';
 import { binding } from './native-binding.ts';
 import { storeError } from './rocks-errors.ts';
@@ -38,7 +39,7 @@ function iteratorOptions(column: ColumnFamily | undefined, range: KeyRange): Ite
     lt: range.lt,
     reverse: false,
     limit: -1,
-    highWaterMarkBytes: maxInt32,
+    highWaterMarkBytes: cursorPageBytes,
     keyEncoding: 'buffer',
     valueEncoding: 'buffer',
     fillCache: false,

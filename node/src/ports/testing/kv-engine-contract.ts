@@ -2,7 +2,7 @@
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Column, KeyRange, KvEngine, Row } from '../kv-engine.ts';
-import { columns } from '../kv-engine.ts';
+import { columns, cursorPageBytes } from '../kv-engine.ts';
 
 export interface KvEngineFixture {
   /** Opens the store, with the same data each time. */
@@ -301,6 +301,16 @@ function describeCursors(engine: () => KvEngine): void {
       cursor.seek(utf8('y'));
       expect(cursor.next(1)).toEqual([]);
       cursor.close();
+    });
+
+    it('end a page after the row that exceeds its bytes, and go on with the next row', () => {
+      const store = engine();
+      const half = 'x'.repeat(cursorPageBytes / 2 - 1);
+      putAll(store, 'state', { a: half, b: half, c: '3', d: half.repeat(3), e: '5' });
+      const cursor = store.cursor('state', range('a', 'z'));
+      const pages = [1, 2, 3, 4].map(() => cursor.next(9).map(({ key }) => fromUtf8(key)));
+      cursor.close();
+      expect(pages).toEqual([['a', 'b', 'c'], ['d'], ['e'], []]);
     });
 
     it('over an empty range return nothing', () => {

@@ -1,8 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
 import { expect, it } from 'vitest';
 import { FakeDisk, FakePlatter } from '../../../../sim/disk/disk.ts';
-import { generationKey, linkSuffix, namespaces, shardStateKey } from '../../../core/statemachine/rows/keys.ts';
+import {
+  generationKey,
+  generationRange,
+  linkSuffix,
+  namespaces,
+  shardStateKey,
+} from '../../../core/statemachine/rows/keys.ts';
 import { encodeShardState, initialShardState } from '../../../core/statemachine/state/shard-state.ts';
+import { cursorPageBytes } from '../../../ports/kv-engine.ts';
 import type { Cursor, KvReader } from '../../../ports/kv-engine.ts';
 import { ShardSnapshot } from './shard-snapshot.ts';
 
@@ -50,4 +58,20 @@ it('finds many keys, and looks once for all that lie between two rows', () => {
   ]);
   expect(seeks.length).toBeLessThan(10);
   snapshot?.close();
+});
+
+it('reads all rows of a range although large ones make its pages short', () => {
+  const disk = new FakeDisk(new FakePlatter());
+  const batch = disk.batch();
+  batch.put('state', shardStateKey(scope), encodeShardState(initialShardState()));
+  const keys = [...'abcde'].map((code) => keyOf(1, code));
+  for (const key of [...keys, keyOf(2, 'a')]) batch.put('state', key, new Uint8Array(cursorPageBytes / 2));
+  disk.write(batch, { sync: true });
+  const snapshot = defined(ShardSnapshot.open(disk, scope), 'snapshot');
+  const range = generationRange(namespaces.link, scope, 1);
+  expect([...snapshot.pages(range)].map((page) => page.length)).toEqual([2, 2, 1]);
+  expect(snapshot.scan(range, { limit: 9 }).map(({ key }) => key)).toEqual(keys);
+  expect(snapshot.scan(range, { limit: 3 })).toHaveLength(3);
+  expect(snapshot.scan(range, { limit: 9, maxBytes: 1 })).toHaveLength(1);
+  snapshot.close();
 });

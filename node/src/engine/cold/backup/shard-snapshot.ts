@@ -67,19 +67,26 @@ export class ShardSnapshot implements StateReader {
   }
 
   /** Supports forward scans only. */
-  scan({ gte, lt }: StateRange, { limit }: StateScanOptions): readonly StateRow[] {
-    this.#cursor.seek(gte);
-    return this.#cursor.next(limit).filter(({ key }) => compareBytes(key, lt) < 0);
+  scan(range: StateRange, { limit, maxBytes = Infinity }: StateScanOptions): readonly StateRow[] {
+    const rows: StateRow[] = [];
+    let bytes = 0;
+    for (const page of this.pages(range, Math.min(limit, pageRows))) {
+      for (const row of page) {
+        rows.push(row);
+        bytes += row.key.length + row.value.length;
+        if (rows.length >= limit || bytes > maxBytes) return rows;
+      }
+    }
+    return rows;
   }
 
   /** Reads all rows of a range, one page at a time. The snapshot must not be used for other reads in between. */
-  *pages({ gte, lt }: StateRange): Generator<readonly StateRow[]> {
+  *pages({ gte, lt }: StateRange, limit: number = pageRows): Generator<readonly StateRow[]> {
     this.#cursor.seek(gte);
-    for (;;) {
-      const rows = this.#cursor.next(pageRows);
+    for (let rows = this.#cursor.next(limit); rows.length > 0; rows = this.#cursor.next(limit)) {
       const within = rows.filter(({ key }) => compareBytes(key, lt) < 0);
       if (within.length > 0) yield within;
-      if (within.length < pageRows) return;
+      if (within.length < rows.length) return;
     }
   }
 
