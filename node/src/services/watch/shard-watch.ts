@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert } from '@shortlink/common/assert.ts';
-import { concatBytes, fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
-import { getUint64, setUint64 } from '../../core/statemachine/rows/keys.ts';
+import { utf8 } from '@shortlink/common/bytes.ts';
 import type { PointRow } from '../../core/statemachine/rows/keys.ts';
 import { pointId } from '../../core/statemachine/rows/point-id.ts';
 import { streamHeadKey, streamPointRow } from '../../core/statemachine/rows/stream-keys.ts';
 import { changeOfRow, fitting, pointOfCode } from './changes.ts';
 import type { Change } from './changes.ts';
 import type { ShardInterest } from './interest.ts';
+import { nameAt, placeOfRevision, rangeAfter, revisionAt } from './listing-place.ts';
 import type { Follower, ShardFeed } from './shard-feed.ts';
 import type { ExactState } from './shared-states.ts';
 import { matchesPattern, prefixOfPattern } from './stream-pattern.ts';
@@ -41,12 +41,6 @@ const toldMaxStreams = 256;
 const start: ListingPlace = { done: 0, after: undefined };
 /** Nothing was told yet. No read shows index 0: a shard answers once its first leader's entry is applied. */
 export const notBegun: ShardPosition = { index: 0, listing: start };
-
-function placeOf(revision: number): Uint8Array {
-  const place = new Uint8Array(8);
-  setUint64(place, 0, revision);
-  return place;
-}
 
 /**
  * The part of a watch that lies in one shard. Each step tells some rows as they are now. What changes meanwhile is noted and told
@@ -235,8 +229,8 @@ export class ShardWatch implements Follower {
     }
     const range = ranges[done - points.length];
     if (range === undefined) return this.#listOthers({ done, after });
-    const gte = after === undefined ? range.gte : concatBytes(after, Uint8Array.of(0));
-    const { rows, more } = await this.feed.page({ ...range, gte });
+    const rest = rangeAfter(range, after);
+    const { rows, more } = rest === undefined ? { rows: [], more: false } : await this.feed.page(rest);
     this.#listed(more ? { done, after: rows.at(-1)?.key } : { done: done + 1, after: undefined });
     return rows.map(changeOfRow);
   }
@@ -247,10 +241,10 @@ export class ShardWatch implements Follower {
     const place = done - points.length - ranges.length;
     const creatorId = creators[place];
     if (creatorId !== undefined) {
-      const { links, nextRevision } = await this.feed.linksOf(creatorId, after === undefined ? 0 : getUint64(after, 0));
+      const { links, nextRevision } = await this.feed.linksOf(creatorId, revisionAt(after));
       const changes = fitting(links.map((link) => ({ kind: 'link', code: link.code, link, revision: link.revision })));
       const next = changes.length < links.length ? links[changes.length - 1]?.createRevision : nextRevision;
-      this.#listed(next === undefined ? { done: done + 1, after: undefined } : { done, after: placeOf(next) });
+      this.#listed(next === undefined ? { done: done + 1, after: undefined } : { done, after: placeOfRevision(next) });
       return changes;
     }
     const pattern = streams[place - creators.length];
@@ -258,18 +252,23 @@ export class ShardWatch implements Follower {
       this.#listing = undefined;
       return [];
     }
-    const page = await this.feed.streamsFrom(prefixOfPattern(pattern), after === undefined ? '' : fromUtf8(after));
+    const page = await this.feed.streamsFrom(prefixOfPattern(pattern), nameAt(after));
     const found = page.names.filter((name) => matchesPattern(pattern, name)).slice(0, toldMaxStreams);
     const next = found.length === toldMaxStreams ? found.at(-1) : page.next;
     const changes = await this.feed.read(found.map((name) => streamPointRow(streamHeadKey(name))));
-    this.#listed(next === undefined ? { done: done + 1, after: undefined } : { done, after: utf8(next) });
+    // A page may end with a stream that is not for this client, so its token has the last one that it was told (W-I3).
+    const last = found.at(-1);
+    const told = { done, after: last === undefined ? this.#position.listing?.after : utf8(last) };
+    if (next === undefined) this.#listed({ done: done + 1, after: undefined });
+    else this.#listed({ done, after: utf8(next) }, told);
     return changes;
   }
 
-  #listed(place: ListingPlace): void {
+  /** `told`: what tokens have of the place. */
+  #listed(place: ListingPlace, told = place): void {
     const { points, ranges, creators = [], streams = [] } = this.#interest;
     const count = points.length + ranges.length + creators.length + streams.length;
     this.#listing = place.done < count ? place : undefined;
-    this.#position = { index: this.#told, listing: this.#listing };
+    this.#position = { index: this.#told, listing: this.#listing && told };
   }
 }

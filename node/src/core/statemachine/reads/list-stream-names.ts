@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads a page of the index of streams, without those that were deleted or have ended.
-import { concatBytes, fromUtf8, prefixEnd, utf8 } from '@shortlink/common/bytes.ts';
+import { compareBytes, concatBytes, fromUtf8, prefixEnd, utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { namespaces } from '../rows/keys.ts';
 import { decodeKvValue } from '../rows/kv-row.ts';
@@ -21,8 +21,10 @@ export function listStreams(
   timeMs: number,
 ): ReadResult {
   const first = utf8(prefix);
-  const gte = after === '' ? first : concatBytes(utf8(after), Uint8Array.of(0));
+  // `after` comes from clients, and may lie outside the prefix.
+  const gte = after === '' || compareBytes(utf8(after), first) < 0 ? first : concatBytes(utf8(after), Uint8Array.of(0));
   const lt = first.length === 0 ? undefined : prefixEnd(first);
+  if (lt !== undefined && compareBytes(gte, lt) >= 0) return { kind: 'streams', names: [], next: undefined };
   const scan = { gte, lt, limit: Math.min(limit, pageMaxRows), maxBytes: limits.rangePageMaxBytes };
   const { rows, more } = scanRows(tiers, namespaces.streamByName, scan);
   const names = rows.flatMap(({ key, value }) => {

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads how far the first listing of a watch has come. Tokens are not signed, so a place may be any bytes (W-I3).
+import { compareBytes, concatBytes, textOrUndefined } from '@shortlink/common/bytes.ts';
+import type { Revision } from '@shortlink/common/ids.ts';
+import { getUint64, setUint64 } from '../../core/statemachine/rows/keys.ts';
+import { isWithin } from './interest.ts';
+import type { KeyBounds } from './interest.ts';
+
+const revisionBytes = 8;
+
+/** Returns the part of a range behind a key; undefined when nothing is left. */
+export function rangeAfter(range: KeyBounds, after: Uint8Array | undefined): KeyBounds | undefined {
+  if (after === undefined || compareBytes(after, range.gte) < 0) return range;
+  const gte = concatBytes(after, Uint8Array.of(0));
+  return isWithin(range, gte) ? { ...range, gte } : undefined;
+}
+
+export function placeOfRevision(revision: Revision): Uint8Array {
+  const place = new Uint8Array(revisionBytes);
+  setUint64(place, 0, revision);
+  return place;
+}
+
+/** What is no revision stands for the beginning. */
+export function revisionAt(place: Uint8Array | undefined): Revision {
+  const revision = place?.length === revisionBytes ? getUint64(place, 0) : 0;
+  // The listing goes on with the revision after it.
+  return revision < Number.MAX_SAFE_INTEGER ? revision : 0;
+}
+
+/** What is no text stands for the beginning. */
+export function nameAt(place: Uint8Array | undefined): string {
+  return (place && textOrUndefined(place)) ?? '';
+}
