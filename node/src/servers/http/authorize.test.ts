@@ -64,3 +64,15 @@ test.each([
   expect(answers[0]?.[0]).toBe(403);
   expect(answers[0]).toEqual(answers[1]);
 });
+
+test('grants for a creator are for creating and listing its links, not for one of them', async () => {
+  const created = await api.ask('POST', '/api/v1/links', { token: pageToken, body: { url, creatorId: 'ann' } });
+  const path = `/api/v1/links/${(created.body as { readonly code: string }).code}`;
+  const answers = await Promise.all([
+    api.ask('GET', '/api/v1/links?creatorId=ann', { token: pageToken }),
+    api.ask('GET', path, { token: pageToken }),
+    api.ask('PATCH', path, { token: pageToken, body: { disabled: true } }),
+    api.ask('DELETE', path, { token: pageToken }),
+  ]);
+  expect(answers.map(({ status }) => status)).toEqual([200, 403, 403, 403]);
+});
