@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import { create, toBinary } from '@bufbuild/protobuf';
 import { status } from '@grpc/grpc-js';
-import type { ServiceError } from '@grpc/grpc-js';
+import type { ClientDuplexStream, ServiceError } from '@grpc/grpc-js';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import { PutRequestSchema } from '@shortlink/proto/kv.ts';
 import { AppendLargeRequestSchema, AppendRequestSchema, StreamService } from '@shortlink/proto/streams.ts';
 import type { AppendLargeRequest } from '@shortlink/proto/streams.ts';
 import { AddWatchSchema, WatchRequestSchema, WatchService } from '@shortlink/proto/watch.ts';
+import type { WatchRequest, WatchResponse } from '@shortlink/proto/watch.ts';
 import { afterEach, expect, it, vi } from 'vitest';
 import { newAuthenticator } from '../shared/auth.ts';
 import { apiToken, pageEntry, pageToken, testTokens } from '../testing/api-fixture.ts';
@@ -31,13 +32,13 @@ it('a stream ends when its token is taken back', async () => {
   await grpc.close();
 });
 
-/** A server whose tokens can change. `asked` counts how often it has looked at them. */
+/** A server whose tokens can change. `asked` counts how often it has looked at them; after `endsAfter` looks there are none. */
 async function startWithTokens() {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'performance'] });
-  const state = { tokens: testTokens, asked: 0 };
+  const state = { tokens: testTokens, asked: 0, endsAfter: Infinity };
   const authenticator = newAuthenticator(() => {
     state.asked++;
-    return state.tokens;
+    return state.asked > state.endsAfter ? [] : state.tokens;
   });
   return { state, grpc: await startGrpc({ authenticator }) };
 }
@@ -85,3 +86,24 @@ it('a large message is refused when its right is lost before it has come', async
   await expect(response).rejects.toMatchObject({ code: status.PERMISSION_DENIED });
   await grpc.close();
 });
+
+it.each([1, 2])('a watch is refused when its token ends after %d of the looks at its request', async (looks) => {
+  const { state, grpc } = await startWithTokens();
+  const call = serviceClient(WatchService, grpc.client).watch(withToken(pageToken));
+  const heard = hear(call);
+  const add = (watchId: bigint, code: string): void => {
+    const value = create(AddWatchSchema, { codes: [code] });
+    call.write(create(WatchRequestSchema, { watchId, request: { case: 'add', value } }));
+  };
+  add(1n, 'hello');
+  await waitForReply(call, 1n);
+  state.endsAfter = state.asked + looks;
+  add(2n, 'secret');
+  expect(await Promise.race([heard.ended, waitForReply(call, 2n)])).toMatchObject({ code: status.UNAUTHENTICATED });
+  await grpc.close();
+});
+
+/** `expect.poll` would move the fake timers on, and with them the regular looks at the token. */
+async function waitForReply(call: ClientDuplexStream<WatchRequest, WatchResponse>, id: bigint): Promise<void> {
+  await new Promise<void>((resolve) => call.on('data', ({ watchId }: WatchResponse) => watchId === id && resolve()));
+}

@@ -129,6 +129,6 @@ class CallGuard {
   }
 }
 
-function noToken(): ServiceError {
+export function noToken(): ServiceError {
   return new ServiceError('unauthenticated', 'send the metadata authorization: Bearer and a valid token');
 }

@@ -9,7 +9,7 @@ import type { Watch } from '../../services/watch/watch.ts';
 import type { WatchService } from '../../services/watch/watches.ts';
 import { recheckMs } from '../shared/auth.ts';
 import type { Credentials } from '../shared/credentials.ts';
-import { credentialsOfCall } from './authorization.ts';
+import { credentialsOfCall, noToken } from './authorization.ts';
 import { countAnswer, publicError } from './call-context.ts';
 import type { GrpcContext, OpenStream } from './call-context.ts';
 import { errorMessage, statusOf } from './grpc-errors.ts';
@@ -79,7 +79,7 @@ class WatchStream implements OpenStream {
       else throw nothingAsked('request');
     } catch (error) {
       failure = publicError(this.#context, error);
-      if (watchId === undefined) this.#end(failure);
+      if (watchId === undefined || failure.kind === 'unauthenticated') this.#end(failure);
       else void this.#refuse(watchId, failure);
     }
     countAnswer(this.#context, startedMs, failure);
@@ -88,7 +88,8 @@ class WatchStream implements OpenStream {
   /** @throws ServiceError */
   #add(watchId: bigint, request: AddWatch, bytes: number): void {
     const { watchesPerStreamMax, watchedMaxBytes, maxWatches } = this.#context.limits;
-    if (this.#isLimited() && this.#isForbidden(request)) throw forbidden();
+    const refusal = this.#isLimited() ? this.#refusalOf(request) : undefined;
+    if (refusal !== undefined) throw refusal;
     if (this.#open.has(watchId)) {
       // The client could not tell the events of the two apart.
       this.#remove(watchId);
@@ -116,18 +117,24 @@ class WatchStream implements OpenStream {
 
   /** Returns whether each watch needs a grant. */
   #isLimited(): boolean {
-    return this.#context.authenticator.authenticate(this.#credentials, 'api').kind === 'forbidden';
+    return this.#context.authenticator.authenticate(this.#credentials, 'api').kind !== 'granted';
   }
 
-  #isForbidden(request: AddWatch): boolean {
-    return this.#context.authenticator.authorize(this.#credentials, rightsForWatch(request)).kind === 'forbidden';
+  /** The token may have ended since the call was last checked. */
+  #refusalOf(request: AddWatch): ServiceError | undefined {
+    const { kind } = this.#context.authenticator.authorize(this.#credentials, rightsForWatch(request));
+    if (kind === 'granted') return undefined;
+    return kind === 'forbidden' ? new ServiceError('forbidden', 'the token is not for this') : noToken();
   }
 
   /** Ends the watches whose rights were lost; the others go on. */
   #endForbidden(): void {
     if (!this.#isLimited()) return;
-    for (const [watchId, { request }] of [...this.#open])
-      if (this.#isForbidden(request)) void this.#refuse(watchId, forbidden());
+    for (const [watchId, { request }] of [...this.#open]) {
+      const refusal = this.#refusalOf(request);
+      if (refusal?.kind === 'unauthenticated') return this.#end(refusal);
+      if (refusal !== undefined) void this.#refuse(watchId, refusal);
+    }
   }
 
   #remove(watchId: bigint): void {
@@ -208,8 +215,4 @@ class WatchStream implements OpenStream {
     this.#reportCount();
     this.#context.openStreams.delete(this);
   }
-}
-
-function forbidden(): ServiceError {
-  return new ServiceError('forbidden', 'the token is not for this');
 }
