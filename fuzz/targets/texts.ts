@@ -51,6 +51,7 @@ function readRequests(text: string): void {
 const hash = 'ab'.repeat(32);
 const signedToken = signToken(generateKeyPairSync('ed25519').privateKey, {
   name: 'page',
+  issuerId: 'line:page',
   grants: ['watch code=hello'],
   endsAtMs: 1_800_000_000_000,
 });

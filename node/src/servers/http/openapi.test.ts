@@ -3,7 +3,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import type { LifecycleCommand } from '../../core/statemachine/commands/table.ts';
 import { chunkObject } from '../../core/statemachine/testing/lifecycle.ts';
-import { adminToken, pageToken, startApi } from '../testing/api-fixture.ts';
+import { adminToken, forApp, pageToken, startApi } from '../testing/api-fixture.ts';
 import type { ApiFixture, AskOptions } from '../testing/api-fixture.ts';
 import { asArray, asObject, schemaProblems } from '../testing/json-schema.ts';
 import { operationsIn } from '../testing/operations.ts';
@@ -289,7 +289,7 @@ describe('the code keeps what the document says', () => {
   test('signed tokens', async () => {
     const body = { grants: ['watch code=c'] };
     await expectAnswer('issueToken', 422, { body: { grants: ['fly'] } });
-    const token = api.signed.keys.sign({ name: 'app', ...body, endsAtMs: Date.now() + 60_000 });
+    const token = api.signed.keys.sign({ ...forApp, ...body, endsAtMs: Date.now() + 60_000 });
     await expectAnswer('issueToken', 403, { token, body: { grants: ['write code=c'] } });
     await expectAnswer('issueToken', 200, { token, body: { ...body, cookie: true } });
   });

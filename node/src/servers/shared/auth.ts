@@ -26,6 +26,7 @@ export interface Authenticator {
 }
 
 const maxTokens = 1000;
+const idBytes = 16;
 
 /** How often somebody looks whether a right still counts that goes on. With the second that a changed file may take, it ends within 5 s. */
 export const recheckMs = 2000;
@@ -56,13 +57,18 @@ function parseLine(line: string): TokenEntry | undefined {
   const [, scope = '', hex = '', rest = ''] =
     /^(api|admin|limited|live)\s+([0-9a-fA-F]{64})\s+(\S.*)$/.exec(line) ?? [];
   const hash = Buffer.from(hex, 'hex');
-  if (isScope(scope)) return { scope, hash, name: shortened(rest) };
+  if (isScope(scope)) return { scope, hash, ...namesOfLine(rest) };
   // `live` is an older word for `limited`.
   const [, name, text = ''] = /^([^|]*[^|\s])\s*\|(.*)$/.exec(rest) ?? [];
   const grants = parseGrants(text);
   return name === undefined || grants === undefined
     ? undefined
-    : { scope: 'limited', hash, name: shortened(name), grants };
+    : { scope: 'limited', hash, ...namesOfLine(name), grants };
+}
+
+export function namesOfLine(name: string): Pick<TokenEntry, 'name' | 'id'> {
+  const hash = createHash('sha256').update(name).digest().subarray(0, idBytes);
+  return { name: shortened(name), id: `line:${hash.toString('base64url')}` };
 }
 
 /** Cuts off what the log does not keep of a name. */
@@ -79,7 +85,7 @@ export function parseAdminToken(text: string): TokenEntry {
   const token = text.trim();
   if (!/^[\x21-\x7e]{1,512}$/.test(token))
     throw new Error('the file of the admin token does not hold one token of 1 to 512 visible ASCII characters');
-  return { scope: 'admin', hash: createHash('sha256').update(token).digest(), name: 'admin token' };
+  return { scope: 'admin', hash: createHash('sha256').update(token).digest(), name: 'admin token', id: 'admin-token' };
 }
 
 function isScope(text: string | undefined): text is Scope {
@@ -97,7 +103,7 @@ export function newAuthenticator(
 ): Authenticator {
   if (tokens === undefined && !acceptsCertificates) {
     const anonymous = { kind: 'granted', name: anonymousName } as const;
-    const holder = holderOfAll(anonymous.name);
+    const holder = holderOfAll({ name: anonymousName, id: 'anonymous' });
     return {
       isConfigured: false,
       authenticate: () => anonymous,

@@ -14,6 +14,8 @@ export interface TokenEntry {
   readonly hash: Buffer;
   /** For people and for the log, which keeps it with what the token writes. */
   readonly name: string;
+  /** What signed tokens belong to. Names may collide; this is the same only for lines with the same whole name. */
+  readonly id: string;
 }
 
 export interface Credentials {

@@ -1,19 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-import { createHash } from 'node:crypto';
+import { createHash, generateKeyPairSync } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { testKeys } from '../testing/api-fixture.ts';
-import { newAuthenticator, parseTokens } from './auth.ts';
+import { newAuthenticator, parseAdminToken, parseTokens } from './auth.ts';
 import type { AuthResult } from './auth.ts';
 import type { Right } from './grants.ts';
 import { issueToken } from './issue-token.ts';
+import { publicKeyText } from './signed-token.ts';
+import { TokenKeys } from './token-keys.ts';
 
 const hash = (token: string): string => createHash('sha256').update(token).digest('hex');
 const minuteMs = 60_000;
 
-function fixture() {
+function fixture(keys = testKeys()) {
   const clock = { now: 1_800_000_000_500, nowMs: () => clock.now, monotonicMs: () => clock.now };
   const file = { text: `api ${hash('a')} shop\nlimited ${hash('b')} page | read prefix=colour/, read stream=news.*` };
-  const signed = { keys: testKeys(), clock };
+  const signed = { keys, clock };
   const authenticator = newAuthenticator(() => parseTokens(file.text), false, signed);
   const of = (token: string) => ({ authorization: `Bearer ${token}`, hasClientCertificate: false });
   const issue = (asker: string, grants: readonly string[], ttlSeconds = 900) => {
@@ -87,7 +89,41 @@ test('a token of an unknown key may do nothing, and counts as ended until a day 
   expect(ask(token)).toEqual({ kind: 'unauthenticated' });
 });
 
-const fixtureHolder = { name: 'shop', scope: 'api', may: () => true, hasEnded: false } as const;
+test.each([0, 1, 2])('a token that was exchanged from node to node ends with the key of node %d', (removed) => {
+  const privateKeys = [0, 1, 2].map(() => generateKeyPairSync('ed25519').privateKey);
+  const publicKeys = privateKeys.map(publicKeyText);
+  const nodes = privateKeys.map((key) => fixture(new TokenKeys(() => key)));
+  for (const { signed } of nodes) signed.keys.useKeys(publicKeys);
+  const token = nodes.reduce((asker, { issue }) => issue(asker, ['read prefix=colour/']).token, 'a');
+  for (const { signed, ask } of nodes) {
+    expect(ask(token, colour).kind).toBe('granted');
+    signed.keys.useKeys(publicKeys.toSpliced(removed, 1));
+    expect(ask(token, colour)).toEqual({ kind: 'unauthenticated', hasEnded: true });
+  }
+});
+
+test('a token does not grow by being exchanged at the same node', () => {
+  const { issue } = fixture();
+  const { token } = issue('a', ['read key=a']);
+  expect(issue(token, ['read key=a']).token).toHaveLength(token.length);
+});
+
+test.each([
+  ['the admin token', 'admin token'],
+  ['client certificates', 'client certificate'],
+  ['another line, as far as the log keeps it', `${'x'.repeat(128)} one`],
+])('it ends with its line, although that has the name of %s', (_, name) => {
+  const { issue, file, signed, of } = fixture();
+  const other = `api ${hash('b')} ${'x'.repeat(128)} two`;
+  file.text = `api ${hash('a')} ${name}\n${other}`;
+  const credentials = of(issue('a', ['read prefix=colour/']).token);
+  const authenticator = newAuthenticator(() => [...parseTokens(file.text), parseAdminToken('z')], true, signed);
+  expect(authenticator.authorize(credentials, [colour]).kind).toBe('granted');
+  file.text = other;
+  expect(authenticator.authorize(credentials, [colour])).toEqual({ kind: 'unauthenticated' });
+});
+
+const fixtureHolder = { name: 'shop', id: 'line:a', keys: [], scope: 'api', may: () => true, hasEnded: false } as const;
 
 test.each([
   [[], 900, 'a token has 1 to 100 grants'],

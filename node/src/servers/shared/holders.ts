@@ -12,6 +12,10 @@ import type { TokenKeys } from './token-keys.ts';
 export interface Holder {
   /** Of the token in the tokens file; for a signed token, of the one for which it was issued. */
   readonly name: string;
+  /** Of the same token; unlike names, ids do not collide. */
+  readonly id: string;
+  /** Public keys with each of which it ends; none unless the token is signed. */
+  readonly keys: readonly string[];
   /** Undefined: only what `may` allows. */
   readonly scope: Scope | undefined;
   readonly may: (right: Right) => boolean;
@@ -34,11 +38,11 @@ interface HolderOptions {
 
 /** After this time, a token that has ended is as good as none. */
 export const rememberedMs = 24 * 60 * 60_000;
-const certificateName = 'client certificate';
+const certificateHolder = holderOfAll({ name: 'client certificate', id: 'certificate' });
 
 /** Somebody who may do everything. */
-export function holderOfAll(name: string): Holder {
-  return { name, scope: 'admin', may: () => true, endsAtMs: Number.POSITIVE_INFINITY, hasEnded: false };
+export function holderOfAll({ name, id }: Pick<Holder, 'name' | 'id'>): Holder {
+  return { name, id, keys: [], scope: 'admin', may: () => true, endsAtMs: Number.POSITIVE_INFINITY, hasEnded: false };
 }
 
 /** Returns a function that finds the holder of credentials; undefined: they do not count. */
@@ -47,50 +51,50 @@ export function newHolders(options: HolderOptions): (credentials: Credentials) =
   // A signature is checked once for a request, however long it goes on.
   const read = new WeakMap<Credentials, SignedToken>();
   return (credentials) => {
-    if (acceptsCertificates && credentials.hasClientCertificate) return holderOfAll(certificateName);
+    if (acceptsCertificates && credentials.hasClientCertificate) return certificateHolder;
     const token = /^Bearer ([\x21-\x7e]+)$/i.exec(credentials.authorization ?? '')?.[1] ?? '';
     if (token === '' || token.length > signedTokenMaxLength) return undefined;
     const entry = findToken(tokens(), token);
     if (entry !== undefined) return holderOfEntry(entry);
     if (signed === undefined) return undefined;
     const known = read.get(credentials) ?? signed.keys.read(token);
-    if (known === undefined || !signed.keys.isKnown(known.key)) return holderOfUnknown(token, signed);
+    if (known === undefined || !signed.keys.areKnown(known.keys)) return holderOfUnknown(token, signed);
     read.set(credentials, known);
     return holderOfSigned(known, issuersOf(known, options), signed.clock.nowMs());
   };
 }
 
-function holderOfEntry({ name, scope, grants }: TokenEntry): Holder {
-  const all = holderOfAll(name);
+function holderOfEntry({ name, id, scope, grants }: TokenEntry): Holder {
+  const all = holderOfAll({ name, id });
   if (scope !== 'limited') return { ...all, scope };
   return { ...all, scope: undefined, may: (right) => isGranted(grants ?? [], right) };
 }
 
 /** Those whose rights a signed token has a part of. They may have lost some, or all, since it was issued. */
-function issuersOf({ name }: SignedToken, { tokens, acceptsCertificates }: HolderOptions): readonly Holder[] {
-  const entries = tokens().filter((entry) => entry.name === name);
-  const certificates = acceptsCertificates && name === certificateName ? [holderOfAll(name)] : [];
+function issuersOf({ issuerId }: SignedToken, { tokens, acceptsCertificates }: HolderOptions): readonly Holder[] {
+  const entries = tokens().filter((entry) => entry.id === issuerId);
+  const certificates = acceptsCertificates && issuerId === certificateHolder.id ? [certificateHolder] : [];
   return [...entries.map(holderOfEntry), ...certificates];
 }
 
 function holderOfSigned(
-  { name, grants, endsAtMs }: SignedToken,
+  { name, issuerId, keys, grants, endsAtMs }: SignedToken,
   issuers: readonly Holder[],
   nowMs: number,
 ): Holder | undefined {
   if (issuers.length === 0 || endsAtMs + rememberedMs <= nowMs) return undefined;
   const may = (right: Right): boolean => isGranted(grants, right) && issuers.some((issuer) => issuer.may(right));
-  return { name, scope: undefined, may, endsAtMs, hasEnded: endsAtMs <= nowMs };
+  return { name, id: issuerId, keys, scope: undefined, may, endsAtMs, hasEnded: endsAtMs <= nowMs };
 }
 
 /**
- * The key may have been replaced, or its node removed, or this node does not have the cluster map that names it yet. A new token
+ * A key may have been replaced, or its node removed, or this node does not have the cluster map that names it yet. A new token
  * mends that, so the client is told what it would be told at the end of the token.
  */
 function holderOfUnknown(token: string, { keys, clock }: SignedTokens): Holder | undefined {
   const endsAtMs = keys.endOfUnknown(token);
   if (endsAtMs === undefined || endsAtMs + rememberedMs <= clock.nowMs()) return undefined;
-  return { name: 'unknown', scope: undefined, may: () => false, endsAtMs, hasEnded: true };
+  return { name: 'unknown', id: 'unknown', keys: [], scope: undefined, may: () => false, endsAtMs, hasEnded: true };
 }
 
 /** Compares with every entry, so that the time it takes does not depend on which one matches. */

@@ -41,7 +41,7 @@ export function issueToken({ keys, clock }: SignedTokens, asker: Holder, wish: T
   if (!rights.every(asker.may)) throw new ServiceError('forbidden', 'you may not do all that these grants name');
   // The claims of a token have whole seconds.
   const endsAtMs = Math.floor(Math.min(asker.endsAtMs, clock.nowMs() + ttlSeconds * 1000) / 1000) * 1000;
-  const token = keys.sign({ name: asker.name, grants, endsAtMs });
+  const token = keys.sign({ name: asker.name, issuerId: asker.id, earlierKeys: asker.keys, grants, endsAtMs });
   if (token.length > signedTokenMaxLength)
     throw new ServiceError('tooLarge', `the token would have more than ${signedTokenMaxLength} characters: name less`, {
       field: 'grants',

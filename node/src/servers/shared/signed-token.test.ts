@@ -4,7 +4,12 @@ import { expect, test } from 'vitest';
 import { publicKeyText, readSignedToken, signToken } from './signed-token.ts';
 
 const { privateKey, publicKey } = generateKeyPairSync('ed25519');
-const claims = { name: 'Ann’s page', grants: ['watch code=hello', 'read stream=news.*'], endsAtMs: 1_800_000_000_000 };
+const claims = {
+  name: 'Ann’s page',
+  issuerId: 'line:a',
+  grants: ['watch code=hello', 'read stream=news.*'],
+  endsAtMs: 1_800_000_000_000,
+};
 const token = signToken(privateKey, claims);
 const knowsAll = () => true;
 
@@ -16,7 +21,8 @@ test('what was signed is read again', () => {
       { action: 'read', item: 'stream', value: 'news.*' },
     ],
     endsAtMs: 1_800_000_000_000,
-    key: publicKeyText(privateKey),
+    issuerId: 'line:a',
+    keys: [publicKeyText(privateKey)],
   });
 });
 
@@ -33,7 +39,7 @@ test('other programs can check the token', async () => {
 test('nothing else counts: other keys, other claims, other algorithms, other lengths', () => {
   const [header = '', payload = '', signature = ''] = token.split('.');
   const encode = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString('base64url');
-  const more = encode({ sub: 'Ann’s page', grants: ['write prefix='], exp: 1_800_000_000 });
+  const more = encode({ sub: 'Ann’s page', iss: 'line:a', via: [], grants: ['write prefix='], exp: 1_800_000_000 });
   const unsigned = encode({ alg: 'none', typ: 'JWT', kid: publicKeyText(publicKey) });
   const short = encode({ alg: 'EdDSA', typ: 'JWT', kid: 'AAAA' });
   expect(readSignedToken(token, () => false)).toBeUndefined();

@@ -25,15 +25,15 @@ export class TokenKeys {
     this.#known = new Set(publicKeys);
   }
 
-  /** Whether tokens of this key still count. */
-  isKnown(key: string): boolean {
-    return this.#known.has(key);
+  /** Whether a token that depends on these keys still counts. */
+  areKnown(keys: readonly string[]): boolean {
+    return keys.every((key) => this.#known.has(key));
   }
 
   /** @throws ServiceError unavailable while other nodes could not check the token */
   sign(claims: TokenClaims): string {
     this.#own ??= this.#openKey();
-    if (!this.isKnown(publicKeyText(this.#own)))
+    if (!this.#known.has(publicKeyText(this.#own)))
       throw new ServiceError(
         'unavailable',
         `the cluster map does not have the key of this node yet; signed tokens need level ${signedTokenLevel} of the cluster`,
@@ -43,12 +43,12 @@ export class TokenKeys {
 
   /** Returns undefined unless a node of this cluster has signed the token. It may have ended. */
   read(token: string): SignedToken | undefined {
-    return readSignedToken(token, (key) => this.isKnown(key));
+    return readSignedToken(token, (key) => this.#known.has(key));
   }
 
-  /** Returns when a token ends by its own words whose key is not known, or not any more. */
+  /** Returns when a token ends by its own words that has a key which is not known, or not any more. */
   endOfUnknown(token: string): number | undefined {
     const claimed = readUnverifiedToken(token);
-    return claimed === undefined || this.isKnown(claimed.key) ? undefined : claimed.endsAtMs;
+    return claimed === undefined || this.areKnown(claimed.keys) ? undefined : claimed.endsAtMs;
   }
 }

@@ -19,7 +19,7 @@ import { newWatchService } from '../../services/watch/watches.ts';
 import { noMetrics } from '../../telemetry/sink.ts';
 import { ApiServer } from '../http/api-server.ts';
 import type { LiveTarget } from '../http/watch-redirect.ts';
-import { newAuthenticator } from '../shared/auth.ts';
+import { namesOfLine, newAuthenticator } from '../shared/auth.ts';
 import type { TokenEntry } from '../shared/credentials.ts';
 import { parseGrants } from '../shared/grants.ts';
 import { publicKeyText } from '../shared/signed-token.ts';
@@ -40,14 +40,17 @@ const pageGrants =
 /** A token that is for its grants alone. */
 export function pageEntry(grants = pageGrants): TokenEntry {
   const hash = createHash('sha256').update(pageToken).digest();
-  return { scope: 'limited', hash, name: 'page', grants: parseGrants(grants) ?? [] };
+  return { scope: 'limited', hash, ...namesOfLine('page'), grants: parseGrants(grants) ?? [] };
 }
 
 export const testTokens: readonly TokenEntry[] = [
-  { scope: 'api', hash: createHash('sha256').update(apiToken).digest(), name: 'app' },
-  { scope: 'admin', hash: createHash('sha256').update(adminToken).digest(), name: 'root' },
+  { scope: 'api', hash: createHash('sha256').update(apiToken).digest(), ...namesOfLine('app') },
+  { scope: 'admin', hash: createHash('sha256').update(adminToken).digest(), ...namesOfLine('root') },
   pageEntry(),
 ];
+
+/** What a token says that was signed for the app. */
+export const forApp = { name: 'app', issuerId: namesOfLine('app').id } as const;
 
 /** Keys of a cluster with one node. */
 export function testKeys(): TokenKeys {

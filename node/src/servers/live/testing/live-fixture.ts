@@ -3,7 +3,7 @@ import { SystemRandom } from '../../../adapters/system/system-random.ts';
 import { LocalMetrics } from '../../../telemetry/local-metrics.ts';
 import { newAuthenticator } from '../../shared/auth.ts';
 import type { TokenEntry } from '../../shared/credentials.ts';
-import { apiToken, fakeServices, testTokens } from '../../testing/api-fixture.ts';
+import { apiToken, fakeServices, forApp, testTokens } from '../../testing/api-fixture.ts';
 import { LiveServer } from '../live-server.ts';
 import { tokenRoute } from '../token-route.ts';
 import { watchPath, watchRoute } from '../watch/watch-route.ts';
@@ -55,7 +55,7 @@ export async function startLive(options: LiveFixtureOptions = {}) {
     metrics,
     url,
     /** Returns a signed token for these grants. */
-    issue: (grants: readonly string[], endsAtMs: number) => signed.keys.sign({ name: 'app', grants, endsAtMs }),
+    issue: (grants: readonly string[], endsAtMs: number) => signed.keys.sign({ ...forApp, grants, endsAtMs }),
     ask: async (query: string, init: RequestInit = {}) =>
       fetch(`${url}?${query}`, { ...init, headers: { ...asApp, ...init.headers } }),
     watch: async (query: string, headers: Readonly<Record<string, string>> = {}) =>
