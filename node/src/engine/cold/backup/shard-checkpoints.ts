@@ -18,7 +18,8 @@ import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
 import { propose } from '../base/propose.ts';
 import { uploadRows } from '../object-store/upload-rows.ts';
-import { changedRows, generationRowsNow } from './checkpoint-rows.ts';
+import { changedRows } from './changed-rows.ts';
+import { generationRowsNow } from './checkpoint-rows.ts';
 import { getDocument, listSequence, putDocument } from './documents.ts';
 import { placeOf } from './led-shard.ts';
 import type { LedShard } from './led-shard.ts';
@@ -145,9 +146,9 @@ export class ShardCheckpoints {
     const key = { shard: scope.shard, replicaId: replica };
     const touched = await touchedRows(reader, key, { after, index }, yieldThread);
     if (touched === undefined) return undefined;
-    const rows = await changedRows(snapshot, touched, yieldThread);
+    const rows = changedRows(snapshot, touched);
     const generation = generations[0]?.id ?? 0;
-    const part = await this.#upload(snapshot, { kind: 'changes', after, generation }, [rows]);
+    const part = await this.#upload(snapshot, { kind: 'changes', after, generation }, rows);
     return part === undefined ? [] : [part];
   }
 
@@ -157,7 +158,7 @@ export class ShardCheckpoints {
     part: Pick<CheckpointPart, 'kind' | 'after' | 'generation'>,
     pages: Iterable<readonly ChunkRow[]>,
   ): Promise<CheckpointPart | undefined> {
-    const rows = nonEmpty(pages);
+    const rows = await nonEmpty(pages, this.#context.yieldThread);
     if (rows === undefined) return undefined;
     const context = this.#context;
     const { clusterId, scope, node, term } = this.#led;
@@ -213,10 +214,14 @@ export class ShardCheckpoints {
 }
 
 /** Returns the same pages, or undefined when they have no rows. */
-function nonEmpty<T>(pages: Iterable<readonly T[]>): Iterable<readonly T[]> | undefined {
+async function nonEmpty<T>(
+  pages: Iterable<readonly T[]>,
+  yieldThread: () => Promise<void>,
+): Promise<Iterable<readonly T[]> | undefined> {
   const iterator = pages[Symbol.iterator]();
   for (let next = iterator.next(); next.done !== true; next = iterator.next()) {
     if (next.value.length > 0) return chained(next.value, { [Symbol.iterator]: () => iterator });
+    await yieldThread();
   }
   return undefined;
 }

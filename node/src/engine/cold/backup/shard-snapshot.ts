@@ -7,6 +7,7 @@ import { decodeShardState } from '../../../core/statemachine/state/shard-state.t
 import type { ShardState } from '../../../core/statemachine/state/shard-state.ts';
 import type { StateReader, StateRow, StateScanOptions } from '../../../core/statemachine/state/state-reader.ts';
 import type { Cursor, KvReader } from '../../../ports/kv-engine.ts';
+import { RisingReader } from './rising-reader.ts';
 
 /** The range of all rows of the column, since no key begins with 0xff. */
 const everything = { gte: Uint8Array.of(0), lt: Uint8Array.of(0xff) };
@@ -46,24 +47,16 @@ export class ShardSnapshot implements StateReader {
     return rowAt(this.#cursor, key);
   }
 
-  /**
-   * Reads keys in sorted order and does not seek when the next row is already known. After the rows of a generation
-   * there may be many swept rows, and a cursor that seeks into them has to pass them one by one.
-   */
   getMany(keys: readonly Uint8Array[]): readonly (Uint8Array | undefined)[] {
     const values: (Uint8Array | undefined)[] = keys.map(() => undefined);
     const sorted = keys.map((key, place) => ({ key, place })).sort((a, b) => compareBytes(a.key, b.key));
-    let next: StateRow | undefined;
-    let isAtEnd = false;
-    for (const { key, place } of sorted) {
-      if (!isAtEnd && (next === undefined || compareBytes(next.key, key) < 0)) {
-        this.#cursor.seek(key);
-        next = this.#cursor.next(1)[0];
-        isAtEnd = next === undefined;
-      }
-      if (next !== undefined && equalBytes(next.key, key)) values[place] = next.value;
-    }
+    const reader = this.risingReader();
+    for (const { key, place } of sorted) values[place] = reader.get(key);
     return values;
+  }
+
+  risingReader(): RisingReader {
+    return new RisingReader(this.#cursor);
   }
 
   /** Supports forward scans only. */

@@ -61,12 +61,12 @@ class TouchedSet implements TouchedRows {
 
   addAll(commands: readonly Command[]): void {
     for (const command of commands) {
-      // A copy, so that the buffer of the entry can be freed.
+      // Copies, so that the entry can be freed. It may be a Buffer, whose `slice` makes none.
       for (const point of specOf(command).rows(command))
-        this.#points.set(pointId(point), { ...point, suffix: point.suffix.slice() });
+        this.#points.set(pointId(point), { ...point, suffix: new Uint8Array(point.suffix) });
       for (const { name, count } of specOf(command).appends?.(command) ?? [])
         this.appended.set(name, (this.appended.get(name) ?? 0) + count);
-      if ('dedup' in command) this.#dedupKeys.set(latin1(command.dedup.key), command.dedup.key.slice());
+      if ('dedup' in command) this.#dedupKeys.set(latin1(command.dedup.key), new Uint8Array(command.dedup.key));
     }
   }
 }

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads the rows that may have changed since the last checkpoint, in the order of their keys and in bounded memory.
+import { compareBytes } from '@shortlink/common/bytes.ts';
+import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
+import type { PointRow } from '../../../core/statemachine/rows/keys.ts';
+import { idempotencyKey, keySuffix, namespaces } from '../../../core/statemachine/rows/keys.ts';
+import { decodeKvValue, encodeKvValue } from '../../../core/statemachine/rows/kv-row.ts';
+import { decodeStreamHead } from '../../../core/statemachine/rows/stream-head.ts';
+import { streamBatchKey, streamHeadKey } from '../../../core/statemachine/rows/stream-keys.ts';
+import { cursorPageBytes } from '../../../ports/kv-engine.ts';
+import { chunkKey } from './checkpoint-rows.ts';
+import { HotRowReader } from './hot-row-reader.ts';
+import type { ShardSnapshot } from './shard-snapshot.ts';
+import type { TouchedRows } from './touched-rows.ts';
+
+/** A chunk key that was looked up. It has no value when the checkpoint needs no row for it. */
+interface Lookup {
+  readonly key: Uint8Array;
+  readonly value: Uint8Array | undefined;
+}
+
+/** Keys that are looked up for one page, after which other work gets the thread. */
+const pageLookups = 4096;
+
+/** Returns the current rows of the keys that some entries may have changed, sorted by key. Pages may be empty. */
+export function* changedRows(snapshot: ShardSnapshot, touched: TouchedRows): Generator<readonly ChunkRow[]> {
+  let page: ChunkRow[] = [];
+  let [lookups, bytes] = [0, 0];
+  for (const { key, value } of lookUp(snapshot, touched)) {
+    if (value !== undefined) page.push({ key, value });
+    bytes += value?.length ?? 0;
+    if (++lookups < pageLookups && bytes < cursorPageBytes) continue;
+    yield page;
+    [page, lookups, bytes] = [[], 0, 0];
+  }
+  yield page;
+}
+
+function* lookUp(snapshot: ShardSnapshot, { dedupKeys, points, appended }: TouchedRows): Generator<Lookup> {
+  yield* idempotencyRecords(snapshot, dedupKeys);
+  yield* pointRows(snapshot, namespaces.link, points);
+  yield* pointRows(snapshot, namespaces.kv, points);
+  yield* united(pointRows(snapshot, namespaces.stream, points), appendedBatches(snapshot, appended));
+}
+
+function* idempotencyRecords(snapshot: ShardSnapshot, dedupKeys: readonly Uint8Array[]): Generator<Lookup> {
+  const reader = snapshot.risingReader();
+  const sorted = dedupKeys.toSorted(compareBytes);
+  for (const epoch of snapshot.state.idempotencyEpochs.toReversed()) {
+    for (const dedupKey of sorted) {
+      const key = idempotencyKey(snapshot.scope, epoch, dedupKey);
+      yield { key: chunkKey(namespaces.idempotency, keySuffix(key)), value: reader.get(key) };
+    }
+  }
+}
+
+/** Looks up the newest hot row of each key. There is none when the generation of the row has retired, so that a chunk has it. */
+function* pointRows(
+  snapshot: ShardSnapshot,
+  namespace: PointRow['namespace'],
+  points: readonly PointRow[],
+): Generator<Lookup> {
+  const { chunkSetVersion, revision } = snapshot.state;
+  // A shard without chunks keeps no tombstones, but an earlier part may still have the key. So the checkpoint gets one.
+  const gone =
+    namespace === namespaces.link || chunkSetVersion > 0
+      ? undefined
+      : encodeKvValue({ value: undefined, createRevision: revision, revision, version: 0 });
+  const reader = new HotRowReader(snapshot, namespace);
+  const suffixes = points.filter((point) => point.namespace === namespace).map(({ suffix }) => suffix);
+  for (const suffix of suffixes.sort(compareBytes))
+    yield { key: chunkKey(namespace, suffix), value: reader.get(suffix) ?? gone };
+}
+
+/** Returns the last messages of streams. Their numbers are not in the log, so they are found from the end. */
+function* appendedBatches(snapshot: ShardSnapshot, appended: TouchedRows['appended']): Generator<Lookup> {
+  const streams = [...appended].map(([name, count]) => ({ name, count, headKey: streamHeadKey(name) }));
+  const reader = new HotRowReader(snapshot, namespaces.stream);
+  for (const { name, count, headKey } of streams.sort((a, b) => compareBytes(a.headKey, b.headKey))) {
+    const row = reader.get(headKey);
+    const head = row && decodeKvValue(row).value;
+    if (head === undefined) continue;
+    const gte = streamBatchKey(name, Math.max(0, decodeStreamHead(head).next - count));
+    const lt = streamBatchKey(name, Number.MAX_SAFE_INTEGER);
+    for (const { key, value } of reader.range({ gte, lt }, count))
+      yield { key: chunkKey(namespaces.stream, key), value };
+  }
+}
+
+/** Merges two sorted sequences. A batch whose message was deleted may be in both, with the same value. */
+function* united(left: Iterator<Lookup, void>, right: Iterable<Lookup>): Generator<Lookup> {
+  let next = left.next();
+  for (const lookup of right) {
+    for (; next.done !== true && compareBytes(next.value.key, lookup.key) <= 0; next = left.next()) {
+      if (compareBytes(next.value.key, lookup.key) < 0) yield next.value;
+    }
+    yield lookup;
+  }
+  for (; next.done !== true; next = left.next()) yield next.value;
+}
