@@ -3,18 +3,18 @@
 import { ServerInterceptingCall } from '@grpc/grpc-js';
 import type { Metadata, ServerInterceptingCallInterface, ServerInterceptor } from '@grpc/grpc-js';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { anonymousName, recheckMs } from '../shared/auth.ts';
+import type { Caller } from '../../services/shared/dependencies.ts';
+import { anonymousCaller, recheckMs } from '../shared/auth.ts';
 import type { Authenticator } from '../shared/auth.ts';
 import type { Credentials, Scope } from '../shared/credentials.ts';
 import { asPublicError, statusOf } from './grpc-errors.ts';
 import { methodRights } from './method-rights.ts';
 
-/** Names of the tokens of open calls. */
-const actors = new WeakMap<Metadata, string>();
+/** The clients of open calls. */
+const actors = new WeakMap<Metadata, Caller>();
 
-/** Returns the name of the client's token. */
-export function actorOf({ metadata }: { readonly metadata: Metadata }): string {
-  return actors.get(metadata) ?? anonymousName;
+export function actorOf({ metadata }: { readonly metadata: Metadata }): Caller {
+  return actors.get(metadata) ?? anonymousCaller;
 }
 
 /**
@@ -78,8 +78,8 @@ export function credentialsOfCall(
 }
 
 class CallGuard {
-  /** Name of the token; known once it was not refused. */
-  actor: string = anonymousName;
+  /** Known once it was not refused. */
+  actor: Caller = anonymousCaller;
   credentials: Credentials = { authorization: undefined, hasClientCertificate: false };
   /** The only request of the call, or its first part; undefined before it has come, and where there are many. */
   request: Uint8Array | undefined;
@@ -103,7 +103,7 @@ class CallGuard {
     this.#isLimited = full.kind === 'forbidden';
     const result = this.#isLimited ? this.#authenticator.authorize(this.credentials, []) : full;
     if (result.kind !== 'granted') return noToken();
-    this.actor = result.name;
+    this.actor = result.actor;
     if (this.#isLimited && this.#rightsFor === undefined)
       return new ServiceError('forbidden', `a token of scope ${this.#scope} is needed`);
     return this.request === undefined ? undefined : this.refusalOfRequest(this.request);

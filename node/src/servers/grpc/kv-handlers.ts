@@ -28,6 +28,7 @@ import type {
 } from '@shortlink/proto/kv.ts';
 import type { KvService } from '../../services/kv/kv.ts';
 import type { KvWriteRequest, KvWritten } from '../../services/kv/write-many.ts';
+import type { Caller } from '../../services/shared/dependencies.ts';
 import type { GrpcContext } from './call-context.ts';
 import { errorMessage } from './grpc-errors.ts';
 import { pipelined, settle } from './pipeline.ts';
@@ -103,15 +104,15 @@ function kvCalls(kv: KvService) {
         shardRevision: BigInt(shardRevision),
       });
     },
-    put: async (request: PutRequest, timeoutMs: number, actor: string) => {
+    put: async (request: PutRequest, timeoutMs: number, actor: Caller) => {
       const { idempotencyKey, ...put } = putRequestOf(request);
       return putResponse(await kv.put(put, { timeoutMs, actor, idempotencyKey }));
     },
-    delete: async (request: DeleteRequest, timeoutMs: number, actor: string) => {
+    delete: async (request: DeleteRequest, timeoutMs: number, actor: Caller) => {
       const { key, ...conditions } = deleteRequestOf(request);
       return deleteResponse(await kv.delete(key, { timeoutMs, actor, ...conditions }));
     },
-    batch: async ({ operations, idempotencyKey }: BatchRequest, timeoutMs: number, actor: string) => {
+    batch: async ({ operations, idempotencyKey }: BatchRequest, timeoutMs: number, actor: Caller) => {
       const plain = operations.map(({ key, value, ifRevision }, i) => {
         return { key, value, ifRevision: numberOf(ifRevision, `operations[${i}].if_revision`) };
       });

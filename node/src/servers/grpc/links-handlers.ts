@@ -31,6 +31,7 @@ import type { Link } from '../../core/statemachine/rows/link-in-answers.ts';
 import { pageMaxBytes } from '../../services/links/answer-size.ts';
 import type { LinksService } from '../../services/links/links.ts';
 import type { CreateOutcome, CreateRequest } from '../../services/links/propose-links.ts';
+import type { Caller } from '../../services/shared/dependencies.ts';
 import type { GrpcContext } from './call-context.ts';
 import { errorMessage } from './grpc-errors.ts';
 import { encodeLinkAnswer, encodeLinkResult } from './link-answer.ts';
@@ -133,7 +134,7 @@ type LinksCalls = ReturnType<typeof linksCalls>;
 
 function linksCalls(links: LinksService) {
   return {
-    create: async ({ link, idempotencyKey }: CreateLinkRequest, timeoutMs: number, actor: string) => {
+    create: async ({ link, idempotencyKey }: CreateLinkRequest, timeoutMs: number, actor: Caller) => {
       const created = await links.create(newLinkOf(link, 'link'), {
         timeoutMs,
         actor,
@@ -141,7 +142,7 @@ function linksCalls(links: LinksService) {
       });
       return create(CreateLinkResponseSchema, { link: linkMessage(created) });
     },
-    batchCreate: async (request: BatchCreateLinksRequest, timeoutMs: number, actor: string) => {
+    batchCreate: async (request: BatchCreateLinksRequest, timeoutMs: number, actor: Caller) => {
       const rows = request.links.map((link, i) => newLinkOf(link, `links[${i}]`));
       const options = { timeoutMs, actor, idempotencyKey: textOf(request.idempotencyKey) };
       return links.createBatch(rows, options);
@@ -150,12 +151,12 @@ function linksCalls(links: LinksService) {
       const { value: link, ageField } = await readLink(links, request, timeoutMs);
       return create(GetLinkResponseSchema, { link: linkMessage(link), ...ageField });
     },
-    update: async (request: UpdateLinkRequest, timeoutMs: number, actor: string) => {
+    update: async (request: UpdateLinkRequest, timeoutMs: number, actor: Caller) => {
       const options = { timeoutMs, actor, idempotencyKey: textOf(request.idempotencyKey) };
       const link = await links.update(request.code, changesOf(request), options);
       return create(UpdateLinkResponseSchema, { link: linkMessage(link) });
     },
-    delete: async ({ code, ifRevision, idempotencyKey }: DeleteLinkRequest, timeoutMs: number, actor: string) => {
+    delete: async ({ code, ifRevision, idempotencyKey }: DeleteLinkRequest, timeoutMs: number, actor: Caller) => {
       const options = {
         timeoutMs,
         actor,

@@ -2,6 +2,7 @@
 // Answers many requests on one gRPC stream, and stops reading it while too many of them wait.
 import type { handleBidiStreamingCall, ServerDuplexStream } from '@grpc/grpc-js';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import type { Caller } from '../../services/shared/dependencies.ts';
 import { actorOf } from './authorization.ts';
 import { countAnswer, publicError, timeLeftMs } from './call-context.ts';
 import type { GrpcContext, OpenStream } from './call-context.ts';
@@ -22,8 +23,7 @@ export interface Exchange<Outcome> {
   /** Whether the client has cancelled the stream, so that the work need not be started. */
   readonly isCancelled: boolean;
   readonly timeoutMs: number;
-  /** Name of the client's token. */
-  readonly actor: string;
+  readonly actor: Caller;
   succeed(outcome: Outcome): void;
   fail(error: unknown): void;
 }
@@ -56,7 +56,7 @@ const guessShare = 1 / 8;
 const resumeShare = 0.75;
 
 class PipelineStream<Request extends { readonly requestId: bigint }, Outcome> implements OpenStream {
-  readonly actor: string;
+  readonly actor: Caller;
   readonly #context: GrpcContext;
   readonly #call: ServerDuplexStream<Buffer, Buffer>;
   readonly #method: PipelineMethod<Request, Outcome>;
@@ -227,7 +227,7 @@ class OpenExchange<Request extends { readonly requestId: bigint }, Outcome> impl
     return this.#stream.isClosed;
   }
 
-  get actor(): string {
+  get actor(): Caller {
     return this.#stream.actor;
   }
 

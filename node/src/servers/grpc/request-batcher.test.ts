@@ -4,6 +4,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, test } from 'vitest';
 import type { Link } from '../../core/statemachine/rows/link-in-answers.ts';
 import type { CreateMany, CreateOutcome, CreateRequest } from '../../services/links/propose-links.ts';
+import type { Caller } from '../../services/shared/dependencies.ts';
 import type { Exchange } from './pipeline.ts';
 import { RequestBatcher } from './request-batcher.ts';
 
@@ -23,12 +24,12 @@ const create = { link: { url: link.url }, idempotencyKey: 'k' };
 class FakeExchange implements Exchange<string> {
   isCancelled = false;
   readonly timeoutMs: number;
-  readonly actor: string;
+  readonly actor: Caller;
   readonly ends: unknown[] = [];
 
-  constructor(timeoutMs = 1000, actor = 'app') {
+  constructor(timeoutMs = 1000, name = 'app') {
     this.timeoutMs = timeoutMs;
-    this.actor = actor;
+    this.actor = { name };
   }
 
   succeed(outcome: string): void {

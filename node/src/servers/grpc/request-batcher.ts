@@ -46,8 +46,10 @@ export class RequestBatcher<Request, Success extends Done, Outcome> {
     this.#waiting = [];
     if (rows.length === 0) return;
     // The log names an actor once for neighbours. Those of one stream keep their order.
-    if (rows.some(({ exchange }) => exchange.actor !== rows[0]?.exchange.actor))
-      rows.sort((a, b) => (a.exchange.actor < b.exchange.actor ? -1 : Number(a.exchange.actor > b.exchange.actor)));
+    if (rows.some(({ exchange }) => exchange.actor.name !== rows[0]?.exchange.actor.name))
+      rows.sort(({ exchange: { actor: a } }, { exchange: { actor: b } }) =>
+        a.name < b.name ? -1 : Number(a.name > b.name),
+      );
     // The longest deadline counts, so that a short one does not fail the others. gRPC ends each call at its own
     // deadline.
     let timeoutMs = 0;

@@ -15,7 +15,7 @@ import {
   TrimResponseSchema,
 } from '@shortlink/proto/streams.ts';
 import type { AppendRequest, AppendResponse, ProduceRequest, ProduceResponse } from '@shortlink/proto/streams.ts';
-import type { WriteOptions } from '../../services/shared/dependencies.ts';
+import type { Caller, WriteOptions } from '../../services/shared/dependencies.ts';
 import type { LargeMessages } from '../../services/streams/large/large-messages.ts';
 import { written } from '../../services/streams/stream-errors.ts';
 import { readNews } from '../../services/streams/stream-news.ts';
@@ -53,7 +53,7 @@ export function streamsHandlers(
 ): RawHandlers<typeof StreamsContract> {
   const { method } = StreamsContract;
   const uses = new StreamUses(streams, context.clock);
-  const append = async (request: AppendRequest, timeoutMs: number, actor: string): Promise<AppendResponse> => {
+  const append = async (request: AppendRequest, timeoutMs: number, actor: Caller): Promise<AppendResponse> => {
     const options = { timeoutMs, actor, idempotencyKey: textOf(request.idempotencyKey) };
     return appendResponse(await streams.append(request.stream, appendOf(request), options));
   };

@@ -2,6 +2,7 @@
 // Runs gRPC calls that have one request, within their deadline.
 import type { DescMessage, MessageShape } from '@bufbuild/protobuf';
 import type { handleServerStreamingCall, handleUnaryCall, ServerWritableStream } from '@grpc/grpc-js';
+import type { Caller } from '../../services/shared/dependencies.ts';
 import { withDeadline } from '../shared/deadline.ts';
 import { actorOf } from './authorization.ts';
 import { countAnswer, publicError, timeLeftMs } from './call-context.ts';
@@ -16,12 +17,12 @@ interface Method<I extends DescMessage, O extends DescMessage> {
 
 /**
  * Makes the handler of a call with one answer. Does not start `run` for a call that was cancelled or whose deadline has
- * passed. `actor` is the name of the client's token, which every write needs.
+ * passed. `actor` is the client, which every write needs.
  */
 export function unary<I extends DescMessage, O extends DescMessage>(
   context: GrpcContext,
   { input, output }: Method<I, O>,
-  run: (request: MessageShape<I>, timeoutMs: number, actor: string) => Promise<MessageShape<O>>,
+  run: (request: MessageShape<I>, timeoutMs: number, actor: Caller) => Promise<MessageShape<O>>,
 ): handleUnaryCall<Buffer, Buffer> {
   return encodedUnary(context, input, async (...asked) => encodeMessage(output, await run(...asked)));
 }
@@ -30,7 +31,7 @@ export function unary<I extends DescMessage, O extends DescMessage>(
 export function encodedUnary<I extends DescMessage>(
   context: GrpcContext,
   input: I,
-  run: (request: MessageShape<I>, timeoutMs: number, actor: string) => Promise<Buffer>,
+  run: (request: MessageShape<I>, timeoutMs: number, actor: Caller) => Promise<Buffer>,
 ): handleUnaryCall<Buffer, Buffer> {
   return (call, done) => {
     if (call.cancelled) return;

@@ -3,27 +3,28 @@
 import type { IncomingMessage } from 'node:http';
 import { TLSSocket } from 'node:tls';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import type { Caller } from '../../services/shared/dependencies.ts';
 import type { Authenticator } from '../shared/auth.ts';
 import { isFromOtherHost } from '../shared/cors.ts';
 import type { Credentials } from '../shared/credentials.ts';
 import type { Route, UnnamedRequest } from './route.ts';
 
-/** Returns the name of the client's token; undefined where none is needed. @throws ServiceError unauthenticated or forbidden */
+/** Returns the client; undefined where no token is needed. @throws ServiceError unauthenticated or forbidden */
 export async function authorize(
   authenticator: Authenticator,
   { scope, rights }: Pick<Route, 'scope' | 'rights'>,
   request: UnnamedRequest,
-): Promise<string | undefined> {
+): Promise<Caller | undefined> {
   if (scope === undefined || scope === 'any') return undefined;
   const result = authenticator.authenticate(request.credentials, scope);
-  if (result.kind === 'granted') return result.name;
+  if (result.kind === 'granted') return result.actor;
   if (result.kind === 'unauthenticated')
     throw new ServiceError('unauthenticated', 'send Authorization: Bearer and a valid token');
   if (rights === undefined) throw new ServiceError('forbidden', `a token of scope ${scope} is needed`);
   const wanted = await rights(request);
   const limited = wanted === undefined ? undefined : authenticator.authorize(request.credentials, wanted);
   if (limited?.kind !== 'granted') throw new ServiceError('forbidden', 'the token is not for this');
-  return limited.name;
+  return limited.actor;
 }
 
 /** `allowsPages`: CORS may let a page of another host send this request. */

@@ -2,6 +2,7 @@
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ErrorKind } from '@shortlink/common/errors.ts';
 import type { Consistency, ReadOptions } from '../../ports/shards.ts';
+import type { Caller } from '../../services/shared/dependencies.ts';
 import type { Credentials, Scope } from '../shared/credentials.ts';
 import type { Rights } from '../shared/grants.ts';
 import { readWithAge } from '../shared/read-with-age.ts';
@@ -21,8 +22,8 @@ export interface ApiRequest {
   /** Parses the JSON body. @throws ServiceError malformed or tooLarge, HttpError unsupportedMediaType */
   json(): Promise<unknown>;
   readonly timeoutMs: number;
-  /** Name of the client's token; undefined where none is needed. */
-  readonly actor: string | undefined;
+  /** Undefined where no token is needed. */
+  readonly actor: Caller | undefined;
   readonly credentials: Credentials;
   readonly isTls: boolean;
 }

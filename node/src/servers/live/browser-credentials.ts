@@ -2,6 +2,7 @@
 // Finds the tokens of a request to the listener `live`: browsers cannot give an `EventSource` a header.
 import type { IncomingMessage } from 'node:http';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import type { Caller } from '../../services/shared/dependencies.ts';
 import { credentialsOf } from '../http/authorize.ts';
 import type { Authenticator } from '../shared/auth.ts';
 import { mayUseCookies } from '../shared/cors.ts';
@@ -27,15 +28,15 @@ export function browserCredentials(
   return given.map((token) => credentialsOf(message, `Bearer ${token}`));
 }
 
-/** Returns the name of the token that is for all of this. @throws ServiceError when none is */
+/** Returns the client by the token that is for all of this. @throws ServiceError when none is */
 export function checkAny(
   authenticator: Authenticator,
   credentials: readonly Credentials[],
   wanted: readonly Right[],
-): string {
+): Caller {
   const results = credentials.map((one) => authenticator.authorize(one, wanted));
   const granted = results.find(({ kind }) => kind === 'granted');
-  if (granted?.kind === 'granted') return granted.name;
+  if (granted?.kind === 'granted') return granted.actor;
   if (results.some((result) => result.kind === 'unauthenticated' && result.hasEnded === true))
     throw new EndedToken('unauthenticated', 'the token has ended');
   if (results.some(({ kind }) => kind === 'forbidden'))

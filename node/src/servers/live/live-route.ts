@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { Caller } from '../../services/shared/dependencies.ts';
 import type { Right } from '../shared/grants.ts';
 
 /** A request whose client has a token that counts. */
@@ -10,8 +11,8 @@ export interface LiveRequest {
   readonly path: string;
   /** The same, without the question mark. */
   readonly query: string;
-  /** To be called before anything is looked up. Returns the name of the token. @throws ServiceError forbidden when the client may not do all of this */
-  readonly demand: (...rights: readonly Right[]) => string;
+  /** To be called before anything is looked up. Returns the client. @throws ServiceError forbidden when the client may not do all of this */
+  readonly demand: (...rights: readonly Right[]) => Caller;
   /** Returns whether the client may still do what was demanded: a token can be taken back while an answer goes on. */
   readonly isAllowed: () => boolean;
 }

@@ -4,6 +4,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { SecureContextOptions, TlsOptions } from 'node:tls';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { HostPort } from '@shortlink/common/host-port.ts';
+import type { Caller } from '../../services/shared/dependencies.ts';
 import { HttpError, problemAnswer } from '../http/error-body.ts';
 import type { Authenticator } from '../shared/auth.ts';
 import { corsHeaders, originsWithoutTokens, preflightHeaders } from '../shared/cors.ts';
@@ -112,8 +113,8 @@ export class LiveServer {
     const { authenticator, origins } = this.#options;
     const credentials = browserCredentials(message, query, origins);
     const wanted: Right[] = [];
-    const check = (): string => checkAny(authenticator, credentials, wanted);
-    const demand = (...rights: readonly Right[]): string => {
+    const check = (): Caller => checkAny(authenticator, credentials, wanted);
+    const demand = (...rights: readonly Right[]): Caller => {
       wanted.push(...rights);
       return check();
     };

@@ -2,6 +2,7 @@
 // Decides whether a token or a client certificate permits a request to the APIs.
 import { createHash } from 'node:crypto';
 import { limits } from '@shortlink/common/limits.ts';
+import type { Caller } from '../../services/shared/dependencies.ts';
 import { scopes } from './credentials.ts';
 import type { Credentials, Scope, TokenEntry } from './credentials.ts';
 import { parseGrants } from './grants.ts';
@@ -10,7 +11,7 @@ import { holderOfAll, newHolders } from './holders.ts';
 import type { Holder, SignedTokens } from './holders.ts';
 
 export type AuthResult =
-  | { readonly kind: 'granted'; readonly name: string }
+  | { readonly kind: 'granted'; readonly actor: Caller }
   /** `hasEnded`: the token was good, and a new one mends it. */
   | { readonly kind: 'unauthenticated'; readonly hasEnded?: true }
   | { readonly kind: 'forbidden' };
@@ -30,8 +31,8 @@ const idBytes = 16;
 
 /** How often somebody looks whether a right still counts that goes on. With the second that a changed file may take, it ends within 5 s. */
 export const recheckMs = 2000;
-/** Name of every client where no authentication is configured. */
-export const anonymousName = 'anonymous';
+/** Every client where no authentication is configured. */
+export const anonymousCaller: Caller = { name: 'anonymous' };
 
 /**
  * Reads a tokens file: one `scope sha256hex name` a line, and with the scope `limited` also `| grants`. `#` starts a comment.
@@ -88,6 +89,11 @@ export function parseAdminToken(text: string): TokenEntry {
   return { scope: 'admin', hash: createHash('sha256').update(token).digest(), name: 'admin token', id: 'admin-token' };
 }
 
+/** Who has only grants must neither learn of the idempotency keys of others nor use them up. */
+function callerOf({ name, id, scope }: Holder): Caller {
+  return { name, keySpace: scope === undefined ? id : undefined };
+}
+
 function isScope(text: string | undefined): text is Scope {
   return scopes.some((scope) => scope === text);
 }
@@ -102,8 +108,8 @@ export function newAuthenticator(
   signed?: SignedTokens,
 ): Authenticator {
   if (tokens === undefined && !acceptsCertificates) {
-    const anonymous = { kind: 'granted', name: anonymousName } as const;
-    const holder = holderOfAll({ name: anonymousName, id: 'anonymous' });
+    const anonymous = { kind: 'granted', actor: anonymousCaller } as const;
+    const holder = holderOfAll({ name: anonymousCaller.name, id: 'anonymous' });
     return {
       isConfigured: false,
       authenticate: () => anonymous,
@@ -116,7 +122,7 @@ export function newAuthenticator(
     const holder = holderOf(credentials);
     if (holder === undefined) return { kind: 'unauthenticated' };
     if (holder.hasEnded) return { kind: 'unauthenticated', hasEnded: true };
-    return isEnough(holder) ? { kind: 'granted', name: holder.name } : { kind: 'forbidden' };
+    return isEnough(holder) ? { kind: 'granted', actor: callerOf(holder) } : { kind: 'forbidden' };
   };
   return {
     isConfigured: true,

@@ -33,7 +33,7 @@ const shape: Right = { action: 'read', item: 'key', value: 'shape' };
 test('a signed token has its grants, the name of its issuer, and no scope', () => {
   const { issue, ask, authenticator, of } = fixture();
   const { token } = issue('a', ['read prefix=colour/']);
-  expect(ask(token, colour)).toEqual({ kind: 'granted', name: 'shop' });
+  expect(ask(token, colour)).toMatchObject({ kind: 'granted', actor: { name: 'shop' } });
   expect(ask(token, shape)).toEqual({ kind: 'forbidden' });
   expect(authenticator.authenticate(of(token), 'api')).toEqual({ kind: 'forbidden' });
 });

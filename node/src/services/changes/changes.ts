@@ -16,6 +16,7 @@ import { checkNewLink, createLinkCommand } from '../links/new-links.ts';
 import type { CreateContext } from '../links/new-links.ts';
 import type { MutationOptions, ServiceDependencies } from '../shared/dependencies.ts';
 import { requestDedup, requestKey } from '../shared/idempotency-keys.ts';
+import type { Keyed } from '../shared/idempotency-keys.ts';
 import { proposeCommand } from '../shared/propose-command.ts';
 import { failureOf } from '../shared/result-errors.ts';
 import { refusalOf } from '../streams/stream-errors.ts';
@@ -63,7 +64,7 @@ export function newChangeService(dependencies: ServiceDependencies, policy: Link
   return {
     change: async (parts, options) => {
       await demandStreamLevel(dependencies, options);
-      const command = commandOf(context, parts, options.idempotencyKey);
+      const command = commandOf(context, parts, options);
       const result = await proposeCommand(dependencies.shards, command, options);
       if (result.kind === 'atomicChangeRefused') throw errorOfPart(result.part, failureOfPart(result.reason));
       if (result.kind !== 'atomicChange') throw failureOf(result);
@@ -72,7 +73,7 @@ export function newChangeService(dependencies: ServiceDependencies, policy: Link
   };
 }
 
-function commandOf(context: CreateContext, asked: readonly Change[], idempotencyKey: string | undefined): AtomicChange {
+function commandOf(context: CreateContext, asked: readonly Change[], keyed: Keyed): AtomicChange {
   const max = limits.changeMaxParts;
   if (asked.length === 0 || asked.length > max)
     throw new ServiceError('invalid', `a change has 1 to ${max} parts, not ${asked.length}`, { field: 'parts' });
@@ -92,7 +93,7 @@ function commandOf(context: CreateContext, asked: readonly Change[], idempotency
       throw error instanceof ServiceError ? errorOfPart(place, error) : error;
     }
   }
-  const dedup = requestDedup(context, idempotencyKey, canonical.finish());
+  const dedup = requestDedup(context, keyed, canonical.finish());
   const command = { type: 'atomicChange', dedup, parts } as const;
   if (encodeCommand(command).length > limits.proposalMaxBytes / 2)
     throw new ServiceError('tooLarge', `a change has at most ${limits.proposalMaxBytes / 2} bytes`);

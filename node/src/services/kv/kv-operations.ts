@@ -8,18 +8,19 @@ import type { KvOperation } from '../../core/statemachine/commands/kv/kv-batch.t
 import { checkRevision } from '../shared/check-revision.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
 import { requestDedup, writeOptionalBytes, writeOptionalNumber } from '../shared/idempotency-keys.ts';
+import type { Keyed } from '../shared/idempotency-keys.ts';
 
 export function dedupOf(
   dependencies: ServiceDependencies,
   type: 'kvPut' | 'kvDelete' | 'kvBatch' | 'kvWrites',
   operations: readonly KvOperation[],
-  idempotencyKey: string | undefined,
+  keyed: Keyed | undefined,
 ): Dedup {
   const canonical = new ByteWriter().text(type).varint(operations.length);
   for (const { key, value, ifRevision } of operations) {
     writeOptionalNumber(writeOptionalBytes(canonical.bytes(key), value), ifRevision);
   }
-  return requestDedup(dependencies, idempotencyKey, canonical.finish());
+  return requestDedup(dependencies, keyed, canonical.finish());
 }
 
 /** `path` begins the names of fields in the error. @throws ServiceError */

@@ -65,7 +65,7 @@ export function newKvService(dependencies: ServiceDependencies): KvService {
     writeMany,
     batch: async (operations, options) => {
       checkBatch(dependencies, operations);
-      const dedup = dedupOf(dependencies, 'kvBatch', operations, options.idempotencyKey);
+      const dedup = dedupOf(dependencies, 'kvBatch', operations, options);
       const result = await proposeCommand(shards, { type: 'kvBatch', dedup, operations }, options);
       if (result.kind !== 'kvBatch') throw failureOf(result);
       return result.revision;

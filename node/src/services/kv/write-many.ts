@@ -11,7 +11,7 @@ import { actorsOf } from '../../core/statemachine/commands/base/actors.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
 import type { CommandResult } from '../../core/statemachine/results/command-result.ts';
 import type { CallOptions } from '../../ports/shards.ts';
-import type { ServiceDependencies } from '../shared/dependencies.ts';
+import type { Caller, ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap, shardOfKey } from '../shared/find-shard.ts';
 import { asServiceError, failureOf } from '../shared/result-errors.ts';
 import { timeLeft } from '../shared/time-left.ts';
@@ -24,8 +24,7 @@ export interface KvWriteRequest {
   /** 0: the key must not exist; undefined: no condition. */
   readonly ifRevision?: Revision | undefined;
   readonly idempotencyKey?: string | undefined;
-  /** Name of the client's token. */
-  readonly actor?: string | undefined;
+  readonly actor?: Caller | undefined;
 }
 
 export interface KvWritten {
@@ -114,9 +113,9 @@ function commandOf(dependencies: ServiceDependencies, writes: readonly Write[]):
   const [only] = writes;
   if (only === undefined || writes.length > 1)
     return { type: 'kvWrites', dedup: dedupOf(dependencies, 'kvWrites', operations, undefined), operations };
-  const { key, value, ifRevision, idempotencyKey } = only;
+  const { key, value, ifRevision } = only;
   const type = value === undefined ? 'kvDelete' : 'kvPut';
-  const dedup = dedupOf(dependencies, type, operations, idempotencyKey);
+  const dedup = dedupOf(dependencies, type, operations, only);
   return value === undefined
     ? { type: 'kvDelete', dedup, key, ifRevision }
     : { type: 'kvPut', dedup, key, value, ifRevision };
@@ -126,7 +125,7 @@ async function propose(dependencies: ServiceDependencies, proposal: Proposal, se
   const { shard, writes, left } = proposal;
   let result: CommandResult;
   try {
-    const command = { ...commandOf(dependencies, writes), actors: actorsOf(writes.map(({ actor }) => actor)) };
+    const command = { ...commandOf(dependencies, writes), actors: actorsOf(writes.map(({ actor }) => actor?.name)) };
     result = defined((await dependencies.shards.write(shard, [command], left()))[0], 'result of a command');
   } catch (thrown) {
     const error = asServiceError(thrown);

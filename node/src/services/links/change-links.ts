@@ -6,8 +6,9 @@ import type { Revision } from '@shortlink/common/ids.ts';
 import type { DeleteLink } from '../../core/statemachine/commands/links/delete-link.ts';
 import type { UpdateLink } from '../../core/statemachine/commands/links/update-link.ts';
 import { checkRevision } from '../shared/check-revision.ts';
-import type { MutationOptions, ServiceDependencies } from '../shared/dependencies.ts';
+import type { ServiceDependencies } from '../shared/dependencies.ts';
 import { requestDedup, writeOptionalNumber, writeOptionalText } from '../shared/idempotency-keys.ts';
+import type { Keyed } from '../shared/idempotency-keys.ts';
 import { checkUrl } from './allowed-urls.ts';
 import { checkExpiry, knownCode } from './link-fields.ts';
 import type { CreateContext } from './new-links.ts';
@@ -25,7 +26,7 @@ export function updateCommand(
   context: CreateContext,
   code: string,
   changes: LinkChanges,
-  idempotencyKey: string | undefined,
+  keyed: Keyed | undefined,
 ): UpdateLink {
   const { expiresAtMs, disabled, ifRevision } = changes;
   if (changes.url === undefined && expiresAtMs === undefined && disabled === undefined) {
@@ -39,7 +40,7 @@ export function updateCommand(
   writeOptionalText(canonical, url).uint8(expiresAtMs === null ? 1 : 0);
   writeOptionalNumber(canonical, expiresAtMs ?? undefined).uint8(disabled === undefined ? 2 : Number(disabled));
   writeOptionalNumber(canonical, ifRevision);
-  const dedup = requestDedup(context, idempotencyKey, canonical.finish());
+  const dedup = requestDedup(context, keyed, canonical.finish());
   return { type: 'updateLink', dedup, code, url, expiresAtMs, disabled, ifRevision };
 }
 
@@ -47,12 +48,12 @@ export function updateCommand(
 export function deleteCommand(
   dependencies: ServiceDependencies,
   code: string,
-  options: Pick<MutationOptions, 'idempotencyKey'> & { readonly ifRevision?: Revision | undefined },
+  options: Keyed & { readonly ifRevision?: Revision | undefined },
 ): DeleteLink {
   const { ifRevision } = options;
   knownCode(code);
   checkRevision(ifRevision);
   const canonical = writeOptionalNumber(new ByteWriter().text('deleteLink').text(code), ifRevision);
-  const dedup = requestDedup(dependencies, options.idempotencyKey, canonical.finish());
+  const dedup = requestDedup(dependencies, options, canonical.finish());
   return { type: 'deleteLink', dedup, code, ifRevision };
 }

@@ -63,7 +63,7 @@ export function newLinksService(dependencies: ServiceDependencies, policy: LinkP
       throw result?.kind === 'gone' ? gone(result.reason) : notFound();
     },
     update: async (code, changes, options) => {
-      const command = updateCommand({ ...dependencies, policy }, code, changes, options.idempotencyKey);
+      const command = updateCommand({ ...dependencies, policy }, code, changes, options);
       const result = await proposeCommand(shards, command, options);
       return result.kind === 'link' ? result.link : fail(result);
     },

@@ -57,7 +57,9 @@ test('links that are created together have one command, which names the actor of
     sent.push(...commands);
     return write(shard, commands, callOptions);
   };
-  await settled(['ann', 'ann', 'bo', undefined].map((actor) => ({ ...row(undefined), actor })));
+  await settled(
+    ['ann', 'ann', 'bo', undefined].map((name) => ({ ...row(undefined), actor: name === undefined ? name : { name } })),
+  );
   expect(sent).toHaveLength(1);
   const [command] = sent;
   expect([0, 1, 2, 3].map((place) => command && actorAt(command, place))).toEqual(['ann', 'ann', 'bo', undefined]);

@@ -13,7 +13,7 @@ import type { CommandResult, CreatedLinks } from '../../core/statemachine/result
 import type { Link } from '../../core/statemachine/rows/link-in-answers.ts';
 import { freshLink } from '../../core/statemachine/rows/link-in-answers.ts';
 import type { CallOptions } from '../../ports/shards.ts';
-import type { ServiceDependencies } from '../shared/dependencies.ts';
+import type { Caller, ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap, shardOfCommand } from '../shared/find-shard.ts';
 import { requestKey } from '../shared/idempotency-keys.ts';
 import { asServiceError, failureOf } from '../shared/result-errors.ts';
@@ -30,8 +30,7 @@ export interface CreateRequest {
   readonly idempotencyKey: string | undefined;
   /** Place in the batch that the client sent under its key; undefined: the link came alone. */
   readonly row?: number | undefined;
-  /** Name of the client's token. */
-  readonly actor?: string | undefined;
+  readonly actor?: Caller | undefined;
 }
 
 export type CreateOutcome =
@@ -70,7 +69,7 @@ interface IndexedLink {
   /** Place of the request, for `settle`. */
   readonly index: number;
   readonly link: CheckedLink;
-  readonly actor: string | undefined;
+  readonly actor: Caller | undefined;
 }
 
 interface LinkWithCommand extends IndexedLink {
@@ -95,8 +94,8 @@ function groupRequests(context: CreateContext, requests: readonly CreateRequest[
       if (link.code === undefined && idempotencyKey === undefined) {
         together.push({ index, link, actor });
       } else {
-        const key = requestKey(idempotencyKey, context.random);
-        const command = { ...createLinkCommand(context, link, key, row), actors: actorsOf([actor]) };
+        const key = requestKey({ idempotencyKey, actor }, context.random);
+        const command = { ...createLinkCommand(context, link, key, row), actors: actorsOf([actor?.name]) };
         apart.push({ index, link, actor, command });
       }
     } catch (error) {
@@ -146,7 +145,7 @@ function splitToFit<T extends IndexedLink>(links: readonly T[]): T[][] {
 
 function unitOf(context: CreateContext, links: readonly IndexedLink[], codeLength: number): Unit {
   const all = links.map(({ link }) => link);
-  const actors = actorsOf(links.map(({ actor }) => actor));
+  const actors = actorsOf(links.map(({ actor }) => actor?.name));
   return { command: { ...createLinksCommand(context, all, codeLength), actors }, links };
 }
 

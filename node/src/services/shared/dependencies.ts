@@ -16,9 +16,17 @@ export interface ServiceDependencies {
   readonly streamMaxBytes?: number | undefined;
 }
 
+/** The client that asks for a write. */
+export interface Caller {
+  /** Of its token; the log keeps it. */
+  readonly name: string;
+  /** Its idempotency keys meet only those of the same space; undefined: the one that all tokens of a scope share. */
+  readonly keySpace?: string | undefined;
+}
+
 export interface WriteOptions extends CallOptions {
-  /** Name of the client's token, which the log keeps; undefined: no client asks. */
-  readonly actor?: string | undefined;
+  /** Undefined: no client asks. */
+  readonly actor?: Caller | undefined;
 }
 
 export interface MutationOptions extends WriteOptions {

@@ -6,32 +6,40 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { Dedup } from '../../core/statemachine/commands/base/dedup.ts';
 import type { Random } from '../../ports/random.ts';
-import type { ServiceDependencies, Sha256 } from './dependencies.ts';
+import type { MutationOptions, ServiceDependencies, Sha256 } from './dependencies.ts';
 
 const keyBytes = 16;
 const fingerprintBytes = 8;
 /** The first byte of a key: a key that is made here never equals a key of a client. */
 const ownMark = 0;
 const clientMark = 1;
+/** Of a client that has a space of keys for itself. */
+const spaceMark = 2;
 
 /** Identifies one request: all its rows and all its retries share it. */
 export type RequestKey = Uint8Array;
 
+/** A client's key, and whose it is. */
+export type Keyed = Pick<MutationOptions, 'idempotencyKey' | 'actor'>;
+
 /** The client's key, or a new one that only this request has. @throws ServiceError invalid */
-export function requestKey(idempotencyKey: string | undefined, random: Random): RequestKey {
-  return idempotencyKey === undefined
+export function requestKey(keyed: Keyed | undefined, random: Random): RequestKey {
+  return keyed?.idempotencyKey === undefined
     ? new ByteWriter().uint8(ownMark).raw(random.bytes(keyBytes)).finish()
-    : clientKey(idempotencyKey);
+    : clientKey(keyed.idempotencyKey, keyed.actor?.keySpace);
 }
 
 /** @throws ServiceError invalid */
-export function clientKey(idempotencyKey: string): RequestKey {
+export function clientKey(idempotencyKey: string, keySpace?: string): RequestKey {
   const bytes = utf8(idempotencyKey);
   if (bytes.length === 0 || bytes.length > limits.idempotencyKeyMaxBytes) {
     const message = `an idempotency key has 1 to ${limits.idempotencyKeyMaxBytes} bytes`;
     throw new ServiceError('invalid', message, { field: 'idempotencyKey' });
   }
-  return new ByteWriter().uint8(clientMark).raw(bytes).finish();
+  const writer = new ByteWriter();
+  if (keySpace === undefined) writer.uint8(clientMark);
+  else writer.uint8(spaceMark).text(keySpace);
+  return writer.raw(bytes).finish();
 }
 
 /**
@@ -49,10 +57,10 @@ export function rowDedup(sha256: Sha256, key: RequestKey, row: number, canonical
 /** Does the same for a request with a single row. */
 export function requestDedup(
   { sha256, random }: ServiceDependencies,
-  idempotencyKey: string | undefined,
+  keyed: Keyed | undefined,
   canonical: Uint8Array,
 ): Dedup {
-  return rowDedup(sha256, requestKey(idempotencyKey, random), 0, canonical);
+  return rowDedup(sha256, requestKey(keyed, random), 0, canonical);
 }
 
 /** Writes a number so that undefined differs from zero: these are different requests. The next two do the same. */

@@ -13,7 +13,7 @@ export async function proposeCommand(
   command: Command,
   { timeoutMs, actor }: WriteOptions,
 ): Promise<CommandResult> {
-  const sent = { ...command, actors: actorsOf([actor]) };
+  const sent = { ...command, actors: actorsOf([actor?.name]) };
   const results = await shards.write(shardOfCommand(currentMap(shards), command), [sent], { timeoutMs });
   return defined(results[0], 'result of a command');
 }

@@ -98,7 +98,7 @@ export function newStreamService(dependencies: ServiceDependencies): StreamServi
     canonical: Command = command,
   ): Promise<StreamResult> => {
     await demandStreamLevel(dependencies, options);
-    const dedup = requestDedup(dependencies, options.idempotencyKey, encodeCommand(canonical));
+    const dedup = requestDedup(dependencies, options, encodeCommand(canonical));
     const result = await proposeCommand(shards, { ...command, dedup } as Command, options);
     if (result.kind !== 'stream') throw failureOf(result);
     return result;

@@ -105,7 +105,7 @@ it('a client that takes nothing causes no more reads', async () => {
     response,
     path: '/streams/big',
     query,
-    demand: () => 'app',
+    demand: () => ({ name: 'app' }),
     isAllowed: () => true,
   });
   while (!response.writableNeedDrain) await settle();

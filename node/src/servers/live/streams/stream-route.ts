@@ -2,6 +2,7 @@
 // Serves streams over HTTP in the dialect of Durable Streams: PUT, POST, GET, HEAD and DELETE of /streams/NAME.
 import type { ServerResponse } from 'node:http';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
+import type { Caller } from '../../../services/shared/dependencies.ts';
 import { StreamUses } from '../../../services/streams/stream-uses.ts';
 import { endResponse } from '../../shared/end-response.ts';
 import { comeBack, isEventSource } from '../event-source.ts';
@@ -62,7 +63,7 @@ async function serve(tools: StreamTools, request: LiveRequest): Promise<void> {
 }
 
 /** Nobody learns whether there is a stream that is not for them. */
-function demandRight({ message: { method, headers }, demand }: LiveRequest, name: string): string {
+function demandRight({ message: { method, headers }, demand }: LiveRequest, name: string): Caller {
   const isRead = method === 'GET' || method === 'HEAD';
   // Nobody can append to a stream that is closed, so that is more than an append.
   const action = isRead ? 'read' : method === 'DELETE' || closesStream(headers) ? 'write' : 'append';

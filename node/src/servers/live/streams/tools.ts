@@ -3,6 +3,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { Clock, Timers } from '../../../ports/clock.ts';
 import type { Random } from '../../../ports/random.ts';
+import type { Caller } from '../../../services/shared/dependencies.ts';
 import type { LargeMessages } from '../../../services/streams/large/large-messages.ts';
 import type { StreamTails } from '../../../services/streams/stream-tails.ts';
 import type { StreamUses } from '../../../services/streams/stream-uses.ts';
@@ -34,8 +35,7 @@ export interface StreamRequest {
   readonly name: string;
   readonly query: URLSearchParams;
   readonly message: IncomingMessage;
-  /** Name of the client's token. */
-  readonly actor: string;
+  readonly actor: Caller;
   /** Returns whether the client may still use the API. */
   readonly isAllowed: () => boolean;
 }

@@ -60,7 +60,7 @@ export async function serveStreams(
       query,
       demand: (...rights) => {
         demanded.push(...rights);
-        return 'app';
+        return { name: 'app' };
       },
       isAllowed: () => isAllowed,
     });
