@@ -73,6 +73,8 @@ export class ChunkWriter {
   /** Blocks of the sample that are not encoded yet, oldest first. */
   #learned: BlockRows[] = [];
   #learnedBytes = 0;
+  /** Of all blocks that were begun, whether they are written or not. */
+  #blockCount = 0;
   #separatorBytes = 0;
   #offset = 0;
   #lastKey: Uint8Array | undefined;
@@ -91,15 +93,27 @@ export class ChunkWriter {
     this.#encoder = new BlockEncoder(this.#compression, parameters);
   }
 
+  /** Returns false if the row would begin a block for which the index has no room. It depends on rows and parameters alone. */
+  hasRoomFor(row: ChunkRow): boolean {
+    if (!this.#beginsBlock(row)) return true;
+    const separatorBytes = this.#separatorBytes + separatorOf(this.#lastKey, row.key).length;
+    return this.#blockCount < chunkLimits.blocksMax && separatorBytes <= chunkLimits.separatorsMaxBytes;
+  }
+
   /**
    * Adds a row.
-   * @throws InvariantError if the keys do not rise or exceed the limits.
+   * @throws InvariantError if the keys do not rise or exceed the limits, or if the chunk has no room for the row.
    */
   add(row: ChunkRow): void {
     const { key, value } = row;
     assert(key.length > 0 && key.length <= chunkLimits.keyMaxBytes, `key of ${key.length} bytes in a chunk`);
     assert(value.length <= chunkLimits.valueMaxBytes, `value of ${value.length} bytes in a chunk`);
     assert(this.#lastKey === undefined || compareBytes(this.#lastKey, key) < 0, 'the keys of a chunk do not rise');
+    if (this.#beginsBlock(row)) {
+      assert(this.hasRoomFor(row), 'too many blocks or long keys in a chunk');
+      this.#blockCount++;
+      this.#separatorBytes += separatorOf(this.#lastKey, key).length;
+    }
     if (this.#lastKey?.[0] !== key[0]) this.#beginNamespace(key);
     const facts = this.#options.describe(key, value);
     this.#digest.add(row);
@@ -173,6 +187,10 @@ export class ChunkWriter {
     return entries;
   }
 
+  #beginsBlock(row: ChunkRow): boolean {
+    return this.#lastKey?.[0] !== row.key[0] || this.#cutter.beginsBlock(row);
+  }
+
   #beginNamespace(firstKey: Uint8Array): void {
     this.#endNamespace();
     const namespace = firstKey[0] ?? 0;
@@ -228,12 +246,8 @@ export class ChunkWriter {
     const totals = this.#namespace();
     const bytes = this.#encoder.encode(totals.namespace, block.rows);
     const firstKey = defined(block.rows[0], 'first row of a block').key;
-    const separator = separatorOf(this.#lastWrittenKey, firstKey);
-    this.#separatorBytes += separator.length;
-    assert(this.#index.length < chunkLimits.blocksMax, 'too many blocks in a chunk');
-    assert(this.#separatorBytes <= chunkLimits.separatorsMaxBytes, 'too many long keys in a chunk');
     this.#index.push({
-      separator,
+      separator: separatorOf(this.#lastWrittenKey, firstKey),
       offset: this.#offset,
       storedBytes: bytes.length,
       crc: this.#options.codec.crc32(bytes),

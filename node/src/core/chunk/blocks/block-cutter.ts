@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { chunkLimits } from '../format/chunk-limits.ts';
 import type { ChunkRow, RowFacts } from '../format/chunk-row.ts';
 
 /** The average overhead of a row in a block, besides its key and value, is at most this. */
@@ -33,13 +34,18 @@ export class BlockCutter {
     return this.#rawBytes;
   }
 
+  /** Returns whether a row would be the first one of a block. */
+  beginsBlock({ key, value }: ChunkRow): boolean {
+    const count = this.#rows.length;
+    if (count === 0 || count >= chunkLimits.blockMaxRows) return true;
+    return this.#rawBytes + key.length + value.length + (count + 1) * rowOverheadBytes > this.#maxBytes;
+  }
+
   /** Adds a row. If it does not fit into the current block, returns that block and starts a new one. */
   add(row: ChunkRow, facts: RowFacts): BlockRows | undefined {
-    const rawBytes = row.key.length + row.value.length;
-    const overhead = (this.#rows.length + 1) * rowOverheadBytes;
-    const full = this.#rawBytes + rawBytes + overhead > this.#maxBytes ? this.take() : undefined;
+    const full = this.beginsBlock(row) ? this.take() : undefined;
     this.#rows.push(row);
-    this.#rawBytes += rawBytes;
+    this.#rawBytes += row.key.length + row.value.length;
     if (facts.tombstone) this.#tombstoneCount++;
     this.#latestExpiryMs = Math.max(this.#latestExpiryMs, facts.expiresAtMs ?? Infinity);
     return full;

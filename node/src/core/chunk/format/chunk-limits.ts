@@ -8,8 +8,8 @@ export const chunkLimits = {
   /** The namespace byte and the suffix. The longest key of a kv pair is half of that. */
   keyMaxBytes: 8192,
   valueMaxBytes: 4 * 1024 * 1024,
-  /** The maximum of `blockMaxBytes`. It is less than five bytes for each of `blockMaxRows`. */
-  blockMaxTargetBytes: 256 * 1024,
+  /** The maximum of `blockMaxBytes`. The lengths of `blockMaxRows` rows fit between it and `blockMaxRawBytes`. */
+  blockMaxTargetBytes: 4 * 1024 * 1024,
   sampleMaxBytes: 256 * 1024 * 1024,
   /** The maximum size of the keys and values of one block, which may be a single large row. */
   blockMaxRawBytes: 5 * 1024 * 1024,

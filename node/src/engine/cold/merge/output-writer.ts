@@ -36,6 +36,7 @@ interface OpenOutput {
 
 /**
  * Writes the rows of a merge to the object store as several chunks of about the same size (`chunks.mergeTargetBytes`).
+ * An output whose index is full ends earlier.
  */
 export class OutputWriter {
   readonly #context: ChunkContext;
@@ -53,6 +54,7 @@ export class OutputWriter {
   /** @throws ObjectStoreError */
   async add(rows: readonly ChunkRow[]): Promise<void> {
     for (const row of rows) {
+      if (this.#open?.writer.hasRoomFor(row) === false) await this.#end();
       const open = (this.#open ??= this.#begin(row.key));
       open.writer.add(row);
       open.lastKey = row.key;

@@ -131,6 +131,15 @@ export class ChunkCluster {
     throw new Error(`did not happen in ${ticks} ticks: ${what}`);
   }
 
+  /** Lets time pass, without new rounds, until work that is already running ends. */
+  async atRest<T>(work: Promise<T>): Promise<T> {
+    let isOver = false;
+    const end = (): void => void (isOver = true);
+    work.then(end, end);
+    await this.untilAtRest('the end of the work', () => isOver);
+    return work;
+  }
+
   async round(): Promise<void> {
     const rounds = this.nodes.filter((node) => !node.isAway).map((node) => ({ over: false, node }));
     for (const one of rounds) {

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+// Makes rows whose keys are long and alike, so that their separators fill the index of a chunk.
+import { defaultChunkParameters } from '../format/chunk-parameters.ts';
+import type { ChunkParameters } from '../format/chunk-parameters.ts';
+import type { ChunkRow } from '../format/chunk-row.ts';
+import { batchRow } from './stream-rows.ts';
+
+/** A block has one of these rows. */
+export const longKeyBlocks: ChunkParameters = { ...defaultChunkParameters, blockMaxBytes: 2200, compressionLevel: 1 };
+
+/** Returns up to 255 messages of a stream with the longest name. The separator of each is its whole key. */
+export function longKeyRows(count: number): ChunkRow[] {
+  return Array.from({ length: count }, (_, i) => batchRow(`{${'a'.repeat(1022)}}`, i + 1, 'text'));
+}
+
+/** Returns the limits at which the index is full with this many blocks of such rows. The first separator is empty. */
+export function limitsFullAt(blocks: number) {
+  const keyBytes = longKeyRows(1)[0]?.key.length ?? 0;
+  return [
+    { limit: 'separatorsMaxBytes', value: (blocks - 1) * keyBytes },
+    { limit: 'blocksMax', value: blocks },
+  ] as const;
+}
