@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+import { assert } from '@shortlink/common/assert.ts';
 import { ChunkWriter } from '../../../core/chunk/chunk-writer.ts';
+import type { ChunkSummary } from '../../../core/chunk/chunk-writer.ts';
 import type { ChunkCodec } from '../../../core/chunk/format/chunk-codec.ts';
+import { chunkLimits } from '../../../core/chunk/format/chunk-limits.ts';
 import type { ChunkParameters } from '../../../core/chunk/format/chunk-parameters.ts';
 import type { ChunkRow, DescribeRow } from '../../../core/chunk/format/chunk-row.ts';
 import type { ChunkOrigin } from '../../../core/chunk/tail/chunk-properties.ts';
@@ -22,27 +25,47 @@ export interface RowsUpload {
   readonly parameters: ChunkParameters;
   /** Sorted by key, with at least one row. */
   readonly pages: Iterable<readonly ChunkRow[]>;
+  /** Returns the same rows from their beginning on, when the upload must begin again. */
+  readonly pagesAgain?: (() => Iterable<readonly ChunkRow[]>) | undefined;
   /** Called after all rows were read and before the object is completed. Returns false when rows may be missing. */
   readonly isWhole: () => boolean;
 }
 
+/** By how much blocks grow when the index has no room for all of them. */
+const blockGrowth = 4;
+
 /**
- * Uploads rows as a chunk, in bounded memory. Returns undefined, and leaves no object, when rows may be missing.
+ * Uploads rows as a chunk, in bounded memory. Returns undefined, and leaves no object, when rows may be missing. The rows
+ * must become one object, so if its index gets full, the upload begins again with larger blocks.
  * @throws ObjectStoreError when it is unknown whether the object exists.
  */
 export async function uploadRows(context: UploadContext, upload: RowsUpload): Promise<ChunkObject | undefined> {
+  const { blockMaxTargetBytes } = chunkLimits;
+  let { blockMaxBytes } = upload.parameters;
+  for (let { pages } = upload; ; pages = upload.pagesAgain()) {
+    const outcome = await attempt(context, { ...upload, pages, parameters: { ...upload.parameters, blockMaxBytes } });
+    if (outcome !== 'full') return outcome;
+    assert(
+      upload.pagesAgain !== undefined && blockMaxBytes < blockMaxTargetBytes,
+      'too many blocks or long keys in a chunk',
+    );
+    blockMaxBytes = Math.min(blockGrowth * blockMaxBytes, blockMaxTargetBytes);
+  }
+}
+
+/** An attempt that ends with `full` has completed no object, so the next one may use its name. */
+async function attempt(context: UploadContext, upload: RowsUpload): Promise<ChunkObject | 'full' | undefined> {
   const { objects, codec, yieldThread } = context;
   const { name, origin, describe, parameters } = upload;
   const sink = new ObjectSink(objects, name, (bytes) => codec.crc32(bytes));
+  let summary: ChunkSummary | undefined;
   try {
     const writer = new ChunkWriter({ codec, origin, describe, parameters, emit: (bytes) => sink.push(bytes) });
-    for (const page of upload.pages) {
-      for (const row of page) writer.add(row);
+    summary = await write(writer, upload.pages, async () => {
       await yieldThread();
       await sink.flush();
-    }
-    const summary = writer.finish();
-    if (upload.isWhole()) {
+    });
+    if (summary !== undefined && upload.isWhole()) {
       await sink.finish();
       return objectOf(name, summary);
     }
@@ -51,5 +74,21 @@ export async function uploadRows(context: UploadContext, upload: RowsUpload): Pr
     throw error;
   }
   await sink.abort();
-  return undefined;
+  return summary === undefined ? 'full' : undefined;
+}
+
+/** Returns undefined when the chunk has no room for all rows. */
+async function write(
+  writer: ChunkWriter,
+  pages: Iterable<readonly ChunkRow[]>,
+  afterPage: () => Promise<void>,
+): Promise<ChunkSummary | undefined> {
+  for (const page of pages) {
+    for (const row of page) {
+      if (!writer.hasRoomFor(row)) return undefined;
+      writer.add(row);
+    }
+    await afterPage();
+  }
+  return writer.finish();
 }

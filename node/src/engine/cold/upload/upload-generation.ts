@@ -35,6 +35,7 @@ export async function uploadGeneration(
     describe: describeStateRow,
     parameters: record.format,
     pages: generationRows(context.reader, scope, record.id),
+    pagesAgain: () => generationRows(context.reader, scope, record.id),
     isWhole: () => isWhole(context.reader, scope, record.id),
   });
   if (object !== undefined) await recordUpload(context, { uploader, record, object });
