@@ -70,7 +70,8 @@ export function chunkText(tail: ChunkTail): string {
   const pairs = renderPairs({
     cluster: origin.clusterId,
     shard: origin.shard,
-    generations: origin.generations.join(', '),
+    // A merge covers all generations between those that it names.
+    generations: origin.generations.join(origin.inputs.length > 0 && origin.generations.length === 2 ? ' to ' : ', '),
     'merged from': origin.inputs.join(', '),
     'written by': `${origin.node} in term ${origin.term}`,
     'format version': facts.formatVersion,

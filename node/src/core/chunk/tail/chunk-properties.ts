@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Encodes the properties of a chunk: the source of its rows, their number, revisions and digests.
+import { assert } from '@shortlink/common/assert.ts';
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import type { ClusterId, NodeId, Revision, ShardId } from '@shortlink/common/ids.ts';
@@ -11,7 +12,7 @@ import { rowSumBytes } from '../rows/row-sum.ts';
 export interface ChunkOrigin {
   readonly clusterId: ClusterId;
   readonly shard: ShardId;
-  /** The generations whose rows the chunk contains, ascending. */
+  /** The generations whose rows the chunk contains, ascending; of a merge see `generationsOfMerge`. */
   readonly generations: readonly number[];
   /** The names of the chunks from which it was merged; empty for an export. */
   readonly inputs: readonly string[];
@@ -55,8 +56,16 @@ export interface ChunkProperties {
   readonly namespaces: readonly NamespaceProperties[];
 }
 
+/** Returns all generations from `first` to `last`, or only these two when the list would be too long for a chunk. */
+export function generationsOfMerge(first: number, last: number): readonly number[] {
+  const length = last - first + 1;
+  return length > chunkLimits.listMaxItems ? [first, last] : Array.from({ length }, (_, i) => first + i);
+}
+
 export function encodeChunkProperties(properties: ChunkProperties): Uint8Array {
   const { origin, parameters, revisions } = properties;
+  for (const { length } of [origin.generations, origin.inputs])
+    assert(length <= chunkLimits.listMaxItems, `list of ${length} items in a chunk`);
   const writer = new ByteWriter().text(origin.clusterId).varint(origin.shard);
   writer.varint(origin.generations.length);
   for (const generation of origin.generations) writer.varint(generation);

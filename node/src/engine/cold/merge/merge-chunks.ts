@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
+import { generationsOfMerge } from '../../../core/chunk/tail/chunk-properties.ts';
 import { outputBytes } from '../../../core/lifecycle/choose-merge.ts';
 import type { MergePolicy } from '../../../core/lifecycle/choose-merge.ts';
 import type { Merged } from '../../../core/lifecycle/merge-events.ts';
@@ -50,7 +51,7 @@ async function buildOutputs(
   const { record, clusterId, shard, policy, format } = job;
   const rows = new MergedRows(context, job);
   const { firstGeneration, lastGeneration: generation } = hullOf(rows.inputs);
-  const generations = Array.from({ length: generation - firstGeneration + 1 }, (_, i) => firstGeneration + i);
+  const generations = generationsOfMerge(firstGeneration, generation);
   const writer = new OutputWriter(context, {
     names: { generation, index: record.id, term: record.term },
     origin: { clusterId, shard, generations, node: record.node, term: record.term },

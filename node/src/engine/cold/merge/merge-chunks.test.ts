@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
+import { expect, it } from 'vitest';
+import { chunkLimits } from '../../../core/chunk/format/chunk-limits.ts';
+import { openBytes, testOrigin } from '../../../core/chunk/testing/chunks.ts';
+import { chunkFormat } from '../../../core/lifecycle/testing/chunk-format.ts';
+import { ChunkCluster } from '../testing/chunk-cluster.ts';
+import { chunkWithDeadMessage } from '../testing/dead-messages.ts';
+import { mergeChunks } from './merge-chunks.ts';
+
+/** Merges a chunk that covers generations 2 to `lastGeneration`, and returns those that the output names. */
+async function generationsOfOutput(lastGeneration: number): Promise<readonly number[]> {
+  const chunks = await ChunkCluster.start({ nodes: 1 });
+  const { context } = defined(chunks.nodes[0], 'node');
+  const { record, bytes } = chunkWithDeadMessage('input', 'events');
+  chunks.bucket.put('input', bytes, 0);
+  const merge = mergeChunks(context, {
+    record: {
+      id: 9,
+      term: 1,
+      startedAtMs: 0,
+      node: context.self,
+      inputs: ['input'],
+      result: undefined,
+      headsAsOfMs: 0,
+    },
+    chunks: [{ ...record, firstGeneration: 2, lastGeneration }],
+    attempt: 0,
+    isWanted: () => true,
+    clusterId: testOrigin.clusterId,
+    shard: 1,
+    policy: { maxCandidates: 2, targetBytes: 1_000_000 },
+    format: chunkFormat,
+  });
+  // The shard does not know this merge and refuses the output, which stays in the bucket.
+  await chunks.atRest(merge);
+  const output = defined(chunks.bucket.get(chunks.objects('/chunks/')[0] ?? ''), 'output');
+  return (await openBytes(output)).tail.properties.origin.generations;
+}
+
+it('an output names all its generations, or the first and the last one when they are too many', async () => {
+  const { listMaxItems } = chunkLimits;
+  expect(await generationsOfOutput(4)).toEqual([2, 3, 4]);
+  expect((await generationsOfOutput(listMaxItems + 1)).length).toBe(listMaxItems);
+  expect(await generationsOfOutput(listMaxItems + 2)).toEqual([2, listMaxItems + 2]);
+});
