@@ -53,6 +53,22 @@ const link = (code: string, revision: number): ChunkRow => {
 };
 
 describe('a merge', () => {
+  it('holds a few mebibytes of large rows at a time, those that it drops included', async () => {
+    const { value } = kvRow(key('a'), new Uint8Array(1024 * 1024), 1);
+    const small = Array.from({ length: 10 }, (_, i) => pair(`k${i}`, 'new', 2));
+    const large = small.map((row) => ({ key: row.key, value }));
+    const batches = async (...sources: readonly (readonly ChunkRow[])[]): Promise<number[]> => {
+      const options = { describe: describeStateRow, dropped: () => undefined, nothingOlder: () => false };
+      const inputs = sources.map((rows) => source(rows));
+      const lengths = [];
+      for await (const rows of mergeRows(inputs, options)) lengths.push(rows.length);
+      return lengths;
+    };
+    expect(await batches(large)).toEqual([4, 4, 2]);
+    expect(await batches(small, large)).toEqual([4, 4, 2]);
+    expect(await batches(small)).toEqual([10]);
+  });
+
   it('keeps the row with the highest revision from any source', async () => {
     const old = [pair('a', 'a1', 1), pair('b', 'b9', 9)];
     const young = [pair('a', 'a5', 5), pair('b', 'b4', 4), pair('c', 'c6', 6)];

@@ -27,6 +27,8 @@ export interface MergeOptions {
 }
 
 const batchRows = 512;
+/** Dropped rows count, too: a row keeps the whole block that it came from in memory. */
+const batchBytes = 4 * 1024 * 1024;
 
 /**
  * Merges sorted sources, newest first, into one stream. For each key it keeps the row with the highest revision. If
@@ -40,18 +42,21 @@ export async function* mergeRows(
   try {
     for (const cursor of cursors) await cursor.fill();
     let batch: ChunkRow[] = [];
+    let readBytes = 0;
     for (let lowest = lowestOf(cursors); lowest.length > 0; lowest = lowestOf(cursors)) {
       const winner = newestOf(lowest, options.describe);
       for (const cursor of lowest) {
         const row = cursor.take();
+        readBytes += row.key.length + row.value.length;
         const remainder = cursor === winner ? remainderOf(row, options) : undefined;
         if (remainder !== undefined) batch.push(remainder);
         if (remainder !== row) options.dropped(row, remainder, cursor.source);
         if (cursor.isEmpty) await cursor.fill();
       }
-      if (batch.length < batchRows) continue;
+      if (batch.length === 0 || (batch.length < batchRows && readBytes < batchBytes)) continue;
       yield batch;
       batch = [];
+      readBytes = 0;
     }
     if (batch.length > 0) yield batch;
   } finally {
