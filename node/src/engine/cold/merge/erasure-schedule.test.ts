@@ -2,15 +2,16 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { expect, it } from 'vitest';
 import type { ObjectFaults } from '../../../../sim/object-store/object-faults.ts';
+import { batchRow } from '../../../core/chunk/testing/stream-rows.ts';
 import { chunkPrefix } from '../../../core/lifecycle/chunk-names.ts';
 import { ChunkCluster } from '../testing/chunk-cluster.ts';
-import { chunkWithDeadMessage, shardWith } from '../testing/dead-messages.ts';
+import { chunkOfRows, chunkWithDeadMessage, shardWith } from '../testing/dead-messages.ts';
 import type { MadeChunk } from '../testing/dead-messages.ts';
 import { ErasureSchedule } from './erasure-schedule.ts';
 
 const clusterId = '00000000-0000-4000-8000-000000000001';
 const settings = { rewriteAfterMs: 500_000, searchEveryMs: 100_000 };
-const role = { clusterId, leads: new Set([1]), lackRoom: new Set<number>() };
+const role = { leads: new Set([1]), lackRoom: new Set<number>() };
 
 function chunk(name: string): MadeChunk {
   return chunkWithDeadMessage(`${chunkPrefix(clusterId, 1)}${name}`, 'events');
@@ -23,7 +24,6 @@ async function scheduleOf(
 ) {
   const chunks = await ChunkCluster.start({ nodes: 1, faults });
   const { context } = defined(chunks.nodes[0], 'node');
-  for (const { record, bytes } of made) chunks.bucket.put(record.object.name, bytes, chunks.cluster.nowMs - ageMs);
   const seen = { searches: 0, ageMs: 0 };
   const observer = {
     ...context.observer,
@@ -33,9 +33,22 @@ async function scheduleOf(
   };
   const watch = { latest: [shardWith(1, ...made)] };
   const schedule = new ErasureSchedule({ ...context, observer }, watch, settings);
+  // Periods of shard 1 begin at 0.382 of the time between two searches.
+  chunks.cluster.nowMs += 1.4 * settings.searchEveryMs - (chunks.cluster.nowMs % settings.searchEveryMs);
+  for (const { record, bytes } of made) chunks.bucket.put(record.object.name, bytes, chunks.cluster.nowMs - ageMs);
   schedule.round(watch.latest, role);
   return {
     schedule,
+    /** Lets time pass, and runs a round in which the node leads the shard or not. */
+    roundAfter: (ms: number, leads = true): void => {
+      chunks.cluster.nowMs += ms;
+      schedule.round(watch.latest, leads ? role : { ...role, leads: new Set() });
+    },
+    /** Lets a search end, if one has begun. */
+    rest: async (): Promise<void> => {
+      let ticks = 0;
+      await chunks.untilAtRest('some ticks', () => ticks++ === 10);
+    },
     watch,
     seen,
     /** Lets the time between two searches pass, and waits for the next one. */
@@ -64,7 +77,7 @@ it('a search that fails counts as old messages, until one succeeds', async () =>
   expect(seen.ageMs).toBe(0);
 });
 
-it('a chunk is merged because of deleted messages when it is old and two searches have found some', async () => {
+it('a chunk is merged because of deleted messages when it is old', async () => {
   const made = chunk('1');
   const overdue = async (ageMs: number): Promise<boolean[]> => {
     const { schedule, search } = await scheduleOf([made], { ageMs });
@@ -75,8 +88,62 @@ it('a chunk is merged because of deleted messages when it is old and two searche
     }
     return found;
   };
-  expect(await overdue(settings.rewriteAfterMs)).toEqual([false, true, true, true, true, true]);
+  expect(await overdue(settings.rewriteAfterMs)).toEqual([true, true, true, true, true, true]);
   expect(await overdue(0)).toEqual([false, false, false, false, true, true]);
+});
+
+it('a chunk in which the search before found nothing waits for the next one', async () => {
+  const [made, clean] = [chunk('1'), chunkOfRows(`${chunkPrefix(clusterId, 1)}2`, [batchRow('events', 2, 'here')])];
+  const { schedule, watch, search } = await scheduleOf([made, clean], { ageMs: settings.rewriteAfterMs });
+  watch.latest = [shardWith(1, clean)];
+  await search();
+  watch.latest = [shardWith(2, made)];
+  await search();
+  expect(schedule.overdueChunk(1)).toBeUndefined();
+  await search();
+  expect(schedule.overdueChunk(1)).toBeDefined();
+});
+
+it('a chunk that was adopted from another cluster is merged, too', async () => {
+  const adopted = chunkWithDeadMessage(`${chunkPrefix('00000000-0000-4000-8000-000000000002', 1)}1`, 'events');
+  const { schedule, search } = await scheduleOf([adopted], { ageMs: settings.rewriteAfterMs });
+  await search();
+  await search();
+  expect(schedule.overdueChunk(1)?.chunk).toBe(adopted.record.object.name);
+});
+
+it('a process that lives for less than the time between two searches finds deleted messages', async () => {
+  const { schedule, seen, roundAfter, rest } = await scheduleOf([chunk('1')], { ageMs: settings.rewriteAfterMs });
+  for (let i = 0; i < 4; i++) {
+    roundAfter(settings.searchEveryMs / 10);
+    await rest();
+  }
+  expect(seen.searches).toBe(1);
+  expect(schedule.overdueChunk(1)).toBeDefined();
+});
+
+it('a node that leads only for a short while, as in a rolling restart, does not search', async () => {
+  const { seen, roundAfter, rest } = await scheduleOf([chunk('1')], { ageMs: settings.rewriteAfterMs });
+  for (let i = 0; i < 3; i++) {
+    roundAfter(settings.searchEveryMs / 20);
+    await rest();
+    roundAfter(0, false);
+    roundAfter(settings.searchEveryMs);
+    await rest();
+  }
+  expect(seen.searches).toBe(0);
+});
+
+it('a search that ends because the node no longer leads is made again', async () => {
+  const { schedule, roundAfter, rest } = await scheduleOf([chunk('1')], { ageMs: settings.rewriteAfterMs });
+  roundAfter(settings.searchEveryMs);
+  roundAfter(0, false);
+  await rest();
+  expect(schedule.overdueChunk(1)).toBeUndefined();
+  roundAfter(0);
+  roundAfter(settings.searchEveryMs / 10);
+  await rest();
+  expect(schedule.overdueChunk(1)).toBeDefined();
 });
 
 it('a chunk that has left the set is not merged', async () => {

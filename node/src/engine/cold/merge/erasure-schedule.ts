@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { limits } from '@shortlink/common/limits.ts';
 import { bytesOf } from '../../../core/lifecycle/choose-merge.ts';
-import { chunkPrefix } from '../../../core/lifecycle/chunk-names.ts';
 import { runsOf } from '../../../core/lifecycle/chunk-set.ts';
 import type { Erasure } from '../../../core/lifecycle/plan-merges.ts';
 import type { ChunkRecord } from '../../../core/lifecycle/types.ts';
@@ -11,6 +9,7 @@ import type { ChunkContext } from '../base/chunk-context.ts';
 import type { NodeRole } from '../base/node-role.ts';
 import type { ShardWatch, WatchedShard } from '../base/shard-watch.ts';
 import { findDeadMessages, mayHaveStreams } from './find-dead-messages.ts';
+import { oldChunks } from './old-chunks.ts';
 
 /** What is left of `streams.eraseWithinMs` when rows reach chunks late and objects leave the store late. */
 export interface ErasureSettings {
@@ -27,7 +26,25 @@ interface Found extends Erasure {
   wasMerged: boolean;
 }
 
-const listTimeoutMs = 30_000;
+/** A time in which this node leads a shard without a break. */
+interface Tenure {
+  /** On the monotonic clock. */
+  readonly sinceMs: number;
+  /** The period of searches in which it began. */
+  readonly period: number;
+}
+
+interface Search {
+  readonly shard: ShardId;
+  readonly tenure: Tenure;
+  readonly period: number;
+  readonly lacksRoom: boolean;
+}
+
+/** How long a new leader waits with its first search, so that a rolling restart costs one search, and not one for each node. */
+const settleMaxMs = 60 * 60_000;
+/** The same as a part of the time between two searches, if that is shorter. */
+const settleShare = 0.1;
 /** Time between two searches in a shard whose nodes lack room on their disks. */
 const urgentEveryMs = 60 * 60_000;
 /** Part of its chunks that such a shard must get rid of by a merge, whatever their age. */
@@ -39,15 +56,17 @@ const spread = 0.618;
 
 /**
  * Looks for messages of streams that were deleted and still lie in old chunks (`streams.eraseWithinMs`), in the shards that this
- * node leads. Two searches must find some in a chunk before it is merged, so that it is not written again for each message that was
- * deleted just now. Nothing is stored: the age of a chunk is that of its object, and the times of searches follow from the clock.
+ * node leads. A chunk in which the search before found none waits for the next one, so that it is not written again for each message
+ * that was deleted just now. Nothing is stored: the age of a chunk is that of its object, and the periods of searches follow from the
+ * clock. So a new leader cannot know what was searched before: it searches soon, and what it finds counts at once.
  */
 export class ErasureSchedule {
   readonly #context: ChunkContext;
   readonly #watch: Pick<ShardWatch, 'latest'>;
   readonly #settings: ErasureSettings;
   readonly #work: BackgroundWork;
-  /** Number of the last search of each shard. */
+  readonly #tenures = new Map<ShardId, Tenure>();
+  /** Period of the last complete search of each shard. */
   readonly #searches = new Map<ShardId, number>();
   /** On the monotonic clock. */
   readonly #pausedUntilMs = new Map<ShardId, number>();
@@ -55,10 +74,9 @@ export class ErasureSchedule {
   readonly #searchedAtMs = new Map<ShardId, number>();
   readonly #found = new Map<ShardId, Found>();
   /** Chunks in which the last search of each shard found such messages. */
-  readonly #suspects = new Map<ShardId, ReadonlySet<string>>();
+  readonly #suspects = new Map<ShardId, { readonly period: number; readonly chunks: ReadonlySet<string> }>();
   /** Since when the searches of a shard fail, on the monotonic clock. */
   readonly #failingSinceMs = new Map<ShardId, number>();
-  #led: ReadonlySet<ShardId> = new Set();
   #stopped = false;
 
   constructor(context: ChunkContext, watch: Pick<ShardWatch, 'latest'>, settings: ErasureSettings) {
@@ -73,11 +91,8 @@ export class ErasureSchedule {
     this.#work.stop();
   }
 
-  round(
-    shards: readonly WatchedShard[],
-    { clusterId, leads, lackRoom }: Pick<NodeRole, 'clusterId' | 'leads' | 'lackRoom'>,
-  ): void {
-    this.#led = leads;
+  round(shards: readonly WatchedShard[], { leads, lackRoom }: Pick<NodeRole, 'leads' | 'lackRoom'>): void {
+    for (const shard of this.#tenures.keys()) if (!leads.has(shard)) this.#tenures.delete(shard);
     const { clock, observer } = this.#context;
     for (const { shard, records } of shards) {
       const found = this.#found.get(shard);
@@ -85,24 +100,13 @@ export class ErasureSchedule {
       if (found !== undefined && records.merge !== undefined)
         found.wasMerged ||= records.merge.inputs.includes(found.chunk);
       if (!records.chunks.some(({ object }) => object.name === found?.chunk)) this.#found.delete(shard);
-      if (!leads.has(shard) || (this.#pausedUntilMs.get(shard) ?? 0) > clock.monotonicMs()) continue;
-      const search = Math.floor(clock.nowMs() / this.#settings.searchEveryMs + spread * shard);
-      if (!this.#searches.has(shard)) this.#searches.set(shard, search);
-      const restedMs = clock.monotonicMs() - (this.#searchedAtMs.get(shard) ?? Number.NEGATIVE_INFINITY);
-      const isUrgent = lackRoom.has(shard) && restedMs >= urgentEveryMs;
-      if (!isUrgent && this.#searches.get(shard) === search) continue;
-      this.#work.start(`the search for deleted messages in shard ${shard}`, async () => {
-        try {
-          await this.#search(chunkPrefix(clusterId, shard), shard, lackRoom.has(shard));
-          this.#searches.set(shard, search);
-          this.#searchedAtMs.set(shard, clock.monotonicMs());
-          this.#failingSinceMs.delete(shard);
-        } catch (error) {
-          if (!this.#failingSinceMs.has(shard)) this.#failingSinceMs.set(shard, clock.monotonicMs());
-          this.#pausedUntilMs.set(shard, clock.monotonicMs() + retryAfterMs);
-          throw error;
-        }
-      });
+      if (!leads.has(shard)) continue;
+      const period = Math.floor(clock.nowMs() / this.#settings.searchEveryMs + spread * shard);
+      const tenure = this.#tenures.get(shard) ?? { sinceMs: clock.monotonicMs(), period };
+      this.#tenures.set(shard, tenure);
+      const search = { shard, tenure, period, lacksRoom: lackRoom.has(shard) };
+      if (this.#isDue(search))
+        this.#work.start(`the search for deleted messages in shard ${shard}`, async () => this.#run(search));
     }
     const led = shards.filter(({ shard }) => leads.has(shard));
     observer.deadMessageAges(new Map(led.map(({ shard }) => [shard, this.#ageOf(shard)])));
@@ -124,20 +128,49 @@ export class ErasureSchedule {
     return Math.max(0, foundMs, unknownMs);
   }
 
-  async #search(prefix: string, shard: ShardId, lacksRoom: boolean): Promise<void> {
-    const latest = (): WatchedShard | undefined => this.#latest(shard);
+  #isDue({ shard, tenure, period, lacksRoom }: Search): boolean {
+    const nowMs = this.#context.clock.monotonicMs();
+    if ((this.#pausedUntilMs.get(shard) ?? 0) > nowMs) return false;
+    const restedMs = nowMs - (this.#searchedAtMs.get(shard) ?? Number.NEGATIVE_INFINITY);
+    if (lacksRoom && restedMs >= urgentEveryMs) return true;
+    const settleMs = Math.min(settleMaxMs, settleShare * this.#settings.searchEveryMs);
+    const isSettled = period !== tenure.period || nowMs - tenure.sinceMs >= settleMs;
+    return isSettled && this.#searches.get(shard) !== period;
+  }
+
+  async #run(search: Search): Promise<void> {
+    const { shard, period } = search;
+    const { clock } = this.#context;
+    try {
+      await this.#search(search);
+      if (this.#latest(search) === undefined) return;
+      this.#searches.set(shard, period);
+      this.#searchedAtMs.set(shard, clock.monotonicMs());
+      this.#failingSinceMs.delete(shard);
+    } catch (error) {
+      if (!this.#failingSinceMs.has(shard)) this.#failingSinceMs.set(shard, clock.monotonicMs());
+      this.#pausedUntilMs.set(shard, clock.monotonicMs() + retryAfterMs);
+      throw error;
+    }
+  }
+
+  async #search(search: Search): Promise<void> {
+    const { shard, period, lacksRoom } = search;
+    const latest = (): WatchedShard | undefined => this.#latest(search);
     const chunks = (): readonly ChunkRecord[] => latest()?.records.chunks ?? [];
-    if (!chunks().some(mayHaveStreams)) return;
     const { rewriteAfterMs, searchEveryMs } = this.#settings;
-    const written = await this.#oldObjects(prefix, lacksRoom ? 0 : rewriteAfterMs - searchEveryMs);
+    const ageMs = lacksRoom ? 0 : rewriteAfterMs - searchEveryMs;
+    const written = await oldChunks(this.#context, shard, chunks().filter(mayHaveStreams), ageMs);
     if (!chunks().some((chunk) => mayHaveStreams(chunk) && written.has(chunk.object.name))) return;
     const dead = await findDeadMessages(this.#context, latest);
-    const before = this.#suspects.get(shard);
-    this.#suspects.set(shard, dead.chunks);
+    if (latest() === undefined) return;
+    const last = this.#suspects.get(shard);
+    const before = last !== undefined && last.period >= period - 1 ? last.chunks : dead.chunks;
+    this.#suspects.set(shard, { period, chunks: dead.chunks });
     const isWorthwhile = lacksRoom && dead.bytes >= worthwhile * bytesOf({ chunks: chunks() });
     const oldMs = this.#context.clock.nowMs() - (isWorthwhile ? 0 : rewriteAfterMs);
     const isDue = (name: string): boolean =>
-      dead.chunks.has(name) && before?.has(name) === true && (written.get(name) ?? oldMs + 1) <= oldMs;
+      dead.chunks.has(name) && before.has(name) && (written.get(name) ?? oldMs + 1) <= oldMs;
     const names = runsOf(chunks()).flatMap((run) => run.chunks.map(({ object }) => object.name));
     // The oldest run comes last.
     const chunk = names.findLast(isDue);
@@ -147,26 +180,8 @@ export class ErasureSchedule {
   }
 
   /** Returns a shard as the last round saw it; undefined when this node does not search it any more. */
-  #latest(shard: ShardId): WatchedShard | undefined {
-    if (this.#stopped || !this.#led.has(shard)) return undefined;
+  #latest({ shard, tenure }: Search): WatchedShard | undefined {
+    if (this.#stopped || this.#tenures.get(shard) !== tenure) return undefined;
     return this.#watch.latest.find((watched) => watched.shard === shard);
-  }
-
-  /** Returns the objects of at least this age, and when they were written. */
-  async #oldObjects(prefix: string, ageMs: number): Promise<ReadonlyMap<string, number>> {
-    const { clock, objects, yieldThread } = this.#context;
-    const old = new Map<string, number>();
-    let cursor: string | undefined;
-    do {
-      await yieldThread();
-      const page = await objects.list(
-        { prefix, limit: limits.objectListMaxNames, cursor },
-        { timeoutMs: listTimeoutMs },
-      );
-      for (const { name, modifiedMs } of page.objects)
-        if (modifiedMs <= clock.nowMs() - ageMs) old.set(name, modifiedMs);
-      cursor = page.nextCursor;
-    } while (cursor !== undefined);
-    return old;
   }
 }

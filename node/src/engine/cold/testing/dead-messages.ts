@@ -13,7 +13,10 @@ export interface MadeChunk {
 
 /** Makes a chunk with a stream of two messages, of which the first one is deleted. */
 export function chunkWithDeadMessage(name: string, stream: string, text = 'gone'): MadeChunk {
-  const rows: ChunkRow[] = [headRow(stream, { first: 2 }), batchRow(stream, 1, text), batchRow(stream, 2, 'here')];
+  return chunkOfRows(name, [headRow(stream, { first: 2 }), batchRow(stream, 1, text), batchRow(stream, 2, 'here')]);
+}
+
+export function chunkOfRows(name: string, rows: readonly ChunkRow[]): MadeChunk {
   const { bytes, summary } = buildChunk(sortedRows(rows));
   const place = { firstGeneration: 1, lastGeneration: 1, level: 0, addedVersion: 1, holders: [] };
   return { record: { object: objectOf(name, summary), ...place }, bytes };

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+// Asks the object store which chunks of a shard are old, and when they were written.
+import type { ShardId } from '@shortlink/common/ids.ts';
+import { limits } from '@shortlink/common/limits.ts';
+import { chunkPrefix, clusterOfName } from '../../../core/lifecycle/chunk-names.ts';
+import type { ChunkRecord } from '../../../core/lifecycle/types.ts';
+import type { ChunkContext } from '../base/chunk-context.ts';
+
+const listTimeoutMs = 30_000;
+
+/**
+ * Returns the objects of at least this age that lie beside these chunks, and when they were written. A chunk that was
+ * adopted keeps the prefix of the cluster that wrote it.
+ * @throws ObjectStoreError
+ */
+export async function oldChunks(
+  { clock, objects, yieldThread }: ChunkContext,
+  shard: ShardId,
+  chunks: readonly ChunkRecord[],
+  ageMs: number,
+): Promise<ReadonlyMap<string, number>> {
+  const old = new Map<string, number>();
+  for (const cluster of new Set(chunks.flatMap(({ object }) => clusterOfName(object.name) ?? []))) {
+    let cursor: string | undefined;
+    do {
+      await yieldThread();
+      const query = { prefix: chunkPrefix(cluster, shard), limit: limits.objectListMaxNames, cursor };
+      const page = await objects.list(query, { timeoutMs: listTimeoutMs });
+      for (const { name, modifiedMs } of page.objects)
+        if (modifiedMs <= clock.nowMs() - ageMs) old.set(name, modifiedMs);
+      cursor = page.nextCursor;
+    } while (cursor !== undefined);
+  }
+  return old;
+}
