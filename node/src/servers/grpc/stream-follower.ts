@@ -11,6 +11,7 @@ import type { StreamPage } from '../../services/streams/stream-page.ts';
 import type { FollowedStream, StreamTails } from '../../services/streams/stream-tails.ts';
 import type { StreamUses } from '../../services/streams/stream-uses.ts';
 import type { StreamService } from '../../services/streams/streams.ts';
+import { actorOf } from './authorization.ts';
 import { countAnswer, publicError } from './call-context.ts';
 import type { GrpcContext, OpenStream } from './call-context.ts';
 import { statusOf } from './grpc-errors.ts';
@@ -39,7 +40,7 @@ export function followStream(
       const followed = await tails.open(request.stream);
       try {
         countAnswer(context, startedMs, undefined);
-        await follower.follow(followed, { from, onPage: ({ head }) => uses.note(request.stream, head) });
+        await follower.follow(followed, { from, onPage: ({ head }) => uses.note(request.stream, head, actorOf(call)) });
       } finally {
         followed.close();
       }

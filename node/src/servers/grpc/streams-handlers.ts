@@ -88,7 +88,7 @@ function readHandlers(
 ): Pick<Handlers, 'read' | 'getStream' | 'listStreams'> {
   const { method } = StreamsContract;
   return {
-    read: unary(context, method.read, async (request, timeoutMs) => {
+    read: unary(context, method.read, async (request, timeoutMs, actor) => {
       const { stream, maxBytes, consistency } = request;
       const start = startOf(request);
       const size = maxBytes === 0 ? undefined : maxBytes;
@@ -96,7 +96,7 @@ function readHandlers(
         readNews(streams, stream, start, { ...options, maxBytes: size }),
       );
       const { head, isAtEnd } = news.page;
-      uses.note(stream, head);
+      uses.note(stream, head, actor);
       return create(ReadResponseSchema, { ...newsFields(news), isAtEnd, isClosed: head.isClosed });
     }),
     getStream: unary(context, method.getStream, async ({ stream }, timeoutMs) => {

@@ -57,7 +57,7 @@ function messagesRoute(streams: StreamService, uses: StreamUses): Route {
       const start = position === null ? number : positionOf(position);
       return answerRead(request, async (options) => {
         const news = await readNews(streams, nameOf(request), start, options);
-        uses.note(nameOf(request), news.page.head);
+        uses.note(nameOf(request), news.page.head, request.actor);
         return { status: 200, text: newsJson(news) };
       });
     },
@@ -82,7 +82,7 @@ function messageRoute(streams: StreamService, uses: StreamUses): Route {
       answerRead(request, async (options) => {
         const number = numberOf(request.params[1] ?? '', 'number');
         const page = await streams.read(nameOf(request), number, { ...options, maxBytes: 1 });
-        if (page !== undefined) uses.note(nameOf(request), page.head);
+        if (page !== undefined) uses.note(nameOf(request), page.head, request.actor);
         const message = page?.messages.find((one) => one.number === number);
         if (page === undefined || message === undefined)
           throw new ServiceError('notFound', 'there is no such stream or message');

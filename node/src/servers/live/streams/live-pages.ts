@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Follows a stream for one client: what it has, and then what is appended.
 import type { ServerResponse } from 'node:http';
+import type { Caller } from '../../../services/shared/dependencies.ts';
 import { followerWaitMs } from '../../../services/streams/stream-news.ts';
 import type { StreamPage } from '../../../services/streams/stream-page.ts';
 import type { FollowedStream } from '../../../services/streams/stream-tails.ts';
@@ -13,6 +14,7 @@ import type { StreamTools } from './tools.ts';
 
 export interface LiveRead {
   readonly name: string;
+  readonly actor: Caller;
   readonly start: Start;
   /** The read ends when this is closed. */
   readonly response: ServerResponse;
@@ -28,7 +30,7 @@ export interface LiveRead {
  */
 export async function* livePages(
   tools: StreamTools,
-  { name, start, response, isAllowed, limitMs }: LiveRead,
+  { name, actor, start, response, isAllowed, limitMs }: LiveRead,
 ): AsyncGenerator<StreamPage> {
   const from = start === 'now' ? (await headOf(tools, name)).next : start.number;
   const followed = await tools.tails.open(name);
@@ -38,7 +40,7 @@ export async function* livePages(
     if (page === undefined) throw noStream();
     if (start !== 'now') checkPlace(start, page.head);
     while (page !== undefined) {
-      tools.uses.note(name, page.head);
+      tools.uses.note(name, page.head, actor);
       yield page;
       if (page.isAtEnd && page.head.isClosed) return;
       if (page.isAtEnd && !end.isOver) await followed.changed(followerWaitMs(page.head));

@@ -11,7 +11,7 @@ import type { StreamRequest, StreamTools } from './tools.ts';
 /** Answers with messages as soon as there are some, and with 204 when none came. */
 export async function longPoll(
   tools: StreamTools,
-  { name, query, isAllowed }: StreamRequest,
+  { name, actor, query, isAllowed }: StreamRequest,
   response: ServerResponse,
 ): Promise<StreamAnswer> {
   const { clock, random, pollMs } = tools;
@@ -23,7 +23,7 @@ export async function longPoll(
   });
   let last: StreamPage | undefined;
   const start = startOf(query);
-  for await (const page of livePages(tools, { name, start, response, isAllowed, limitMs: pollMs })) {
+  for await (const page of livePages(tools, { name, actor, start, response, isAllowed, limitMs: pollMs })) {
     if (page.messages.length > 0) return pageAnswer(tools, name, page, headersOf(page));
     last = page;
   }

@@ -17,7 +17,7 @@ export async function readNumbered(
   request: StreamRequest,
   response: ServerResponse,
 ): Promise<StreamAnswer> {
-  const { name, query } = request;
+  const { name, actor, query } = request;
   const live = query.get('live');
   if (query.has('offset') || (live !== null && live !== 'long-poll'))
     throw new Refusal(400, 'a read by position has no offset, and live is long-poll or left out');
@@ -26,7 +26,7 @@ export async function readNumbered(
     live === null
       ? await readNews(tools.streams, name, start, { timeoutMs: tools.timeoutMs, consistency: 'linearizable' })
       : await awaitNews(tools, request, start, response);
-  tools.uses.note(name, news.page.head);
+  tools.uses.note(name, news.page.head, actor);
   return { status: 200, headers: { 'content-type': 'application/json' }, body: newsJson(news) };
 }
 
@@ -38,7 +38,7 @@ async function findStart(tools: StreamTools, { name, query }: StreamRequest): Pr
 
 async function awaitNews(
   tools: StreamTools,
-  { name, isAllowed }: StreamRequest,
+  { name, actor, isAllowed }: StreamRequest,
   start: ReadStart,
   response: ServerResponse,
 ): Promise<StreamNews> {
@@ -49,7 +49,7 @@ async function awaitNews(
     for await (const news of followNews(followed, start, () => end.isOver || !isAllowed())) {
       // Who has no position yet gets one at once: with it nothing is lost when a later request fails.
       if (typeof start === 'number' || isWorthTelling(news)) return news;
-      tools.uses.note(name, news.page.head);
+      tools.uses.note(name, news.page.head, actor);
       last = news;
     }
     return defined(last, 'first page');

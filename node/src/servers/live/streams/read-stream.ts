@@ -32,17 +32,20 @@ export async function describeStream(tools: StreamTools, { name }: StreamRequest
   };
 }
 
-export async function readOnce(tools: StreamTools, { name, query, message }: StreamRequest): Promise<StreamAnswer> {
+export async function readOnce(
+  tools: StreamTools,
+  { name, actor, query, message }: StreamRequest,
+): Promise<StreamAnswer> {
   const start = startOf(query);
   if (start === 'now') {
     const head = await headOf(tools, name);
-    tools.uses.note(name, head);
+    tools.uses.note(name, head, actor);
     return emptyAnswer(head);
   }
   const { streams, uses, timeoutMs } = tools;
   const page = await streams.read(name, start.number, { timeoutMs, consistency: 'linearizable' });
   if (page === undefined) throw noStream();
-  uses.note(name, page.head);
+  uses.note(name, page.head, actor);
   checkPlace(start, page.head);
   const etag = etagOf(page, start.number);
   const headers = { ...pageHeaders(page), etag, 'cache-control': 'private, no-cache' };

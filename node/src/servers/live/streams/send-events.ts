@@ -20,12 +20,12 @@ const retryMs = 1000;
  */
 export async function sendEvents(
   tools: StreamTools,
-  { name, query, message, isAllowed }: StreamRequest,
+  { name, actor, query, message, isAllowed }: StreamRequest,
   { response, headers }: { readonly response: ServerResponse; readonly headers: Headers },
 ): Promise<void> {
   const start = startOf(query, headerOf(message.headers, 'last-event-id'));
   const cursor = nextCursor(query.get('cursor'), tools.clock.nowMs(), tools.random);
-  for await (const page of livePages(tools, { name, start, response, isAllowed, limitMs: tools.eventsMs })) {
+  for await (const page of livePages(tools, { name, actor, start, response, isAllowed, limitMs: tools.eventsMs })) {
     const isFirst = !response.headersSent;
     if (isFirst) {
       const encoding: Headers = isText(page.head.settings.contentType) ? {} : { 'stream-sse-data-encoding': 'base64' };

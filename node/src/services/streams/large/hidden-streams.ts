@@ -9,7 +9,7 @@ import { encodeMessages } from '../../../core/statemachine/rows/stream-batch.ts'
 import type { StreamSettings } from '../../../core/statemachine/rows/stream-head.ts';
 import { streamPoint } from '../../../core/statemachine/rows/stream-keys.ts';
 import { keepAll } from '../../../core/statemachine/rows/stream-retention.ts';
-import type { QueryOptions, ServiceDependencies } from '../../shared/dependencies.ts';
+import type { Caller, QueryOptions, ServiceDependencies } from '../../shared/dependencies.ts';
 import { currentMap, shardOfKey } from '../../shared/find-shard.ts';
 import { requestDedup } from '../../shared/idempotency-keys.ts';
 import { proposeCommand } from '../../shared/propose-command.ts';
@@ -44,9 +44,10 @@ export async function appendPart(
   dependencies: ServiceDependencies,
   name: string,
   { number, value }: { readonly number: number; readonly value: Uint8Array },
+  actor: Caller | undefined,
 ): Promise<StreamResult> {
   const { shards, sha256 } = dependencies;
-  return propose(dependencies, {
+  return propose(dependencies, actor, {
     type: 'appendStream',
     dedup: newDedup(dependencies),
     name,
@@ -71,8 +72,8 @@ export async function readPartsFrom(
 }
 
 /** Deletes a hidden stream, after which no message can name it, and then frees what it has. May be repeated. */
-export async function freeHidden(dependencies: ServiceDependencies, name: string): Promise<void> {
-  const { verdict, next } = await propose(dependencies, {
+export async function freeHidden(dependencies: ServiceDependencies, name: string, actor?: Caller): Promise<void> {
+  const { verdict, next } = await propose(dependencies, actor, {
     type: 'changeStream',
     dedup: newDedup(dependencies),
     name,
@@ -86,7 +87,7 @@ export async function freeHidden(dependencies: ServiceDependencies, name: string
   for (let from = 1, isLast = false; !isLast;) {
     const count = Math.min(freedPartsMax, next - from);
     isLast = from + count >= next;
-    await proposeCommand(dependencies.shards, { type: 'freeParts', name, from, count, isLast }, { timeoutMs });
+    await proposeCommand(dependencies.shards, { type: 'freeParts', name, from, count, isLast }, { timeoutMs, actor });
     from += count;
   }
 }
@@ -96,9 +97,13 @@ export async function moveTimeOn({ shards }: ServiceDependencies, name: string):
   await proposeCommand(shards, { type: 'freeParts', name, from: 1, count: 0, isLast: false }, { timeoutMs });
 }
 
-async function propose(dependencies: ServiceDependencies, command: Command): Promise<StreamResult> {
+async function propose(
+  dependencies: ServiceDependencies,
+  actor: Caller | undefined,
+  command: Command,
+): Promise<StreamResult> {
   await demandStreamLevel(dependencies, { timeoutMs });
-  const result = await proposeCommand(dependencies.shards, command, { timeoutMs });
+  const result = await proposeCommand(dependencies.shards, command, { timeoutMs, actor });
   if (result.kind !== 'stream') throw failureOf(result);
   return result;
 }

@@ -78,7 +78,7 @@ async function appendLarge(
   { stream, append, message }: Asked,
   options: MutationOptions,
 ): Promise<StreamResult> {
-  const { timeoutMs, idempotencyKey } = options;
+  const { timeoutMs, idempotencyKey, actor } = options;
   const head = await streams.head(stream, { timeoutMs, consistency: 'linearizable' });
   // What has an idempotency key may have been answered before the stream was closed or deleted.
   const isNew = idempotencyKey === undefined;
@@ -90,10 +90,10 @@ async function appendLarge(
   const contentType = append.contentType ?? head?.settings.contentType ?? append.create?.contentType ?? '';
   if (isJson(contentType)) throw tooLarge(limits.streamMessageMaxBytes);
   const id = newPartsId(tools);
-  const free = (): void => void freeHidden(tools, partsName(stream, id)).catch(() => undefined);
+  const free = (): void => void freeHidden(tools, partsName(stream, id), actor).catch(() => undefined);
   let parts: MessageParts;
   try {
-    parts = await writeParts(tools, { stream, id, pieces: message.pieces });
+    parts = await writeParts(tools, { stream, id, pieces: message.pieces }, actor);
   } catch (error) {
     free();
     throw error;

@@ -5,7 +5,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { partsName } from '../../../core/statemachine/rows/message-parts.ts';
 import type { MessageParts } from '../../../core/statemachine/rows/message-parts.ts';
 import type { Timers } from '../../../ports/clock.ts';
-import type { ServiceDependencies } from '../../shared/dependencies.ts';
+import type { Caller, ServiceDependencies } from '../../shared/dependencies.ts';
 import { cutParts } from './cut-parts.ts';
 import type { Pieces } from './cut-parts.ts';
 import { appendPart } from './hidden-streams.ts';
@@ -30,8 +30,9 @@ const underWayMax = 8;
 export async function writeParts(
   tools: PartsTools,
   { stream, id, pieces }: { readonly stream: string; readonly id: string; readonly pieces: Pieces },
+  actor: Caller | undefined,
 ): Promise<MessageParts> {
-  const parts = new PartsOnTheirWay(tools, partsName(stream, id));
+  const parts = new PartsOnTheirWay(tools, partsName(stream, id), actor);
   const hash = tools.newSha256();
   let bytes = 0;
   try {
@@ -59,14 +60,16 @@ export function tooLarge(maxBytes: number): ServiceError {
 class PartsOnTheirWay {
   readonly #tools: ServiceDependencies;
   readonly #name: string;
+  readonly #actor: Caller | undefined;
   readonly #underWay = new Set<Promise<void>>();
   #last: Promise<void> = Promise.resolve();
   #count = 0;
   #failure: { readonly error: unknown } | undefined;
 
-  constructor(tools: ServiceDependencies, name: string) {
+  constructor(tools: ServiceDependencies, name: string, actor: Caller | undefined) {
     this.#tools = tools;
     this.#name = name;
+    this.#actor = actor;
   }
 
   /** Resolves when there is room for another part. @throws what an earlier part has failed with */
@@ -93,10 +96,10 @@ class PartsOnTheirWay {
 
   /** Parts may overtake each other on their way: one that comes too early is sent again after the one before it. */
   async #append(number: number, value: Uint8Array, before: Promise<void>): Promise<void> {
-    let { verdict, next } = await appendPart(this.#tools, this.#name, { number, value });
+    let { verdict, next } = await appendPart(this.#tools, this.#name, { number, value }, this.#actor);
     if (verdict === 'expected' && next < number) {
       await before;
-      ({ verdict, next } = await appendPart(this.#tools, this.#name, { number, value }));
+      ({ verdict, next } = await appendPart(this.#tools, this.#name, { number, value }, this.#actor));
     }
     if (verdict !== 'done')
       throw new ServiceError('unavailable', 'the parts of the message were given up: send it again');
