@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { readExactly } from '../../../core/chunk/chunk-source.ts';
-import { ChunkCorruptError } from '../../../core/chunk/format/chunk-corrupt-error.ts';
 import type { ChunkObject } from '../../../core/lifecycle/types.ts';
+import { asDamage } from '../backup/damage.ts';
 import { ObjectSink } from '../object-store/object-sink.ts';
-import { ObjectMissingError, objectSource } from '../object-store/object-source.ts';
+import { objectSource } from '../object-store/object-source.ts';
 import { verifyObject } from '../object-store/verify-object.ts';
 import type { RebuildContext } from './rebuild-context.ts';
 
@@ -51,8 +51,7 @@ async function copyOne(context: RebuildContext, { object, to }: ChunkCopy): Prom
     await verifyObject(paceless, copy, objectSource(store.objects, to, object.sizeBytes));
     return undefined;
   } catch (error) {
-    if (error instanceof ChunkCorruptError || error instanceof ObjectMissingError) return error.message;
-    throw error;
+    return (await asDamage(context.from, object, error)).message;
   }
 }
 

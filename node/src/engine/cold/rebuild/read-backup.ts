@@ -3,14 +3,11 @@ import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
 import { levelRefusal, newestLevel } from '@shortlink/common/levels.ts';
 import { checkpointPrefix, clusterManifestPrefix, shardManifestPrefix } from '../../../core/backup/backup-names.ts';
-import { describeCheckpointRow } from '../../../core/backup/describe-checkpoint-row.ts';
 import type { BackupDocument, CheckpointManifest, ShardManifest } from '../../../core/backup/manifests.ts';
-import { ChunkCorruptError } from '../../../core/chunk/format/chunk-corrupt-error.ts';
 import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { ClusterMap, ShardInfo } from '../../../core/cluster/cluster-map.ts';
+import { damageOfPart } from '../backup/damage.ts';
 import { getDocument, listSequence } from '../backup/documents.ts';
-import { ObjectMissingError, objectSource } from '../object-store/object-source.ts';
-import { verifyObject } from '../object-store/verify-object.ts';
 import { RebuildError } from './rebuild-context.ts';
 import type { RebuildContext } from './rebuild-context.ts';
 
@@ -104,16 +101,11 @@ class BackupReader {
 
   async #isWhole(shard: ShardId, { parts, index }: CheckpointManifest): Promise<boolean> {
     const { from, yieldThread } = this.#context;
-    const context = { codec: from.codec, yieldThread, pace: async () => {} };
+    const context = { ...from, yieldThread, pace: async () => {} };
     for (const { object } of parts) {
-      try {
-        const source = objectSource(from.objects, object.name, object.sizeBytes);
-        await verifyObject(context, object, source, describeCheckpointRow);
-        continue;
-      } catch (error) {
-        if (!(error instanceof ChunkCorruptError || error instanceof ObjectMissingError)) throw error;
-        this.problems.push(`checkpoint at ${index} of shard ${shard}: ${object.name}: ${error.message}`);
-      }
+      const damage = await damageOfPart(context, object);
+      if (damage === undefined) continue;
+      this.problems.push(`checkpoint at ${index} of shard ${shard}: ${object.name}: ${damage.message}`);
       return false;
     }
     return true;

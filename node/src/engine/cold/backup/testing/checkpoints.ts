@@ -3,7 +3,8 @@
 import { defined } from '@shortlink/common/assert.ts';
 import type { CheckpointManifest } from '../../../../core/backup/manifests.ts';
 import { clusterOfName } from '../../../../core/lifecycle/chunk-names.ts';
-import { rebuildContext } from '../../rebuild/testing/rebuild-in-memory.ts';
+import { create, engineAt, write } from '../../../testing/engine-client.ts';
+import { rebuildContext, rebuildInMemory } from '../../rebuild/testing/rebuild-in-memory.ts';
 import type { ChunkCluster } from '../../testing/chunk-cluster.ts';
 import { getDocument } from '../documents.ts';
 
@@ -19,4 +20,24 @@ export async function checkpointed(chunks: ChunkCluster): Promise<CheckpointMani
   const newest = chunks.objects('/checkpoints/').at(-1);
   await chunks.until('a checkpoint', () => chunks.objects('/checkpoints/').at(-1) !== newest);
   return newestCheckpoint(chunks);
+}
+
+/** Lets time pass in which nobody writes, in steps of `stepMinutes`. */
+export async function idleFor(chunks: ChunkCluster, minutes: number, stepMinutes = 10): Promise<void> {
+  for (let passed = 0; passed < minutes; passed += stepMinutes) {
+    chunks.cluster.nowMs += stepMinutes * 60_000;
+    for (let round = 0; round < 3; round++) await chunks.round();
+  }
+}
+
+/** Creates a link and returns the checkpoint that has it. */
+export async function checkpointWith(chunks: ChunkCluster, code: string): Promise<CheckpointManifest> {
+  await write(chunks.cluster, engineAt(chunks.cluster, 0), create(code, `https://example.com/${code}`));
+  return checkpointed(chunks);
+}
+
+/** Rebuilds the cluster from its bucket, and returns the number of rows from checkpoints with what was wrong. */
+export async function rebuiltRows(chunks: ChunkCluster): Promise<{ rows: number; problems: readonly string[] }> {
+  const { report } = await rebuildInMemory(rebuildContext(chunks.bucket, chunks.cluster.nowMs), 1);
+  return { rows: report.shards.reduce((sum, shard) => sum + shard.checkpointRows, 0), problems: report.problems };
 }
