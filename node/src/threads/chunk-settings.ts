@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Applies the options `chunks.*` to uploads, merges, checkpoints and garbage collection.
 import type { Config } from '../config/options.ts';
+import { checkpointAgesWithin } from '../core/backup/checkpoint-plan.ts';
 import { defaultChunkFormat as format } from '../core/lifecycle/default-format.ts';
 import type { ChunkWorkSettings } from '../engine/cold/open-chunk-work.ts';
 
@@ -16,7 +17,9 @@ export function chunkWorkSettings({ chunks, streams }: Config): ChunkWorkSetting
   return {
     bytesPerSecond: chunks.bytesPerSecond,
     redundancy: chunks.redundancy,
-    checkpointEveryMs: chunks.checkpointEveryMs,
+    // It takes up to three checkpoints to replace a part and to delete it.
+    checkpointEveryMs: Math.min(chunks.checkpointEveryMs, eraseMs / 10),
+    checkpointAges: checkpointAgesWithin(eraseMs, chunks.gcMinAgeMs),
     roundMs,
     restMs,
     policy: { sealAfterBytes, sealAfterMs, format },

@@ -4,6 +4,7 @@ import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
 import { clusterPrefix, padNumber, padShard } from '../lifecycle/chunk-names.ts';
 
 const sequencePattern = /\/(\d{16})\.json$/;
+const rowsPattern = /^\d{16}-(\d{16})-[0-9a-f]{16}\.chunk$/;
 
 /** Returns the name of the mark that says which cluster has replaced this one. */
 export function supersededName(cluster: ClusterId): string {
@@ -40,6 +41,10 @@ export function checkpointName(cluster: ClusterId, shard: ShardId, index: number
   return `${checkpointPrefix(cluster, shard)}${padNumber(index)}.json`;
 }
 
+export function checkpointRowsPrefix(cluster: ClusterId, shard: ShardId): string {
+  return `${clusterPrefix(cluster)}checkpoint-rows/${padShard(shard)}/`;
+}
+
 /**
  * Returns the name of an object with rows of a checkpoint: generation, index of the last entry, and eight random bytes in
  * hexadecimal.
@@ -50,7 +55,14 @@ export function checkpointRowsName(
   part: { readonly generation: number; readonly index: number; readonly random: string },
 ): string {
   const numbers = `${padNumber(part.generation)}-${padNumber(part.index)}`;
-  return `${clusterPrefix(cluster)}checkpoint-rows/${padShard(shard)}/${numbers}-${part.random}.chunk`;
+  return `${checkpointRowsPrefix(cluster, shard)}${numbers}-${part.random}.chunk`;
+}
+
+/** Returns the index in the name of an object with rows of a checkpoint of this shard, or undefined for other names. */
+export function indexOfRowsName(cluster: ClusterId, shard: ShardId, name: string): number | undefined {
+  const prefix = checkpointRowsPrefix(cluster, shard);
+  const digits = name.startsWith(prefix) ? rowsPattern.exec(name.slice(prefix.length))?.[1] : undefined;
+  return digits === undefined ? undefined : Number(digits);
 }
 
 /** Returns the number in the name of a manifest or checkpoint, or undefined for other names. */

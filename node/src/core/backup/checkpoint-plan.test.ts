@@ -2,13 +2,14 @@
 import { expect, it } from 'vitest';
 import { chunkObject } from '../statemachine/testing/lifecycle.ts';
 import {
-  checkpointGarbageMinAgeMs,
+  checkpointAgesWithin,
   deletableGarbage,
   hasOutlivedRows,
   holdsHotRows,
   isFullDue,
   neededParts,
   nextGarbage,
+  usualCheckpointAges,
 } from './checkpoint-plan.ts';
 import type { CheckpointPart } from './manifests.ts';
 
@@ -68,19 +69,25 @@ it('remembers what it no longer needs until that is deleted, and never what it n
     { name: 'lost', unlinkedAtMs: 50 },
     { name: 'manifest-20', unlinkedAtMs: 50 },
   ]);
-  expect(deletableGarbage(garbage, 1 + checkpointGarbageMinAgeMs)).toEqual(['old']);
+  expect(deletableGarbage(garbage, 101, { minAgeMs: 100, knownForMs: () => 0 })).toEqual(['old']);
 });
 
-it('writes all rows anew when a part has been kept for a day only because of its idempotency memory', () => {
-  const dayMs = 24 * 60 * 60_000;
-  const parts = [part(10), part(20, { generation: 2 })];
-  expect(hasOutlivedRows(parts, { generations: [{ id: 2 }] }, 10 + dayMs)).toBe(true);
-  expect(hasOutlivedRows(parts, { generations: [{ id: 2 }] }, 9 + dayMs)).toBe(false);
-  expect(hasOutlivedRows(parts, { generations: [{ id: 2 }, { id: 1 }] }, 10 + dayMs), 'its rows are hot').toBe(false);
+it('writes all rows anew when an old part may have rows that are in chunks', () => {
+  const parts = [part(10, { kind: 'all' }), part(20, { generation: 2 })];
+  expect(hasOutlivedRows(parts, { generations: [{ id: 2 }] }, 10)).toBe(true);
+  expect(hasOutlivedRows(parts, { generations: [{ id: 2 }] }, 9)).toBe(false);
+  expect(hasOutlivedRows(parts, { generations: [{ id: 2 }, { id: 1 }] }, 20), 'all rows are hot').toBe(false);
+  expect(hasOutlivedRows(parts.slice(1), { generations: [{ id: 2 }] }, 20), 'changes of generation 1').toBe(true);
+  expect(hasOutlivedRows([part(20, { kind: 'all', generation: 2 })], { generations: [{ id: 2 }] }, 20)).toBe(false);
 });
 
-it('deletes garbage an hour after the checkpoint that lists it, also in a shard whose time stands still', () => {
+it('deletes garbage some time after the checkpoint that lists it, also in a shard whose time stands still', () => {
   const garbage = [{ name: 'old', unlinkedAtMs: 50 }];
-  expect(deletableGarbage(garbage, 50, checkpointGarbageMinAgeMs - 1)).toEqual([]);
-  expect(deletableGarbage(garbage, 50, checkpointGarbageMinAgeMs)).toEqual(['old']);
+  expect(deletableGarbage(garbage, 50, { minAgeMs: 100, knownForMs: () => 99 })).toEqual([]);
+  expect(deletableGarbage(garbage, 50, { minAgeMs: 100, knownForMs: () => 100 })).toEqual(['old']);
+});
+
+it('shortens the ages only where deleted messages must be gone sooner', () => {
+  expect(checkpointAgesWithin(15 * 24 * 60 * 60_000, 1000)).toEqual(usualCheckpointAges);
+  expect(checkpointAgesWithin(2000, 1000)).toEqual({ outlivedAfterMs: 1000, garbageMinAgeMs: 1400 });
 });

@@ -2,6 +2,7 @@
 // Decides which rows a checkpoint (the backup of rows that are in no chunk) writes again, and when its old objects are
 // deleted.
 import type { GenerationSummary } from '../lifecycle/view.ts';
+import { firstGeneration } from '../statemachine/rows/keys.ts';
 import type { CheckpointGarbage, CheckpointManifest, CheckpointPart } from './manifests.ts';
 
 /** The state of a shard when a checkpoint is taken. */
@@ -13,11 +14,33 @@ export interface CheckpointFacts {
   readonly idempotencyEpochs: readonly number[];
 }
 
+/** How long the objects of checkpoints stay. Both ages delay the erasure of deleted messages. */
+export interface CheckpointAges {
+  /** Age at which a part is replaced that may have rows which are in chunks. */
+  readonly outlivedAfterMs: number;
+  /** Age at which garbage is deleted. */
+  readonly garbageMinAgeMs: number;
+}
+
 /** Garbage may be deleted after so much shard time; by then every reader has finished. */
 export const checkpointGarbageMinAgeMs: number = 60 * 60_000;
 
-/** Age at which a part is replaced whose rows are all in chunks. */
-const outlivedRowsMaxAgeMs = 24 * 60 * 60_000;
+/** The ages unless `streams.eraseWithinMs` needs shorter ones. */
+export const usualCheckpointAges: CheckpointAges = {
+  outlivedAfterMs: 24 * 60 * 60_000,
+  garbageMinAgeMs: checkpointGarbageMinAgeMs,
+};
+
+/**
+ * Returns ages that leave three tenths of `eraseMs` for the checkpoints themselves. `eraseMs` is what is left of
+ * `streams.eraseWithinMs` without the time until a seal and without `gcMinAgeMs`.
+ */
+export function checkpointAgesWithin(eraseMs: number, gcMinAgeMs: number): CheckpointAges {
+  return {
+    outlivedAfterMs: Math.min(usualCheckpointAges.outlivedAfterMs, eraseMs / 2),
+    garbageMinAgeMs: Math.min(usualCheckpointAges.garbageMinAgeMs, gcMinAgeMs + eraseMs / 5),
+  };
+}
 
 /** With more parts than this, all rows are written again, so that the manifest stays small. */
 const changesMaxParts = 100;
@@ -72,15 +95,19 @@ export function sealedPart(
 }
 
 /**
- * Returns whether to write all rows again because an old part is only kept for its idempotency records. Its rows are in chunks, where
- * deleted messages are erased in time; those of the part would stay until an entry comes that ends the memory.
+ * Returns whether to write all rows again because a part from `untilMs` or before may have rows that are in chunks, where
+ * deleted messages are erased in time. Such a part would stay until an entry ends its idempotency memory. Changes may
+ * also have rows of generations before their own, which is never sealed while it stays empty.
  */
 export function hasOutlivedRows(
   parts: readonly CheckpointPart[],
   facts: Pick<CheckpointFacts, 'generations'>,
-  nowMs: number,
+  untilMs: number,
 ): boolean {
-  return parts.some((part) => !holdsHotRows(part, facts) && nowMs - part.timeMs >= outlivedRowsMaxAgeMs);
+  const hasRetired = (facts.generations.at(-1)?.id ?? 0) > firstGeneration;
+  const mayHaveRetiredRows = (part: CheckpointPart): boolean =>
+    !holdsHotRows(part, facts) || (part.kind === 'changes' && hasRetired);
+  return parts.some((part) => part.timeMs <= untilMs && mayHaveRetiredRows(part));
 }
 
 /**
@@ -107,16 +134,17 @@ export function nextGarbage(
   return [...old, ...fresh.map((name) => ({ name, unlinkedAtMs: next.timeMs }))];
 }
 
-/**
- * Returns the names that may be deleted now. `knownForMs`: how long this process has known the checkpoint that lists them, since shard
- * time stands still in an idle shard.
- */
+/** Returns the names that may be deleted now. */
 export function deletableGarbage(
   garbage: readonly CheckpointGarbage[],
   timeMs: number,
-  knownForMs = 0,
+  rule: {
+    readonly minAgeMs: number;
+    /** How long this process has known that a checkpoint lists the name, since shard time stands still in an idle shard. */
+    readonly knownForMs: (name: string) => number;
+  },
 ): readonly string[] {
   return garbage
-    .filter(({ unlinkedAtMs }) => Math.max(timeMs - unlinkedAtMs, knownForMs) >= checkpointGarbageMinAgeMs)
+    .filter(({ name, unlinkedAtMs }) => Math.max(timeMs - unlinkedAtMs, rule.knownForMs(name)) >= rule.minAgeMs)
     .map(({ name }) => name);
 }

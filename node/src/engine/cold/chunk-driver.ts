@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import { usualCheckpointAges } from '../../core/backup/checkpoint-plan.ts';
+import type { CheckpointAges } from '../../core/backup/checkpoint-plan.ts';
 import type { ChunkPolicy } from '../../core/lifecycle/plan-generations.ts';
 import { BackupSchedule } from './backup/backup-schedule.ts';
 import type { ChunkContext } from './base/chunk-context.ts';
@@ -22,6 +24,8 @@ export interface ChunkDriverSettings {
   readonly redundancy: number;
   /** Interval between two checkpoints of a shard. */
   readonly checkpointEveryMs: number;
+  /** Undefined: `usualCheckpointAges`. */
+  readonly checkpointAges?: CheckpointAges | undefined;
   /** Pause between two rounds. */
   readonly roundMs: number;
   /** The same while nothing happens to any shard. */
@@ -58,7 +62,8 @@ export class ChunkDriver {
     this.#restMs = restMs;
     this.#role = new RoleReader(context, redundancy);
     this.watch = new ShardWatch(context.shards);
-    this.backups = new BackupSchedule(context, checkpointEveryMs);
+    const ages = { ...(settings.checkpointAges ?? usualCheckpointAges), orphanMinAgeMs: collector.orphanMinAgeMs };
+    this.backups = new BackupSchedule(context, checkpointEveryMs, ages);
     this.#generations = new GenerationDriver(context, policy);
     this.#erasures = new ErasureSchedule(context, this.watch, erasures);
     this.#merges = new MergeDriver(context, this.watch, this.#erasures, { ...merges, format: policy.format });

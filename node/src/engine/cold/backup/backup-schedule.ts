@@ -10,6 +10,7 @@ import { SupersededError } from '../object-store/supersession.ts';
 import { ClusterManifests } from './cluster-manifests.ts';
 import type { LedShard } from './led-shard.ts';
 import { ShardBackup } from './shard-backup.ts';
+import type { BackupAges } from './shard-backup.ts';
 
 /**
  * Number of queues. A slow request delays only the shards of its queue. Each queue may hold the parts of one upload in
@@ -27,18 +28,22 @@ const retryMs = 5000;
 export class BackupSchedule {
   readonly #context: ChunkContext;
   readonly #checkpointEveryMs: number;
+  readonly #ages: BackupAges;
   /**
    * The first queue is for the cluster, the others are for shards. Work for one shard always runs in the same queue.
    */
   readonly #work: readonly BackgroundWork[];
+  /** Reading a large part takes long, and must not delay checkpoints. */
+  readonly #checks: BackgroundWork;
   readonly #cluster: ClusterManifests;
   readonly #backups = new Map<ShardId, ShardBackup>();
   readonly #dueAtMs = new Map<ShardId, number>();
   #markDueAtMs = 0;
 
-  constructor(context: ChunkContext, checkpointEveryMs: number) {
+  constructor(context: ChunkContext, checkpointEveryMs: number, ages: BackupAges) {
     this.#context = context;
     this.#checkpointEveryMs = checkpointEveryMs;
+    this.#ages = ages;
     const observer: WorkObserver = {
       failed: (name, error) => {
         if (!(error instanceof SupersededError)) context.observer.failed(name, error);
@@ -46,6 +51,7 @@ export class BackupSchedule {
       done: (name) => context.observer.done(name),
     };
     this.#work = Array.from({ length: queues + 1 }, () => new BackgroundWork(observer));
+    this.#checks = new BackgroundWork(observer);
     this.#cluster = new ClusterManifests(context);
   }
 
@@ -58,7 +64,7 @@ export class BackupSchedule {
   }
 
   stop(): void {
-    for (const work of this.#work) work.stop();
+    for (const work of [...this.#work, this.#checks]) work.stop();
   }
 
   /** Starts everything that is due, without waiting for it. */
@@ -82,6 +88,10 @@ export class BackupSchedule {
         this.#start(shard, `publishing the chunk set of shard ${shard}`, async () => backup.publishManifest());
       if (nowMs >= (this.#dueAtMs.get(shard) ?? 0))
         this.#start(shard, `the checkpoint of shard ${shard}`, async () => this.#checkpoint(shard, backup));
+      if (backup.orphans.isDue)
+        this.#start(shard, `looking for orphans of checkpoints of shard ${shard}`, async () => backup.orphans.search());
+      if (backup.checks.isDue)
+        this.#checks.start(`checking the checkpoint of shard ${shard}`, async () => backup.checks.checkNext());
     }
   }
 
@@ -115,7 +125,7 @@ export class BackupSchedule {
       led.add(info.id);
       const next: LedShard = { clusterId: map.clusterId, node: self, term, ...local, info, policy: map.policy };
       const continues = this.#backups.get(info.id)?.follow(next) === true;
-      if (!continues) this.#backups.set(info.id, new ShardBackup(this.#context, next));
+      if (!continues) this.#backups.set(info.id, new ShardBackup(this.#context, next, this.#ages));
     }
     for (const shard of this.#backups.keys()) {
       if (led.has(shard)) continue;

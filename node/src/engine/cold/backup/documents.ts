@@ -7,7 +7,7 @@ import { decodeDocument, documentMaxBytes, encodeDocument } from '../../../core/
 import type { BackupDocument } from '../../../core/backup/manifests.ts';
 import type { ListedManifest } from '../../../core/backup/thin-manifests.ts';
 import type { ChunkCodec } from '../../../core/chunk/format/chunk-codec.ts';
-import type { ObjectStore, PutOutcome } from '../../../ports/object-store.ts';
+import type { ObjectInfo, ObjectStore, PutOutcome } from '../../../ports/object-store.ts';
 
 /** The object store, with the codec that checks its documents. */
 export interface BackupStore {
@@ -46,16 +46,24 @@ export async function getDocument<K extends BackupDocument['kind']>(
  * Lists the documents below a prefix whose names are numbers, the highest number first.
  * @throws ObjectStoreError
  */
-export async function listSequence({ objects }: BackupStore, prefix: string): Promise<ListedManifest[]> {
+export async function listSequence(store: BackupStore, prefix: string): Promise<ListedManifest[]> {
   const found: ListedManifest[] = [];
+  for await (const { name, modifiedMs } of listObjects(store, prefix)) {
+    const sequence = name.includes('/', prefix.length) ? undefined : sequenceOfName(name);
+    if (sequence !== undefined) found.push({ name, sequence, modifiedMs });
+  }
+  return found.reverse();
+}
+
+/**
+ * Lists all objects below a prefix.
+ * @throws ObjectStoreError
+ */
+export async function* listObjects({ objects }: BackupStore, prefix: string): AsyncGenerator<ObjectInfo> {
   let cursor: string | undefined;
   do {
     const page = await objects.list({ prefix, limit: limits.objectListMaxNames, cursor }, { timeoutMs });
-    for (const { name, modifiedMs } of page.objects) {
-      const sequence = sequenceOfName(name);
-      if (sequence !== undefined) found.push({ name, sequence, modifiedMs });
-    }
+    yield* page.objects;
     cursor = page.nextCursor;
   } while (cursor !== undefined);
-  return found.reverse();
 }

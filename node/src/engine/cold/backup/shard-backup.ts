@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { shardManifestPrefix } from '../../../core/backup/backup-names.ts';
+import type { CheckpointAges } from '../../../core/backup/checkpoint-plan.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
+import { CheckpointChecks } from './checkpoint-checks.ts';
+import { CheckpointOrphans } from './checkpoint-orphans.ts';
 import { confirmsLeadership } from './confirm-leadership.ts';
 import type { LedShard } from './led-shard.ts';
 import { ManifestThinning } from './manifest-thinning.ts';
@@ -8,10 +11,17 @@ import { ShardCheckpoints } from './shard-checkpoints.ts';
 import { ShardManifests } from './shard-manifests.ts';
 import { ShardSnapshot } from './shard-snapshot.ts';
 
+export interface BackupAges extends CheckpointAges {
+  /** `chunks.orphanMinAgeMs` */
+  readonly orphanMinAgeMs: number;
+}
+
 const deleteTimeoutMs = 20_000;
 
 /** Keeps the backup of one shard up to date while this node leads it in one term. */
 export class ShardBackup {
+  readonly checks: CheckpointChecks;
+  readonly orphans: CheckpointOrphans;
   readonly #context: ChunkContext;
   readonly #manifests: ShardManifests;
   readonly #checkpoints: ShardCheckpoints;
@@ -20,11 +30,14 @@ export class ShardBackup {
   #freshAsOfMs: number;
   #isLoaded = false;
 
-  constructor(context: ChunkContext, led: LedShard) {
+  constructor(context: ChunkContext, led: LedShard, ages: BackupAges) {
     this.#context = context;
     this.#led = led;
     this.#manifests = new ShardManifests(context);
-    this.#checkpoints = new ShardCheckpoints(context, led);
+    this.#checkpoints = new ShardCheckpoints(context, led, ages);
+    this.checks = new CheckpointChecks(context, this.#checkpoints);
+    const orphanTimes = { minAgeMs: ages.orphanMinAgeMs, everyMs: ages.outlivedAfterMs };
+    this.orphans = new CheckpointOrphans(context, this.#checkpoints, orphanTimes);
     this.#thinning = new ManifestThinning(context, shardManifestPrefix(led.clusterId, led.scope.shard));
     this.#freshAsOfMs = context.clock.nowMs();
   }

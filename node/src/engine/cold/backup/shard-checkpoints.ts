@@ -10,6 +10,7 @@ import {
   nextGarbage,
   sealedPart,
 } from '../../../core/backup/checkpoint-plan.ts';
+import type { CheckpointAges } from '../../../core/backup/checkpoint-plan.ts';
 import { describeCheckpointRow } from '../../../core/backup/describe-checkpoint-row.ts';
 import { documentVersion } from '../../../core/backup/manifests.ts';
 import type { CheckpointManifest, CheckpointPart } from '../../../core/backup/manifests.ts';
@@ -26,7 +27,8 @@ import type { LedShard } from './led-shard.ts';
 import type { ShardSnapshot } from './shard-snapshot.ts';
 import { touchedRows } from './touched-rows.ts';
 
-interface Published {
+/** A checkpoint in the object store. */
+export interface Published {
   readonly name: string;
   readonly manifest: CheckpointManifest;
 }
@@ -42,17 +44,28 @@ const randomBytes = 8;
 export class ShardCheckpoints {
   readonly #context: ChunkContext;
   readonly #led: LedShard;
+  readonly #ages: CheckpointAges;
   /** The newest checkpoint in the object store. Undefined before it was read. */
-  #newest: { readonly published: Published | undefined; readonly sinceMs: number } | undefined;
+  #newest: { readonly published: Published | undefined } | undefined;
+  /** When this leader first saw each name of its garbage in a checkpoint, on the monotonic clock. */
+  #listedSinceMs: ReadonlyMap<string, number> = new Map();
   /** The newest checkpoint covers all entries up to this index. */
   #coveredIndex = 0;
   /** Objects that may be in the object store although no document refers to them. */
   #abandoned: string[] = [];
   readonly #gone = new Set<string>();
+  /** Objects of the newest checkpoint that are damaged or missing. */
+  readonly #damaged = new Set<string>();
 
-  constructor(context: ChunkContext, led: LedShard) {
+  constructor(context: ChunkContext, led: LedShard, ages: CheckpointAges) {
     this.#context = context;
     this.#led = led;
+    this.#ages = ages;
+  }
+
+  /** The newest checkpoint. Undefined when there is none, or it is not known. */
+  get newest(): Published | undefined {
+    return this.#newest?.published;
   }
 
   /**
@@ -60,8 +73,8 @@ export class ShardCheckpoints {
    * @returns when it was taken, or undefined without one.
    */
   async load(): Promise<number | undefined> {
-    this.#newest ??= { published: await this.#load(), sinceMs: this.#context.clock.monotonicMs() };
-    return this.#newest.published?.manifest.takenAtMs;
+    if (this.#newest === undefined) this.#continueFrom(await this.#load());
+    return this.newest?.manifest.takenAtMs;
   }
 
   /**
@@ -71,22 +84,25 @@ export class ShardCheckpoints {
    */
   async take(snapshot: ShardSnapshot): Promise<void> {
     await this.load();
-    const before = this.#newest?.published;
+    const before = this.newest;
     const { appliedIndex } = snapshot.state;
     if (before !== undefined && before.manifest.index > appliedIndex) {
       throw new Error(`${before.name} is ahead of the entries that are applied here; waiting for them`);
     }
     const takenAtMs = this.#context.clock.nowMs();
     const kept = neededParts(before?.manifest.parts ?? [], snapshot.state);
-    const hasOutlived = hasOutlivedRows(kept, snapshot.state, takenAtMs);
+    const mustReplace =
+      hasOutlivedRows(kept, snapshot.state, takenAtMs - this.#ages.outlivedAfterMs) ||
+      kept.some(({ object }) => this.#damaged.has(object.name));
+    const mustPublish = mustReplace || this.#damaged.size > 0 || this.#abandoned.length > 0;
     // A checkpoint is named by its index, so an idle shard needs an entry, which has no other effect.
-    if (hasOutlived && before?.manifest.index === appliedIndex) {
+    if (mustPublish && before?.manifest.index === appliedIndex) {
       await propose(this.#context, this.#led.scope.shard, { type: 'forget', objects: [] });
       return;
     }
-    const added = await this.#newParts(snapshot, hasOutlived || isFullDue(kept), before);
+    const added = await this.#newParts(snapshot, mustReplace || isFullDue(kept), before);
     const left = added.isFull ? 0 : kept.length;
-    if (before !== undefined && added.parts.length === 0 && left === before.manifest.parts.length) {
+    if (!mustPublish && before !== undefined && added.parts.length === 0 && left === before.manifest.parts.length) {
       this.#coveredIndex = appliedIndex;
       return;
     }
@@ -95,14 +111,41 @@ export class ShardCheckpoints {
 
   /** Names that the newest checkpoint calls garbage and that may be deleted now. */
   deletable(timeMs: number): readonly string[] {
-    if (this.#newest?.published === undefined) return [];
-    const { published, sinceMs } = this.#newest;
-    const knownForMs = this.#context.clock.monotonicMs() - sinceMs;
-    return deletableGarbage(published.manifest.garbage, timeMs, knownForMs).filter((name) => !this.#gone.has(name));
+    const { newest } = this;
+    if (newest === undefined) return [];
+    const nowMs = this.#context.clock.monotonicMs();
+    const knownForMs = (name: string): number => nowMs - (this.#listedSinceMs.get(name) ?? nowMs);
+    const due = deletableGarbage(newest.manifest.garbage, timeMs, { minAgeMs: this.#ages.garbageMinAgeMs, knownForMs });
+    // A checkpoint of release 0.1 may list itself.
+    return due.filter((name) => !this.#gone.has(name) && name !== newest.name);
   }
 
   deleted(name: string): void {
     this.#gone.add(name);
+  }
+
+  /** Returns whether the object is the newest checkpoint or one of its parts. */
+  needs(name: string): boolean {
+    const { newest } = this;
+    return newest?.name === name || newest?.manifest.parts.some(({ object }) => object.name === name) === true;
+  }
+
+  /** Makes the next checkpoint do without an object of the newest one. */
+  replace(name: string): void {
+    this.#damaged.add(name);
+  }
+
+  /** Makes the next checkpoint list these objects as garbage, unless it needs them. */
+  abandon(names: readonly string[]): void {
+    this.#abandoned = [...new Set([...this.#abandoned, ...names])];
+  }
+
+  #continueFrom(published: Published | undefined): void {
+    this.#newest = { published };
+    const nowMs = this.#context.clock.monotonicMs();
+    const garbage = (published?.manifest.garbage ?? []).filter(({ name }) => name !== published?.name);
+    this.#listedSinceMs = new Map(garbage.map(({ name }) => [name, this.#listedSinceMs.get(name) ?? nowMs]));
+    for (const name of this.#damaged) if (!this.needs(name)) this.#damaged.delete(name);
   }
 
   async #load(): Promise<Published | undefined> {
@@ -129,9 +172,10 @@ export class ShardCheckpoints {
     const changes = after === undefined || isDue ? undefined : await this.#changes(snapshot, after);
     if (changes !== undefined) return { isFull: false, parts: changes };
     const parts: CheckpointPart[] = [];
+    const undamaged = (before?.manifest.parts ?? []).filter(({ object }) => !this.#damaged.has(object.name));
     for (const { id } of snapshot.state.generations.toReversed()) {
       const part =
-        sealedPart(before?.manifest.parts ?? [], id, snapshot.sealedIndexOf(id)) ??
+        sealedPart(undamaged, id, snapshot.sealedIndexOf(id)) ??
         (await this.#upload(snapshot, { kind: 'all', after: 0, generation: id }, generationRowsNow(snapshot, id)));
       if (part !== undefined) parts.push(part);
     }
@@ -183,8 +227,11 @@ export class ShardCheckpoints {
     const context = this.#context;
     const { clusterId, scope } = this.#led;
     const { timeMs, idempotencyEpochs, appliedIndex } = snapshot.state;
-    const before = this.#newest?.published;
-    const next = { timeMs, parts, abandoned: this.#abandoned, gone: this.#gone, beforeName: before?.name };
+    const before = this.newest;
+    const name = checkpointName(clusterId, scope.shard, appliedIndex);
+    // An earlier attempt may have had the same name.
+    const abandoned = this.#abandoned.filter((other) => other !== name);
+    const next = { timeMs, parts, abandoned, gone: this.#gone, beforeName: before?.name };
     const manifest: CheckpointManifest = {
       kind: 'checkpoint',
       version: documentVersion,
@@ -195,7 +242,6 @@ export class ShardCheckpoints {
       parts,
       garbage: nextGarbage(before?.manifest, next),
     };
-    const name = checkpointName(clusterId, scope.shard, appliedIndex);
     await context.supersession.assertNot(clusterId);
     // If the outcome stays unknown, the next checkpoint lists this one as garbage.
     this.#abandoned.push(name);
@@ -206,7 +252,7 @@ export class ShardCheckpoints {
       return;
     }
     context.observer.count('checkpointTaken', parts.at(-1)?.object.sizeBytes ?? 0);
-    this.#newest = { published: { name, manifest }, sinceMs: context.clock.monotonicMs() };
+    this.#continueFrom({ name, manifest });
     this.#coveredIndex = appliedIndex;
     this.#abandoned = [];
     this.#gone.clear();

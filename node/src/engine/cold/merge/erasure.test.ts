@@ -2,6 +2,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { expect, it, vi } from 'vitest';
+import { checkpointAgesWithin } from '../../../core/backup/checkpoint-plan.ts';
 import { allRows, openBytes } from '../../../core/chunk/testing/chunks.ts';
 import { chunkFormat } from '../../../core/lifecycle/testing/chunk-format.ts';
 import type { ChangeStream } from '../../../core/statemachine/commands/streams/change-stream.ts';
@@ -11,6 +12,7 @@ import { encodeMessages } from '../../../core/statemachine/rows/stream-batch.ts'
 import { keepAll } from '../../../core/statemachine/rows/stream-retention.ts';
 import { pageOf } from '../../../services/streams/stream-page.ts';
 import { create, engineAt, read, readOne, write } from '../../testing/engine-client.ts';
+import { checkpointed, idleFor } from '../backup/testing/checkpoints.ts';
 import { ChunkCluster } from '../testing/chunk-cluster.ts';
 
 const minuteMs = 60_000;
@@ -160,17 +162,39 @@ it('a shard whose nodes lack room gets rid of deleted messages within hours, how
   expect(mentions(await contents(chunks), 'to-go-1-')).toEqual([]);
 });
 
-it('a message that was deleted before its rows reached a chunk is gone from old checkpoints, even if no entry comes any more', async () => {
-  // The checkpoint is needed that long because of its idempotency records.
+/** `streams.eraseWithinMs` of three hours, of which the seal takes ten minutes and the garbage an hour. */
+async function erasingWithinThreeHours(): Promise<ChunkCluster> {
+  // Checkpoints are needed that long because of their idempotency records.
   const config = { ...patient.config, idempotencyWindowMs: 7 * 24 * 60 * minuteMs };
-  const chunks = await ChunkCluster.start({ nodes: 1, ...patient, config });
+  const checkpointAges = checkpointAgesWithin(110 * minuteMs, 60 * minuteMs);
+  return ChunkCluster.start({ nodes: 1, config, work: { ...patient.work, checkpointAges } });
+}
+
+it('a message that was deleted before its rows reached a chunk is gone from old checkpoints in time, even if no entry comes any more', async () => {
+  const chunks = await erasingWithinThreeHours();
   await append(chunks, 'short', 'one-to-go', 'one-to-stay');
   for (let round = 0; round < 20; round++) await chunks.round();
   expect(mentions(await contents(chunks), 'one-to-go')).toHaveLength(1);
   await change(chunks, 'short', { action: 'erase', number: 1, batch: 1 });
-  await idle(chunks, 30 * 60);
+  await idleFor(chunks, 3 * 60, 5);
   const after = await contents(chunks);
   expect(mentions(after, 'one-to-go')).toEqual([]);
   expect(mentions(after, 'one-to-stay')).toHaveLength(1);
   expect(await textsOf(chunks, 'short')).toEqual(['one-to-stay']);
+});
+
+it('a message is gone from a checkpoint that was taken just after its seal, although the next generation stays empty', async () => {
+  const chunks = await erasingWithinThreeHours();
+  await checkpointed(chunks);
+  await append(chunks, 'short', 'one-to-go');
+  await change(chunks, 'short', { action: 'trim', number: 2 });
+  await write(chunks.cluster, engineAt(chunks.cluster, 0), { type: 'seal', generation: 1, format: chunkFormat });
+  chunks.isHeld = ({ type }) => type === 'digest';
+  expect((await checkpointed(chunks)).parts).toMatchObject([{ kind: 'changes', generation: 2 }]);
+  chunks.isHeld = () => false;
+  const inCheckpoints = async (): Promise<string[]> =>
+    mentions(await contents(chunks), 'one-to-go').filter((name) => name.includes('/checkpoint-rows/'));
+  expect(await inCheckpoints()).toHaveLength(1);
+  await idleFor(chunks, 3 * 60, 5);
+  expect(await inCheckpoints()).toEqual([]);
 });
