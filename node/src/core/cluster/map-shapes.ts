@@ -100,8 +100,11 @@ const isMutation = isVariant<'type', MetaMutation>('type', {
   promoteReplica: ofReplica,
   removeReplica: ofReplica,
 });
-const hasReason = hasFields<Pick<MetaCommand, 'reason'>>({ reason: isOptional(isText) });
+const hasNotes = hasFields<Pick<MetaCommand, 'reason' | 'actor'>>({
+  reason: isOptional(isText),
+  actor: isOptional(isText),
+});
 
 export const isMetaCommands: Shape<readonly MetaCommand[]> = isListOf(
-  (value): value is MetaCommand => isMutation(value) && hasReason(value),
+  (value): value is MetaCommand => isMutation(value) && hasNotes(value),
 );

@@ -29,6 +29,8 @@ export type OperatorOrder =
 export type MetaCommand = MetaMutation & {
   /** A reason for the event log, as a text for people. */
   readonly reason?: string | undefined;
+  /** Name of the token that sent it, from `actorLevel` on. Applying ignores it. */
+  readonly actor?: string | undefined;
 };
 
 export type MetaMutation =
