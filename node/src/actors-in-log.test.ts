@@ -5,11 +5,22 @@ import { create } from '@bufbuild/protobuf';
 import { Client, credentials } from '@grpc/grpc-js';
 import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
+import { metaShardId } from '@shortlink/common/ids.ts';
 import { actorLevel, newestLevel } from '@shortlink/common/levels.ts';
+import { AdminService, HoldNodeRequestSchema, TakeOperatorEpochRequestSchema } from '@shortlink/proto/admin.ts';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import { KvService, PutRequestSchema } from '@shortlink/proto/kv.ts';
 import { LinksService, MutateRequestSchema } from '@shortlink/proto/links.ts';
+import {
+  AppendLargeRequestSchema,
+  AppendRequestSchema,
+  ReadRequestSchema,
+  StreamService,
+} from '@shortlink/proto/streams.ts';
 import { expect, it, onTestFinished } from 'vitest';
+import { levelOf } from './core/cluster/cluster-map.ts';
+import { decodeJson } from './core/cluster/map-codec.ts';
+import type { MetaCommand } from './core/cluster/meta-commands.ts';
 import { actorAt } from './core/statemachine/commands/base/actors.ts';
 import type { Command } from './core/statemachine/commands/table.ts';
 import { ShardsClient } from './engine/client/shards-client.ts';
@@ -23,7 +34,7 @@ import { GrpcServer } from './servers/grpc/grpc-server.ts';
 import { asAdmin, asApp, hear } from './servers/grpc/testing/grpc-fixture.ts';
 import { ApiServer } from './servers/http/api-server.ts';
 import { newAuthenticator } from './servers/shared/auth.ts';
-import { adminToken, apiToken, servicesOver, testTokens } from './servers/testing/api-fixture.ts';
+import { adminToken, apiToken, servicesOver, testKeys, testTokens } from './servers/testing/api-fixture.ts';
 import { noMetrics } from './telemetry/sink.ts';
 
 const shard = 1;
@@ -36,6 +47,7 @@ async function serve(engine: Engine) {
   const options = {
     ...servicesOver({ shards, clock, random, sha256 }),
     authenticator: newAuthenticator(() => testTokens),
+    signed: { keys: testKeys(), clock },
     metrics: noMetrics,
     clock,
     timeoutMs: 60_000,
@@ -79,11 +91,11 @@ function leads(engine: Engine): boolean {
   return engine.replicas.byShard.get(shard)?.isLeader === true;
 }
 
-/** Reads the commands of clients in the log of a replica. */
+/** Reads the commands that clients cause in the log of a replica. */
 function commandsIn(engine: Engine): readonly Command[] {
   const { key, log, machine } = defined(engine.replicas.byShard.get(shard), 'replica');
   const { commands } = defined(appliedCommands(engine.deps.kv, key, log.firstIndex(), machine.appliedIndex), 'log');
-  return commands.flat().filter((command) => 'dedup' in command);
+  return commands.flat().filter((command) => 'dedup' in command || command.type === 'freeParts');
 }
 
 /** Writes as two clients over HTTP and gRPC, one after the other. */
@@ -148,4 +160,103 @@ it('names nobody while the cluster is below the level for it', async () => {
   const commands = commandsIn(defined(leader, 'leader'));
   expect(commands.length).toBeGreaterThan(4);
   expect(commands.flatMap(actorsIn).filter((name) => name !== undefined)).toEqual([]);
+});
+
+it('names the token for the parts of a large message, also when they are freed', async () => {
+  const cluster = await formedCluster(3);
+  await levelOfShard(cluster, newestLevel);
+  const leader = defined(rolesIn(cluster)[0], 'leader');
+  const { client } = await serve(leader);
+  const { call, response } = serviceClient(StreamService, client).appendLarge(asApp);
+  const piece = new Uint8Array(600_000);
+  const append = create(AppendRequestSchema, { stream: 's', create: {}, messages: [{}], expectedNumber: 5n });
+  call.write(create(AppendLargeRequestSchema, { part: { case: 'append', value: append } }));
+  for (let i = 0; i < 2; i++) call.write(create(AppendLargeRequestSchema, { part: { case: 'piece', value: piece } }));
+  call.end(create(AppendLargeRequestSchema, { part: { case: 'size', value: BigInt(2 * piece.length) } }));
+  await settled(cluster, Promise.allSettled([response]));
+  await cluster.until('the parts to be freed', () => commandsIn(leader).at(-1)?.type === 'freeParts');
+  const commands = commandsIn(leader);
+  expect(commands.map(({ type }) => type)).toEqual([...Array(6).fill('appendStream'), 'changeStream', 'freeParts']);
+  expect(commands.flatMap(actorsIn)).toEqual(commands.map(() => 'app'));
+});
+
+it('names the reader that lets a stream live on', async () => {
+  const cluster = await formedCluster(3);
+  await levelOfShard(cluster, newestLevel);
+  const leader = defined(rolesIn(cluster)[0], 'leader');
+  const { ask, client } = await serve(leader);
+  const streams = serviceClient(StreamService, client);
+  const append = create(AppendRequestSchema, { stream: 's', create: { ttlSeconds: 10n }, messages: [{}] });
+  await settled(cluster, streams.append(append, asApp));
+  const reads = [
+    async () => streams.read(create(ReadRequestSchema, { stream: 's' }), asAdmin),
+    async () => ask('GET', 'streams/s/messages', apiToken),
+    async () => ask('GET', 'streams/s/messages/1', adminToken),
+  ];
+  for (const [i, read] of reads.entries()) {
+    const dueMs = leader.deps.clock.nowMs() + 2000;
+    await cluster.until('a fifth of its life', () => leader.deps.clock.nowMs() > dueMs);
+    await settled<unknown>(cluster, read());
+    await cluster.until('the renewal', () => commandsIn(leader).length > i + 1);
+  }
+  expect(commandsIn(leader).flatMap(actorsIn)).toEqual(['app', 'root', 'app', 'root']);
+});
+
+/** Reads the commands with the name of a token in the log of the meta group. */
+function namedMetaCommandsIn(engine: Engine): readonly string[] {
+  const { log } = defined(engine.replicas.byShard.get(metaShardId), 'replica');
+  const entries = log.entries(log.firstIndex(), log.lastIndex() + 1, Number.MAX_SAFE_INTEGER);
+  if (typeof entries === 'string') return expect.fail(entries);
+  return entries
+    .filter(({ type, data }) => type === 'normal' && data.length > 0)
+    .flatMap(({ data }) => (decodeJson(data) as { readonly commands: readonly MetaCommand[] }).commands)
+    .flatMap(({ type, actor }) => (actor === undefined ? [] : `${type} ${actor}`));
+}
+
+it.each([
+  [actorLevel, ['takeOperatorEpoch', 'order', 'takeOperatorEpoch', 'order', 'setNodeState', 'setNodeState']],
+  [actorLevel - 1, []],
+])('at level %d, the log of the meta group names the administrator for %j', async (supportedLevel, named) => {
+  const cluster = await formedCluster(4, { supportedLevel });
+  await cluster.until('the level', () => cluster.engines.every(({ volume }) => levelOf(volume.map) === supportedLevel));
+  const engine = defined(
+    cluster.engines.find(({ replicas }) => replicas.byShard.has(metaShardId)),
+    'member',
+  );
+  const { ask, client } = await serve(engine);
+  const admin = serviceClient(AdminService, client);
+  const nodeId = defined(cluster.engines.find((other) => other !== engine)?.nodeId, 'id');
+  const administer = async (): Promise<readonly number[]> => {
+    const { operatorEpoch } = await admin.takeOperatorEpoch(create(TakeOperatorEpochRequestSchema), asAdmin);
+    await admin.holdNode(create(HoldNodeRequestSchema, { nodeId, operatorEpoch, durationMs: 60_000n }), asAdmin);
+    return [
+      await ask('POST', 'admin/operator:takeEpoch', adminToken),
+      await ask('POST', `admin/nodes/${nodeId}:release`, adminToken, { operatorEpoch: Number(operatorEpoch) + 1 }),
+      await ask('POST', `admin/nodes/${nodeId}:remove`, adminToken),
+      await ask('POST', `admin/nodes/${nodeId}:cancelRemove`, adminToken),
+    ];
+  };
+  expect(await settled(cluster, administer())).toEqual([200, 202, 202, 202]);
+  await cluster.run(5);
+  expect(namedMetaCommandsIn(engine)).toEqual(named.map((type) => `${type} root`));
+});
+
+it('names the administrator who raises the level to the one that has names', async () => {
+  const levelSoakMs = 3_600_000;
+  const cluster = await formedCluster(3, { supportedLevel: actorLevel - 1, levelSoakMs });
+  await levelOfShard(cluster, actorLevel - 1);
+  // With an operator, the cluster does not raise its level by itself.
+  const { promise, resolve } = Promise.withResolvers<unknown>();
+  cluster.engines[0]?.admin({ type: 'takeOperatorEpoch', actor: 'early' }, resolve);
+  await settled(cluster, promise);
+  for (const i of [0, 1, 2]) {
+    await cluster.stop(i);
+    cluster.start(i, { supportedLevel: actorLevel, levelSoakMs });
+    await cluster.run(60);
+  }
+  const engine = defined(cluster.engines[0], 'node');
+  const { ask } = await serve(engine);
+  expect(await settled(cluster, ask('POST', 'admin/level:raise', adminToken, { level: actorLevel }))).toBe(202);
+  await cluster.run(5);
+  expect(namedMetaCommandsIn(engine)).toEqual(['raiseLevel root']);
 });

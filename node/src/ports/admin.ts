@@ -5,7 +5,12 @@ import type { ClusterMap } from '../core/cluster/cluster-map.ts';
 import type { OperatorOrder } from '../core/cluster/meta-commands.ts';
 import type { RingReport } from './ring-report.ts';
 
-export type AdminRequest =
+export type AdminRequest = AdminAction & {
+  /** Name of the client's token, for the log of the meta group. */
+  readonly actor?: string | undefined;
+};
+
+type AdminAction =
   | { readonly type: 'status' }
   /** Asks for the report on the ring, which the leader of the meta group makes. */
   | { readonly type: 'ring' }

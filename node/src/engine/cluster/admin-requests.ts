@@ -2,7 +2,8 @@
 // Answers requests of administrators and operators: status, removing a node, moving a leadership, raising the feature
 // level.
 import { metaShardId } from '@shortlink/common/ids.ts';
-import { nodesBelow, releaseFor } from '@shortlink/common/levels.ts';
+import { actorLevel, nodesBelow, releaseFor } from '@shortlink/common/levels.ts';
+import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { readShape } from '../../core/cluster/map-codec.ts';
 import type { MetaCommand, MetaResult } from '../../core/cluster/meta-commands.ts';
@@ -53,6 +54,7 @@ export class Admin {
   }
 
   async answer(request: AdminRequest): Promise<AdminResponse> {
+    const { actor } = request;
     switch (request.type) {
       case 'status':
         return { type: 'status', status: this.#nodeStatus() };
@@ -61,26 +63,45 @@ export class Admin {
         return report === undefined ? noLeader : { type: 'ring', report };
       }
       case 'takeOperatorEpoch': {
-        const result = await this.#parts.driver.propose({ type: 'takeOperatorEpoch' });
+        const result = await this.#send({ type: 'takeOperatorEpoch', actor });
         return result?.ok === true && result.operatorEpoch !== undefined
           ? { type: 'operatorEpoch', operatorEpoch: result.operatorEpoch }
           : answered(result);
       }
       case 'raiseLevel':
-        return this.#raiseLevel(request.to);
+        return this.#raiseLevel(request.to, actor);
       case 'order':
         return this.#obey(request);
       case 'removeNode':
-        return this.#propose({ ...byAdministrator, type: 'setNodeState', nodeId: request.nodeId, state: 'draining' });
+        return this.#propose({
+          ...byAdministrator,
+          actor,
+          type: 'setNodeState',
+          nodeId: request.nodeId,
+          state: 'draining',
+        });
       case 'cancelRemoveNode':
-        return this.#propose({ ...byAdministrator, type: 'setNodeState', nodeId: request.nodeId, state: 'active' });
+        return this.#propose({
+          ...byAdministrator,
+          actor,
+          type: 'setNodeState',
+          nodeId: request.nodeId,
+          state: 'active',
+        });
       case 'transferLeadership':
         return this.#transfer(request.shard, request.toNodeId);
     }
   }
 
   async #propose(command: MetaCommand): Promise<AdminResponse> {
-    return answered(await this.#parts.driver.propose(command));
+    return answered(await this.#send(command));
+  }
+
+  /** Leaves the actor out below its level. An entry that raises the level is written at the new one. */
+  async #send(command: MetaCommand): Promise<MetaResult | undefined> {
+    const { volume, driver } = this.#parts;
+    const level = command.type === 'raiseLevel' ? command.to : levelOf(volume.map);
+    return driver.propose(level < actorLevel ? { ...command, actor: undefined } : command);
   }
 
   async #askForRing(): Promise<RingReport | undefined> {
@@ -107,8 +128,8 @@ export class Admin {
     return this.#propose(request);
   }
 
-  async #raiseLevel(to: number): Promise<AdminResponse> {
-    const { volume, driver } = this.#parts;
+  async #raiseLevel(to: number, actor: string | undefined): Promise<AdminResponse> {
+    const { volume } = this.#parts;
     const report = await this.#askForRing();
     if (report === undefined || volume.map === undefined) return noLeader;
     const { level } = report;
@@ -118,7 +139,7 @@ export class Admin {
     if (to > level.possible) return whyNotRaised(to, level, volume.map);
     // Those that the leader counted, not those of a newer map.
     const members = report.nodes.filter(({ state }) => state !== 'OUT').map(({ id }) => id);
-    const result = await driver.propose({ ...byAdministrator, type: 'raiseLevel', to, members });
+    const result = await this.#send({ ...byAdministrator, actor, type: 'raiseLevel', to, members });
     return result === undefined ? notRaised : answered(result);
   }
 

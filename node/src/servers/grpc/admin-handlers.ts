@@ -38,36 +38,36 @@ export function adminHandlers(
       const [status, ring] = await Promise.all([admin.status({ timeoutMs }), admin.ring({ timeoutMs })]);
       return statusMessage(status, ring);
     }),
-    takeOperatorEpoch: unary(context, method.takeOperatorEpoch, async (_request, timeoutMs) =>
+    takeOperatorEpoch: unary(context, method.takeOperatorEpoch, async (_request, timeoutMs, actor) =>
       create(TakeOperatorEpochResponseSchema, {
-        operatorEpoch: BigInt(await admin.takeOperatorEpoch({ timeoutMs })),
+        operatorEpoch: BigInt(await admin.takeOperatorEpoch({ timeoutMs, actor })),
       }),
     ),
-    raiseLevel: unary(context, method.raiseLevel, async ({ level }, timeoutMs) => {
-      await admin.raiseLevel(level, { timeoutMs });
+    raiseLevel: unary(context, method.raiseLevel, async ({ level }, timeoutMs, actor) => {
+      await admin.raiseLevel(level, { timeoutMs, actor });
       return create(RaiseLevelResponseSchema);
     }),
-    holdNode: unary(context, method.holdNode, async ({ nodeId, operatorEpoch, durationMs }, timeoutMs) => {
+    holdNode: unary(context, method.holdNode, async ({ nodeId, operatorEpoch, durationMs }, timeoutMs, actor) => {
       const order = { type: 'hold', nodeId, durationMs: numberOf(durationMs) } as const;
-      await admin.order(order, numberOf(operatorEpoch), { timeoutMs });
+      await admin.order(order, numberOf(operatorEpoch), { timeoutMs, actor });
       return create(HoldNodeResponseSchema);
     }),
-    releaseNode: unary(context, method.releaseNode, async ({ nodeId, operatorEpoch }, timeoutMs) => {
-      await admin.order({ type: 'release', nodeId }, numberOf(operatorEpoch), { timeoutMs });
+    releaseNode: unary(context, method.releaseNode, async ({ nodeId, operatorEpoch }, timeoutMs, actor) => {
+      await admin.order({ type: 'release', nodeId }, numberOf(operatorEpoch), { timeoutMs, actor });
       return create(ReleaseNodeResponseSchema);
     }),
-    hastenNode: unary(context, method.hastenNode, async ({ nodeId, operatorEpoch }, timeoutMs) => {
-      await admin.order({ type: 'hasten', nodeId }, numberOf(operatorEpoch), { timeoutMs });
+    hastenNode: unary(context, method.hastenNode, async ({ nodeId, operatorEpoch }, timeoutMs, actor) => {
+      await admin.order({ type: 'hasten', nodeId }, numberOf(operatorEpoch), { timeoutMs, actor });
       return create(HastenNodeResponseSchema);
     }),
-    removeNode: unary(context, method.removeNode, async ({ nodeId, operatorEpoch }, timeoutMs) => {
-      if (operatorEpoch === undefined) await admin.removeNode(nodeId, { timeoutMs });
-      else await admin.order({ type: 'drain', nodeId }, numberOf(operatorEpoch), { timeoutMs });
+    removeNode: unary(context, method.removeNode, async ({ nodeId, operatorEpoch }, timeoutMs, actor) => {
+      if (operatorEpoch === undefined) await admin.removeNode(nodeId, { timeoutMs, actor });
+      else await admin.order({ type: 'drain', nodeId }, numberOf(operatorEpoch), { timeoutMs, actor });
       return create(RemoveNodeResponseSchema);
     }),
-    cancelRemoveNode: unary(context, method.cancelRemoveNode, async ({ nodeId, operatorEpoch }, timeoutMs) => {
-      if (operatorEpoch === undefined) await admin.cancelRemoveNode(nodeId, { timeoutMs });
-      else await admin.order({ type: 'keep', nodeId }, numberOf(operatorEpoch), { timeoutMs });
+    cancelRemoveNode: unary(context, method.cancelRemoveNode, async ({ nodeId, operatorEpoch }, timeoutMs, actor) => {
+      if (operatorEpoch === undefined) await admin.cancelRemoveNode(nodeId, { timeoutMs, actor });
+      else await admin.order({ type: 'keep', nodeId }, numberOf(operatorEpoch), { timeoutMs, actor });
       return create(CancelRemoveNodeResponseSchema);
     }),
     transferLeadership: unary(context, method.transferLeadership, async ({ shardId, toNodeId }, timeoutMs) => {

@@ -348,6 +348,7 @@ describe('tokens', () => {
     await admin.holdNode(create(HoldNodeRequestSchema, hold), withToken(adminToken));
     expect(services.shards.adminRequests.at(-1)).toEqual({
       type: 'order',
+      actor: 'root',
       operatorEpoch: 8,
       order: { type: 'hold', nodeId: 'aaaaaaaaaaaaaaaa', durationMs: 60_000 },
     });

@@ -286,14 +286,15 @@ describe('tokens', () => {
     const transfer = { token: adminToken, body: { toNodeId: 'aaaaaaaaaaaaaaaa' } };
     expect((await api.ask('POST', '/api/v1/admin/shards/2:transfer', transfer)).status).toBe(202);
     expect(api.shards.adminRequests).toEqual([
-      { type: 'removeNode', nodeId: 'aaaaaaaaaaaaaaaa' },
-      { type: 'cancelRemoveNode', nodeId: 'aaaaaaaaaaaaaaaa' },
+      { type: 'removeNode', nodeId: 'aaaaaaaaaaaaaaaa', actor: 'root' },
+      { type: 'cancelRemoveNode', nodeId: 'aaaaaaaaaaaaaaaa', actor: 'root' },
       { type: 'transferLeadership', shard: 2, toNodeId: 'aaaaaaaaaaaaaaaa' },
     ]);
     const hold = { token: adminToken, body: { operatorEpoch: 7, durationMs: 60_000 } };
     expect((await api.ask('POST', path.replace('remove', 'hold'), hold)).status).toBe(202);
     expect(api.shards.adminRequests.at(-1)).toEqual({
       type: 'order',
+      actor: 'root',
       operatorEpoch: 7,
       order: { type: 'hold', nodeId: 'aaaaaaaaaaaaaaaa', durationMs: 60_000 },
     });

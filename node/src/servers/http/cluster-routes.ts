@@ -50,14 +50,14 @@ export function clusterRoutes(admin: AdminService): readonly Route[] {
       summary: 'Remove a node: move its replicas to other nodes, then forget it',
       taken,
       problems: nodeProblems,
-      run: async (id, { timeoutMs }) => admin.removeNode(id, { timeoutMs }),
+      run: async (id, { timeoutMs, actor }) => admin.removeNode(id, { timeoutMs, actor }),
     }),
     nodeRoute({
       verb: 'cancelRemove',
       summary: 'Cancel the removal of a node',
       taken,
       problems: nodeProblems,
-      run: async (id, { timeoutMs }) => admin.cancelRemoveNode(id, { timeoutMs }),
+      run: async (id, { timeoutMs, actor }) => admin.cancelRemoveNode(id, { timeoutMs, actor }),
     }),
     {
       method: 'POST',

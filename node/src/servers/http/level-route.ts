@@ -19,7 +19,7 @@ export function levelRoute(admin: AdminService): Route {
     },
     handle: async (request) => {
       const to = new Fields(await request.json(), ['level']).integer('level');
-      await admin.raiseLevel(to, { timeoutMs: request.timeoutMs });
+      await admin.raiseLevel(to, { timeoutMs: request.timeoutMs, actor: request.actor });
       return { status: 202 };
     },
   };

@@ -21,8 +21,8 @@ export function operatorRoutes(admin: AdminService): readonly Route[] {
         success: { status: 200, description: 'The epoch for the orders of this operator.', schema: 'OperatorEpoch' },
         problems: ['preconditionFailed'],
       },
-      handle: async ({ timeoutMs }) => {
-        return { status: 200, body: { operatorEpoch: await admin.takeOperatorEpoch({ timeoutMs }) } };
+      handle: async ({ timeoutMs, actor }) => {
+        return { status: 200, body: { operatorEpoch: await admin.takeOperatorEpoch({ timeoutMs, actor }) } };
       },
     },
     orderRoute(admin, {
@@ -67,7 +67,7 @@ function orderRoute(admin: AdminService, { verb, summary, schema, names, orderOf
     run: async (nodeId, request) => {
       const fields = new Fields(await request.json(), names);
       const order = orderOf(nodeId, fields);
-      await admin.order(order, fields.integer('operatorEpoch'), { timeoutMs: request.timeoutMs });
+      await admin.order(order, fields.integer('operatorEpoch'), { timeoutMs: request.timeoutMs, actor: request.actor });
     },
   });
 }

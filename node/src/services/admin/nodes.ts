@@ -8,6 +8,7 @@ import type { OperatorOrder } from '../../core/cluster/meta-commands.ts';
 import type { AdminRequest, AdminResponse, NodeStatus } from '../../ports/admin.ts';
 import type { RingReport } from '../../ports/ring-report.ts';
 import type { CallOptions, Shards } from '../../ports/shards.ts';
+import type { WriteOptions } from '../shared/dependencies.ts';
 
 /** Administration of the cluster, for the operator and the command line. Failures are ServiceErrors. */
 export interface AdminService {
@@ -17,25 +18,25 @@ export interface AdminService {
   /**
    * Puts the caller in charge: orders under earlier epochs are refused from now on. @returns the epoch for its orders.
    */
-  takeOperatorEpoch(options: CallOptions): Promise<number>;
+  takeOperatorEpoch(options: WriteOptions): Promise<number>;
   /** Raises the feature level of the cluster, for good. Refused while a node does not support it. */
-  raiseLevel(to: number, options: CallOptions): Promise<void>;
+  raiseLevel(to: number, options: WriteOptions): Promise<void>;
   /** Refused unless `operatorEpoch` is the newest epoch that was taken. */
-  order(order: OperatorOrder, operatorEpoch: number, options: CallOptions): Promise<void>;
+  order(order: OperatorOrder, operatorEpoch: number, options: WriteOptions): Promise<void>;
   /** Starts to move the node's replicas to other nodes; then the cluster forgets the node. Poll `status`. */
-  removeNode(nodeId: NodeId, options: CallOptions): Promise<void>;
-  cancelRemoveNode(nodeId: NodeId, options: CallOptions): Promise<void>;
+  removeNode(nodeId: NodeId, options: WriteOptions): Promise<void>;
+  cancelRemoveNode(nodeId: NodeId, options: WriteOptions): Promise<void>;
   transferLeadership(shard: ShardId, toNodeId: NodeId, options: CallOptions): Promise<void>;
 }
 
 export function newAdminService(shards: Shards): AdminService {
-  const ask = async (request: AdminRequest, options: CallOptions): Promise<AdminResponse> => {
-    const response = await shards.admin(request, options);
+  const ask = async (request: AdminRequest, { timeoutMs, actor }: WriteOptions): Promise<AdminResponse> => {
+    const response = await shards.admin({ ...request, actor: actor?.name }, { timeoutMs });
     if (response.type === 'refused') throw new ServiceError('preconditionFailed', response.message);
     if (response.type === 'unavailable') throw new ServiceError('unavailable', response.message);
     return response;
   };
-  const order = async (request: AdminRequest, options: CallOptions): Promise<void> => {
+  const order = async (request: AdminRequest, options: WriteOptions): Promise<void> => {
     const response = await ask(request, options);
     assert(response.type === 'accepted', 'an order is accepted or refused');
   };
