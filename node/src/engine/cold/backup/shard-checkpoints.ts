@@ -176,7 +176,9 @@ export class ShardCheckpoints {
     for (const { id } of snapshot.state.generations.toReversed()) {
       const part =
         sealedPart(undamaged, id, snapshot.sealedIndexOf(id)) ??
-        (await this.#upload(snapshot, { kind: 'all', after: 0, generation: id }, generationRowsNow(snapshot, id)));
+        (await this.#upload(snapshot, { kind: 'all', after: 0, generation: id }, () =>
+          generationRowsNow(snapshot, id),
+        ));
       if (part !== undefined) parts.push(part);
     }
     return { isFull: true, parts };
@@ -190,9 +192,10 @@ export class ShardCheckpoints {
     const key = { shard: scope.shard, replicaId: replica };
     const touched = await touchedRows(reader, key, { after, index }, yieldThread);
     if (touched === undefined) return undefined;
-    const rows = changedRows(snapshot, touched);
     const generation = generations[0]?.id ?? 0;
-    const part = await this.#upload(snapshot, { kind: 'changes', after, generation }, rows);
+    const part = await this.#upload(snapshot, { kind: 'changes', after, generation }, () =>
+      changedRows(snapshot, touched),
+    );
     return part === undefined ? [] : [part];
   }
 
@@ -200,9 +203,9 @@ export class ShardCheckpoints {
   async #upload(
     snapshot: ShardSnapshot,
     part: Pick<CheckpointPart, 'kind' | 'after' | 'generation'>,
-    pages: Iterable<readonly ChunkRow[]>,
+    pages: () => Iterable<readonly ChunkRow[]>,
   ): Promise<CheckpointPart | undefined> {
-    const rows = await nonEmpty(pages, this.#context.yieldThread);
+    const rows = await nonEmpty(pages(), this.#context.yieldThread);
     if (rows === undefined) return undefined;
     const context = this.#context;
     const { clusterId, scope, node, term } = this.#led;
@@ -218,6 +221,7 @@ export class ShardCheckpoints {
       describe: describeCheckpointRow,
       parameters,
       pages: rows,
+      pagesAgain: pages,
       isWhole: () => true,
     });
     return object && { ...part, object, index, timeMs };

@@ -26,7 +26,7 @@ export interface RowsUpload {
   /** Sorted by key, with at least one row. */
   readonly pages: Iterable<readonly ChunkRow[]>;
   /** Returns the same rows from their beginning on, when the upload must begin again. */
-  readonly pagesAgain?: (() => Iterable<readonly ChunkRow[]>) | undefined;
+  readonly pagesAgain: () => Iterable<readonly ChunkRow[]>;
   /** Called after all rows were read and before the object is completed. Returns false when rows may be missing. */
   readonly isWhole: () => boolean;
 }
@@ -45,10 +45,7 @@ export async function uploadRows(context: UploadContext, upload: RowsUpload): Pr
   for (let { pages } = upload; ; pages = upload.pagesAgain()) {
     const outcome = await attempt(context, { ...upload, pages, parameters: { ...upload.parameters, blockMaxBytes } });
     if (outcome !== 'full') return outcome;
-    assert(
-      upload.pagesAgain !== undefined && blockMaxBytes < blockMaxTargetBytes,
-      'too many blocks or long keys in a chunk',
-    );
+    assert(blockMaxBytes < blockMaxTargetBytes, 'too many blocks or long keys in a chunk');
     blockMaxBytes = Math.min(blockGrowth * blockMaxBytes, blockMaxTargetBytes);
   }
 }
