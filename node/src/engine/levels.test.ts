@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { metaShardId } from '@shortlink/common/ids.ts';
-import { newestLevel, signedTokenLevel } from '@shortlink/common/levels.ts';
+import { newClusterMs, newestLevel, signedTokenLevel } from '@shortlink/common/levels.ts';
 import { describe, expect, it } from 'vitest';
 import { levelMembers } from '../core/cluster/apply-level.ts';
 import type { ClusterEvent } from '../core/cluster/cluster-event.ts';
@@ -13,11 +13,12 @@ import type { EngineConfig } from './contract/engine-config.ts';
 import type { Engine } from './engine.ts';
 import { ShardMachine } from './machines/shard-machine.ts';
 import { create, formedCluster, read, write } from './testing/engine-client.ts';
-import type { TestCluster } from './testing/test-cluster.ts';
+import { TestCluster } from './testing/test-cluster.ts';
 
 /** Settings of a node whose program supports only the first level, as release 0.1. */
 const old: Partial<EngineConfig> = { supportedLevel: 1 };
 const soakMs = 5_000;
+const dayMs = 24 * 3_600_000;
 
 const levelsOf = (cluster: TestCluster): number[] => cluster.engines.map((engine) => levelOf(engine.volume.map));
 
@@ -146,6 +147,47 @@ describe('the level of a cluster', () => {
     expect(late.health().waitingFor).toContain(
       `the cluster is at level ${newestLevel}, and this node supports levels up to 1`,
     );
+  });
+});
+
+describe('a cluster that was formed a moment ago', () => {
+  /** Stops all nodes as soon as one has the first map. */
+  async function stoppedAtFormation(founders: Partial<EngineConfig> = {}): Promise<TestCluster> {
+    const cluster = new TestCluster(3, { ...founders, levelSoakMs: dayMs });
+    await cluster.until('the first map', () => cluster.engines.some(({ volume }) => volume.map !== undefined));
+    expect(levelsOf(cluster)).toEqual([1, 1, 1]);
+    for (const i of [0, 1, 2]) await cluster.stop(i);
+    return cluster;
+  }
+
+  /** Starts all nodes with today's program, and returns their levels some seconds after it could have been raised. */
+  async function levelsAfterStart(cluster: TestCluster): Promise<number[]> {
+    for (const i of [0, 1, 2]) cluster.start(i, { supportedLevel: newestLevel });
+    await cluster.until('all nodes to be heard', () =>
+      cluster.engines.some(({ ring }) => ring.report()?.level?.possible === newestLevel),
+    );
+    await cluster.run(50);
+    return levelsOf(cluster);
+  }
+
+  it('is raised at once, also by another process than the one that formed it', async () => {
+    expect(await levelsAfterStart(await stoppedAtFormation())).toEqual(Array(3).fill(newestLevel));
+  });
+
+  it('keeps its way back to release 0.1, if that formed it', async () => {
+    const cluster = await stoppedAtFormation(old);
+    expect(await levelsAfterStart(cluster)).toEqual([1, 1, 1]);
+    expect(leaderOf(cluster).volume.map?.policy).toStrictEqual({ shardReplicas: 3, reuseDeadCodes: false });
+  });
+
+  it('is raised at once only as far as the release that formed it can follow', async () => {
+    expect(await levelsAfterStart(await stoppedAtFormation({ supportedLevel: 2 }))).toEqual([2, 2, 2]);
+  });
+
+  it('is no longer new after a minute', async () => {
+    const cluster = await stoppedAtFormation();
+    await cluster.pass(newClusterMs);
+    expect(await levelsAfterStart(cluster)).toEqual([1, 1, 1]);
   });
 });
 

@@ -54,6 +54,12 @@ export interface ShardInfo {
 export interface ClusterPolicy {
   readonly shardReplicas: number;
   readonly reuseDeadCodes: boolean;
+  /**
+   * Up to this level the cluster is raised at once while it is new: the highest one that the node which formed it supported.
+   * Undefined if that was the first one. It is part of the policy because release 0.1 copies this into its map with all fields, so
+   * `initialize` has the same effect there.
+   */
+  readonly formedForLevel?: number | undefined;
 }
 
 /**

@@ -38,6 +38,7 @@ const isReplica = hasFields<ReplicaInfo>({ id: isCount, nodeId: isText, role: is
 const isPolicy = hasFields<ClusterPolicy>({
   shardReplicas: isWithin(1, Number.MAX_SAFE_INTEGER),
   reuseDeadCodes: isFlag,
+  formedForLevel: isOptional(isCount),
 });
 
 export const isClusterMap: Shape<ClusterMap> = hasFields<ClusterMap>({

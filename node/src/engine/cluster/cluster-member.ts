@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
+import { firstLevel } from '@shortlink/common/levels.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { FormationGuard } from '../../ports/formation-guard.ts';
 import type { Peers } from '../../ports/peers.ts';
@@ -65,6 +66,7 @@ export class ClusterMember {
   readonly #keeper: RingKeeper;
   readonly #levelKeeper: LevelKeeper;
   readonly #mapWatch: MapWatch;
+  readonly #supportedLevel: number;
   #isInitializing = false;
 
   constructor(options: ClusterMemberOptions) {
@@ -72,6 +74,7 @@ export class ClusterMember {
     this.#peerAddresses = peerAddresses;
     this.#volume = volume;
     this.#replicas = replicas;
+    this.#supportedLevel = config.supportedLevel;
     this.driver = new MembershipDriver({
       ...options,
       map: () => volume.map,
@@ -121,8 +124,9 @@ export class ClusterMember {
     const isDue = record !== undefined && this.#volume.map === undefined && this.#replicas.leads(metaShardId);
     if (this.#isInitializing || !isDue) return;
     this.#isInitializing = true;
-    const result = await this.driver.propose({ type: 'initialize', record });
-    if (result?.ok === true) this.#levelKeeper.formed();
+    const formedForLevel = this.#supportedLevel > firstLevel ? this.#supportedLevel : undefined;
+    const policy = { ...record.policy, formedForLevel };
+    await this.driver.propose({ type: 'initialize', record: { ...record, policy } });
     this.#isInitializing = false;
   }
 }

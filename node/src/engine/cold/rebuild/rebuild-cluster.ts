@@ -162,7 +162,8 @@ function newState(
 ): MetaState {
   const { clusterId, nodes: founders, from } = made;
   const { map, shards } = backup;
-  const policy = { ...map.policy, ...made.policy };
+  // A rebuilt cluster is not new: it keeps the way back that the old one had.
+  const policy = { ...map.policy, ...made.policy, formedForLevel: undefined };
   const record = { clusterId, founders, initialShards: map.shards.length, policy };
   const timeMs = Math.max(0, ...shards.map(({ manifest }) => manifest?.timeMs ?? 0));
   const reason = `rebuilt from cluster ${from}`;
