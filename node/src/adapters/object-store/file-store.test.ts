@@ -86,6 +86,14 @@ describe('the folder of a file store', () => {
     expect(existsSync(root())).toBe(false);
   });
 
+  it('that is an empty mount point is no empty store', async () => {
+    await store.put('a/b', utf8('x'), call);
+    renameSync(root(), join(folder, 'elsewhere'));
+    mkdirSync(root());
+    for (const prefix of ['', 'a/'])
+      await expect(store.list({ prefix, limit: 9 }, call)).rejects.toMatchObject({ kind: 'unavailable' });
+  });
+
   it('is swept of what writers left behind a day ago, and only of that', async () => {
     const left = join(root(), '.uploads', 'left');
     const young = join(root(), '.uploads', 'young');

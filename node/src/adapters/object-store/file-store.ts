@@ -142,6 +142,8 @@ export class FileObjectStore implements ObjectStore {
         const info = await this.#info(name);
         if (info !== undefined) objects.push(info);
       }
+      // Folders that vanished with the whole store look like those that were removed with their last object.
+      await this.#requireStore();
       return { objects, nextCursor: undefined };
     });
   }
@@ -221,6 +223,10 @@ export class FileObjectStore implements ObjectStore {
   /** Returns undefined for an object that does not exist. @throws when the whole store is missing, as without its volume */
   async #absent(error: unknown): Promise<undefined> {
     if (!isAbsent(error)) throw error;
+    await this.#requireStore();
+  }
+
+  async #requireStore(): Promise<void> {
     if (await isThere(this.#uploads)) return;
     throw new ObjectStoreError('unavailable', `the object store in ${this.#root} is not there: is it mounted?`);
   }
