@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { cli } from './command-line.ts';
-import type { Addressed } from './command-line.ts';
+import type { Addressed, Ran } from './command-line.ts';
 import type { TestCluster } from './test-cluster.ts';
 import type { TestNode } from './test-node.ts';
+import { eventually } from './wait.ts';
+
+const patienceMs = 120_000;
 
 /** The fields of `shortlink ring status --output json` that tests use. */
 export interface RingView {
@@ -28,4 +31,27 @@ export async function ringStatus(cluster: Addressed): Promise<RingView | undefin
 /** Returns the state of a node in the ring: ALIVE, SUSPECT, DOWN or OUT. */
 export async function stateOf(cluster: TestCluster, node: TestNode): Promise<string | undefined> {
   return (await ringStatus(cluster))?.nodes.find(({ name }) => name === `node${node.index}`)?.state;
+}
+
+/**
+ * True if there are at least so many chunks, and two copies of each. The numbers of one answer are of different ages, so they
+ * agree only after a while.
+ */
+export function hasTwoCopies({ nodes, chunks }: RingView, atLeast: number): boolean {
+  const copies = nodes.reduce((sum, node) => sum + node.chunksHeld, 0);
+  return chunks.total >= atLeast && chunks.underReplicated === 0 && copies === 2 * chunks.total;
+}
+
+/**
+ * Runs `ring hasten` for a node that is dead. A leader that was just elected, or stood still, takes every node for ALIVE at first;
+ * only this refusal is waited out.
+ */
+export async function hasten(cluster: Addressed, node: TestNode): Promise<Ran | undefined> {
+  let ran: Ran | undefined;
+  const isDecided = async (): Promise<boolean> => {
+    ran = await cli(cluster, 'ring', 'hasten', `node${node.index}`);
+    return !ran.err.includes('is ALIVE');
+  };
+  await eventually(`node${node.index} to be no longer taken for ALIVE`, isDecided, patienceMs);
+  return ran;
 }

@@ -5,12 +5,20 @@ import { expect, it } from 'vitest';
 import { cli } from '../harness/command-line.ts';
 import { createLink, visit } from '../harness/links-api.ts';
 import { metric } from '../harness/metric.ts';
+import { hasTwoCopies, ringStatus } from '../harness/ring.ts';
+import type { RingView } from '../harness/ring.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
 import type { TestNode } from '../harness/test-node.ts';
 import { eventually } from '../harness/wait.ts';
 import { Workload } from '../harness/workload.ts';
 
-const settings = ['chunks.sealAfterBytes=40000', 'ring.suspectAfterMs=2000', 'ring.downAfterMs=4000'];
+const settings = [
+  'chunks.sealAfterBytes=40000',
+  // These tests count chunks, and a merge would make one of several.
+  'chunks.maxCandidates=64',
+  'ring.suspectAfterMs=2000',
+  'ring.downAfterMs=4000',
+];
 
 async function load(cluster: TestCluster, prefix: string, count: number): Promise<void> {
   for (let i = 0; i < count; i++) {
@@ -55,13 +63,14 @@ it('moves links to the object store, keeps the hot state small, and serves every
     }
     expect((await visit(node, 'a1500')).status).toBe(404);
   }
-  const ring = JSON.parse((await cli(cluster, 'ring', 'status', '--output', 'json')).out) as {
-    readonly nodes: readonly { readonly chunksHeld: number }[];
-    readonly chunks: { readonly total: number; readonly underReplicated: number };
+  let ring: RingView | undefined;
+  const isReplicated = async (): Promise<boolean> => {
+    ring = await ringStatus(cluster);
+    return ring !== undefined && hasTwoCopies(ring, 2);
   };
-  expect(ring.chunks.underReplicated).toBe(0);
-  expect(ring.chunks.total).toBeGreaterThanOrEqual(2);
-  expect(ring.nodes.reduce((sum, node) => sum + node.chunksHeld, 0)).toBe(2 * ring.chunks.total);
+  await eventually('two copies of every chunk', isReplicated, 60_000).catch((cause: unknown) => {
+    throw new Error(`the last status of the ring: ${JSON.stringify(ring)}`, { cause });
+  });
   const again = await createLink(cluster.node(1), { url: 'https://example.com/other', code: 'a0' });
   expect(again.status).toBe(409);
   const deleted = await fetch(`${cluster.node(2).api}/api/v1/links/a1`, { method: 'DELETE' });

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { cli } from '../harness/command-line.ts';
 import { createLink } from '../harness/links-api.ts';
-import { ringStatus, stateOf } from '../harness/ring.ts';
+import { hasten, ringStatus, stateOf } from '../harness/ring.ts';
 import { TestCluster, clusterStatus } from '../harness/test-cluster.ts';
 import type { TestNode } from '../harness/test-node.ts';
 import { eventually, staysTrueFor } from '../harness/wait.ts';
@@ -119,7 +119,7 @@ it(
       return ring === undefined || ring.epoch === 1;
     });
     expect((await ringStatus(cluster))?.epoch).toBe(1);
-    expect(await cli(cluster, 'ring', 'hasten', `node${first.index}`)).toMatchObject({ exitCode: 0 });
+    expect(await hasten(cluster, first)).toMatchObject({ exitCode: 0 });
     await eventually('the other node to be OUT', async () => (await stateOf(cluster, second)) === 'OUT', patienceMs);
     expect(await ringStatus(cluster)).toMatchObject({ epoch: 3, brake: null });
   },

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, it } from 'vitest';
 import { cli } from '../harness/command-line.ts';
-import { ringStatus, stateOf } from '../harness/ring.ts';
+import { hasten, ringStatus, stateOf } from '../harness/ring.ts';
 import type { RingView } from '../harness/ring.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
 import { TestNode } from '../harness/test-node.ts';
 import { eventually } from '../harness/wait.ts';
+import { createBatch } from '../load-real/load/batch-client.ts';
 
 // About 400 chunks: 5 % above the mean is then four standard deviations of the copies on the new node.
 const shards = 128;
@@ -21,13 +22,8 @@ async function fillShards(cluster: TestCluster, round: number): Promise<void> {
     [...alphabet].map((b) => ({ url: `https://example.com/${round}`, code: `${a}${b}-${round}` })),
   );
   for (let from = 0; from < links.length; from += 500) {
-    const response = await fetch(`${cluster.node(0).api}/api/v1/links:batch`, {
-      method: 'POST',
-      headers: { 'content-type': 'application/json' },
-      body: JSON.stringify({ links: links.slice(from, from + 500) }),
-    });
-    expect(response.ok).toBe(true);
-    await response.arrayBuffer();
+    const batch = links.slice(from, from + 500);
+    expect(await createBatch(cluster.node(0).api, batch)).toEqual(batch.map((link) => ({ kind: 'created', ...link })));
   }
 }
 
@@ -83,8 +79,9 @@ it(
     expect(grown.ring.epoch).toBe(2);
 
     await fourth.kill();
-    await eventually('the node to be missed', async () => (await stateOf(cluster, fourth)) !== 'ALIVE', patienceMs);
-    expect(await cli(cluster, 'ring', 'hasten', 'node3')).toMatchObject({ exitCode: 0 });
+    const isMissed = async (): Promise<boolean> => ['SUSPECT', 'DOWN'].includes((await stateOf(cluster, fourth)) ?? '');
+    await eventually('the node to be missed', isMissed, patienceMs);
+    expect(await hasten(cluster, fourth)).toMatchObject({ exitCode: 0 });
     const shrunk = await settled(cluster, 3);
     // Placement depends only on the members, so the same members hold the same chunks again.
     expect(shrunk.held).toEqual(before.held);

@@ -23,7 +23,10 @@ const timeoutMs = 60_000;
  * the same idempotency key, so that existing rows get their first answer again.
  * @throws Error after the last attempt.
  */
-export async function createBatch(api: string, links: readonly InputLink[]): Promise<readonly RowResult[]> {
+export async function createBatch(
+  api: string,
+  links: readonly Pick<InputLink, 'url'>[],
+): Promise<readonly RowResult[]> {
   const request = {
     method: 'POST',
     headers: { 'content-type': 'application/json', 'idempotency-key': randomUUID() },
