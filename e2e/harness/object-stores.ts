@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import type { Dirent } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -43,17 +43,24 @@ export async function s3Store(): Promise<TestStore> {
   };
 }
 
+/** Lists the paths of the chunks in the object store that `shortlink dev` keeps in its folder. */
+export function chunkObjectsOf({ data }: { readonly data: string }): string[] {
+  const folder = join(data, 'objects');
+  const names = filesBelow(folder).filter((name) => name.endsWith('.chunk') && name.includes('chunks/'));
+  return names.map((name) => join(folder, name));
+}
+
 /** Lists files except hidden ones, which belong to uploads in progress. */
 function filesBelow(folder: string): string[] {
   return below(folder, '').toSorted();
 }
 
-/** A folder may vanish while it is listed. */
+/** A folder may vanish while it is listed, and be there again a moment later. */
 function entriesOf(folder: string): Dirent[] {
   try {
     return readdirSync(folder, { withFileTypes: true });
   } catch (error) {
-    if (existsSync(folder)) throw error;
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
     return [];
   }
 }

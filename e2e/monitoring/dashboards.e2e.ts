@@ -103,9 +103,10 @@ describe.skipIf('why' in found)(`real metrics${'why' in found ? ` (${found.why})
       cluster,
       Array.from({ length: 30 }, (_, i) => `a${i}`),
     );
-    await cli(cluster, 'ping');
-    await cli(cluster, 'shard', 'upload', '--all', '--wait');
-    await cli(cluster, 'chunk', 'scrub');
+    for (const command of [['ping'], ['shard', 'upload', '--all', '--wait'], ['chunk', 'scrub']]) {
+      const { exitCode, err } = await cli(cluster, ...command);
+      if (exitCode !== 0) throw new Error(`${command.join(' ')} ended with ${exitCode}: ${err}`);
+    }
     await use(
       cluster,
       Array.from({ length: 30 }, (_, i) => `b${i}`),
@@ -113,6 +114,11 @@ describe.skipIf('why' in found)(`real metrics${'why' in found ? ` (${found.why})
     await eventually('several scrapes of every target', async () => {
       const { series } = await prometheus.query('count_over_time(up[20s]) > 5 and up == 1');
       return series === targets.length;
+    });
+    // The scrapes above may all be older than the scrub.
+    await eventually('a scrape that shows the scrub', async () => {
+      const { series } = await prometheus.query('shortlink_node_chunk_scrub_seconds > 0');
+      return series > 0;
     });
     await use(
       cluster,

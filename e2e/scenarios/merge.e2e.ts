@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { cli } from '../harness/command-line.ts';
 import { createLink, visit } from '../harness/links-api.ts';
 import { metric } from '../harness/metric.ts';
+import { chunkObjectsOf } from '../harness/object-stores.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
 import { eventually } from '../harness/wait.ts';
 import { Workload } from '../harness/workload.ts';
@@ -29,11 +28,6 @@ async function load(cluster: TestCluster, prefix: string, count: number): Promis
   }
 }
 
-function objectsOf(cluster: TestCluster): string[] {
-  const names = readdirSync(join(cluster.data, 'objects'), { recursive: true, encoding: 'utf8' });
-  return names.filter((name) => name.endsWith('.chunk') && name.includes('chunks/'));
-}
-
 /**
  * Uploads all rows, then waits until no key may be in more than `candidates` chunks and the object store holds exactly
  * the chunks on record. Returns their number.
@@ -49,7 +43,7 @@ async function settled(cluster: TestCluster, candidates: number): Promise<number
         chunks = await metric(node, 'shortlink_node_chunks{state="retired"}');
         const garbage = await metric(node, 'shortlink_node_chunks{state="garbage"}');
         const most = await metric(node, 'shortlink_node_chunk_candidates');
-        if (most > candidates || garbage > 0 || objectsOf(cluster).length !== chunks) return false;
+        if (most > candidates || garbage > 0 || chunkObjectsOf(cluster).length !== chunks) return false;
       }
       return true;
     },

@@ -1,25 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
-import { existsSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { cli } from '../harness/command-line.ts';
 import { createLink, visit } from '../harness/links-api.ts';
 import { metric } from '../harness/metric.ts';
+import { chunkObjectsOf } from '../harness/object-stores.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
+import { eventually } from '../harness/wait.ts';
 
 const settings = ['chunks.sealAfterBytes=30000', 'chunks.gcMinAgeMs=3600000', 'chunks.orphanMinAgeMs=3600000'];
 const links = 900;
-
-function objectsOf(cluster: TestCluster): string[] {
-  const folder = join(cluster.data, 'objects');
-  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' });
-  return names.filter((name) => name.endsWith('.chunk') && name.includes('chunks/')).map((name) => join(folder, name));
-}
 
 async function readAll(cluster: TestCluster): Promise<void> {
   for (const node of cluster.nodes)
     for (let i = 0; i < links; i++)
       expect(await visit(node, `s${i}`)).toEqual({ status: 302, location: `https://example.com/${i}` });
+}
+
+async function repairsOf({ nodes }: TestCluster): Promise<number> {
+  const counts = nodes.map(async (node) => metric(node, 'shortlink_node_chunk_events_total{event="repaired"}'));
+  return (await Promise.all(counts)).reduce((sum, one) => sum + one, 0);
 }
 
 async function scrub(cluster: TestCluster, ...flags: readonly string[]) {
@@ -43,7 +44,7 @@ it('finds missing, corrupt and extra objects, and repairs them from the chunk co
   const listed = await cli(cluster, 'chunk', 'list', '--output', 'json');
   const { shards } = JSON.parse(listed.out) as { shards: { chunks: { object: { name: string } }[] }[] };
   const onRecord = shards.flatMap(({ chunks }) => chunks.map(({ object }) => basename(object.name)));
-  const [missing = '', wrong = ''] = objectsOf(cluster).filter((path) => onRecord.includes(basename(path)));
+  const [missing = '', wrong = ''] = chunkObjectsOf(cluster).filter((path) => onRecord.includes(basename(path)));
   const bytes = readFileSync(wrong);
   bytes[bytes.length >> 1] = (bytes[bytes.length >> 1] ?? 0) ^ 0xff;
   rmSync(wrong);
@@ -73,8 +74,8 @@ it('finds missing, corrupt and extra objects, and repairs them from the chunk co
   expect(await cli(cluster, 'chunk', 'gc')).toMatchObject({ exitCode: 0 });
   expect(existsSync(extra)).toBe(false);
   expect(await scrub(cluster)).toEqual({ exitCode: 0, err: '', findings: [] });
-  const counts = cluster.nodes.map(async (node) => metric(node, 'shortlink_node_chunk_events_total{event="repaired"}'));
-  expect((await Promise.all(counts)).reduce((sum, one) => sum + one, 0)).toBe(2);
+  await eventually('the metrics to show the repairs', async () => (await repairsOf(cluster)) >= 2);
+  expect(await repairsOf(cluster)).toBe(2);
 
   // Without the copies on the nodes, reads show that the repaired objects are correct.
   await Promise.all(cluster.nodes.map(async (node) => node.kill()));
