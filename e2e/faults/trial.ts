@@ -51,7 +51,7 @@ export async function tryFault(
   const noteFailure = (error: unknown): void => void problems.push(String(error));
   await links.awaitWrites(20).catch(noteFailure);
   const startMs = performance.now();
-  const what = await fault.inflict(stage).catch((error: unknown) => {
+  const what = await fault.inflict(stage, links).catch((error: unknown) => {
     noteFailure(error);
     return 'it could not be injected or healed';
   });

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { join } from 'node:path';
 import { defined } from '@shortlink/common/assert.ts';
+import { newestLevel } from '@shortlink/common/levels.ts';
+import { metric } from '../../harness/metric.ts';
 import { TcpProxy } from '../../harness/tcp-proxy.ts';
 import { TestCluster } from '../../harness/test-cluster.ts';
+import { eventually } from '../../harness/wait.ts';
 import { buildLibrary } from '../library/build.ts';
 import { FaultyNode } from './faulty-node.ts';
 
@@ -32,7 +35,7 @@ export class FaultyCluster implements AsyncDisposable {
   }
 
   static async start(count: number): Promise<FaultyCluster> {
-    const cluster = await TestCluster.start({ nodes: count, shards: 2, set: settings });
+    const cluster = await startAtNewestLevel(count);
     const library = buildLibrary(cluster.data);
     // They were started by `shortlink dev`, without the library.
     await Promise.all(cluster.nodes.map(async (node) => node.kill()));
@@ -82,6 +85,22 @@ export class FaultyCluster implements AsyncDisposable {
     await Promise.all(this.#ways.flat().map(async (way) => way[Symbol.asyncDispose]()));
     for (const { control } of this.nodes) control[Symbol.dispose]();
     await this.#cluster[Symbol.asyncDispose]();
+  }
+}
+
+/** A cluster that is stopped before its level is raised may be no longer new when it is back, and would run without leases. */
+async function startAtNewestLevel(count: number): Promise<TestCluster> {
+  const cluster = await TestCluster.start({ nodes: count, shards: 2, set: settings });
+  const isRaised = async (): Promise<boolean> => {
+    const levels = await Promise.all(cluster.nodes.map(async (node) => metric(node, 'shortlink_node_level ')));
+    return levels.every((level) => level === newestLevel);
+  };
+  try {
+    await eventually('the newest level on every node', isRaised, readyTimeoutMs);
+    return cluster;
+  } catch (error) {
+    await cluster[Symbol.asyncDispose]();
+    throw error;
   }
 }
 

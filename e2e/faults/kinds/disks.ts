@@ -45,14 +45,16 @@ const slowDisk: Fault = {
 };
 
 /**
- * Disks that say that they have synced the log and have not, until the power of all machines is cut. No cluster survives this, so it is
+ * Disks that say that they have synced and have not, until the power of all machines is cut. No cluster survives this, so it is
  * none of the faults that are tried: it shows that lost writes are noticed.
  */
 export const lyingDisks: Fault = {
   name: 'lying-disks',
-  inflict: async ({ cluster: { nodes }, lastsMs }) => {
-    for (const { control } of nodes) control.failFiles({ files: files.log, operations: ['sync'], error: 'none' });
-    await sleep(lastsMs);
+  inflict: async ({ cluster: { nodes } }, load) => {
+    // All files, or a flush would bring the writes to safety in a table.
+    for (const { control } of nodes) control.failFiles({ files: '*', operations: ['sync'], error: 'none' });
+    // Far more than those that were synced before and are acknowledged only now.
+    await load.awaitWrites(20);
     await Promise.all(nodes.map(async (node) => node.stop()));
     for (const { control, disk } of nodes) {
       control.mendFiles();

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
+import type { Workload } from '../../harness/workload.ts';
 import type { FaultyCluster } from '../cluster/faulty-cluster.ts';
 import type { FaultyNode } from '../cluster/faulty-node.ts';
 
@@ -15,7 +16,7 @@ export interface Stage {
 export interface Fault {
   readonly name: string;
   /** Injects the fault, lets it last, and heals. @returns to whom it happened, and what is worth knowing of it */
-  readonly inflict: (stage: Stage) => Promise<string>;
+  readonly inflict: (stage: Stage, load: Pick<Workload, 'awaitWrites'>) => Promise<string>;
 }
 
 export function drawn<T>(items: readonly T[], random: () => number): T {
