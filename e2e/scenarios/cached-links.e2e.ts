@@ -60,18 +60,32 @@ it('answers redirects from the cache, and a change is visible at once through ev
   await eventually('the metrics to show hits', async () => (await cacheHits(cluster.nodes)) > 100);
 });
 
+async function statusesOf({ nodes }: TestCluster, code: string): Promise<readonly number[]> {
+  return Promise.all(nodes.map(async (node) => (await visit(node, code)).status));
+}
+
+/** Creates a link that expires soon, and follows it through every node. If it expires before that is done, the next one lives longer. */
+async function cachedLink(cluster: TestCluster): Promise<{ readonly code: string; readonly expiresAtMs: number }> {
+  for (const lifeMs of [3000, 10_000, 30_000]) {
+    const [code, expiresAtMs] = [`soon-${lifeMs}`, Date.now() + lifeMs];
+    const body = { url: 'https://example.com/', code, expiresAt: new Date(expiresAtMs).toISOString() };
+    const { status } = await createLink(cluster.node(0), body);
+    const seen = await statusesOf(cluster, code);
+    if (Date.now() >= expiresAtMs) continue;
+    expect(status).toBe(201);
+    expect(seen).toEqual([302, 302, 302]);
+    return { code, expiresAtMs };
+  }
+  return expect.fail('every link expired before all nodes had answered');
+}
+
 it('answers 410 for a cached link from the moment of its expiry', async () => {
   await using cluster = await TestCluster.start({ nodes: 3 });
-  const expiresAtMs = Date.now() + 3000;
-  const body = { url: 'https://example.com/', code: 'soon', expiresAt: new Date(expiresAtMs).toISOString() };
-  expect((await createLink(cluster.node(0), body)).status).toBe(201);
-  const statuses = async (): Promise<readonly number[]> =>
-    Promise.all(cluster.nodes.map(async (node) => (await visit(node, 'soon')).status));
-  expect(await statuses()).toEqual([302, 302, 302]);
+  const { code, expiresAtMs } = await cachedLink(cluster);
   await staysTrueFor(expiresAtMs - Date.now(), 'every node redirects', async () => {
-    const seen = await statuses();
+    const seen = await statusesOf(cluster, code);
     // An answer that comes after the expiry may be of either kind.
     return Date.now() >= expiresAtMs || seen.every((status) => status === 302);
   });
-  expect(await statuses()).toEqual([410, 410, 410]);
+  expect(await statusesOf(cluster, code)).toEqual([410, 410, 410]);
 });

@@ -40,9 +40,10 @@ async function countSyncs(node: TestNode): Promise<{ readonly stop: () => Promis
 
 // kill -9 does not reveal a missing fsync, because the operating system keeps what the process has written.
 it.skipIf(!hasStrace)('calls fsync at least once for each create on a quorum of nodes', async () => {
-  await using cluster = await TestCluster.start({ nodes: 3 });
-  const leader = await cluster.leader();
+  // strace stops a node while it attaches and slows it afterwards, and the count needs one leader for all creates.
+  await using cluster = await TestCluster.start({ nodes: 3, set: ['raft.electionTicks=50'] });
   const counters = await Promise.all(cluster.nodes.map(countSyncs));
+  const leader = await cluster.leader();
   for (let i = 0; i < creates; i++) {
     const response = await createLink(cluster.node(0), { url: 'https://example.com/', code: `sync-${i}` });
     expect(response.status).toBe(201);
