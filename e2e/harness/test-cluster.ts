@@ -154,7 +154,10 @@ export async function clusterStatus(node: { readonly api: string }): Promise<Clu
 
 function tailOf(node: TestNode): string {
   try {
-    return `${node.folder}:\n${node.log.split('\n').slice(-15).join('\n')}`;
+    const lines = node.log.split('\n');
+    // Other threads may write many lines after the one that says why the node ends.
+    const shown = lines.filter((line, i) => i >= lines.length - 15 || /^\{"level":[56]0,/.test(line));
+    return `${node.folder}:\n${shown.slice(-30).join('\n')}`;
   } catch {
     return `${node.folder}: no log`;
   }
