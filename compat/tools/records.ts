@@ -27,6 +27,7 @@ export class Records {
 
   /** Asks for everything that was written. */
   async answers(): Promise<readonly AnsweredQuestion[]> {
+    await this.#writer.awaitExpiries();
     // Other clients create links without a creator.
     const questions = this.#writer.questions.filter((one) => !('path' in one && one.path.endsWith('=anonymous')));
     return askAll({ nodes: this.#nodes, program: shortlink }, questions);

@@ -3,16 +3,21 @@ import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { promisify } from 'node:util';
 import type { TestNode } from '../../e2e/harness/test-node.ts';
+import { eventually } from '../../e2e/harness/wait.ts';
 import type { ApiRequest, Question } from './questions.ts';
 
 const run = promisify(execFile);
 /** First characters of codes and keys, chosen so that every shard has some. */
 const starts = ['0', 'b', 'n', 'z'];
 const hourMs = 3_600_000;
+const shortLifeMs = { first: 1500, most: 24_000 } as const;
 
 interface LinkView {
   readonly code: string;
 }
+
+/** The API has refused a request as invalid, so it had no effect. */
+class InvalidRequest extends Error {}
 
 /** Writes links and keys of all kinds, and records questions about them. */
 export class Writer {
@@ -20,6 +25,7 @@ export class Writer {
   readonly #program: string;
   readonly #codes = new Set<string>();
   readonly #repeated: Question[] = [];
+  #lastShortExpiryMs = 0;
 
   constructor(node: TestNode, program: string) {
     this.#node = node;
@@ -79,7 +85,7 @@ export class Writer {
       await this.#create({ url: url('path'), code: `${start}${round}/docs/a.b/c_d`, creatorId: 'team-a' });
       await this.#create({ url: url('later'), code: name('later'), expiresAt: '2999-12-31T00:00:00Z' });
       await this.#create({ url: url('today'), code: name('today'), expiresAt: new Date(Date.now() + hourMs) });
-      await this.#create({ url: url('soon'), code: name('soon'), expiresAt: new Date(Date.now() + 1500) });
+      await this.#createShortLived({ url: url('soon'), code: name('soon') });
       for (const kind of ['deleted', 'disabled', 'updated', 'stale'])
         await this.#create({ url: url(kind), code: name(kind) });
       await this.#call('DELETE', pathOf(name('deleted')));
@@ -99,6 +105,24 @@ export class Writer {
 
   async writeOne(code: string): Promise<void> {
     await this.#create({ url: `https://example.com/${code}`, code });
+  }
+
+  /** Waits until the links that expire soon have expired: the answers about them stay the same from then on. */
+  async awaitExpiries(): Promise<void> {
+    await eventually('short-lived links to expire', () => Date.now() > this.#lastShortExpiryMs);
+  }
+
+  /** A link whose expiry passes before a node looks at it is refused; then it gets a longer life. */
+  async #createShortLived(link: Readonly<Record<string, unknown>>, lifeMs: number = shortLifeMs.first): Promise<void> {
+    const expiresAtMs = Date.now() + lifeMs;
+    try {
+      await this.#create({ ...link, expiresAt: new Date(expiresAtMs) });
+      this.#lastShortExpiryMs = Math.max(this.#lastShortExpiryMs, expiresAtMs);
+    } catch (error) {
+      const wasLate = error instanceof InvalidRequest && Date.now() >= expiresAtMs;
+      if (!wasLate || lifeMs >= shortLifeMs.most) throw error;
+      await this.#createShortLived(link, 2 * lifeMs);
+    }
   }
 
   async #writeBulk(round: number, bulkBytes: number): Promise<void> {
@@ -147,7 +171,9 @@ export class Writer {
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     });
     const text = await response.text();
-    if (!response.ok) throw new Error(`${method} ${path}: ${response.status} ${text}`);
+    const problem = `${method} ${path}: ${response.status} ${text}`;
+    if (response.status === 422) throw new InvalidRequest(problem);
+    if (!response.ok) throw new Error(problem);
     return text === '' ? null : JSON.parse(text);
   }
 
