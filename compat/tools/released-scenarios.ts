@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 const launcher = join(import.meta.dirname, 'released-shortlink');
+const settledRing = join(import.meta.dirname, 'settled-ring.ts');
 const maxOutputBytes = 16 * 1024 * 1024;
 
 /** Titles of scenarios, by their file in e2e/scenarios. */
@@ -69,7 +70,13 @@ async function runVitest({ tree, program, scenarios, timeoutMs }: ScenariosToRun
   const titles = Object.values(scenarios).flat().map(escapePattern).join('|');
   const args = ['run', '--project=processes', `--testNamePattern=^(?:${titles})$`, ...files];
   const reporters = ['--reporter=default', '--reporter=json', '--outputFile.json=report.json'];
-  const env = { ...process.env, TODAYS_PROGRAM: program, RELEASED_PROGRAM: join(tree, 'node', 'bin', 'shortlink') };
+  const env = {
+    ...process.env,
+    TODAYS_NODE: process.execPath,
+    SETTLED_RING: settledRing,
+    TODAYS_PROGRAM: program,
+    RELEASED_PROGRAM: join(tree, 'node', 'bin', 'shortlink'),
+  };
   const vitest = join(tree, 'node_modules', 'vitest', 'vitest.mjs');
   const options = { cwd, env, timeout: timeoutMs, maxBuffer: maxOutputBytes };
   return new Promise((resolve) => {

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+// Repeats `PROGRAM ring status --output json` until its numbers agree, and prints that answer: the scenario of release 0.1 asks only
+// once. If they never agree, or the command fails, the scenario gets the last answer and judges it.
+import { spawnSync } from 'node:child_process';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { hasTwoCopies } from '../../e2e/harness/ring.ts';
+import type { RingView } from '../../e2e/harness/ring.ts';
+
+/** As many as the scenario has waited for. */
+const chunks = 2;
+const deadlineMs = performance.now() + 60_000;
+
+const [program, ...args] = process.argv.slice(2);
+if (program === undefined) throw new Error('usage: settled-ring.ts PROGRAM ring status --output json');
+for (;;) {
+  const { status, stdout, stderr } = spawnSync(program, args, { encoding: 'utf8' });
+  if (status !== 0 || hasTwoCopies(JSON.parse(stdout) as RingView, chunks) || performance.now() > deadlineMs) {
+    process.stdout.write(stdout);
+    process.stderr.write(stderr);
+    process.exitCode = status ?? 1;
+    break;
+  }
+  await sleep(200);
+}
