@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { MemoryBucket } from '../../../../sim/object-store/memory-bucket.ts';
 import { noFaults } from '../../../../sim/object-store/object-faults.ts';
 import type { ObjectFaults } from '../../../../sim/object-store/object-faults.ts';
 import { chunkFormat } from '../../../core/lifecycle/testing/chunk-format.ts';
+import { ObjectStoreError } from '../../../ports/object-store.ts';
 import { engineAt, write } from '../../testing/engine-client.ts';
 import { ChunkCluster } from '../testing/chunk-cluster.ts';
 import { checkpointWith, checkpointed, idleFor, newestCheckpoint, rebuiltRows } from './testing/checkpoints.ts';
@@ -88,4 +89,20 @@ it('a rebuild takes an older checkpoint when a part of the newest one is cut off
   const { name } = defined(parts.at(-1), 'part').object;
   damages['cut off'](chunks.bucket, name);
   expect(await rebuiltRows(chunks)).toEqual({ rows: 1, problems: [expect.stringContaining(name)] });
+});
+
+it('a part that the store refuses again and again is replaced, and not taken for corrupt', async () => {
+  const { chunks, part } = await withSealedPart();
+  const node = defined(chunks.nodes[0], 'node');
+  const { objects } = node.context;
+  const getRange = objects.getRange.bind(objects);
+  vi.spyOn(objects, 'getRange').mockImplementation(async (name, ...rest) => {
+    if (name === part) throw new ObjectStoreError('unavailable', 'refused by the test');
+    return getRange(name, ...rest);
+  });
+  await idleFor(chunks, 90);
+  const { parts } = await newestCheckpoint(chunks);
+  expect(parts.map(({ object }) => object.name)).not.toContain(part);
+  expect(await rebuiltRows(chunks)).toEqual({ rows: 1, problems: [] });
+  expect(node.events).not.toContain('corrupt');
 });

@@ -11,9 +11,13 @@ interface Check {
   readonly name: string;
   /** Resolves with undefined when the object is undamaged. */
   readonly damage: () => Promise<Error | undefined>;
+  /** How often the store has not handed out the object. */
+  readonly failures?: number;
 }
 
 const everyMs = 24 * 60 * 60_000;
+/** After this many, an object is replaced like a damaged one: a rebuild could not read it either. */
+const failuresMax = 3;
 
 /**
  * Reads the objects of a shard's newest checkpoint once a day, and has damaged ones replaced. Checkpoints take over parts
@@ -51,8 +55,10 @@ export class CheckpointChecks {
 
   async #run(check: Check): Promise<void> {
     const damage = await check.damage().catch((error: unknown) => {
+      const failures = (check.failures ?? 0) + 1;
       // At the end, so that an object that cannot be read does not hide the others.
-      this.#waiting.push(check);
+      if (failures < failuresMax) this.#waiting.push({ ...check, failures });
+      else if (this.#checkpoints.needs(check.name)) this.#checkpoints.replace(check.name);
       this.#recurrence.pause();
       throw error;
     });

@@ -95,3 +95,11 @@ it('garbage is deleted an hour after it was first listed, although another check
   await idleFor(chunks, 20);
   expect(await unneeded(chunks)).not.toContain(first);
 });
+
+it('searches once a day, also where the store refuses to abort uploads', async () => {
+  const chunks = await start(5 * hourMs);
+  const { objects } = defined(chunks.nodes[0], 'node').context;
+  const abort = vi.spyOn(objects, 'abortUploads').mockRejectedValue(new ObjectStoreError('unavailable', 'refused'));
+  await idleFor(chunks, 120);
+  expect(abort.mock.calls.filter(([{ prefix }]) => prefix.includes('/checkpoint-rows/'))).toHaveLength(1);
+});

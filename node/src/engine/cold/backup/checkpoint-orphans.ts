@@ -51,10 +51,10 @@ export class CheckpointOrphans {
     const bornBeforeMs = clock.nowMs() - this.#minAgeMs;
     const orphans = await this.#find(newest, bornBeforeMs);
     this.#checkpoints.abandon(orphans.slice(0, batchMax));
+    if (orphans.length <= batchMax) this.#recurrence.done();
     await supersession.assertNot(clusterId);
     const stale = { prefix: checkpointRowsPrefix(clusterId, shard), startedBeforeMs: bornBeforeMs };
     await objects.abortUploads(stale, { timeoutMs: abortTimeoutMs });
-    if (orphans.length <= batchMax) this.#recurrence.done();
   }
 
   /** Returns documents before parts, so that no part goes before a document that names it. */
