@@ -268,6 +268,36 @@ it('refuses more items than a part may hold', () => {
   expect('fault' in result ? result.fault : 'accepted').toContain('more than');
 });
 
+it('refuses more replica ids than a part may hold, however they are spread and encoded', () => {
+  const withIds = (count: number): GroupMessage => {
+    const ids = Array<number>(count).fill(1);
+    const confState = { voters: ids, learners: ids, votersOutgoing: ids, learnersNext: ids, autoLeave: false };
+    const snapshot = { metadata: { confState, index: 1, term: 1 }, data: new Uint8Array(0) };
+    return { shard: 1, message: Object.assign(newMessage('MsgSnap', 2), { from: 1, snapshot }) };
+  };
+  const outcomes = (raft: readonly GroupMessage[]): string[] => {
+    const single = new Uint8Array(new FrameEncoder(roomy).encode(frameOf({ raft })).parts[0] ?? []);
+    const packed = toBinary(PeerFrameSchema, fromBinary(PeerFrameSchema, single));
+    return [single, packed].map(decodeFrame).map((frame) => ('fault' in frame ? frame.fault : 'accepted'));
+  };
+  const fault = 'more than 16384 numbers in lists';
+  expect(outcomes([withIds(4096)])).toEqual(['accepted', 'accepted']);
+  expect(outcomes([withIds(4096), withIds(1)])).toEqual([fault, fault]);
+});
+
+it('does not count entries as items, since senders limit them by bytes only', () => {
+  const data = new Uint8Array(0);
+  const entries = Array.from({ length: partMaxItems + 1 }, (_, i) => ({
+    term: 1,
+    index: i + 1,
+    type: 'normal' as const,
+    data,
+  }));
+  const message = Object.assign(newMessage('MsgApp', 2), { from: 1, term: 1, entries });
+  const { parts } = new FrameEncoder(roomy).encode(frameOf({ raft: [{ shard: 1, message }] }));
+  expect(decoded(parts).raft[0]?.message.entries.length).toBe(entries.length);
+});
+
 it('passes over fields of a later version', () => {
   const known = new FrameEncoder(roomy).encode(frameOf({ clockMs: 12, mapEpoch: 3 })).parts[0] ?? new Uint8Array(0);
   // Fields 100 to 103: varint of ten bytes, bytes, fixed64, fixed32.

@@ -5,6 +5,12 @@ const fixed64Wire = 1;
 const bytesWire = 2;
 const fixed32Wire = 5;
 
+/**
+ * Limit of the numbers in all repeated fields of a frame together; each takes one byte on the wire and eight in memory. They
+ * are the replica ids of MsgSnap, which no release sends in a frame.
+ */
+const listedMaxNumbers = 16_384;
+
 /** The bytes are not a valid message of peer.proto. */
 export class WireError extends Error {
   override readonly name = 'WireError';
@@ -16,6 +22,7 @@ export class WireReader {
   #at = 0;
   #end: number;
   #wire = 0;
+  #listed = 0;
 
   constructor(bytes: Uint8Array) {
     this.#bytes = bytes;
@@ -66,12 +73,12 @@ export class WireReader {
   /** Reads the numbers of a repeated field, packed or not. */
   uint32s(into: number[]): void {
     if (this.#wire === varintWire) {
-      into.push(this.uint32());
+      into.push(this.#listedUint32());
       return;
     }
     this.nested((packed) => {
       packed.#wire = varintWire;
-      while (packed.#at < packed.#end) into.push(packed.uint32());
+      while (packed.#at < packed.#end) into.push(packed.#listedUint32());
     });
   }
 
@@ -94,6 +101,11 @@ export class WireReader {
       default:
         throw new WireError(`wire type ${this.#wire}`);
     }
+  }
+
+  #listedUint32(): number {
+    if (++this.#listed > listedMaxNumbers) throw new WireError(`more than ${listedMaxNumbers} numbers in lists`);
+    return this.uint32();
   }
 
   #expect(wire: number): void {
