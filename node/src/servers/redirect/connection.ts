@@ -36,6 +36,9 @@ interface Slot {
   response: string | undefined;
 }
 
+/** How long a drain waits for the first request of a connection: the port stays open for such late clients. */
+const firstRequestGraceMs = 1000;
+
 /** The connection of one client. Answers requests in their order, and writes all answers of a turn with one call. */
 export class Connection {
   readonly #socket: Socket;
@@ -47,6 +50,7 @@ export class Connection {
   #reading = true;
   #blocked = false;
   #isDirty = false;
+  #hasAnswered = false;
   /** Start of the present state: idle, within a request head, or blocked by the client. */
   #sinceMs: number;
 
@@ -56,9 +60,9 @@ export class Connection {
     this.#sinceMs = context.monotonicMs();
     socket.on('data', (chunk) => {
       if (this.#closing) return;
-      const wasPartial = this.#reader.hasPartial;
+      const wasInHead = this.#reader.isInHead;
       this.#reader.push(chunk);
-      this.#read(wasPartial);
+      this.#read(wasInHead);
     });
     // A client that has closed its sending side still gets all answers, also to requests that are not read yet.
     socket.on('end', () => {
@@ -77,9 +81,10 @@ export class Connection {
       return;
     }
     if (this.#slots.length > 0) return;
-    if (this.#reader.hasPartial) {
+    const isDrained = this.#context.isDraining() && (this.#hasAnswered || elapsedMs >= firstRequestGraceMs);
+    if (this.#reader.isInHead) {
       if (elapsedMs >= headTimeoutMs) this.#refuse(408);
-    } else if (elapsedMs >= idleTimeoutMs || this.#context.isDraining()) {
+    } else if (elapsedMs >= idleTimeoutMs || isDrained) {
       this.#close();
     }
   }
@@ -103,13 +108,16 @@ export class Connection {
     }
     if (ready === slots.length) this.#slots = [];
     else slots.splice(0, ready);
-    if (out !== '') this.#sinceMs = this.#context.monotonicMs();
+    if (out !== '') {
+      this.#sinceMs = this.#context.monotonicMs();
+      this.#hasAnswered = true;
+    }
     if (this.#closing && this.#slots.length === 0) this.#end(out);
     else if (out !== '' && !this.#socket.write(out, 'latin1')) this.#block();
     if (!this.#closing) this.#resume();
   }
 
-  #read(wasPartial: boolean): void {
+  #read(wasInHead: boolean): void {
     const { batcher, count, limits, monotonicMs } = this.#context;
     let requests = 0;
     while (!this.#closing && this.#reader.hasPartial) {
@@ -134,8 +142,8 @@ export class Connection {
       }
     }
     if (this.#ended) this.#close();
-    // The time limit of a head counts from its first byte: further bytes do not extend it.
-    if (requests > 0 || !wasPartial) this.#sinceMs = monotonicMs();
+    // The time limit of a head counts from its first byte: further bytes do not extend it, nor empty lines the idle time.
+    if (requests > 0 || (!wasInHead && this.#reader.isInHead)) this.#sinceMs = monotonicMs();
   }
 
   #answer(slot: Slot, resolution: Resolution): void {

@@ -22,6 +22,13 @@ export class RequestReader {
     return this.#offset < this.#bytes.length;
   }
 
+  /** Whether these bytes begin a request. Empty lines do not, nor does the first half of one. */
+  get isInHead(): boolean {
+    if (!this.hasPartial) return false;
+    const at = this.#afterEmptyLines();
+    return this.#bytes.length - at > (this.#bytes[at] === cr ? 1 : 0);
+  }
+
   /** Returns the next request. After a refused one, `drop` must be called. */
   next(): HeadResult {
     const result = parseHead(this.#bytes, this.#offset, this.#bytes.length);
@@ -32,11 +39,16 @@ export class RequestReader {
 
   /** Drops the remaining bytes. @returns whether they begin with a HEAD, whose answer has no body even if it is refused */
   drop(): boolean {
-    let at = this.#offset;
-    while (this.#bytes[at] === cr && this.#bytes[at + 1] === lf) at += 2;
+    const at = this.#afterEmptyLines();
     const isHead = this.#bytes.toString('latin1', at, at + 5) === 'HEAD ';
     this.#clear();
     return isHead;
+  }
+
+  #afterEmptyLines(): number {
+    let at = this.#offset;
+    while (this.#bytes[at] === cr && this.#bytes[at + 1] === lf) at += 2;
+    return at;
   }
 
   #clear(): void {

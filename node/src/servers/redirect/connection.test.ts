@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+import { Socket } from 'node:net';
+import { expect, test, vi } from 'vitest';
+import { CodeBatcher } from './code-batcher.ts';
+import { Connection } from './connection.ts';
+import { Responses } from './responses.ts';
+
+const request = 'GET /a HTTP/1.1\r\nHost: a\r\n\r\n';
+const limits = { maxPipelined: 8, headTimeoutMs: 10_000, idleTimeoutMs: 60_000, writeTimeoutMs: 10_000 };
+
+/** A connection whose bytes, time and sweeps come from the test. `seen` has the statuses that it wrote, and its end. */
+function connected() {
+  const server = { nowMs: 0, isDraining: false };
+  const monotonicMs = (): number => server.nowMs;
+  const seen: string[] = [];
+  const note = (out: unknown): boolean => seen.push(...(String(out).match(/(?<=HTTP\/1\.1 )\d+/g) ?? [])) >= 0;
+  const socket = new Socket();
+  vi.spyOn(socket, 'write').mockImplementation(note);
+  vi.spyOn(socket, 'end').mockImplementation((out: unknown) => {
+    note(out);
+    seen.push('end');
+    return socket;
+  });
+  const batcher = new CodeBatcher(
+    {
+      resolver: { now: () => ({ kind: 'gone' }), groupOf: () => 0, resolve: async () => [] },
+      maxInFlight: 1,
+      patienceMs: 1,
+      pace: { minGapMs: 1, maxGapMs: 1, fullCodes: 1, busyCodesPerSecond: 1 },
+      maxWaiting: 1,
+      monotonicMs,
+      onBatch: () => {},
+      onAnswered: () => {},
+      onError: (error) => expect.fail(String(error)),
+    },
+    () => {},
+  );
+  let isDirty = false;
+  const connection = new Connection(socket, {
+    batcher,
+    responses: new Responses({ status: 302, maxAgeSeconds: 0, clock: { nowMs: monotonicMs, monotonicMs } }),
+    limits,
+    monotonicMs,
+    isDraining: () => server.isDraining,
+    count: () => {},
+    dirty: () => void (isDirty = true),
+  });
+  const flush = (): readonly string[] => {
+    if (isDirty) connection.flush();
+    isDirty = false;
+    return seen;
+  };
+  const send = (text: string): readonly string[] => {
+    socket.emit('data', Buffer.from(text, 'latin1'));
+    return flush();
+  };
+  const sweepAt = (nowMs: number): readonly string[] => {
+    server.nowMs = nowMs;
+    connection.sweep(nowMs);
+    return flush();
+  };
+  return { server, send, sweepAt };
+}
+
+test('a drain waits for the first request of a new connection', () => {
+  const { server, send, sweepAt } = connected();
+  server.isDraining = true;
+  expect(sweepAt(999)).toEqual([]);
+  expect(send(request)).toEqual(['410', 'end']);
+});
+
+test('a drain closes a connection that has had no request for a second', () => {
+  const { server, sweepAt } = connected();
+  server.isDraining = true;
+  expect(sweepAt(1000)).toEqual(['end']);
+});
+
+test.each(['', '\r\n', '\r\n\r\n\r'])('a drain closes a connection at once after a request and %j', (rest) => {
+  const { server, send, sweepAt } = connected();
+  send(request + rest);
+  server.isDraining = true;
+  expect(sweepAt(1)).toEqual(['410', 'end']);
+});
+
+test('empty lines begin no request, and do not keep an idle connection open', () => {
+  const { send, sweepAt } = connected();
+  send(request);
+  for (const [i, byte] of ['\r', '\n', '\r', '\n'].entries()) {
+    expect(sweepAt((i + 1) * 12_000)).toEqual(['410']);
+    send(byte);
+  }
+  expect(sweepAt(60_000)).toEqual(['410', 'end']);
+});
+
+test('the time of a head counts from its first byte, not from the empty line before it', () => {
+  const { send, sweepAt } = connected();
+  send(`${request}\r\n`);
+  sweepAt(9000);
+  send('GET');
+  expect(sweepAt(18_999)).toEqual(['410']);
+  send(' /a');
+  expect(sweepAt(19_000)).toEqual(['410', '408', 'end']);
+});
+
+test('empty lines count towards the size of a head', () => {
+  const { send } = connected();
+  expect(send('\r\n'.repeat(8000))).toEqual([]);
+  expect(send('\r\n'.repeat(200))).toEqual(['414', 'end']);
+});
