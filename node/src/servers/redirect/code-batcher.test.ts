@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import type { Resolution } from '../../services/links/redirect.ts';
+import { impossibleCode } from '../../services/links/redirect.ts';
+import type { Resolution, Resolver } from '../../services/links/redirect.ts';
 import { CodeBatcher } from './code-batcher.ts';
 
 interface Call {
@@ -10,7 +11,9 @@ interface Call {
 }
 
 /** A batcher over a resolver that answers when the test says so. */
-function batcher(groupOf: (code: string) => number = () => 0) {
+function batcher(groupOf: (code: string) => number = () => 0, now: Resolver['now'] = () => undefined) {
+  const errors: unknown[] = [];
+  const kinds: string[] = [];
   const calls: Call[] = [];
   const events: string[] = [];
   const measured: (readonly [codes: number, elapsedMs: number])[] = [];
@@ -23,7 +26,7 @@ function batcher(groupOf: (code: string) => number = () => 0) {
   };
   const made = new CodeBatcher(
     {
-      resolver: { groupOf, resolve },
+      resolver: { now, groupOf, resolve },
       maxInFlight: 2,
       patienceMs: 10,
       pace: { minGapMs: 1, maxGapMs: 1, fullCodes: 3, busyCodesPerSecond: 50 },
@@ -31,12 +34,17 @@ function batcher(groupOf: (code: string) => number = () => 0) {
       monotonicMs: () => nowMs,
       onBatch: () => {},
       onAnswered: (codes, elapsedMs) => measured.push([codes, elapsedMs]),
-      onError: (error) => expect.fail(String(error)),
+      onError: (error) => errors.push(error),
     },
     () => events.push('written'),
   );
   const add = (codes: string): boolean[] =>
-    [...codes].map((code) => made.add(code, () => events.push(`answer ${code}`)));
+    [...codes].map((code) =>
+      made.add(code, ({ kind }) => {
+        events.push(`answer ${code}`);
+        kinds.push(kind);
+      }),
+    );
   const answer = async (i: number): Promise<void> => {
     calls[i]?.answer();
     await nextTurn();
@@ -44,7 +52,7 @@ function batcher(groupOf: (code: string) => number = () => 0) {
   };
   const asked = (): string[] => calls.map(({ codes }) => codes.join(''));
   const wait = (elapsedMs: number): void => void (nowMs += elapsedMs);
-  return { add, answer, asked, events, measured, wait };
+  return { add, answer, asked, errors, events, kinds, made, measured, wait };
 }
 
 test('the codes of one turn are one call', async () => {
@@ -81,6 +89,60 @@ test('a call that takes its time keeps one more from waiting, and no third', asy
   expect(asked()).toEqual(['a', 'b']);
   await answer(1);
   expect(asked()).toEqual(['a', 'b', 'c']);
+});
+
+test('a code behind a call that hangs is asked for when the patience ends, although nothing else happens', async () => {
+  const { add, asked, wait } = batcher();
+  add('a');
+  await nextTurn();
+  add('b');
+  await nextTurn();
+  expect(asked()).toEqual(['a']);
+  wait(10);
+  await expect.poll(asked, { timeout: 20_000 }).toEqual(['a', 'b']);
+});
+
+test('the patience of one group ends also when a call of another group has started meanwhile', async () => {
+  const { add, asked, wait } = batcher((code) => (code < 'm' ? 1 : 2));
+  add('a');
+  await nextTurn();
+  add('bz');
+  await nextTurn();
+  wait(10);
+  await expect.poll(asked, { timeout: 20_000 }).toEqual(['a', 'z', 'b']);
+});
+
+test.each(['now', 'groupOf'])(
+  'an error of `%s` makes only its code unavailable, and is reported once a turn',
+  async (method) => {
+    const error = new Error('the row cannot be read');
+    const fail = (called: string, code: string): undefined => {
+      if (called === method && code === 'x') throw error;
+    };
+    const { add, answer, errors, kinds } = batcher(
+      (code) => fail('groupOf', code) ?? 0,
+      (code) => fail('now', code),
+    );
+    expect(add('xax')).toEqual([true, true, true]);
+    expect(errors).toEqual([error]);
+    await nextTurn();
+    await answer(0);
+    expect(kinds).toEqual(['unavailable', 'unavailable', 'notFound']);
+    add('x');
+    expect(errors).toEqual([error, error]);
+  },
+);
+
+test('an impossible code is answered at once and measured, but does not count as leased', () => {
+  const { add, kinds, made, measured } = batcher(
+    () => 0,
+    (code) => (code === '!' ? impossibleCode : { kind: 'gone' }),
+  );
+  add('!a!');
+  expect(kinds).toEqual(['notFound', 'gone', 'notFound']);
+  expect(made.measureKnown()).toBe(1);
+  expect(measured).toEqual([[3, 0]]);
+  expect(made.measureKnown()).toBe(0);
 });
 
 test('the next call leaves before the answers of the last one are handed out', async () => {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the links of many redirects with one call, and refuses codes while too many wait.
+import { impossibleCode } from '../../services/links/redirect.ts';
 import type { Resolution, Resolver } from '../../services/links/redirect.ts';
 import { CallPace } from './call-pace.ts';
 import type { PaceOptions } from './call-pace.ts';
@@ -57,9 +58,12 @@ export class CodeBatcher {
   #turnAtMs = 0;
   /** Codes whose resolution is still a promise after their call has ended. */
   #late = 0;
-  /** Codes that were answered in the turn in which they came; not reported yet. */
-  #known = 0;
+  /** Codes that were answered at once, under a read lease and otherwise; not reported yet. */
+  #leased = 0;
+  #unleased = 0;
+  #hasFailedInTurn = false;
   #timer: NodeJS.Timeout | undefined;
+  #timerAtMs = 0;
   readonly #afterAnswers: () => void;
 
   /** `afterAnswers` is called once after all answers of a turn. */
@@ -71,13 +75,22 @@ export class CodeBatcher {
 
   /** Returns false when too many codes wait already; `done` is not called then. Calls `done` at once if it can. */
   add(code: string, done: (resolution: Resolution) => void): boolean {
-    const known = this.#options.resolver.now?.(code);
+    const { resolver } = this.#options;
+    let known: Resolution | undefined;
+    let key = 0;
+    try {
+      known = resolver.now?.(code);
+      if (known === undefined) key = resolver.groupOf(code);
+    } catch (error) {
+      this.#report(error);
+      known = unavailable;
+    }
     if (known !== undefined) {
-      this.#known++;
+      if (known === impossibleCode || known === unavailable) this.#unleased++;
+      else this.#leased++;
       done(known);
       return true;
     }
-    const key = this.#options.resolver.groupOf(code);
     let group = this.#groups.get(key);
     if (group === undefined) {
       group = { waiting: [], inFlight: 0, lastStartMs: 0 };
@@ -89,12 +102,21 @@ export class CodeBatcher {
     return true;
   }
 
-  /** Reports and returns how many codes were answered at once since the last call. */
+  /** Reports the codes that were answered at once since the last call. Returns how many of them under a read lease. */
   measureKnown(): number {
-    const known = this.#known;
-    this.#measure(known, 0);
-    this.#known = 0;
-    return known;
+    const leased = this.#leased;
+    this.#measure(leased + this.#unleased, 0);
+    this.#leased = 0;
+    this.#unleased = 0;
+    return leased;
+  }
+
+  /** Reports one error a turn, like that of a call, so that a popular link that cannot be read does not flood the log. */
+  #report(error: unknown): void {
+    if (this.#hasFailedInTurn) return;
+    this.#hasFailedInTurn = true;
+    this.#schedule();
+    this.#options.onError(error);
   }
 
   /** Runs at the end of the event loop's turn, when everything that has arrived was read. */
@@ -109,6 +131,7 @@ export class CodeBatcher {
   }
 
   #turn(): void {
+    this.#hasFailedInTurn = false;
     this.#startCalls();
     if (this.#answered.length === 0) return;
     const answered = this.#answered;
@@ -120,23 +143,32 @@ export class CodeBatcher {
   /** Starts the calls of all groups together, so that they are sent in one message. */
   #startCalls(): void {
     const nowMs = this.#options.monotonicMs();
-    const ready = [...this.#groups.values()].filter((group) => this.#isReady(group, nowMs));
-    const codes = ready.reduce((sum, group) => sum + group.waiting.length, 0);
+    const ready: Group[] = [];
+    let codes = 0;
+    for (const group of this.#groups.values()) {
+      if (group.waiting.length === 0 || group.inFlight >= this.#options.maxInFlight) continue;
+      const patienceLeftMs = group.inFlight === 0 ? 0 : group.lastStartMs + this.#options.patienceMs - nowMs;
+      if (patienceLeftMs > 0) {
+        // The call in progress may hang, and then nothing else would start another turn.
+        this.#startLater(patienceLeftMs, nowMs);
+        continue;
+      }
+      ready.push(group);
+      codes += group.waiting.length;
+    }
     if (codes === 0) return;
     const delayMs = this.#pace.delayMs(codes, nowMs);
-    if (delayMs > 0) return this.#startLater(delayMs);
+    if (delayMs > 0) return this.#startLater(delayMs, nowMs);
     this.#pace.started(codes, nowMs);
     for (const group of ready) this.#start(group, nowMs);
   }
 
-  #isReady({ waiting, inFlight, lastStartMs }: Group, nowMs: number): boolean {
-    const { maxInFlight, patienceMs } = this.#options;
-    if (waiting.length === 0 || inFlight >= maxInFlight) return false;
-    return inFlight === 0 || nowMs - lastStartMs >= patienceMs;
-  }
-
-  #startLater(delayMs: number): void {
-    if (this.#timer !== undefined) return;
+  /** Keeps one timer, for the earliest time that was asked for; its turn asks again for the later ones. */
+  #startLater(delayMs: number, nowMs: number): void {
+    // Timers count whole milliseconds, so a smaller gain is not worth a new one.
+    if (this.#timer !== undefined && this.#timerAtMs < nowMs + delayMs + 1) return;
+    clearTimeout(this.#timer);
+    this.#timerAtMs = nowMs + delayMs;
     this.#timer = setTimeout(() => {
       this.#timer = undefined;
       this.#schedule();

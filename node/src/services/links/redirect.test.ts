@@ -4,7 +4,7 @@ import { beforeEach, expect, test } from 'vitest';
 import type { ReadOptions, Shards } from '../../ports/shards.ts';
 import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
 import { newLinksService } from './links.ts';
-import { newRedirectService } from './redirect.ts';
+import { impossibleCode, newRedirectService } from './redirect.ts';
 import { StaleLinks } from './stale-links.ts';
 
 const url = 'https://example.org/';
@@ -89,10 +89,20 @@ test('a link that this thread knows is followed at once', () => {
   const service = newRedirectService(shards, policy, known);
   expect(service.now?.('a')).toBe(found);
   expect(service.now?.('b')).toBeUndefined();
-  expect(service.now?.('not a code')).toBeUndefined();
   expect(newRedirectService(shards, policy).now?.('a')).toBeUndefined();
   expect(shards.calls).toEqual([]);
 });
+
+test.each([undefined, { find: () => undefined }])(
+  'a code that no link can have waits for no shard, once the cluster has formed',
+  (known) => {
+    const service = newRedirectService(shards, policy, known);
+    expect(service.now?.('')).toEqual({ kind: 'notFound' });
+    expect(service.now?.('not a code')).toBe(impossibleCode);
+    shards.formed = false;
+    expect(service.now?.('')).toBeUndefined();
+  },
+);
 
 test('without an answer of the shard, links are followed as they were, within the time that the policy allows', async () => {
   let nowMs = 0;

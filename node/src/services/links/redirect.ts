@@ -19,7 +19,10 @@ export type Resolution =
 
 /** Resolves many codes with one call, which costs one ReadIndex per shard. One bad code does not make the call fail. */
 export interface Resolver {
-  /** Returns where a code leads, if this thread knows it for certain at this moment. */
+  /**
+   * Returns where a code leads, if this thread knows it for certain at this moment: `impossibleCode`, or what a read lease
+   * shows.
+   */
   now?(code: string): Resolution | undefined;
   /**
    * Returns the group of a code. Groups do not wait for each other, so a shard that cannot answer does not delay the
@@ -48,7 +51,8 @@ const readMaxCodes = 1000;
 /** No shard has this id. */
 const noShard: ShardId = -1;
 
-const absent: Resolution = { kind: 'notFound' };
+/** The resolution of a code that no link can have, told from others by its identity. It needs neither a shard nor a lease. */
+export const impossibleCode: Resolution = { kind: 'notFound' };
 const unavailable: Resolution = { kind: 'unavailable' };
 
 export function newRedirectService(
@@ -59,18 +63,19 @@ export function newRedirectService(
 ): Resolver {
   return {
     now: (code) => {
-      const map = known === undefined ? undefined : shards.map();
-      return map === undefined ? undefined : known?.find(shardOfLink(map, code), code);
+      const map = shards.map();
+      if (map === undefined) return undefined;
+      return isLinkCode(code) ? known?.find(shardOfLink(map, code), code) : impossibleCode;
     },
     groupOf: (code) => {
       const map = shards.map();
       // With one shard there is one group, and nothing to look up.
-      return map === undefined || map.shards.length === 1 ? noShard : shardOfLink(map, code);
+      return map === undefined || map.shards.length === 1 || !isLinkCode(code) ? noShard : shardOfLink(map, code);
     },
     resolve: async (codes) => {
       const map = shards.map();
       if (map === undefined) return codes.map(() => unavailable);
-      const resolutions = codes.map((): Resolution | Promise<Resolution> => absent);
+      const resolutions = codes.map((): Resolution | Promise<Resolution> => impossibleCode);
       const reads = [...placesByShard(map, codes)].flatMap(([shard, places]) =>
         inParts(places).map(async (part) => {
           const partCodes = part.map((place) => codes[place] ?? '');
@@ -84,9 +89,8 @@ export function newRedirectService(
   };
 }
 
-/** Returns the shard of the link with this code; `noShard` for a code that no link can have. */
+/** Returns the shard of a code that a link can have. */
 function shardOfLink(map: ClusterMap, code: string): ShardId {
-  if (!isLinkCode(code)) return noShard;
   const only = map.shards.length === 1 ? map.shards[0] : undefined;
   return only?.id ?? shardOfCode(map, code);
 }
@@ -95,8 +99,8 @@ function shardOfLink(map: ClusterMap, code: string): ShardId {
 function placesByShard(map: ClusterMap, codes: readonly string[]): Map<ShardId, number[]> {
   const places = new Map<ShardId, number[]>();
   for (const [place, code] of codes.entries()) {
+    if (!isLinkCode(code)) continue;
     const shard = shardOfLink(map, code);
-    if (shard === noShard) continue;
     const list = places.get(shard);
     if (list === undefined) places.set(shard, [place]);
     else list.push(place);
