@@ -28,6 +28,7 @@ const lf = 0x0a;
 const space = 0x20;
 const tab = 0x09;
 const colon = 0x3a;
+const questionMark = 0x3f;
 
 const incomplete: HeadResult = { kind: 'incomplete' };
 const badRequest: HeadResult = { kind: 'refused', status: 400 };
@@ -64,10 +65,9 @@ export function parseHead(bytes: Buffer, start: number, end: number): HeadResult
   const methodEnd = at++;
 
   const target = at;
-  let byte = 0;
-  while (at < limit && (byte = bytes[at] ?? 0) > space && byte < 0x7f) at++;
+  at = endOfTarget(bytes, target, limit);
   if (at >= limit) return ranOut(414);
-  if (at === target || byte !== space) return badRequest;
+  if (at === target || bytes[at] !== space) return badRequest;
   const targetEnd = at++;
 
   const minor = readVersion(bytes, at, limit);
@@ -83,6 +83,18 @@ export function parseHead(bytes: Buffer, start: number, end: number): HeadResult
     if (code === undefined) return badRequest;
     return { kind: 'request', code, isHead, keepAlive: minor > 0 && !fields.close, end: next };
   });
+}
+
+/** Returns the place of the first byte that cannot belong to the request target, or `limit`. */
+function endOfTarget(bytes: Buffer, target: number, limit: number): number {
+  let at = target;
+  let byte = 0;
+  while (at < limit && (byte = bytes[at] ?? 0) > space && byte < 0x7f) at++;
+  // curl and others send UTF-8 in the query as it is. Nothing of the query is used.
+  if (byte > 0x7f && bytes.subarray(target, at).includes(questionMark)) {
+    while (at < limit && (byte = bytes[at] ?? 0) > space && byte !== 0x7f) at++;
+  }
+  return at;
 }
 
 const versionStart = 'HTTP/';

@@ -156,6 +156,11 @@ describe('answers', () => {
     expect(answer.endsWith('Connection: close\r\n\r\n')).toBe(true);
   });
 
+  test('nothing of the query reaches the answer, also where it is raw UTF-8', async () => {
+    const { ask } = await start();
+    expect(await ask(last('a?utm_campaign=M\u00c3\u00a4rz'))).toBe(await ask(last('a')));
+  });
+
   test('a defect of the resolver is reported and answered with 503', async () => {
     const errors: unknown[] = [];
     const broken = { groupOf: () => 0, resolve: async () => Promise.reject(new TypeError('broken')) };
