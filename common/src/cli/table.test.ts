@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { renderTable } from './table.ts';
 
 test('columns are as wide as their widest cell, also in a table of very many rows', () => {
@@ -7,4 +7,20 @@ test('columns are as wide as their widest cell, also in a table of very many row
   const lines = renderTable(['key', 'revision'], [...rows, ['longest', '2']]).split('\n');
   expect(lines).toHaveLength(400_002);
   expect([lines[0], lines[1], lines.at(-1)]).toEqual(['KEY      REVISION', 'k        1', 'longest  2']);
+});
+
+test('one long cell in the last column does not make all rows as long', () => {
+  const long = 'x'.repeat(1000);
+  const padEnd = vi.spyOn(String.prototype, 'padEnd');
+  const table = renderTable(
+    ['key', 'value'],
+    [
+      ['a', long],
+      ['b', 'y'],
+    ],
+  );
+  const widths = padEnd.mock.calls.map(([width]) => width);
+  padEnd.mockRestore();
+  expect(table).toBe(`KEY  VALUE\na    ${long}\nb    y`);
+  expect(widths).not.toContain(long.length);
 });

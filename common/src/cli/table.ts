@@ -6,14 +6,15 @@
  */
 export function renderTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const lines = [head.map((cell) => cell.toUpperCase()), ...rows];
-  const widths = head.map(() => 0);
+  // The last column is not padded: one long cell there would cost its length in every row.
+  const widths = head.slice(0, -1).map(() => 0);
   for (const line of lines) {
     for (const [i, width] of widths.entries()) widths[i] = Math.max(width, (line[i] ?? '').length);
   }
   return lines
     .map((line) =>
-      widths
-        .map((width, i) => (line[i] ?? '').padEnd(width))
+      head
+        .map((_, i) => (line[i] ?? '').padEnd(widths[i] ?? 0))
         .join('  ')
         .trimEnd(),
     )
