@@ -22,7 +22,8 @@ import type { SignedTokens } from '../shared/holders.ts';
 import { HttpListener } from '../shared/http-listener.ts';
 import { requestTarget } from '../shared/request-target.ts';
 import { authorize, credentialsOf } from './authorize.ts';
-import { readJson } from './body.ts';
+import { readJsonBody } from './body.ts';
+import type { JsonBody } from './body.ts';
 import { changesRoute } from './changes-route.ts';
 import { chunkRoutes } from './chunk-routes.ts';
 import { clusterRoutes } from './cluster-routes.ts';
@@ -189,7 +190,7 @@ export class ApiServer {
       throw new HttpError('methodNotAllowed', `allowed: ${match.allow}`, { allow: match.allow });
     }
     const { timeoutMs, authenticator } = this.#options;
-    let json: Promise<unknown> | undefined;
+    let json: Promise<JsonBody> | undefined;
     const request = {
       params: match.params,
       query: new URLSearchParams(query),
@@ -198,7 +199,8 @@ export class ApiServer {
         const value = message.headers[name];
         return Array.isArray(value) ? value.join(', ') : value;
       },
-      json: async () => (json ??= readJson(message)),
+      json: async () => (await (json ??= readJsonBody(message))).value,
+      jsonText: async () => (await (json ??= readJsonBody(message))).text,
       timeoutMs,
       credentials: credentialsOf(message, message.headers.authorization, isPage),
       isTls: message.socket instanceof TLSSocket,

@@ -12,11 +12,23 @@ const decoder = new TextDecoder('utf-8', { fatal: true });
  * @throws ServiceError malformed or tooLarge, HttpError unsupportedMediaType
  */
 export async function readJson(message: IncomingMessage): Promise<unknown> {
+  return (await readJsonBody(message)).value;
+}
+
+export interface JsonBody {
+  readonly value: unknown;
+  /** As it was sent. */
+  readonly text: string;
+}
+
+/** Does the same, and keeps the text. */
+export async function readJsonBody(message: IncomingMessage): Promise<JsonBody> {
   const type = message.headers['content-type']?.split(';')[0]?.trim().toLowerCase();
   if (type !== 'application/json') throw new HttpError('unsupportedMediaType', 'send application/json');
   const bytes = await readBytes(message, limits.httpBodyMaxBytes);
   try {
-    return JSON.parse(decoder.decode(bytes));
+    const text = decoder.decode(bytes);
+    return { value: JSON.parse(text), text };
   } catch {
     throw new ServiceError('malformed', 'the body is not JSON in UTF-8');
   }

@@ -10,6 +10,7 @@ import { allRights, keyText, rightsForNewLinks } from '../shared/grants.ts';
 import type { Rights } from '../shared/grants.ts';
 import { bytesOf } from './bytes-fields.ts';
 import { Fields } from './fields.ts';
+import { compactJson, fieldOf, itemsOf } from './json-source.ts';
 import { linkJson } from './link-json.ts';
 import { linkChangesOf, readNewLink } from './links-routes.ts';
 import type { Route } from './route.ts';
@@ -42,7 +43,8 @@ export function changesRoute(changes: ChangeService): Route {
       ],
     },
     handle: async (request) => {
-      const { revision, results } = await changes.change(partsOf(await request.json()), mutation(request));
+      const parts = withWrittenMessages(partsOf(await request.json()), await request.jsonText());
+      const { revision, results } = await changes.change(parts, mutation(request));
       return { status: 200, body: { revision, results: results.map(resultJson) } };
     },
   };
@@ -51,6 +53,17 @@ export function changesRoute(changes: ChangeService): Route {
 function partsOf(body: unknown): readonly Change[] {
   if (!Array.isArray(body)) throw new ServiceError('invalid', 'the body is not a JSON array of changes');
   return body.map(readPart);
+}
+
+/** Takes JSON messages from the text of the body: numbers that JavaScript cannot hold have changed in `parts`. */
+function withWrittenMessages(parts: readonly Change[], text: string): readonly Change[] {
+  let written: readonly string[] | undefined;
+  return parts.map((part, place) => {
+    if (part.type !== 'appendStream' || !isJson(part.append.contentType ?? '')) return part;
+    written ??= itemsOf(compactJson(text));
+    const texts = itemsOf(fieldOf(fieldOf(written[place] ?? '', 'appendStream'), 'messages'));
+    return { ...part, append: { ...part.append, messages: texts.map((one) => ({ headers: [], value: utf8(one) })) } };
+  });
 }
 
 function rightsFor(change: Change): Rights {

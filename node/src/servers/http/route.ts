@@ -21,6 +21,8 @@ export interface ApiRequest {
   header(name: string): string | undefined;
   /** Parses the JSON body. @throws ServiceError malformed or tooLarge, HttpError unsupportedMediaType */
   json(): Promise<unknown>;
+  /** Returns the JSON body as it was sent. Throws as `json` does. */
+  jsonText(): Promise<string>;
   readonly timeoutMs: number;
   /** Undefined where no token is needed. */
   readonly actor: Caller | undefined;
