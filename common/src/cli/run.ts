@@ -15,9 +15,14 @@ export async function runProgram(program: Program, argv: readonly string[], io: 
     clearProgress(io);
     const message = error instanceof CliError ? error.message : systemFailure(error);
     if (message === undefined) throw error;
-    for (const line of message.split('\n')) io.err(`${program.name}: ${line}`);
+    for (const line of message.split(/\r?\n/)) io.err(`${program.name}: ${withoutControls(line)}`);
     return exitCodes[error instanceof CliError ? error.exit : 'failed'].code;
   }
+}
+
+/** Errors quote files and answers, and a terminal would obey the control characters in them. Tabs do no harm. */
+function withoutControls(line: string): string {
+  return line.replaceAll(/(?!\t)\p{Cc}/gu, (one) => `\\u{${one.charCodeAt(0).toString(16)}}`);
 }
 
 async function dispatch(program: Program, argv: readonly string[], io: Io): Promise<void> {

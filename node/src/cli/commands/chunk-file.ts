@@ -10,6 +10,7 @@ import type { ChunkPlace } from '../../offline/chunk-inspection.ts';
 import { objectStoreFlags, objectStoreProblem, objectStoreSettings } from '../object-store/object-store-flags.ts';
 import { chunkJson, chunkText, namespaceName, rowJson } from '../output/chunk-file-text.ts';
 import { outputFlags, printResult } from '../output/print-result.ts';
+import { jsonLine } from '../output/visible-text.ts';
 
 const placeArgument = {
   name: 'chunk',
@@ -82,7 +83,8 @@ export const chunkDump = command({
     await readChunk(args.chunk, flags, async (reader) => {
       let left = flags.limit === 0 ? Infinity : flags.limit;
       for await (const rows of reader.rows(rangeOf(reader, flags.namespace))) {
-        for (const row of rows.slice(0, left)) io.out(JSON.stringify(rowJson(row)));
+        for (const row of rows.slice(0, left)) io.out(jsonLine(rowJson(row)));
+        await io.outTaken?.();
         left -= rows.length;
         if (left <= 0 || io.isOutputGone()) break;
       }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Io } from '@shortlink/common/cli/io.ts';
 import type { OptionTable } from '@shortlink/common/options.ts';
+import { jsonText } from './visible-text.ts';
 
 /** Flags of every command that prints a result. */
 export const outputFlags = {
@@ -9,5 +10,5 @@ export const outputFlags = {
 
 /** Prints a result as JSON, or as the text that `table` returns. */
 export function printResult(io: Io, output: 'table' | 'json', value: unknown, table: () => string): void {
-  io.out(output === 'json' ? JSON.stringify(value ?? {}, null, 2) : table());
+  io.out(output === 'json' ? jsonText(value ?? {}) : table());
 }

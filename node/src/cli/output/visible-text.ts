@@ -13,8 +13,14 @@ export function visibleText(text: string): string {
 
 /** Writes JSON in one line, without control characters. */
 export function jsonLine(value: unknown): string {
-  return JSON.stringify(value).replaceAll(
-    laterControls,
-    (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
+  return withoutControls(JSON.stringify(value));
+}
+
+/** Writes indented JSON, without control characters in its texts. */
+export function jsonText(value: unknown): string {
+  return withoutControls(JSON.stringify(value, null, 2));
+}
+
+function withoutControls(json: string): string {
+  return json.replaceAll(laterControls, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
