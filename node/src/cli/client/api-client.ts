@@ -22,7 +22,8 @@ export interface ApiRequest {
   /** The segments of the path below `/api/v1`, which are escaped. */
   readonly path: readonly string[];
   readonly query?: Readonly<Record<string, string | number | undefined>>;
-  readonly body?: Readonly<Record<string, unknown>> | readonly unknown[];
+  /** A string is JSON already, and is sent as it is. */
+  readonly body?: Readonly<Record<string, unknown>> | readonly unknown[] | string;
   readonly headers?: Readonly<Record<string, string>>;
   /** Told how old a stale answer is at most, an error included. */
   readonly onAge?: (ageMs: number) => void;
@@ -88,7 +89,9 @@ async function attempt({ url, api, request, signal }: Attempt): Promise<{ readon
       redirect: 'error',
       signal,
       headers: headersOf(api, request),
-      ...(request.body === undefined ? {} : { body: JSON.stringify(request.body) }),
+      ...(request.body === undefined
+        ? {}
+        : { body: typeof request.body === 'string' ? request.body : JSON.stringify(request.body) }),
     });
     text = await response.text();
   } catch (error) {

@@ -17,7 +17,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-async function change(text: string, ...flags: readonly string[]) {
+async function change(text: string | Uint8Array, ...flags: readonly string[]) {
   const file = join(folder, 'changes.json');
   writeFileSync(file, text);
   return runCli(['change', file, '--api', api.origin, ...flags], { SHORTLINK_TOKEN: apiToken });
@@ -39,3 +39,40 @@ test('says what is wrong with the file', async () => {
   const ran = await runCli(['change', join(folder, 'none'), '--api', api.origin]);
   expect(ran).toMatchObject({ exitCode: 2, err: expect.stringContaining('ENOENT') });
 });
+
+function appending(stream: string, message: string): string {
+  return `[{"appendStream": {"stream": "${stream}", "create": true, "messages": [${message}]}}]`;
+}
+
+async function firstMessageOf(stream: string): Promise<string> {
+  const page = await api.streams.read(stream, 0, { timeoutMs: 30_000, consistency: 'linearizable' });
+  return Buffer.from(page?.messages[0]?.value ?? []).toString();
+}
+
+test('numbers in messages stay as they were written', async () => {
+  const message = '{"id":1234567890123456789,"x":1e999,"more":[1.10,-0,7]}';
+  expect(await change(appending('numbers', message))).toMatchObject({ exitCode: 0 });
+  expect(await firstMessageOf('numbers')).toBe(message);
+});
+
+test.each(['utf8', 'utf16le'] as const)('a file in %s may have a byte-order mark', async (encoding) => {
+  expect(await change(Buffer.from(`\uFEFF${appending(encoding, '"ü"')}`, encoding))).toMatchObject({ exitCode: 0 });
+  expect(await firstMessageOf(encoding)).toBe('"ü"');
+});
+
+test.each([
+  ['latin1', '"ü"'],
+  ['utf16le', '"\uD800"'],
+] as const)('a file in %s that would be changed is refused', async (encoding, message) => {
+  const ran = await change(Buffer.from(appending('wrong', message), encoding));
+  expect(ran).toMatchObject({ exitCode: 2, err: expect.stringContaining('neither UTF-8 nor UTF-16') });
+});
+
+test.each(['\u001B]0;title\u0007', String.raw`[{"putKey": {"\u001b]0;title\u009b": 1}}]`])(
+  'control characters of a file do not reach the terminal: %j',
+  async (text) => {
+    const { exitCode, err } = await change(text);
+    expect(exitCode).toBe(2);
+    expect(err).not.toMatch(/\p{Cc}/u);
+  },
+);

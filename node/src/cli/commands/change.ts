@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { isRecord } from '@shortlink/common/cli/json.ts';
-import { decodeText } from '@shortlink/common/decode-text.ts';
+import { decodeTextStrictly } from '@shortlink/common/decode-text.ts';
 import { callApi } from '../client/api-client.ts';
 import { apiOf, checkHeaderValue, clientFlags, idempotencyHeaders } from '../client/client-flags.ts';
 import { printResult } from '../output/print-result.ts';
@@ -34,12 +34,13 @@ export const changeCommand = command({
   },
 });
 
-/** @throws CliError */
-function readChanges(file: string): readonly unknown[] {
+/** Returns the text of the file: numbers that JavaScript cannot hold would change if it were written anew. @throws CliError */
+function readChanges(file: string): string {
   const name = file === '-' ? 'the standard input' : file;
   try {
-    const changes: unknown = JSON.parse(decodeText(readFileSync(file === '-' ? 0 : file)));
-    if (Array.isArray(changes)) return changes;
+    const text = decodeTextStrictly(readFileSync(file === '-' ? 0 : file));
+    if (text === undefined) throw new Error('it is neither UTF-8 nor UTF-16 text, and would be changed: convert it');
+    if (Array.isArray(JSON.parse(text))) return text;
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
     throw new CliError('usage', `${name} cannot be read: ${reason}`, { cause });
