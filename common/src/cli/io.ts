@@ -9,6 +9,8 @@ export interface Io {
   readonly outBytes: (bytes: Uint8Array) => void;
   /** Resolves when the reader of standard output has taken enough for more, or has gone; undefined: it always has. */
   readonly outTaken?: () => Promise<void>;
+  /** Lets the process end soon, also if the reader of standard output never takes the rest: for Ctrl-C. */
+  readonly giveUpOutput?: () => void;
   /** Whether the reader of standard output has gone, as `head` does. Commands that print without end stop then. */
   readonly isOutputGone: () => boolean;
   /** Prints a line to standard error, for all other messages. */
@@ -22,7 +24,7 @@ interface Stream {
   readonly isTTY?: boolean;
   readonly writableNeedDrain?: boolean;
   write(text: string | Uint8Array): unknown;
-  once?(event: 'drain' | 'error', listener: () => void): unknown;
+  once?(event: 'drain', listener: () => void): unknown;
   on(event: 'error', listener: (error: Error & { readonly code?: string }) => void): unknown;
 }
 
@@ -38,7 +40,14 @@ interface Process {
 export function ioOf(process: Process): Io {
   const { stdout, stderr, env } = process;
   let isOutputGone = false;
+  let taken: Promise<void> | undefined;
+  let resolveTaken: (() => void) | undefined;
+  const endWait = (): void => {
+    taken = undefined;
+    resolveTaken?.();
+  };
   stdout.on('error', ({ code, message }) => {
+    endWait();
     if (isOutputGone) return;
     isOutputGone = true;
     if (code === 'EPIPE') return;
@@ -51,10 +60,11 @@ export function ioOf(process: Process): Io {
     outBytes: (bytes) => void stdout.write(bytes),
     outTaken: async () => {
       if (stdout.writableNeedDrain !== true || isOutputGone) return;
-      await new Promise<void>((resolve) => {
-        stdout.once?.('drain', resolve);
-        stdout.once?.('error', resolve);
+      taken ??= new Promise<void>((resolve) => {
+        resolveTaken = resolve;
+        stdout.once?.('drain', endWait);
       });
+      await taken;
     },
     isOutputGone: () => isOutputGone,
     err: (line) => void stderr.write(`${line}\n`),

@@ -11,7 +11,9 @@ import { unreadableArgument } from './unreadable-argument.ts';
 if (!('withResolvers' in Promise)) Object.assign(Promise, { withResolvers });
 reachLoopbackDirectly(process);
 const argv = process.argv.slice(2);
-const io = ioOf(process);
+/** Time for a reader that works to take the last lines. Output that waits would keep the process for ever. */
+const lastOutputMs = 1000;
+const io = { ...ioOf(process), giveUpOutput: () => void setTimeout(() => process.exit(), lastOutputMs).unref() };
 const wrong = unreadableArgument(argv);
 if (wrong === undefined) {
   process.exitCode = await runProgram(shortlink, argv, io);

@@ -40,11 +40,19 @@ export function newGrpcClient(address: string, options: ClientOptions = {}): Cli
   return new Client(address, credentials.createInsecure(), { 'grpc.enable_http_proxy': 0, ...options });
 }
 
+export interface GrpcFailure {
+  readonly code: number;
+  readonly reason: string;
+  /** The kind of the error, if a node has named it. */
+  readonly kind: string | undefined;
+}
+
 /** Returns the status of a call that failed, with the reason. Throws other errors again. */
-export function grpcFailure(error: unknown): { readonly code: number; readonly reason: string } {
+export function grpcFailure(error: unknown): GrpcFailure {
   if (!(error instanceof Error) || !('code' in error) || typeof error.code !== 'number') throw error;
   const details = 'details' in error && typeof error.details === 'string' ? error.details : error.message;
   // grpc-js wraps the reason in its own words, with an empty note.
   const reason = /^No connection established\. Last error: (?:Error: )?(.*)\. Resolution note: *$/s.exec(details)?.[1];
-  return { code: error.code, reason: reason ?? details };
+  const trailers = 'metadata' in error && error.metadata instanceof Metadata ? error.metadata : undefined;
+  return { code: error.code, reason: reason ?? details, kind: textOf(trailers?.get('shortlink-error-kind')[0]) };
 }

@@ -11,7 +11,7 @@ import { askInTurn } from './ask-in-turn.ts';
 import type { Failure, Question } from './ask-in-turn.ts';
 import { apiOf } from './client-flags.ts';
 import { grpcAddresses, grpcFailure, metadataOf, newGrpcClient } from './grpc-access.ts';
-import type { GrpcFlags } from './grpc-access.ts';
+import type { GrpcFailure, GrpcFlags } from './grpc-access.ts';
 
 export interface GrpcCall<S extends DescService> {
   readonly client: ServiceClient<S>;
@@ -41,6 +41,7 @@ export async function withService<S extends DescService, T>(
   contract: S,
   flags: GrpcFlags,
   run: (call: GrpcCall<S>) => Promise<T>,
+  exitFor: (failure: GrpcFailure) => ExitName = ({ code }) => exitOf(code),
 ): Promise<T> {
   const deadline = Date.now() + flags.timeout;
   const metadata = metadataOf(flags);
@@ -51,7 +52,7 @@ export async function withService<S extends DescService, T>(
     try {
       return { answer: await run({ client: serviceClient(contract, client), options }) };
     } catch (error) {
-      return failureOf(error, address);
+      return failureOf(error, address, exitFor);
     } finally {
       client.close();
     }
@@ -84,17 +85,25 @@ function watched(signal: AbortSignal, onMessage: () => void): Interceptor {
 }
 
 /** @throws CliError for a failure that another node would not mend */
-function failureOf(error: unknown, address: string): Failure {
-  const { code, reason } = grpcFailure(error);
-  const exit = exitOf(code);
-  const failure = `${address}: ${reason}`;
+function failureOf(error: unknown, address: string, exitFor: (failure: GrpcFailure) => ExitName): Failure {
+  const failed = grpcFailure(error);
+  const exit = exitFor(failed);
+  const failure = `${address}: ${failed.reason}`;
   if (exit !== 'unavailable') throw new CliError(exit, failure, { cause: error });
   return { failure, isRefused: false };
 }
 
 /** Chooses the exit code for a call that has failed. */
-export function exitOf(code: number): ExitName {
+function exitOf(code: number): ExitName {
   return Object.entries(exits).find(([one]) => Number(one) === code)?.[1] ?? 'failed';
+}
+
+/**
+ * Does the same for streams. What is too large has the status of a node with too much to do, but stays so when it is sent again.
+ * The commands for keys keep the exit codes of release 0.1.
+ */
+export function exitOfStreams({ code, kind }: GrpcFailure): ExitName {
+  return kind === 'tooLarge' ? 'usage' : exitOf(code);
 }
 
 /** Chooses the exit code for a call that was to go on until Ctrl-C: another node mends all that is not wrong in the call. */

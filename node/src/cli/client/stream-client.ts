@@ -22,14 +22,14 @@ import { followInTurn } from './follow-in-turn.ts';
 import type { Following } from './follow-in-turn.ts';
 import type { GrpcFlags } from './grpc-access.ts';
 import { grpcFailure, newGrpcClient } from './grpc-access.ts';
-import { exitOfEndless, withService } from './grpc-call.ts';
+import { exitOfEndless, exitOfStreams, withService } from './grpc-call.ts';
 import type { GrpcCall } from './grpc-call.ts';
 
 export function withStreams<T>(
   flags: GrpcFlags,
   run: (call: GrpcCall<typeof StreamService>) => Promise<T>,
 ): Promise<T> {
-  return withService(StreamService, flags, run);
+  return withService(StreamService, flags, run, exitOfStreams);
 }
 
 /** Creates the requests. */
@@ -52,7 +52,8 @@ export interface FollowingStream extends Following {
   readonly stream: string;
   /** The number of the first message to tell. */
   readonly from: bigint;
-  readonly onMessages: (response: FollowResponse) => void;
+  /** No more is taken from the node until this resolves. */
+  readonly onMessages: (response: FollowResponse) => Promise<void>;
 }
 
 /** Tells all messages until the signal comes. @throws CliError for a stream that does not exist, or a wrong token */
@@ -73,7 +74,8 @@ export async function followMessages(following: FollowingStream): Promise<void> 
         const response = item as FollowResponse;
         onSign();
         position = response.position;
-        onMessages(response);
+        await onMessages(response);
+        if (signal.aborted) return;
       }
     } catch (error) {
       const { code, reason } = grpcFailure(error);

@@ -16,7 +16,7 @@ import type {
 import { apiOf } from './client-flags.ts';
 import { grpcAddresses, grpcFailure, metadataOf, newGrpcClient } from './grpc-access.ts';
 import type { GrpcFlags } from './grpc-access.ts';
-import { exitOf } from './grpc-call.ts';
+import { exitOfStreams } from './grpc-call.ts';
 
 /** A value takes as long as it takes, but a node that has hung must show. */
 const pings = { 'grpc.keepalive_time_ms': 10_000, 'grpc.keepalive_timeout_ms': 5000 };
@@ -98,8 +98,8 @@ async function withNode<T>(flags: GrpcFlags, run: (client: Client, metadata: Met
       if (!(await isReady(client, Date.now() + turnMs))) continue;
       return await run(client, metadata);
     } catch (error) {
-      const { code, reason } = grpcFailure(error);
-      throw new CliError(exitOf(code), `${address}: ${reason}`, { cause: error });
+      const failure = grpcFailure(error);
+      throw new CliError(exitOfStreams(failure), `${address}: ${failure.reason}`, { cause: error });
     } finally {
       client.close();
     }

@@ -20,7 +20,8 @@ export interface Watching extends Following {
   readonly watched: Pick<AddWatch, 'codes' | 'keys' | 'prefixes' | 'creators' | 'streams'>;
   /** The token to begin with; empty: from the beginning. */
   readonly from: string;
-  readonly onEvent: (event: WatchEvent) => void;
+  /** No more is taken from the node until this resolves. */
+  readonly onEvent: (event: WatchEvent) => Promise<void>;
 }
 
 /** No token, so that a watch begins with a reset: for a client that was told a part of what it watches. */
@@ -34,14 +35,11 @@ const silenceMs = 20_000;
 export async function followChanges(watching: Watching): Promise<void> {
   const { onEvent } = watching;
   let token = watching.from;
-  const take = (event: WatchEvent): void => {
-    token = placeAfter(event, token);
-    onEvent(event);
-  };
   await followInTurn(watching, async (address, onSign) =>
-    followAt(address, watching, token, (event) => {
+    followAt(address, watching, token, async (event) => {
       onSign();
-      take(event);
+      token = placeAfter(event, token);
+      await onEvent(event);
     }),
   );
 }
@@ -57,7 +55,7 @@ async function followAt(
   address: string,
   { metadata, watched, signal }: Watching,
   token: string,
-  onEvent: (event: WatchEvent) => void,
+  onEvent: Watching['onEvent'],
 ): Promise<void> {
   const client = newGrpcClient(address);
   const call = serviceClient(WatchService, client).watch({ metadata });
@@ -80,7 +78,9 @@ async function followAt(
       // grpc-js types the items of a stream as `any`.
       const { event } = response as WatchResponse;
       if (event.case === 'error') throw refusal(event.value);
-      onEvent(event);
+      // No timer runs meanwhile: a slow reader of the output is no silent node.
+      await onEvent(event);
+      if (signal.aborted) return;
       silence = waitFor(silenceMs);
     }
     throw new CliError('unavailable', 'the node ended the watch');
@@ -97,6 +97,6 @@ async function followAt(
 }
 
 function refusal({ kind, message, retryable }: ErrorMessage): CliError {
-  const exit = kind === 'invalid' ? 'usage' : 'failed';
+  const exit = kind === 'invalid' || kind === 'tooLarge' ? 'usage' : 'failed';
   return new CliError(retryable ? 'unavailable' : exit, message);
 }

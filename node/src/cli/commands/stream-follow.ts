@@ -26,7 +26,7 @@ export const streamFollow = command({
     const { grpcAddresses, metadataOf } = await import('../client/grpc-access.ts');
     const { goneLines, messageCells, messageJson } = await import('../output/stream-text.ts');
     const metadata = metadataOf(flags);
-    await untilStopped(io, async ({ signal, stop, waits }) => {
+    await untilStopped(io, async ({ signal, stop, waits, outTaken }) => {
       const asked = { ...flags, timeout: clusterTimeoutMs };
       await followMessages({
         addresses: async () => grpcAddresses(flags.grpc, { ...apiOf(asked), signal }),
@@ -35,12 +35,13 @@ export const streamFollow = command({
         from: flags.from === undefined ? await nextNumber(asked, name) : BigInt(flags.from),
         signal,
         onFailure: (reason) => waits.add(reason),
-        onMessages: ({ messages, gone, isClosed }) => {
+        onMessages: async ({ messages, gone, isClosed }) => {
           waits.end();
           for (const line of goneLines(gone)) io.err(line);
           for (const message of messages)
             io.out(flags.json ? jsonLine(messageJson(message)) : messageCells(message).join('  '));
-          if (isClosed || io.isOutputGone()) stop();
+          if (isClosed) stop();
+          await outTaken();
         },
       });
     });

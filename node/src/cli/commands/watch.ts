@@ -49,7 +49,7 @@ export const watchCommand = command({
     const { grpcAddresses, metadataOf } = await import('../client/grpc-access.ts');
     const { eventJsonLines, eventTextLines } = await import('../output/watch-text.ts');
     const metadata = metadataOf(flags);
-    await untilStopped(io, async ({ signal, stop, waits }) => {
+    await untilStopped(io, async ({ signal, waits, outTaken }) => {
       const api = { ...apiOf({ ...flags, timeout: clusterTimeoutMs }), signal };
       await followChanges({
         addresses: async () => grpcAddresses(flags.grpc, api),
@@ -58,10 +58,10 @@ export const watchCommand = command({
         from: flags.from ?? '',
         signal,
         onFailure: (reason) => waits.add(reason),
-        onEvent: (event) => {
+        onEvent: async (event) => {
           waits.end();
           for (const line of flags.json ? eventJsonLines(event) : eventTextLines(event, Date.now())) io.out(line);
-          if (io.isOutputGone()) stop();
+          await outTaken();
         },
       });
     });

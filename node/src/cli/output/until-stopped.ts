@@ -10,6 +10,8 @@ export interface Running {
   readonly signal: AbortSignal;
   readonly stop: () => void;
   readonly waits: Waits;
+  /** Resolves when the reader of the output wants more, or the command is stopped, as it is when that reader has gone. */
+  readonly outTaken: () => Promise<void>;
 }
 
 /** Says what the command waits for, each reason once. */
@@ -37,11 +39,32 @@ export class Waits {
 export async function untilStopped(io: Io, run: (running: Running) => Promise<void>): Promise<void> {
   const stopped = new AbortController();
   const stop = (): void => stopped.abort();
+  const { signal } = stopped;
+  const onSignal = (): void => {
+    stop();
+    io.giveUpOutput?.();
+  };
+  const outTaken = async (): Promise<void> => {
+    if (!signal.aborted) await takenOrStopped(io, signal);
+    if (io.isOutputGone()) stop();
+  };
   const signals = ['SIGINT', 'SIGTERM'] as const;
-  for (const name of signals) process.once(name, stop);
+  for (const name of signals) process.once(name, onSignal);
   try {
-    await run({ signal: stopped.signal, stop, waits: new Waits(io) });
+    await run({ signal, stop, waits: new Waits(io), outTaken });
   } finally {
-    for (const name of signals) process.removeListener(name, stop);
+    for (const name of signals) process.removeListener(name, onSignal);
+  }
+}
+
+/** A race with one promise for the whole command would keep something of every wait. */
+async function takenOrStopped(io: Io, signal: AbortSignal): Promise<void> {
+  const { promise: stopped, resolve } = Promise.withResolvers<void>();
+  const onAbort = (): void => resolve();
+  signal.addEventListener('abort', onAbort);
+  try {
+    await Promise.race([io.outTaken?.(), stopped]);
+  } finally {
+    signal.removeEventListener('abort', onAbort);
   }
 }

@@ -4,7 +4,7 @@ import { runProgram } from '@shortlink/common/cli/run.ts';
 import { shortlink } from '../commands.ts';
 
 /** Runs a command that goes on until the reader of its output leaves, which it notices at its next line. */
-export function startCli(args: readonly string[], env: Io['env']) {
+export function startCli(args: readonly string[], env: Io['env'], more: Pick<Io, 'outTaken'> = {}) {
   const out: string[] = [];
   const err: string[] = [];
   let isGone = false;
@@ -15,6 +15,7 @@ export function startCli(args: readonly string[], env: Io['env']) {
     err: (line) => err.push(line),
     rewrite: undefined,
     env,
+    ...more,
   };
   return { out, err, ended: runProgram(shortlink, args, io), leave: () => void (isGone = true) };
 }
