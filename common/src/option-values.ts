@@ -37,6 +37,8 @@ export interface NumberSpec extends SpecCommon {
   readonly default?: number;
   readonly min: number;
   readonly max: number;
+  /** A bare number other than 0 is refused: for values where a wrong guess of the unit does harm. */
+  readonly needsUnit?: true;
 }
 
 export interface BoolSpec extends SpecCommon {
@@ -122,12 +124,15 @@ function parseString(spec: StringSpec, raw: unknown): Parsed {
 function parseNumber(spec: NumberSpec, raw: unknown, units: Readonly<Record<string, number>>): Parsed {
   const match = /^(-?\d+)\s*([A-Za-z]*)$/.exec(scalarText(raw)?.trim() ?? '');
   const scale = units[match?.[2] ?? '-'];
+  const accepted = Object.keys(units).filter((unit) => unit !== '');
   if (match === null || scale === undefined) {
-    const accepted = Object.keys(units).filter((unit) => unit !== '');
-    const suffix = accepted.length === 0 ? '' : `, bare or with one of ${accepted.join(', ')}`;
+    const bare = spec.needsUnit === true ? '' : ', bare or';
+    const suffix = accepted.length === 0 ? '' : `${bare} with one of ${accepted.join(', ')}`;
     return { problem: `${show(raw)} is not a whole number${suffix}` };
   }
   const value = Number(match[1]) * scale;
+  if (spec.needsUnit === true && match[2] === '' && value !== 0)
+    return { problem: `${show(raw)} has no unit: add one of ${accepted.join(', ')}` };
   if (value < spec.min) return { problem: `${show(raw)} is below ${formatNumber(spec, spec.min)}` };
   if (value > spec.max) return { problem: `${show(raw)} is above ${formatNumber(spec, spec.max)}` };
   return { value };

@@ -22,15 +22,8 @@ import { removeNodeCommand } from './commands/remove-node.ts';
 import { ringHasten, ringHold, ringRelease, ringStatus } from './commands/ring.ts';
 import { shardUploadCommand } from './commands/shard-upload.ts';
 import { streamFollow } from './commands/stream-follow.ts';
-import {
-  streamAppend,
-  streamConfigure,
-  streamDelete,
-  streamGet,
-  streamList,
-  streamRead,
-  streamTrim,
-} from './commands/stream.ts';
+import { streamRead } from './commands/stream-read.ts';
+import { streamAppend, streamConfigure, streamDelete, streamGet, streamList, streamTrim } from './commands/stream.ts';
 import { watchCommand } from './commands/watch.ts';
 
 const main = fileURLToPath(new URL('./main.ts', import.meta.url));

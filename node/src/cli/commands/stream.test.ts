@@ -35,7 +35,7 @@ test('messages are appended, read, listed, trimmed and deleted', async () => {
   expect(await stream('append', 'news', 'two', ' three ')).toMatchObject({ exitCode: 0, out: 'appended 2 to 3' });
   expect((await stream('read', 'news')).out).toMatch(/^NUMBER.*\n1 .* one\n2 .* two\n3 .* {2}three/i);
   const time = expect.stringMatching(/^\d{4}-.*Z$/);
-  expect(await streamJson('read', 'news', '--from', '2', '--limit', '1')).toEqual([{ number: 2, time, value: 'two' }]);
+  expect(await streamJson('read', 'news', '--from', '3')).toEqual([{ number: 3, time, value: ' three ' }]);
   await stream('append', 'other', '--create');
   expect(await streamJson('list')).toEqual(['news', 'other']);
   expect((await stream('list', 'o')).out).toBe('other');
@@ -66,13 +66,55 @@ test('a file of any size is one message, and comes back as it is', async () => {
   ]);
   expect((await stream('read', 'films')).out).toContain('3145729 bytes');
   expect(await stream('append', 'films', '--file', long)).toMatchObject({
-    exitCode: 5,
+    exitCode: 2,
     err: expect.stringContaining('a message has at most'),
   });
   expect(await stream('append', 'films', '--file', join(folder, 'none'))).toMatchObject({ exitCode: 1, out: '' });
   expect((await stream('append', 'films', 'text', '--file', note)).exitCode).toBe(2);
   expect((await stream('get', 'films', '3')).exitCode).toBe(3);
   rmSync(folder, { recursive: true });
+});
+
+test('texts that are too large are a mistake of the user, as over HTTP', async () => {
+  const ran = await stream('append', 'news', 'x'.repeat(1536 * 1024), '--create');
+  expect(ran).toMatchObject({ exitCode: 2, err: expect.stringContaining('at most') });
+});
+
+test('JSON has no control characters that a terminal would obey', async () => {
+  await stream('append', 'news', '\u009B31m', '--create');
+  expect((await stream('read', 'news', '--output', 'json')).out).toContain(String.raw`"\u009b31m"`);
+});
+
+describe('read', () => {
+  test('says how to go on when it stops at its limit', async () => {
+    await stream('append', 'news', 'one', 'two', 'three', '--create');
+    const ran = await stream('read', 'news', '--limit', '2', '--output', 'json');
+    expect(JSON.parse(ran.out)).toMatchObject([{ number: 1 }, { number: 2 }]);
+    expect(ran).toMatchObject({ exitCode: 0, err: expect.stringContaining('--from 3') });
+    expect(await streamJson('read', 'news', '--limit', '3')).toHaveLength(3);
+    expect(await streamJson('read', 'news', '--from', '4')).toEqual([]);
+  });
+
+  test('says that messages which were asked for are deleted', async () => {
+    await stream('append', 'news', 'one', 'two', 'three', '--create');
+    await stream('trim', 'news', '3');
+    expect((await stream('read', 'news', '--from', '2')).err).toBe('shortlink: the messages before 3 are deleted');
+    expect((await stream('read', 'news', '--from', '3')).err).toBe('');
+  });
+
+  test('prints page by page, as one table or one array', async () => {
+    for (let i = 0; i < 8; i++) await stream('append', 'news', 'x'.repeat(200_000), '--create');
+    const table = startCli(['stream', 'read', 'news', '--grpc', `127.0.0.1:${grpc.port}`], {
+      SHORTLINK_TOKEN: apiToken,
+    });
+    expect(await table.ended).toBe(0);
+    expect(table.out.length).toBeGreaterThan(1);
+    const firstCells = table.out.flatMap((part) => part.split('\n')).map((line) => line.split(' ')[0]);
+    expect(firstCells.join(' ')).toBe('NUMBER 1 2 3 4 5 6 7 8');
+    const { out } = await stream('read', 'news', '--output', 'json');
+    expect(JSON.parse(out)).toHaveLength(8);
+    expect(out === JSON.stringify(JSON.parse(out), null, 2)).toBe(true);
+  });
 });
 
 test('an append can have conditions', async () => {
@@ -99,12 +141,15 @@ test('how much is kept can be set', async () => {
   expect(await streamJson('read', 'news')).toMatchObject([{ number: 4 }, { number: 5 }]);
   await stream('append', 'news', 'y'.repeat(1200));
   expect(await streamJson('read', 'news')).toMatchObject([{ number: 6 }]);
+  expect(await streamJson('configure', 'news', '--keep-for', '0')).toMatchObject({ keptSeconds: null });
   expect((await stream('configure', 'nothing')).exitCode).toBe(3);
 });
 
 test.each([
   [['trim', 'news', 'two'], 'is not the number of a message'],
   [['configure', 'news', '--keep-for', 'long'], '--keep-for'],
+  [['configure', 'news', '--keep-for', '30'], '"30" has no unit'],
+  [['append', 'news'], '--file -'],
   [['read', 'news', '--from', '0'], '--from'],
 ])('wrong input is refused: %j', async (args, message) => {
   const ran = await stream(...args);

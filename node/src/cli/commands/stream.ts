@@ -1,18 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-// Appends to streams, reads, lists and changes them (`shortlink stream`).
+// Appends to streams, gets a message, lists and changes them (`shortlink stream`).
 import { randomUUID } from 'node:crypto';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import type { OptionTable } from '@shortlink/common/options.ts';
-import type { Message } from '@shortlink/proto/streams.ts';
 import { clientFlags, grpcFlags } from '../client/client-flags.ts';
 import { printResult } from '../output/print-result.ts';
 import { visibleText } from '../output/visible-text.ts';
 
 export const nameArgument = { name: 'name', verbatim: true, help: 'name of the stream' } as const;
-const streamFlags = { ...grpcFlags, ...clientFlags } as const;
+export const streamFlags = { ...grpcFlags, ...clientFlags } as const;
 const numberFlag = { kind: 'int', min: 1, max: Number.MAX_SAFE_INTEGER, unit: 'NUMBER' } as const;
 const keepFlag = { kind: 'int', min: 0, max: Number.MAX_SAFE_INTEGER } as const;
 /** Where a reader begins. */
@@ -51,6 +50,8 @@ export const streamAppend = command({
   run: async ({ flags, args, io }) => {
     if (flags.file !== undefined && args.message.length > 0)
       throw new CliError('usage', 'append texts or a file, not both at once');
+    if (flags.file === undefined && args.message.length === 0 && !flags.create && !flags.close)
+      throw new CliError('usage', 'nothing to append: give texts, --file FILE, or --file - for the standard input');
     const { withStreams, newStreamRequest } = await import('../client/stream-client.ts');
     const request = newStreamRequest.append({
       stream: args.name,
@@ -71,34 +72,6 @@ export const streamAppend = command({
       next === first
         ? `the next message gets ${next}`
         : `appended ${next - first === 1 ? first : `${first} to ${next - 1}`}`,
-    );
-  },
-});
-
-export const streamRead = command({
-  path: ['stream', 'read'],
-  summary: 'Print messages of a stream',
-  args: [nameArgument],
-  flags: {
-    from: { ...numberFlag, default: 1, help: 'Number of the first message.' },
-    limit: { kind: 'int', default: 1000, min: 1, max: 1_000_000, help: 'Largest number of messages.' },
-    ...streamFlags,
-  },
-  run: async ({ flags, args, io }) => {
-    const { withStreams, newStreamRequest } = await import('../client/stream-client.ts');
-    const { goneLines, messageCells, messageJson } = await import('../output/stream-text.ts');
-    const found: Message[] = [];
-    let position = '';
-    for (let isAtEnd = false; !isAtEnd && found.length < flags.limit;) {
-      const request = newStreamRequest.read({ stream: args.name, fromNumber: BigInt(flags.from), position });
-      const page = await withStreams(flags, ({ client, options }) => client.read(request, options));
-      found.push(...page.messages);
-      if (position !== '') for (const line of goneLines(page.gone)) io.err(line);
-      ({ isAtEnd, position } = page);
-    }
-    const messages = found.slice(0, flags.limit);
-    printResult(io, flags.output, messages.map(messageJson), () =>
-      renderTable(['number', 'time', 'message'], messages.map(messageCells)),
     );
   },
 });
@@ -165,7 +138,8 @@ export const streamConfigure = command({
       kind: 'durationMs',
       min: 0,
       max: 3.2e12,
-      help: 'How long messages are kept, in whole seconds. 0s: for ever.',
+      needsUnit: true,
+      help: 'How long messages are kept, in whole seconds and with a unit: 30s, 7d. 0: for ever.',
     },
     'keep-bytes': {
       kind: 'bytes',

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+// Prints the messages that a stream has, page by page (`shortlink stream read`).
+import { command } from '@shortlink/common/cli/command.ts';
+import type { Message } from '@shortlink/proto/streams.ts';
+import { listPrinter } from '../output/list-printer.ts';
+import { fromFlag, nameArgument, streamFlags } from './stream.ts';
+
+export const streamRead = command({
+  path: ['stream', 'read'],
+  summary: 'Print messages of a stream',
+  details: ['It says on standard error when messages from --from on are gone, and how to go on after --limit.'],
+  args: [nameArgument],
+  flags: {
+    from: { ...fromFlag, help: 'Number of the first message. By default, the first one that is there.' },
+    limit: { kind: 'int', default: 1000, min: 1, max: 1_000_000, help: 'Largest number of messages.' },
+    ...streamFlags,
+  },
+  run: async ({ flags, args, io }) => {
+    const { withStreams, newStreamRequest } = await import('../client/stream-client.ts');
+    const { goneLines, messageCells, messageJson } = await import('../output/stream-text.ts');
+    const head = ['number', 'time', 'message'];
+    const list = listPrinter<Message>(io, flags.output, { head, cells: messageCells, json: messageJson });
+    let left = flags.limit;
+    let position = '';
+    /** The number of the first message that was not printed; undefined at the end of the stream. */
+    let next: bigint | undefined;
+    do {
+      const request = newStreamRequest.read({ stream: args.name, fromNumber: BigInt(flags.from ?? 0), position });
+      const page = await withStreams(flags, ({ client, options }) => client.read(request, options));
+      for (const line of goneLines(page.gone)) io.err(line);
+      const messages = page.messages.slice(0, left);
+      list.add(messages);
+      next = page.messages[left]?.number ?? (page.isAtEnd ? undefined : page.nextNumber);
+      left -= messages.length;
+      position = page.position;
+      await io.outTaken?.();
+      if (io.isOutputGone()) return;
+    } while (next !== undefined && left > 0);
+    list.end();
+    if (next !== undefined) io.err(`shortlink: stopped at --limit ${flags.limit}; go on with --from ${next}`);
+  },
+});

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+// Prints a list part by part, as one table or one JSON array, so that it may be larger than memory.
+import type { Io } from '@shortlink/common/cli/io.ts';
+import { renderTable } from '@shortlink/common/cli/table.ts';
+import { jsonText } from './visible-text.ts';
+
+interface ListForm<T> {
+  readonly head: readonly string[];
+  readonly cells: (item: T) => readonly string[];
+  readonly json: (item: T) => unknown;
+}
+
+interface ListPrinter<T> {
+  readonly add: (items: readonly T[]) => void;
+  readonly end: () => void;
+}
+
+export function listPrinter<T>(io: Io, output: 'table' | 'json', form: ListForm<T>): ListPrinter<T> {
+  return output === 'json' ? arrayPrinter(io, form) : tablePrinter(io, form);
+}
+
+/** Columns are as wide as their part needs. */
+function tablePrinter<T>(io: Io, { head, cells }: ListForm<T>): ListPrinter<T> {
+  let hasHead = false;
+  return {
+    add: (items) => {
+      if (items.length === 0) return;
+      const table = renderTable(head, items.map(cells));
+      io.out(hasHead ? table.slice(table.indexOf('\n') + 1) : table);
+      hasHead = true;
+    },
+    end: () => {
+      if (!hasHead) io.out(renderTable(head, []));
+    },
+  };
+}
+
+function arrayPrinter<T>(io: Io, { json }: ListForm<T>): ListPrinter<T> {
+  /** The last part, which gets a comma if another one follows. */
+  let held: string | undefined;
+  return {
+    add: (items) => {
+      if (items.length === 0) return;
+      io.out(held === undefined ? '[' : `${held},`);
+      held = jsonText(items.map(json)).slice('[\n'.length, -'\n]'.length);
+    },
+    end: () => io.out(held === undefined ? '[]' : `${held}\n]`),
+  };
+}
