@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Opens a port for HTTP, with or without TLS, and closes it at a shutdown.
 import { createServer } from 'node:http';
-import type { RequestListener, Server, ServerOptions } from 'node:http';
+import type { IncomingMessage, RequestListener, Server, ServerOptions } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import type { Server as TlsServer } from 'node:https';
 import type { Socket } from 'node:net';
@@ -22,10 +22,15 @@ export interface HttpListenerOptions {
   readonly tls?: TlsOptions | undefined;
 }
 
+/** After the port has closed, so long a connection may take for its first request. */
+const firstRequestMs = 1000;
+
 /** A port for HTTP/1.1. */
 export class HttpListener {
   readonly #server: Server | TlsServer;
   readonly #connections: ReadonlySet<Socket>;
+  /** Connections without a request so far. Node.js does not count them as idle, and a closed server has no time limit for them. */
+  readonly #unused = new Set<Socket>();
 
   constructor(options: HttpListenerOptions, handle: RequestListener) {
     const settings: ServerOptions = {
@@ -40,6 +45,11 @@ export class HttpListener {
         : createTlsServer({ ...settings, handshakeTimeout: handshakeTimeoutMs, ...options.tls }, handle);
     this.#server.maxConnections = options.maxConnections;
     this.#connections = openConnections(this.#server);
+    this.#server.on(options.tls === undefined ? 'connection' : 'secureConnection', (socket: Socket) => {
+      this.#unused.add(socket);
+      socket.once('close', () => this.#unused.delete(socket));
+    });
+    this.#server.on('request', ({ socket }: IncomingMessage) => this.#unused.delete(socket));
   }
 
   /** Resolves with the address that was bound; rejects when that fails. */
@@ -59,10 +69,12 @@ export class HttpListener {
    */
   async drain(lameDuckMs: number): Promise<void> {
     await untilNoneConnects(this.#server, lameDuckMs);
+    const sweep = setInterval(() => this.#unused.forEach((socket) => socket.destroy()), firstRequestMs);
     await new Promise<void>((resolve) => {
       this.#server.close(() => resolve());
       this.#server.closeIdleConnections();
     });
+    clearInterval(sweep);
   }
 
   /** Closes all connections at once. */
