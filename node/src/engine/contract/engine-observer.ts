@@ -3,7 +3,7 @@
 /** Receives what the engine reports for metrics and logs. It has no influence on the engine. */
 export interface EngineObserver {
   /** Runs `work` and measures its duration. `fsync` is the durable write of a turn. */
-  time<T>(what: 'fsync' | 'write' | 'apply', work: () => T): T;
+  time<T>(what: 'fsync' | 'apply', work: () => T): T;
   turnTook(durationMs: number): void;
   /** A turn wrote this many log entries, over all groups. */
   persisted(entries: number, bytes: number): void;

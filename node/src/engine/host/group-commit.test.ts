@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { encodeCommand } from '../../core/statemachine/command-codec.ts';
 import type { Engine } from '../engine.ts';
 import { create, formedCluster, write } from '../testing/engine-client.ts';
@@ -50,6 +50,25 @@ describe('group commit', () => {
     expect(applied()).toBe(3);
   });
 
+  it('a new commit index costs no write of its own, and is saved with the next entry (ADR 0026)', async () => {
+    const cluster = await formedCluster(3);
+    const leader = leaderOf(cluster);
+    const { log } = defined(leader.host.replicasByShard.get(shard), 'replica');
+    await cluster.run(2);
+    send(cluster, ['first']);
+    await cluster.pass(20);
+    const writes = vi.spyOn(leader.deps.kv, 'write');
+    const seen = send(cluster, ['a']);
+    await cluster.pass(20);
+    expect(seen.answered).toBe(1);
+    // The entry, and its effects.
+    expect(writes.mock.calls.map(([, { sync }]) => sync)).toEqual([true, false]);
+    const committed = log.lastIndex();
+    send(cluster, ['b']);
+    await cluster.pass(0);
+    expect(log.hardState?.commit).toBe(committed);
+  });
+
   it('a write waits 5 ms for others when the last bundle had several, and not for a tick (ADR 0028)', async () => {
     const cluster = await formedCluster(3);
     const first = send(cluster, ['a', 'b', 'c', 'd']);
@@ -82,20 +101,23 @@ describe('entries that follow each other closely (ADR 0040)', () => {
     { nodes: 2, quorum: 2 },
     { nodes: 3, quorum: 2 },
     { nodes: 5, quorum: 3 },
-  ])('go to $quorum of $nodes replicas at once, and to the others within 5 ms', async ({ nodes, quorum }) => {
+  ])('go to $quorum of $nodes replicas at once, and to the others within 25 ms', async ({ nodes, quorum }) => {
     const cluster = await formedCluster(nodes, { shardReplicas: nodes });
-    await cluster.pass(10);
+    await cluster.pass(20);
     await sendNow(cluster, 'alone');
     expect(withAll(cluster)).toHaveLength(nodes);
     for (const code of ['a', 'b', 'c']) expect(await sendNow(cluster, code)).toEqual({ answered: 1 });
+    await cluster.pass(24);
     expect(withAll(cluster)).toHaveLength(quorum);
-    await cluster.pass(5);
+    await cluster.pass(1);
     expect(withAll(cluster)).toHaveLength(nodes);
   });
 
   it('wait for 5 ms once when the follower of the quorum stops answering', async () => {
     const cluster = await formedCluster(3);
     for (const code of ['a', 'b']) await sendNow(cluster, code);
+    // From here on, only the timer for entries that are committed runs.
+    await cluster.pass(6);
     const needed = withAll(cluster).find((engine) => engine !== leaderOf(cluster));
     cluster.network.cut(defined(needed, 'follower').nodeId);
     const first = await sendNow(cluster, 'c');

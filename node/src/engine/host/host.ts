@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId } from '@shortlink/common/ids.ts';
-import type { Message } from '../../core/raft/model/types.ts';
+import type { HardState, Message } from '../../core/raft/model/types.ts';
 import type { CancelTimer, Clock, Timers } from '../../ports/clock.ts';
 import type { KvEngine, WriteBatch } from '../../ports/kv-engine.ts';
 import type { Peers } from '../../ports/peers.ts';
@@ -44,9 +44,10 @@ export class Host implements TurnPhases {
   readonly disk: DiskPulse;
   readonly #options: HostOptions;
   readonly #loop: TurnLoop;
+  readonly #unsavedStates = new Map<Replica, HardState>();
   #syncDue = false;
-  /** Cancels the timer that sends what the outbox holds back; undefined while none runs. */
-  #cancelRelease: CancelTimer | undefined;
+  /** The timer that sends what the outbox holds back; undefined while none runs. */
+  #release: { readonly atMs: number; readonly cancel: CancelTimer } | undefined;
 
   constructor(options: HostOptions) {
     this.#options = options;
@@ -72,7 +73,7 @@ export class Host implements TurnPhases {
 
   /** Resolves when no turn runs or will run any more. */
   async stop(): Promise<void> {
-    this.#cancelRelease?.();
+    this.#release?.cancel();
     await this.#loop.stop();
   }
 
@@ -108,27 +109,17 @@ export class Host implements TurnPhases {
   }
 
   persist(work: TurnWork): void {
-    const { replicas, transfers, kv, observer } = this.#options;
+    const { replicas } = this.#options;
     // While the early messages were on their way, a newer map may have destroyed a replica.
     const appends = work.appends.filter(({ replica }) => replicas.has(replica));
     if (appends.length === 0 && !this.disk.isProbeDue) return;
-    const batch = kv.batch();
-    const installed: (() => void)[] = [];
     for (const { replica, message } of appends) {
-      if (message.snapshot !== undefined) installed.push(transfers.install(replica, message.snapshot, batch));
-      replica.log.append(message.entries, batch);
-      if (message.term > 0) {
-        replica.log.putHardState({ term: message.term, vote: message.vote, commit: message.commit }, batch);
-      }
+      const { term, vote, commit } = message;
+      if (term > 0) this.#unsavedStates.set(replica, { term, vote, commit });
     }
-    // Once a tick there is an fsync in any case, so that little has to be applied again after a power failure.
-    const sync = work.needsSync || this.#syncDue || this.disk.isProbeDue;
-    if (sync && this.#syncDue) this.#saveReleased(batch);
-    this.disk.addProbe(batch);
-    if (sync) this.disk.measure(() => observer.time('fsync', () => kv.write(batch, { sync })));
-    else observer.time('write', () => kv.write(batch, { sync }));
-    reportEntries(appends, observer);
-    for (const after of installed) after();
+    // Otherwise only commit indexes are new, which go with the next batch (ADR 0026). Once a tick there is an fsync in any case, so
+    // that little has to be applied again after a power failure.
+    if (work.needsSync || this.#syncDue || this.disk.isProbeDue) this.#write(appends);
     // L-I2: serving threads know of the changes before anybody learns that this replica has them.
     for (const { replica, message } of appends) replica.leases.appended(message.entries);
     for (const { replica, message } of appends) {
@@ -169,6 +160,24 @@ export class Host implements TurnPhases {
     this.#releaseLater();
   }
 
+  #write(appends: readonly AppendWork[]): void {
+    const { replicas, transfers, kv, observer } = this.#options;
+    const batch = kv.batch();
+    const installed: (() => void)[] = [];
+    for (const { replica, message } of appends) {
+      if (message.snapshot !== undefined) installed.push(transfers.install(replica, message.snapshot, batch));
+      replica.log.append(message.entries, batch);
+    }
+    for (const [replica, state] of this.#unsavedStates)
+      if (replicas.has(replica)) replica.log.putHardState(state, batch);
+    this.#unsavedStates.clear();
+    if (this.#syncDue) this.#saveReleased(batch);
+    this.disk.addProbe(batch);
+    this.disk.measure(() => observer.time('fsync', () => kv.write(batch, { sync: true })));
+    reportEntries(appends, observer);
+    for (const after of installed) after();
+  }
+
   #saveReleased(batch: WriteBatch): void {
     this.#syncDue = false;
     for (const replica of this.#options.replicas.byShard.values()) {
@@ -205,15 +214,17 @@ export class Host implements TurnPhases {
 
   #releaseLater(): void {
     const { replicas, outbox, timers, clock } = this.#options;
-    const dueAtMs = this.#cancelRelease === undefined ? outbox.dueAtMs : undefined;
-    if (dueAtMs === undefined) return;
-    this.#cancelRelease = timers.after(Math.max(0, dueAtMs - clock.monotonicMs()), () => {
-      this.#cancelRelease = undefined;
+    const atMs = outbox.dueAtMs;
+    if (atMs === undefined || (this.#release !== undefined && this.#release.atMs <= atMs)) return;
+    this.#release?.cancel();
+    const cancel = timers.after(Math.max(0, atMs - clock.monotonicMs()), () => {
+      this.#release = undefined;
       // A timer may come a little before its time.
-      outbox.release(Math.max(dueAtMs, clock.monotonicMs()));
+      outbox.release(Math.max(atMs, clock.monotonicMs()));
       if (outbox.hasMessages) replicas.wake();
       else this.#releaseLater();
     });
+    this.#release = { atMs, cancel };
   }
 
   #stamp(): { clockMs: number; mapEpoch: number } {

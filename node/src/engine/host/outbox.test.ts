@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, it } from 'vitest';
 import type { Message, MessageType } from '../../core/raft/model/types.ts';
-import type { PeerFrame } from '../../ports/peers.ts';
+import type { GroupLease, PeerFrame } from '../../ports/peers.ts';
 import { Outbox } from './outbox.ts';
 
 const stamp = { clockMs: 1, mapEpoch: 1 };
 
-function message(type: MessageType, commit: number): Message {
-  return { type, from: 1, to: 2, commit } as Message;
+function message(type: MessageType, commit: number, index = commit): Message {
+  const entries: readonly unknown[] = [{}];
+  return { type, from: 1, to: 2, commit, index, entries } as Message;
 }
 
 function newOutbox() {
@@ -76,4 +77,27 @@ it('appends that are held back all go with the next frame, in the order in which
   outbox.send(stamp);
   expect(frames).toEqual([{ to: 'a', raft: ['1 MsgApp 1', '1 MsgApp 3', '1 MsgApp 4', '1 MsgApp 5'] }]);
   expect(outbox.dueAtMs).toBeUndefined();
+});
+
+describe('appends that are held back', () => {
+  it('wait for 5 ms each while they are not committed, and for 25 ms together when they are', () => {
+    const { outbox, time } = newOutbox();
+    outbox.appendLater('a', { shard: 1, message: message('MsgApp', 1) });
+    outbox.notice('a', { shard: 2, message: message('MsgApp', 9) });
+    time.nowMs = 103;
+    outbox.appendLater('a', { shard: 1, message: message('MsgApp', 1, 2) });
+    expect(outbox.dueAtMs).toBe(105);
+    outbox.notice('a', { shard: 1, message: message('MsgApp', 2) });
+    expect(outbox.dueAtMs).toBe(108);
+    outbox.notice('a', { shard: 1, message: message('MsgApp', 3) });
+    expect(outbox.dueAtMs).toBe(125);
+  });
+
+  it('do not make the release of a change wait longer', () => {
+    const { outbox } = newOutbox();
+    outbox.appendLater('a', { shard: 1, message: message('MsgApp', 1) });
+    outbox.notice('a', { shard: 1, message: message('MsgApp', 2) });
+    outbox.lease('a', { shard: 1, message: { kind: 'released' } } as GroupLease);
+    expect(outbox.dueAtMs).toBe(105);
+  });
 });

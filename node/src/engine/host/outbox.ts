@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
+import type { NodeId } from '@shortlink/common/ids.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type {
   ForwardReply,
@@ -9,6 +9,7 @@ import type {
   NodeHeartbeat,
   Peers,
 } from '../../ports/peers.ts';
+import { HeldMessages } from './held-messages.ts';
 
 interface Pile {
   readonly raft: GroupMessage[];
@@ -19,25 +20,12 @@ interface Pile {
   silentNodes?: readonly NodeId[];
 }
 
-/** What waits for the next frame to a node. */
-interface Held {
-  readonly sinceMs: number;
-  readonly appends: GroupMessage[];
-  /** The newest commit notice of each shard. */
-  readonly notices: Map<ShardId, GroupMessage>;
-  /** The newest notice of released changes of each shard. */
-  readonly releases: Map<ShardId, GroupLease>;
-}
-
-/** The longest time for which a message is held back, so that it shares a frame with others to the same node. */
-export const holdMs = 5;
-
 /** Collects messages for each node, so that a phase of a turn sends each node one frame with the messages of all groups. */
 export class Outbox {
   readonly #peers: Pick<Peers, 'send'>;
   readonly #onSent: (raftMessages: number) => void;
   readonly #pilesByNode = new Map<NodeId, Pile>();
-  readonly #heldByNode = new Map<NodeId, Held>();
+  readonly #heldByNode = new Map<NodeId, HeldMessages>();
   readonly #clock: Pick<Clock, 'monotonicMs'>;
 
   constructor(peers: Pick<Peers, 'send'>, clock: Pick<Clock, 'monotonicMs'>, onSent: (raftMessages: number) => void) {
@@ -55,9 +43,7 @@ export class Outbox {
   /** Holds back an append for which nobody waits, as `notice` does. It keeps its place among the Raft messages to the node. */
   appendLater(to: NodeId, append: GroupMessage): void {
     if (this.#pilesByNode.has(to)) return this.raft(to, append);
-    const held = this.#held(to);
-    held.notices.delete(append.shard);
-    held.appends.push(append);
+    this.#held(to).addAppend(append, this.#clock.monotonicMs());
   }
 
   /**
@@ -65,7 +51,7 @@ export class Outbox {
    * another message to the node follows soon: it is sent with the next frame to that node, or after `release`.
    */
   notice(to: NodeId, message: GroupMessage): void {
-    this.#held(to).notices.set(message.shard, message);
+    this.#held(to).addNotice(message);
   }
 
   /** Sends a message of a read lease; one that only tells what is released waits as a commit notice does. */
@@ -74,10 +60,11 @@ export class Outbox {
     else (this.#pile(to).leases ??= []).push(lease);
   }
 
-  /** When the oldest message that is held back must go, on the monotonic clock; undefined when there is none. */
+  /** When the next message that is held back must go, on the monotonic clock; undefined when there is none. */
   get dueAtMs(): number | undefined {
-    const [oldest] = this.#heldByNode.values();
-    return oldest && oldest.sinceMs + holdMs;
+    let next: number | undefined;
+    for (const { dueAtMs } of this.#heldByNode.values()) next = Math.min(next ?? dueAtMs, dueAtMs);
+    return next;
   }
 
   /** True while there is something to send that is not held back. */
@@ -87,7 +74,7 @@ export class Outbox {
 
   /** Makes the next `send` include what is held back and due at this time. */
   release(atMs: number): void {
-    for (const [node, { sinceMs }] of this.#heldByNode) if (sinceMs + holdMs <= atMs) this.#pile(node);
+    for (const [node, { dueAtMs }] of this.#heldByNode) if (dueAtMs <= atMs) this.#pile(node);
   }
 
   request(to: NodeId, request: ForwardRequest): void {
@@ -125,10 +112,10 @@ export class Outbox {
     this.#pilesByNode.clear();
   }
 
-  #held(to: NodeId): Held {
+  #held(to: NodeId): HeldMessages {
     let held = this.#heldByNode.get(to);
     if (held === undefined) {
-      held = { sinceMs: this.#clock.monotonicMs(), appends: [], notices: new Map(), releases: new Map() };
+      held = new HeldMessages(this.#clock.monotonicMs());
       this.#heldByNode.set(to, held);
     }
     return held;

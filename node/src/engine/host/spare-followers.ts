@@ -2,10 +2,12 @@
 import type { ReplicaId } from '@shortlink/common/ids.ts';
 import type { LogIndex, Message } from '../../core/raft/model/types.ts';
 import type { RawNode } from '../../core/raft/raw-node.ts';
-import { holdMs } from './outbox.ts';
+import { committedHoldMs } from './held-messages.ts';
 
 /** Of a larger entry the bytes cost more than the frame and the fsync, so nothing is gained when it waits for others. */
 const heldMaxBytes = 16 * 1024;
+/** Entries that are further apart would hardly find another one to share a frame with. */
+const gapMaxMs = committedHoldMs / 2;
 
 type Group = Pick<RawNode, 'members' | 'ackedIndex' | 'quorumValue'>;
 
@@ -34,7 +36,7 @@ export class SpareFollowers {
   }
 
   proposed({ index, bytes, needsAll }: ProposedEntry, nowMs: number): void {
-    const mayWait = nowMs - this.#proposedAtMs < holdMs && bytes <= heldMaxBytes && !needsAll;
+    const mayWait = nowMs - this.#proposedAtMs < gapMaxMs && bytes <= heldMaxBytes && !needsAll;
     this.#proposedAtMs = nowMs;
     this.#index = mayWait ? index : undefined;
     if (mayWait) this.#needed = this.#furthestQuorum();
