@@ -87,7 +87,7 @@ it('many clients of a busy key share the reads for their marks, and are told not
   expect(world.asked.filter((type) => type === 'changedRows').length).toBeLessThan(5);
 });
 
-it('a long listing that finds nothing says how far it has come, and goes on there', async () => {
+it('a long listing that finds nothing says that it goes on, so that its client need not begin again', async () => {
   const { time, dependencies, watches, asked } = newWorld(600);
   const streams = newStreamService(dependencies);
   for (let i = 0; i < 4000; i++) await streams.append(`a${i}.other`, { create, messages: [] }, options);
@@ -98,12 +98,11 @@ it('a long listing that finds nothing says how far it has come, and goes on ther
   client.connect(watches, interest);
   for (let i = 0; i < 500 && client.events.length === 0; i++) await time.pass(10);
   expect(client.events).toMatchObject([{ type: 'changes', changes: [] }]);
-  client.connect(watches, interest);
   await time.pass(20_000);
   client.close();
   expect([...client.known.keys()].sort()).toEqual(['stream b.errors', 'stream z.errors']);
-  // Five pages of the first shard and one of the second; the one that was on its way at the change is read twice.
-  expect(asked.filter((type) => type === 'streams').length).toBeLessThanOrEqual(7);
+  // Five pages of the first shard and one of the second.
+  expect(asked.filter((type) => type === 'streams')).toHaveLength(6);
 });
 
 it('a listing of streams is whole also when more of a page match than are told at once', async () => {
