@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import { compareBytes } from '@shortlink/common/bytes.ts';
-import { ChunkCorruptError } from '../../../core/chunk/format/chunk-corrupt-error.ts';
 import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
 import { describeStateRow } from '../../../core/chunk/rows/describe-state-row.ts';
 import { LastingRows } from '../../../core/chunk/rows/lasting-rows.ts';
@@ -35,8 +34,6 @@ interface Progress {
   readonly lasting: LastingRows;
   /** The last key that was read. */
   key: Uint8Array;
-  /** A copy was damaged, so the rest is read from the object store. */
-  fromStore: boolean;
 }
 
 /** Returns whether a chunk may have rows of streams. */
@@ -58,7 +55,7 @@ export async function findDeadMessages(
   let watched = latest();
   if (watched === undefined) return { chunks: found, bytes: 0 };
   const lasting = new LastingRows(completeUntilMs(context, watched));
-  const begin = { key: Uint8Array.of(namespaces.stream), keptBytes: 0, deadBytes: 0, fromStore: false };
+  const begin = { key: Uint8Array.of(namespaces.stream), keptBytes: 0, deadBytes: 0 };
   const progress: Progress = { ...begin, found, lasting };
   while (watched !== undefined) {
     try {
@@ -68,9 +65,7 @@ export async function findDeadMessages(
       const now = latest();
       const isReplaced =
         error instanceof ObjectMissingError && now?.view.chunkSetVersion !== watched.view.chunkSetVersion;
-      const isDamagedCopy = error instanceof ChunkCorruptError && !progress.fromStore;
-      if (!isReplaced && !isDamagedCopy) throw error;
-      progress.fromStore ||= isDamagedCopy;
+      if (!isReplaced) throw error;
       watched = now;
     }
   }
@@ -98,7 +93,7 @@ async function readOn(
   { records: { chunks } }: WatchedShard,
   { progress, isWanted }: { readonly progress: Progress; readonly isWanted: () => boolean },
 ): Promise<void> {
-  const { found, lasting, fromStore, key: gte } = progress;
+  const { found, lasting, key: gte } = progress;
   const runs = runsOf(chunks.filter(mayHaveStreams));
   const options = {
     describe: describeStateRow,
@@ -119,20 +114,15 @@ async function readOn(
       if (chunk !== undefined) found.add(chunk.object.name);
     },
   };
-  const sources = runs.map((run) => rowsOfRun(context, run, { gte, fromStore }));
+  const sources = runs.map((run) => rowsOfRun(context, run, gte));
   for await (const _ of mergeRows(sources, options)) {
     await context.yieldThread();
     if (!isWanted()) return;
   }
 }
 
-async function* rowsOfRun(
-  context: ChunkContext,
-  { chunks }: ChunkRun,
-  { gte, fromStore }: { readonly gte: Uint8Array; readonly fromStore: boolean },
-): SortedRows {
+async function* rowsOfRun(context: ChunkContext, { chunks }: ChunkRun, gte: Uint8Array): SortedRows {
   const range = { gte, lt: Uint8Array.of(namespaces.stream + 1) };
   for (const chunk of chunks)
-    if (compareBytes(chunk.object.lastKey, gte) >= 0)
-      yield* rowsOfChunk(context, chunk, { attempt: fromStore ? 1 : 0, range });
+    if (compareBytes(chunk.object.lastKey, gte) >= 0) yield* rowsOfChunk(context, chunk, range);
 }

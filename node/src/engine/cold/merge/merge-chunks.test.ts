@@ -25,7 +25,6 @@ async function generationsOfOutput(lastGeneration: number): Promise<readonly num
       headsAsOfMs: 0,
     },
     chunks: [{ ...record, firstGeneration: 2, lastGeneration }],
-    attempt: 0,
     isWanted: () => true,
     clusterId: testOrigin.clusterId,
     shard: 1,

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { ChunkCorruptError } from '../../../core/chunk/format/chunk-corrupt-error.ts';
 import type { MergePolicy } from '../../../core/lifecycle/choose-merge.ts';
 import { runsOf } from '../../../core/lifecycle/chunk-set.ts';
 import { planMerges } from '../../../core/lifecycle/plan-merges.ts';
@@ -12,7 +11,6 @@ import type { ChunkContext } from '../base/chunk-context.ts';
 import type { NodeRole } from '../base/node-role.ts';
 import { propose } from '../base/propose.ts';
 import type { ShardWatch, WatchedShard } from '../base/shard-watch.ts';
-import { ObjectMissingError } from '../object-store/object-source.ts';
 import type { ErasureSchedule } from './erasure-schedule.ts';
 import { mergeChunks } from './merge-chunks.ts';
 import { verifyMerge } from './verify-merge.ts';
@@ -39,8 +37,6 @@ export class MergeDriver {
   readonly #verified = new Map<ShardId, number>();
   /** On the monotonic clock. */
   readonly #pausedUntilMs = new Map<ShardId, number>();
-  /** How many attempts in a row have read damaged data. Each one reads from another source than the one before. */
-  readonly #attempts = new Map<ShardId, number>();
   /** Lifecycle version at which no merge was due. It need not be planned again before the version changes. */
   readonly #idleAt = new Map<ShardId, number>();
   #stopped = false;
@@ -113,7 +109,6 @@ export class MergeDriver {
     const sources = {
       record,
       chunks: watched.records.chunks,
-      attempt: this.#attempts.get(shard) ?? 0,
       isWanted: () => this.#isPending(shard, record.id),
     };
     const name = `${work.kind === 'merge' ? 'merge' : 'verification of merge'} ${record.id} of shard ${shard}`;
@@ -140,11 +135,7 @@ export class MergeDriver {
   async #withBackoff(shard: ShardId, work: () => Promise<void>): Promise<void> {
     try {
       await work();
-      this.#attempts.delete(shard);
     } catch (error) {
-      // Any copy or the object may be damaged, or several of them.
-      if (error instanceof ChunkCorruptError || error instanceof ObjectMissingError)
-        this.#attempts.set(shard, (this.#attempts.get(shard) ?? 0) + 1);
       this.#pause(shard);
       throw error;
     }

@@ -21,8 +21,6 @@ export interface MergeSources {
   readonly record: MergeRecord;
   /** The chunk set of the shard. */
   readonly chunks: readonly ChunkRecord[];
-  /** Sources of the inputs that were damaged before (see `rowsOfChunk`). */
-  readonly attempt: number;
   /** Returns false when the merge is over. */
   readonly isWanted: () => boolean;
 }
@@ -77,6 +75,6 @@ export class MergedRows {
   }
 
   async *#rowsOf(chunks: readonly ChunkRecord[]): SortedRows {
-    for (const chunk of chunks) yield* rowsOfChunk(this.#context, chunk, { attempt: this.#sources.attempt });
+    for (const chunk of chunks) yield* rowsOfChunk(this.#context, chunk);
   }
 }

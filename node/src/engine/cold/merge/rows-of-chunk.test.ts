@@ -1,36 +1,47 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { expect, it } from 'vitest';
+import { ChunkCorruptError } from '../../../core/chunk/format/chunk-corrupt-error.ts';
+import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
 import { exampleChunk, exampleRows } from '../../../core/chunk/testing/example.ts';
 import { objectOf } from '../object-store/chunk-object.ts';
 import { ChunkCluster } from '../testing/chunk-cluster.ts';
 import { rowsOfChunk } from './rows-of-chunk.ts';
 
-it('reads another source with each attempt, until one is whole', async () => {
+const { bytes, summary } = exampleChunk();
+const damagedAt = (offset: number) => bytes.map((byte, i) => (i === offset ? byte ^ 1 : byte));
+const whole = bytes;
+const badFirstBlock = damagedAt(0);
+const badLastBlock = damagedAt(bytes.length - summary.tailBytes - 1);
+const badTail = damagedAt(bytes.length - 1);
+
+/** Reads the chunk on one of its two holders. Returns its rows, or the error. */
+async function read(sources: { own?: Uint8Array; other?: Uint8Array; stored?: Uint8Array }) {
   const chunks = await ChunkCluster.start({ nodes: 2 });
   const [reader, holder] = [defined(chunks.nodes[0], 'reader'), defined(chunks.nodes[1], 'holder')];
-  const { bytes, summary } = exampleChunk();
-  reader.files.files.set('one', bytes.slice());
-  reader.files.corrupt('one', bytes.length - 1);
-  chunks.bucket.put('one', bytes, 0);
-  chunks.bucket.corrupt('one', bytes.length - 2);
-  holder.files.files.set('one', bytes);
+  if (sources.own) reader.files.files.set('one', sources.own);
+  if (sources.other) holder.files.files.set('one', sources.other);
+  if (sources.stored) chunks.bucket.put('one', sources.stored, 0);
   const held = { object: objectOf('one', summary), holders: [reader.context.self, holder.context.self] };
-  const attempt = async (number: number): Promise<string> => {
-    let outcome = '';
-    const work = async (): Promise<string> => {
-      let rows = 0;
-      for await (const some of rowsOfChunk(reader.context, held, { attempt: number })) rows += some.length;
-      return `${rows} rows`;
-    };
-    work().then(
-      (found) => (outcome = found),
-      (error: Error) => (outcome = error.name),
-    );
-    await chunks.untilAtRest(`attempt ${number}`, () => outcome !== '');
-    return outcome;
-  };
-  const damaged = 'ChunkCorruptError';
-  const outcomes = [await attempt(0), await attempt(1), await attempt(2), await attempt(3), await attempt(4)];
-  expect(outcomes).toEqual([damaged, damaged, damaged, `${exampleRows.length} rows`, damaged]);
+  let outcome: ChunkRow[] | Error | undefined;
+  Array.fromAsync(rowsOfChunk(reader.context, held)).then(
+    (blocks) => (outcome = blocks.flat()),
+    (error: Error) => (outcome = error),
+  );
+  await chunks.untilAtRest('the rows', () => outcome !== undefined);
+  return { outcome, reports: reader.events.filter((event) => event === 'corrupt').length };
+}
+
+it.each([
+  ['the other holder', { own: badTail, other: whole, stored: badTail }],
+  ['the object store', { own: badTail, other: badFirstBlock, stored: whole }],
+  ['the object store, where a holder has no copy', { other: badLastBlock, stored: whole }],
+  ['two copies that are damaged in different blocks', { own: badLastBlock, other: badFirstBlock }],
+])('after a damaged copy, each row comes once, from %s', async (_, sources) => {
+  expect(await read(sources)).toEqual({ outcome: exampleRows, reports: 1 });
+});
+
+it('fails when a block is damaged everywhere', async () => {
+  const { outcome } = await read({ own: badLastBlock, other: badLastBlock, stored: badLastBlock });
+  expect(outcome).toBeInstanceOf(ChunkCorruptError);
 });

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads all rows of a chunk, for merges and searches: from the nearest copy, or from another source when that is damaged.
+import { concatBytes, emptyBytes } from '@shortlink/common/bytes.ts';
 import { ChunkReader } from '../../../core/chunk/chunk-reader.ts';
 import type { ChunkRange } from '../../../core/chunk/chunk-reader.ts';
 import { openTail } from '../../../core/chunk/chunk-source.ts';
@@ -12,35 +13,39 @@ import { copySource, nearestSource } from '../copies/nearest-source.ts';
 import { objectSource } from '../object-store/object-source.ts';
 import { pacedSource } from '../object-store/paced-source.ts';
 
-interface ReadOptions {
-  /** How many sources turned out to be damaged before: the nearest copy, the object store, then the copy of one node after the other. */
-  readonly attempt: number;
-  readonly range?: ChunkRange;
-}
-
-/** Reads the rows of a chunk in their order, no faster than the work on chunks may. */
+/**
+ * Reads the rows of a chunk in their order, no faster than the work on chunks may. Where one source is damaged, the next one goes
+ * on behind the last row: the nearest copy, then that of each holder, then the object store.
+ * @throws ChunkCorruptError, ObjectMissingError when no source is left; ObjectStoreError
+ */
 export async function* rowsOfChunk(
   context: ChunkContext,
   chunk: HeldObject,
-  { attempt, range }: ReadOptions,
+  range: ChunkRange = { gte: emptyBytes },
 ): SortedRows {
-  const { codec, observer } = context;
-  const { sizeBytes: chunkBytes, tailBytes } = chunk.object;
-  const source = pacedSource(context, sourceOf(context, chunk, attempt));
-  try {
-    const tail = await openTail(source, { codec, chunkBytes, tailBytes });
-    yield* new ChunkReader({ tail, source, codec }).rows(range);
-  } catch (error) {
-    if (error instanceof ChunkCorruptError) observer.count('corrupt', chunkBytes);
-    throw error;
+  const { object, holders } = chunk;
+  let lastKey: Uint8Array | undefined;
+  async function* restIn(plain: ChunkSource): SortedRows {
+    const { codec } = context;
+    const source = pacedSource(context, plain);
+    const tail = await openTail(source, { codec, chunkBytes: object.sizeBytes, tailBytes: object.tailBytes });
+    const gte = lastKey === undefined ? range.gte : concatBytes(lastKey, Uint8Array.of(0));
+    for await (const rows of new ChunkReader({ tail, source, codec }).rows({ ...range, gte })) {
+      lastKey = rows.at(-1)?.key ?? lastKey;
+      yield rows;
+    }
   }
-}
-
-function sourceOf(context: ChunkContext, { object, holders }: HeldObject, attempt: number): ChunkSource {
-  const number = attempt % (holders.length + 2);
-  if (number === 0) return nearestSource(context, { object, holders });
-  const holder = holders[number - 2];
-  return holder === undefined
-    ? objectSource(context.objects, object.name, object.sizeBytes)
-    : copySource(context, object, holder);
+  const copies = [nearestSource(context, chunk), ...holders.map((node) => copySource(context, object, node))];
+  for (const copy of copies) {
+    try {
+      yield* restIn(copy);
+      return;
+    } catch (error) {
+      if (!(error instanceof ChunkCorruptError)) throw error;
+      if (copy !== copies[0]) continue;
+      context.observer.count('corrupt', object.sizeBytes);
+      context.observer.failed(`reading ${object.name}`, error);
+    }
+  }
+  yield* restIn(objectSource(context.objects, object.name, object.sizeBytes));
 }
