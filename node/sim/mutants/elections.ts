@@ -22,7 +22,7 @@ export const electionMutants: readonly Mutant[] = [
     name: 'a candidate does not store its own vote',
     knownFrom: 'NebulaGraph #3415: after a crash it could take part in the same election as if nothing had happened',
     breaks: 'durable term',
-    seed: 12,
+    seed: 1,
     source: [
       {
         file: 'engine/storage/group-log.ts',
@@ -50,7 +50,7 @@ export const electionMutants: readonly Mutant[] = [
     name: 'one vote too few elects a leader',
     knownFrom: 'xraft #27: a candidate counted more votes than there were voters for it',
     breaks: 'election safety',
-    seed: 1,
+    seed: 2,
     source: [
       {
         file: 'core/raft/quorum/majority.ts',
@@ -64,7 +64,7 @@ export const electionMutants: readonly Mutant[] = [
     name: 'a replica votes twice in a term',
     knownFrom: 'NebulaGraph #2405, CCF #8094: it had forgotten its vote, and two candidates won the same term',
     breaks: 'one vote a term',
-    seed: 10,
+    seed: 14,
     source: [
       {
         file: 'core/raft/roles/vote.ts',

@@ -107,6 +107,25 @@ function missesTheLastRow({ reader, ...ports }: ChunkWorkPorts): ChunkWorkPorts 
   };
 }
 
+/** Reports the first read-back of each generation as damaged, as after a bad download. That alone is no mistake. */
+function needsSecondAttempts(ports: ChunkWorkPorts): ChunkWorkPorts {
+  const { engine } = ports;
+  const doubted = new Set<string>();
+  return {
+    ...ports,
+    engine: changedEngine(engine, {
+      submit: (request, answer) => {
+        const [command] = commandsOf(request);
+        if (command?.type !== 'readback') return engine.submit(request, answer);
+        const generation = `${request.shard} ${command.generation}`;
+        const digest = doubted.has(generation) ? command.digest : undefined;
+        doubted.add(generation);
+        engine.submit(withCommands(request, [{ ...command, digest }]), answer);
+      },
+    }),
+  };
+}
+
 /** Gives each attempt of a node to create an object the same name. */
 function namesAgain({ random, ...ports }: ChunkWorkPorts): ChunkWorkPorts {
   return { ...ports, random: { bytes: (length) => new Uint8Array(length), int: (bound) => random.int(bound) } };
@@ -135,7 +154,7 @@ export const exportMutants: readonly Mutant[] = [
   {
     name: 'a conflict is taken for success',
     knownFrom: 'opendal #6741, arrow-rs-object-store #852: 409 mapped to "exists"',
-    seed: 21,
+    seed: 43,
     breaks: 'referenced objects exist',
     mutation: { objectStore: conflictIsSuccess },
   },
@@ -166,10 +185,11 @@ export const exportMutants: readonly Mutant[] = [
   {
     name: 'names are used again',
     knownFrom: 'Neon RFC-025: a new generation in every key, never overwrite; SlateDB RFC-0026',
-    seed: 20,
+    seed: 1,
     breaks: 'one object per generation',
-    orBreaks: ['referenced objects stay', 'garbage ages'],
-    mutation: { chunkPorts: namesAgain },
+    // A shard refuses the name, and retires no generation, until the first object is deleted. That takes a whole run.
+    orBreaks: ['referenced objects stay', 'garbage ages', 'liveness'],
+    mutation: { chunkPorts: (ports) => namesAgain(needsSecondAttempts(ports)) },
   },
   {
     name: 'copies count before they are whole',
