@@ -53,6 +53,13 @@ describe('the closing line', () => {
   });
 });
 
+test('a stage for which no time is left is skipped, counted as that, and says why', async () => {
+  const one = stage('console.log("1 passed, 0 failed")');
+  const result = await run(one, { ...one, latestStartMs: 0 }, { ...one, latestStartMs: 3_600_000 });
+  expect(result.lastLine).toBe('tests: 2 passed, 0 failed, 1 skipped');
+  expect(result.text).toContain('skipped: no time is left for it after');
+});
+
 test('slow preparations start before the first stage, unless their stage cannot run here', async () => {
   const begun: string[] = [];
   const one = stage('console.log("1 passed, 0 failed")');

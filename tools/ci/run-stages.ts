@@ -11,12 +11,13 @@ export interface Outcome {
 
 /** Runs all stages, even after a failure, and ends with the line that CI reads. */
 export async function runStages(stages: readonly Stage[], write: (text: string) => void): Promise<Outcome> {
+  const startMs = performance.now();
   const results: StageResult[] = [];
   for (const { begin, skip } of stages) if (skip === undefined) begin?.();
   const ahead = runAhead(stages);
   for (const stage of stages) {
     write(`\n==> ${stage.name}\n`);
-    results.push(await (ahead.get(stage)?.(write) ?? runStage(stage, write)));
+    results.push(await (ahead.get(stage)?.(write) ?? runStage(unlessLate(stage, performance.now() - startMs), write)));
   }
   write(`\n${results.map(summaryLine).join('\n')}\n`);
   // The failures come last, because CI keeps the end of the output.
@@ -26,6 +27,11 @@ export async function runStages(stages: readonly Stage[], write: (text: string) 
   const total = `tests: ${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped\n`;
   write(`\n${total}`);
   return { total, exitCode: failed ? 1 : 0 };
+}
+
+function unlessLate(stage: Stage, elapsedMs: number): Stage {
+  if (elapsedMs <= (stage.latestStartMs ?? Infinity)) return stage;
+  return { skip: `no time is left for it after ${Math.round(elapsedMs / 60_000)} minutes`, ...stage };
 }
 
 /** Writes what a stage has printed so far and what it still prints, and resolves at its end. */

@@ -32,6 +32,8 @@ export interface Stage {
   readonly begin?: (() => void) | undefined;
   /** True for a stage that needs one core and no real time: it runs beside the stages before it, and is reported in its place. */
   readonly runsAhead?: boolean | undefined;
+  /** A run that has taken longer than this before the stage skips it, so that it ends within the time limit of CI. */
+  readonly latestStartMs?: number | undefined;
   /** The reason why the stage cannot run here, if there is one. The stage then counts as one skipped test. */
   readonly skip?: string | undefined;
 }

@@ -81,10 +81,14 @@ export function kubernetesStages(): Stage[] {
   return [vitest('kubernetes', 4 * 60 * minuteMs), vitest('kubernetes-plain', 2 * 60 * minuteMs), report];
 }
 
-function kindStage(): Stage {
-  const lab = new KindLab(kindFolder);
-  const stage = runner('kubernetes smoke', ['tools/ci/kind-smoke.ts', kindFolder]);
-  return { ...stage, begin: () => lab.begin(), timeoutMs: 60 * minuteMs };
+function kindStage(project: 'kubernetes' | 'kubernetes-plain'): Stage {
+  const stage = runner(`${project} smoke`, ['tools/ci/kind-smoke.ts', kindFolder, project]);
+  return whenPresent(kindFolder, { ...stage, timeoutMs: 60 * minuteMs });
+}
+
+/** CI ends after 90 minutes, and some machines take twice as long as others. On those, Kubernetes is tried in one shape only. */
+function whileThereIsTime(stage: Stage): Stage {
+  return { ...stage, latestStartMs: 72 * minuteMs };
 }
 
 /** The stages of CI. */
@@ -104,10 +108,11 @@ export function testStages(): Stage[] {
     simulator('sim production', ['--seeds', '1..40', '--production', '--marks'], 'seeds'),
     simulator('sim mutants', ['mutants'], 'mutants'),
     ahead(vitest('charts', 25 * minuteMs)),
-    vitest('processes', 50 * minuteMs),
-    vitest('operator-processes', 30 * minuteMs),
+    vitest('processes', 60 * minuteMs),
     // The first start compiles Kubernetes, while the other stages run.
-    whenPresent(kindFolder, kindStage()),
+    { ...kindStage('kubernetes'), begin: () => new KindLab(kindFolder).begin() },
+    whileThereIsTime(kindStage('kubernetes-plain')),
+    whileThereIsTime(vitest('operator-processes', 30 * minuteMs)),
   ];
 }
 
