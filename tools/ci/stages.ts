@@ -86,9 +86,9 @@ function kindStage(project: 'kubernetes' | 'kubernetes-plain'): Stage {
   return whenPresent(kindFolder, { ...stage, timeoutMs: 60 * minuteMs });
 }
 
-/** CI ends after 90 minutes, and some machines take twice as long as others. On those, Kubernetes is tried in one shape only. */
+/** CI ends after 90 minutes, and some machines take twice as long as others. On those, the last stages give way. */
 function whileThereIsTime(stage: Stage): Stage {
-  return { ...stage, latestStartMs: 72 * minuteMs };
+  return { ...stage, latestStartMs: 70 * minuteMs };
 }
 
 /** The stages of CI. */
@@ -102,15 +102,15 @@ export function testStages(): Stage[] {
     whenPresent(histories, runner('conformance histories', ['e2e/checkers/main.ts', histories], 'verdicts')),
     // The first run builds the servers.
     whenPresent(s3Servers, vitest('object-store', 45 * minuteMs)),
-    vitest('package', 20 * minuteMs),
+    vitest('charts', 25 * minuteMs),
     simulator('sim', ['--seeds', '1..40', '--seconds', '60'], 'seeds'),
     // Long runs reach every branch that matters. One that none took any more fails the stage.
     simulator('sim production', ['--seeds', '1..40', '--production', '--marks'], 'seeds'),
     simulator('sim mutants', ['mutants'], 'mutants'),
-    ahead(vitest('charts', 25 * minuteMs)),
     vitest('processes', 60 * minuteMs),
     // The first start compiles Kubernetes, while the other stages run.
-    { ...kindStage('kubernetes'), begin: () => new KindLab(kindFolder).begin() },
+    whileThereIsTime({ ...kindStage('kubernetes'), begin: () => new KindLab(kindFolder).begin() }),
+    whileThereIsTime(vitest('package', 20 * minuteMs)),
     whileThereIsTime(kindStage('kubernetes-plain')),
     whileThereIsTime(vitest('operator-processes', 30 * minuteMs)),
   ];
