@@ -24,8 +24,13 @@ async function read(sources: { own?: Uint8Array; other?: Uint8Array; stored?: Ui
   if (sources.stored) chunks.bucket.put('one', sources.stored, 0);
   const held = { object: objectOf('one', summary), holders: [reader.context.self, holder.context.self] };
   let outcome: ChunkRow[] | Error | undefined;
-  Array.fromAsync(rowsOfChunk(reader.context, held)).then(
-    (blocks) => (outcome = blocks.flat()),
+  const all = async (): Promise<ChunkRow[]> => {
+    const rows: ChunkRow[] = [];
+    for await (const some of rowsOfChunk(reader.context, held)) rows.push(...some);
+    return rows;
+  };
+  all().then(
+    (rows) => (outcome = rows),
     (error: Error) => (outcome = error),
   );
   await chunks.untilAtRest('the rows', () => outcome !== undefined);
