@@ -145,6 +145,35 @@ describe('the scan of a log with one flipped bit', () => {
   });
 });
 
+describe('the scan of a log with damage in several places', () => {
+  it('finds the records behind a damaged beginning of the next block', () => {
+    const log = logOf(Array.from({ length: 30 }, () => 1_500));
+    const across = recordOf(log, log.records.findIndex(crossesBlock));
+    const bytes = flipped({ ...log, bytes: flipped(log, walBlockBytes - 20) }, walBlockBytes + 20);
+    expect(scan(bytes)).toMatchObject({ kind: 'corrupt', offset: across.start });
+  });
+
+  it('is corrupt whenever a record behind the first damaged one is whole', () => {
+    const nearBlock = fc.tuple(fc.nat(3), fc.integer({ min: -200, max: 200 }));
+    const place = fc.oneof(
+      fc.nat(),
+      nearBlock.map(([block, ahead]) => (block + 1) * walBlockBytes + ahead),
+    );
+    fc.assert(
+      fc.property(logs, fc.array(place, { minLength: 2, maxLength: 8 }), (log, positions) => {
+        const places = [...new Set(positions.map((position) => position % log.bytes.length))];
+        fc.pre(!places.some((at) => isPaddingWithin(log, at)));
+        const damaged = log.records.map(({ start, end }) => places.some((at) => at >= start && at < end));
+        const first = damaged.indexOf(true);
+        fc.pre(first !== -1 && damaged.includes(false, first));
+        const bytes = places.reduce((before, at) => flipped({ ...log, bytes: before }, at), log.bytes);
+        expect(scan(bytes)).toMatchObject({ kind: 'corrupt', offset: recordOf(log, first).start });
+      }),
+      { numRuns: 150 },
+    );
+  });
+});
+
 describe('the scan of a log with holes', () => {
   it('is corrupt where a whole block was lost to zeros between good ones', () => {
     const log = logOf(Array.from({ length: 500 }, () => 300));

@@ -174,7 +174,10 @@ export class WalFileScanner {
     let at = 0;
     while (at + legacyHeaderBytes <= block.length) {
       parseRecord(block, at, this.#logNumber, record);
-      if (record.problem !== undefined) return;
+      if (record.problem !== undefined) {
+        this.#searchWithin(block, at + 1, blockOffset);
+        return;
+      }
       const continues = at === 0 && (record.kind === 'middle' || record.kind === 'last') && this.#brokenContinues;
       if (!continues) {
         this.#proved(blockOffset + at);
