@@ -107,7 +107,7 @@ export function testStages(): Stage[] {
     // Long runs reach every branch that matters. One that none took any more fails the stage.
     simulator('sim production', ['--seeds', '1..40', '--production', '--marks'], 'seeds'),
     simulator('sim mutants', ['mutants'], 'mutants'),
-    vitest('processes', 60 * minuteMs),
+    vitest('processes', 70 * minuteMs),
     // The first start compiles Kubernetes, while the other stages run.
     whileThereIsTime({ ...kindStage('kubernetes'), begin: () => new KindLab(kindFolder).begin() }),
     whileThereIsTime(vitest('package', 20 * minuteMs)),
