@@ -75,3 +75,42 @@ describe('the log of a replica', () => {
     expect(scan).toHaveBeenCalled();
   });
 });
+
+describe('a reopened log with large entries', () => {
+  const mib = 1024 * 1024;
+  const large = entries(1, 64, 2).map((entry) => ({ ...entry, data: new Uint8Array(mib / 4) }));
+
+  function written(): { readonly kv: KvEngine; readonly takeScannedBytes: () => number } {
+    const kv = new FakeDisk(new FakePlatter());
+    write(kv, (batch) => open(kv).append(large, batch));
+    const scan = kv.scan.bind(kv);
+    const sizes: number[] = [];
+    vi.spyOn(kv, 'scan').mockImplementation((column, range, options) => {
+      const rows = scan(column, range, options);
+      sizes.push(...rows.map(({ value }) => value.length));
+      return rows;
+    });
+    return { kv, takeScannedBytes: () => sizes.splice(0).reduce((sum, size) => sum + size, 0) };
+  }
+
+  it.each([
+    [0, 1],
+    [mib, 3],
+    [mib + 4 * 16, 4],
+    [Number.POSITIVE_INFINITY, 64],
+  ])('reads at most one entry more than it returns for %d bytes', (maxBytes, count) => {
+    const { kv, takeScannedBytes } = written();
+    const log = open(kv);
+    takeScannedBytes();
+    const found = log.entries(1, 65, maxBytes);
+    const indexes = typeof found === 'string' ? found : found.map(({ index }) => index);
+    expect(indexes).toEqual(large.slice(0, count).map(({ index }) => index));
+    expect(takeScannedBytes()).toBeLessThan(((count + 1.5) * mib) / 4);
+  });
+
+  it('estimates its size from a limited number of bytes', () => {
+    const { kv, takeScannedBytes } = written();
+    expect(open(kv).sizeBytes / mib).toBeCloseTo(16);
+    expect(takeScannedBytes()).toBeLessThan(9 * mib);
+  });
+});

@@ -33,6 +33,8 @@ const cachedEntryBytes = 512;
 const readPageRows = 256;
 /** Number of entries at the end of the log from which a restart estimates the size of all entries. */
 const sampleRows = 64;
+/** Large enough that a few large entries at the end are not taken for the size of all. */
+const sampleMaxBytes = 8 * 1024 * 1024;
 
 /** After a restart, changes are looked for in at most this many entries. */
 const searchedEntries = 10_000;
@@ -98,7 +100,7 @@ export class GroupLog implements Storage {
     const out: Entry[] = [];
     let bytes = 0;
     for (let index = lo; index < hi;) {
-      const page = this.#page(index, hi);
+      const page = this.#page(index, hi, maxBytes - bytes);
       for (const entry of page) {
         bytes += entrySizeBytes(entry);
         if (out.length > 0 && bytes > maxBytes) return out;
@@ -113,7 +115,7 @@ export class GroupLog implements Storage {
     if (index === this.#truncation.index) return this.#truncation.term;
     if (index < this.#truncation.index) return 'compacted';
     if (index > this.#lastIndex) return 'unavailable';
-    return defined(this.#page(index, index + 1)[0], `log entry ${index}`).term;
+    return defined(this.#page(index, index + 1, 0)[0], `log entry ${index}`).term;
   }
 
   firstIndex(): number {
@@ -228,12 +230,14 @@ export class GroupLog implements Storage {
     batch.put('raft', truncationKey(this.#replica), encodeTruncation(truncation));
   }
 
-  #page(index: number, hi: number): readonly Entry[] {
+  /** Returns at least one entry. A read from the disk ends after the row that exceeds `maxBytes`. */
+  #page(index: number, hi: number, maxBytes: number): readonly Entry[] {
     const cachedFrom = this.#cache[0]?.index;
     if (cachedFrom !== undefined && index >= cachedFrom) return this.#cache.slice(index - cachedFrom, hi - cachedFrom);
     const to = Math.min(hi, cachedFrom ?? hi);
     const rows = this.#kv.scan('raft', entryRange(this.#replica, index, to), {
       limit: Math.min(readPageRows, to - index),
+      maxBytes: Math.max(1, maxBytes),
     });
     assert(rows.length > 0, `log entries from ${index} are missing on disk`);
     return rows.map((row, i) => decodeLogEntry(index + i, row.value));
@@ -255,7 +259,7 @@ export class GroupLog implements Storage {
     const first = this.#truncation.index + 1;
     if (first > this.#lastIndex) return;
     const range = entryRange(this.#replica, first, Number.MAX_SAFE_INTEGER);
-    const sample = this.#kv.scan('raft', range, { limit: sampleRows, reverse: true });
+    const sample = this.#kv.scan('raft', range, { limit: sampleRows, maxBytes: sampleMaxBytes, reverse: true });
     const bytes = sample.reduce((sum, { value }) => sum + value.length, 0);
     for (let index = first; index <= this.#lastIndex; index++) this.#bytes.add(index, bytes / sample.length);
   }
