@@ -101,6 +101,7 @@ export class SnapshotTransfers {
     observer.log('info', 'receiving a snapshot', { shard: header.shard, from, index: header.metadata.index });
     return new SnapshotWriter({
       kv,
+      header,
       slot,
       complete: (bytes) => {
         this.#arriving.delete(header.shard);

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
+import { metaShardId } from '@shortlink/common/ids.ts';
 import { describe, expect, it } from 'vitest';
 import { encodeJson } from '../../core/cluster/map-codec.ts';
-import { shardPrefixRanges } from '../../core/statemachine/rows/keys.ts';
+import type { SnapshotMetadata } from '../../core/raft/model/types.ts';
+import { shardPrefixRanges, shardStateKey } from '../../core/statemachine/rows/keys.ts';
 import type { SnapshotSink } from '../../ports/peers.ts';
+import { encodeEndPart, encodeRowsPart } from '../snapshots/snapshot-codec.ts';
 import type { SnapshotHeader } from '../snapshots/snapshot-codec.ts';
 import { SnapshotReader } from '../snapshots/snapshot-reader.ts';
 import { readStaging } from '../storage/directory.ts';
@@ -53,7 +57,10 @@ describe('a snapshot that ends inside a divergent log (openraft eed681d5, tikv#8
 });
 
 /** Sends the only node a snapshot of its own shard: the rows are real, the sender is invented. */
-async function arriving(): Promise<{
+async function arriving(
+  shard = 1,
+  claimed: Partial<SnapshotMetadata> = {},
+): Promise<{
   readonly cluster: CrashCluster;
   readonly header: SnapshotHeader;
   readonly sink: SnapshotSink;
@@ -61,17 +68,17 @@ async function arriving(): Promise<{
 }> {
   const cluster = await new CrashCluster().form();
   for (let i = 0; i < 20; i++) await cluster.created(0, `l${i}`);
-  const { key, machine } = cluster.replica(0);
-  const reader = new SnapshotReader(cluster.engine(0).deps.kv, { shard: 1, slot: machine.slot });
+  const { key, machine } = defined(cluster.engine(0).host.replicasByShard.get(shard), 'the replica');
+  const reader = new SnapshotReader(cluster.engine(0).deps.kv, { shard, slot: machine.slot });
   const parts: Uint8Array[] = [];
   for (let part = reader.next(); part !== undefined; part = reader.next()) parts.push(part);
   const header: SnapshotHeader = {
     clusterId: cluster.engine(0).volume.clusterId ?? '',
-    shard: 1,
+    shard,
     from: 99,
     to: key.replicaId,
     term: 100,
-    metadata: { index: 1_000, term: 100, confState: machine.confState },
+    metadata: { index: machine.appliedIndex, term: machine.appliedTerm, confState: machine.confState, ...claimed },
   };
   return { cluster, header, sink: cluster.engine(0).onSnapshot('sender', encodeJson(header)), parts };
 }
@@ -160,4 +167,54 @@ describe('a snapshot that is damaged (nats#7556, nats#4410)', () => {
     expect(stagedRows(cluster)).toBe(0);
     expect(cluster.fatal).toEqual([]);
   });
+});
+
+/** Expects that the last part is refused, and that the node goes on, and starts again, with the state that it had. */
+async function expectRefused(cluster: CrashCluster, sink: SnapshotSink, parts: readonly Uint8Array[]): Promise<void> {
+  for (const part of parts.slice(0, -1)) sink.part(part);
+  expect(() => sink.part(defined(parts.at(-1), 'the end part'))).toThrow(/state/);
+  sink.end();
+  await cluster.run(3);
+  expect(stagedRows(cluster)).toBe(0);
+  expect(cluster.fatal).toEqual([]);
+  cluster.crash(0, 0);
+  cluster.start(0);
+  await cluster.until('the restart', () => cluster.engine(0).health().writable);
+  expect(await cluster.reads(0, 'l19')).toBe(true);
+}
+
+describe.each([1, metaShardId])('a snapshot of group %d', (shard) => {
+  const confState = { voters: [98], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
+
+  it('is taken when its state is that of its header', async () => {
+    const { sink, parts } = await arriving(shard);
+    expect(() => parts.forEach((part) => sink.part(part))).not.toThrow();
+  });
+
+  it('is refused without rows', async () => {
+    const { cluster, sink } = await arriving(shard, { index: 1_000, term: 100 });
+    await expectRefused(cluster, sink, [encodeEndPart(0)]);
+  });
+
+  it('is refused when its state cannot be read', async () => {
+    const { cluster, sink } = await arriving(shard, { index: 1_000, term: 100 });
+    const row = { key: shardStateKey({ shard, slot: 1 }), value: encodeJson({}) };
+    await expectRefused(cluster, sink, [encodeRowsPart([row]), encodeEndPart(1)]);
+  });
+
+  it.each([{ index: 1_000 }, { term: 100 }, { confState }])(
+    'is refused when only its header has %j',
+    async (claimed) => {
+      const { cluster, sink, parts } = await arriving(shard, claimed);
+      await expectRefused(cluster, sink, parts);
+    },
+  );
+});
+
+it('refuses a snapshot of the meta group with a malformed map', async () => {
+  const { cluster, header, sink } = await arriving(metaShardId, { index: 1_000, term: 100 });
+  const { index: appliedIndex, term: appliedTerm, confState } = header.metadata;
+  const value = encodeJson({ version: 2, appliedIndex, appliedTerm, confState, state: { map: {} } });
+  const row = { key: shardStateKey({ shard: metaShardId, slot: 1 }), value };
+  await expectRefused(cluster, sink, [encodeRowsPart([row]), encodeEndPart(1)]);
 });

@@ -1,12 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert } from '@shortlink/common/assert.ts';
-import { rebaseKey } from '../../core/statemachine/rows/keys.ts';
+import { metaShardId } from '@shortlink/common/ids.ts';
+import { isClusterMap } from '../../core/cluster/map-shapes.ts';
+import { equivalentConfStates } from '../../core/raft/confchange/restore.ts';
+import { rebaseKey, shardStateKey } from '../../core/statemachine/rows/keys.ts';
+import { decodeShardState } from '../../core/statemachine/state/shard-state.ts';
 import type { KvEngine } from '../../ports/kv-engine.ts';
 import type { SnapshotSink } from '../../ports/peers.ts';
-import { decodePart } from './snapshot-codec.ts';
+import { MetaMachine } from '../machines/meta-machine.ts';
+import { decodePart, isConfState } from './snapshot-codec.ts';
+import type { SnapshotHeader } from './snapshot-codec.ts';
 
 export interface SnapshotWriterOptions {
   readonly kv: KvEngine;
+  readonly header: SnapshotHeader;
   /** A staging slot: its rows are garbage until the replica's record points to it. */
   readonly slot: number;
   /** All parts have arrived; `bytes` is their size. */
@@ -37,6 +44,7 @@ export class SnapshotWriter implements SnapshotSink {
     const part = decodePart(bytes);
     if (part.kind === 'end') {
       assert(part.rowCount === this.#rowCount, `snapshot of ${part.rowCount} rows arrived with ${this.#rowCount}`);
+      checkStagedState(this.#options);
       this.#complete = true;
       return;
     }
@@ -59,4 +67,27 @@ export class SnapshotWriter implements SnapshotSink {
     this.#over = true;
     this.#options.abandoned();
   }
+}
+
+/**
+ * Throws unless the staged state can be read and is the one that the header names. Once the pointer has moved, the old
+ * state is gone, and such a fault would end the process at every start.
+ */
+function checkStagedState({ kv, header: { shard, metadata }, slot }: SnapshotWriterOptions): void {
+  const row = kv.get('state', shardStateKey({ shard, slot }));
+  assert(row !== undefined, `snapshot of shard ${shard} without a state row`);
+  const { appliedIndex, appliedTerm, confState } = shard === metaShardId ? stagedMeta(kv, slot) : decodeShardState(row);
+  assert(
+    appliedIndex === metadata.index && appliedTerm === metadata.term,
+    `snapshot at ${metadata.index} of term ${metadata.term} holds the state at ${appliedIndex} of term ${appliedTerm}`,
+  );
+  assert(
+    isConfState(confState) && equivalentConfStates(confState, metadata.confState),
+    'the state in a snapshot has another configuration than its header',
+  );
+}
+
+/** Reads the state of the meta group without publishing its map, since Raft may yet ignore the snapshot. */
+function stagedMeta(kv: KvEngine, slot: number): MetaMachine {
+  return new MetaMachine(kv, slot, (map) => assert(isClusterMap(map), 'the state in a snapshot has a malformed map'));
 }
