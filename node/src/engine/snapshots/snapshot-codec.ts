@@ -46,6 +46,11 @@ export function decodeSnapshotHeader(bytes: Uint8Array): SnapshotHeader {
 
 const kindRows = 1;
 const kindEnd = 2;
+/**
+ * An empty row takes two bytes in a part, and hundreds in memory. Senders put at most 20,164 rows into a part: 256 KiB
+ * of the shortest keys.
+ */
+const partMaxRows = 32_768;
 
 export function encodeRowsPart(rows: readonly Row[]): Uint8Array {
   const body = new ByteWriter().uint8(kindRows).varint(rows.length);
@@ -75,6 +80,7 @@ export function decodePart(bytes: Uint8Array): SnapshotPart {
     return { kind: 'end', rowCount: count };
   }
   if (kind !== kindRows) throw new DecodeError(`part of a snapshot of unknown kind ${kind}`);
+  if (count > partMaxRows) throw new DecodeError(`part of a snapshot with ${count} rows`);
   const rows: Row[] = [];
   for (let i = 0; i < count; i++) rows.push({ key: reader.bytes(), value: reader.bytes() });
   reader.end();

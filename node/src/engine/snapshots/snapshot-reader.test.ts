@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { expect, it } from 'vitest';
 import { FakeDisk, FakePlatter } from '../../../sim/disk/disk.ts';
-import { firstGeneration, generationKey, namespaces } from '../../core/statemachine/rows/keys.ts';
-import { decodePart } from './snapshot-codec.ts';
+import { firstGeneration, generationKey, keyPrefixBytes, namespaces } from '../../core/statemachine/rows/keys.ts';
+import { decodePart, encodeRowsPart } from './snapshot-codec.ts';
 import { SnapshotReader } from './snapshot-reader.ts';
 
 const scope = { shard: 1, slot: 3 };
@@ -42,4 +43,11 @@ it('cuts a snapshot into parts that the transport takes, however large its rows 
 
 it('puts small rows together', () => {
   expect(partsOf(Array.from({ length: 100 }, () => 10)).length).toBeLessThan(5);
+});
+
+it('takes a part that is full of the smallest rows, and refuses one with more rows than any sender puts in', () => {
+  const row = { key: new Uint8Array(keyPrefixBytes), value: new Uint8Array(0) };
+  const partWith = (length: number): Uint8Array => encodeRowsPart(Array.from({ length }, () => row));
+  expect(decodePart(partWith(Math.floor((256 * 1024) / keyPrefixBytes))).kind).toBe('rows');
+  expect(() => decodePart(partWith(32_769))).toThrow(DecodeError);
 });
