@@ -254,6 +254,11 @@ it.each<[string, JsonObject, string]>([
   ],
   ['a proposal of nothing', { messages: [{ type: 3, from: 1, to: 2 }] }, 'MsgProp'],
   ['a snapshot message without one', { messages: [{ type: 8, from: 1, to: 2 }] }, 'MsgSnap'],
+  [
+    'a snapshot message, whose rows cannot have arrived',
+    { messages: [{ type: 8, from: 1, to: 2, term: 3, snapshot: { index: 9, term: 3 } }] },
+    'MsgSnap',
+  ],
   ['a number above 2^53', { clockMs: '1152921504606846976' }, '2^53'],
   ['a request of no kind', { requests: [{ id: 1 }] }, 'kind'],
   ['a reply of no status', { replies: [{ id: 1 }] }, 'status'],
@@ -273,7 +278,7 @@ it('refuses more replica ids than a part may hold, however they are spread and e
     const ids = Array<number>(count).fill(1);
     const confState = { voters: ids, learners: ids, votersOutgoing: ids, learnersNext: ids, autoLeave: false };
     const snapshot = { metadata: { confState, index: 1, term: 1 }, data: new Uint8Array(0) };
-    return { shard: 1, message: Object.assign(newMessage('MsgSnap', 2), { from: 1, snapshot }) };
+    return { shard: 1, message: Object.assign(newMessage('MsgApp', 2), { from: 1, snapshot }) };
   };
   const outcomes = (raft: readonly GroupMessage[]): string[] => {
     const single = new Uint8Array(new FrameEncoder(roomy).encode(frameOf({ raft })).parts[0] ?? []);
@@ -296,6 +301,20 @@ it('does not count entries as items, since senders limit them by bytes only', ()
   const message = Object.assign(newMessage('MsgApp', 2), { from: 1, term: 1, entries });
   const { parts } = new FrameEncoder(roomy).encode(frameOf({ raft: [{ shard: 1, message }] }));
   expect(decoded(parts).raft[0]?.message.entries.length).toBe(entries.length);
+});
+
+it('refuses more entries than a part may hold, however they are spread', () => {
+  const outcome = (counts: readonly number[]): string => {
+    const entry = { term: 0, index: 0, type: 'normal' as const, data: new Uint8Array(0) };
+    const raft = counts.map((length) => {
+      const entries = Array.from({ length }, () => entry);
+      return { shard: 1, message: Object.assign(newMessage('MsgProp', 2), { from: 1, entries }) };
+    });
+    const frame = decodeFrame(new FrameEncoder(roomy).encode(frameOf({ raft })).parts[0] ?? new Uint8Array(0));
+    return 'fault' in frame ? frame.fault : 'accepted';
+  };
+  expect(outcome([2 ** 19])).toBe('accepted');
+  expect(outcome([2 ** 19, 1])).toBe('more than 524288 entries');
 });
 
 it('passes over fields of a later version', () => {

@@ -14,9 +14,8 @@ export function faultOf(message: Message): string | undefined {
     case 'MsgProp':
       return message.entries.length === 0 ? 'MsgProp without entries' : undefined;
     case 'MsgSnap':
-      return message.snapshot === undefined || message.snapshot.metadata.index === 0
-        ? 'MsgSnap without a snapshot'
-        : undefined;
+      // The engine makes this message itself, when the rows have arrived by SendSnapshot.
+      return 'MsgSnap in a frame';
     default:
       return undefined;
   }

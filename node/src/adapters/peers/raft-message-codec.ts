@@ -76,8 +76,10 @@ export function readRaftMessage(reader: WireReader): GroupMessage {
     else if (field === 2) {
       message.type = readMessageType(reader);
       known = true;
-    } else if (field === 8) entries.push(reader.nested(readEntry));
-    else readMessageField(reader, field, message);
+    } else if (field === 8) {
+      reader.countEntry();
+      entries.push(reader.nested(readEntry));
+    } else readMessageField(reader, field, message);
   }
   if (!known) throw new WireError('a raft message without a type');
   if (entries.length > 0) message.entries = entries;

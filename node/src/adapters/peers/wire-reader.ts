@@ -11,6 +11,12 @@ const fixed32Wire = 5;
  */
 const listedMaxNumbers = 16_384;
 
+/**
+ * Limit of the log entries in all messages of a frame together. No sender reaches it: an entry with commands takes more
+ * than 16 bytes of the 8 MiB, and only elections and changes of configuration make shorter ones.
+ */
+const maxEntries = 2 ** 19;
+
 /** The bytes are not a valid message of peer.proto. */
 export class WireError extends Error {
   override readonly name = 'WireError';
@@ -23,6 +29,7 @@ export class WireReader {
   #end: number;
   #wire = 0;
   #listed = 0;
+  #entries = 0;
 
   constructor(bytes: Uint8Array) {
     this.#bytes = bytes;
@@ -80,6 +87,11 @@ export class WireReader {
       packed.#wire = varintWire;
       while (packed.#at < packed.#end) into.push(packed.#listedUint32());
     });
+  }
+
+  /** Counts a log entry, before it is read. */
+  countEntry(): void {
+    if (++this.#entries > maxEntries) throw new WireError(`more than ${maxEntries} entries`);
   }
 
   /** Skips a field that this version does not know. */

@@ -66,10 +66,10 @@ const snapshot: fc.Arbitrary<Snapshot> = fc.record({
   data: bytes,
 });
 
-/** Any message that a receiver accepts: entries of an append follow its index, a snapshot is there where it must be. */
+/** Any message that a receiver accepts: entries of an append follow its index, and none is a MsgSnap. */
 export const arbitraryMessage: fc.Arbitrary<Message> = fc
   .record({
-    type: fc.constantFrom(...everyMessageType),
+    type: fc.constantFrom(...everyMessageType.filter((type) => type !== 'MsgSnap')),
     to: positive32,
     from: positive32,
     term: counter,
@@ -82,14 +82,13 @@ export const arbitraryMessage: fc.Arbitrary<Message> = fc
     reject: fc.boolean(),
     rejectHint: counter,
     context: fc.option(bytes, { nil: undefined }),
-    wanted: snapshot,
+    proposed: bytes,
     plain: fc.boolean(),
   })
-  .map(({ wanted, plain, ...fields }) => {
+  .map(({ proposed, plain, ...fields }) => {
     const message = Object.assign(newMessage(fields.type, fields.to), fields);
-    if (message.type === 'MsgSnap') message.snapshot ??= wanted;
     if (message.type === 'MsgProp' && message.entries.length === 0) {
-      message.entries = [{ term: 0, index: 0, type: 'normal', data: wanted.data }];
+      message.entries = [{ term: 0, index: 0, type: 'normal', data: proposed }];
     }
     if (message.type === 'MsgApp') {
       const start = Math.min(message.index, Number.MAX_SAFE_INTEGER - 10);
