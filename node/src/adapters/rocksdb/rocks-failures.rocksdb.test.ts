@@ -2,7 +2,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, readdirSync, renameSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -12,7 +12,8 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { KvEngine } from '../../ports/kv-engine.ts';
 import { StoreCorruptError, StoreFailedError } from '../../ports/kv-engine.ts';
 import { RocksKvEngine } from './rocks-kv-engine.ts';
-import { flipByte } from './testing/store-copy.ts';
+import { defaultRocksBudget } from './rocks-options.ts';
+import { copyStoreFiles, flipByte } from './testing/store-copy.ts';
 
 let root: string;
 let path: string;
@@ -48,6 +49,40 @@ function putText(engine: KvEngine, key: string, value: string): void {
   const batch = engine.batch();
   batch.put('state', utf8(key), utf8(value));
   engine.write(batch, { sync: true });
+}
+
+/** Opens the store once for each key, and writes it. All but the last are then in tables. */
+async function writeInRuns(...keys: readonly string[]): Promise<void> {
+  for (const key of keys) {
+    const engine = await RocksKvEngine.open({ path });
+    putText(engine, key, '1');
+    await engine.close();
+  }
+}
+
+function fileOf(pattern: RegExp, directory = path): string {
+  const name = readdirSync(directory).find((candidate) => pattern.test(candidate));
+  return join(directory, name ?? expect.fail(`no file matches ${pattern.source}`));
+}
+
+function cutManifest(bytes: number, directory = path): void {
+  const manifest = fileOf(/^MANIFEST-/, directory);
+  truncateSync(manifest, statSync(manifest).size - bytes);
+}
+
+async function expectRefusal(reason: RegExp, directory = path): Promise<void> {
+  const before = readdirSync(directory);
+  const opening = RocksKvEngine.open({ path: directory }).then(async (engine) => engine.close());
+  await expect(opening).rejects.toThrow(StoreCorruptError);
+  await expect(opening).rejects.toThrow(reason);
+  expect(readdirSync(directory)).toEqual(expect.arrayContaining(before));
+}
+
+async function expectKeys(...keys: readonly string[]): Promise<void> {
+  const engine = await RocksKvEngine.open({ path });
+  const found = keys.filter((key) => engine.get('state', utf8(key)) !== undefined);
+  await engine.close();
+  expect(found).toEqual(keys);
 }
 
 describe('a store whose disk is full', () => {
@@ -104,6 +139,65 @@ describe('a store that lost files', () => {
     await engine.close();
     const again = await RocksKvEngine.open({ path, mustExist: true });
     await again.close();
+  });
+
+  it.each([[['a']], [['a', 'b']]])('is refused without its write-ahead log, after writes of %j', async (keys) => {
+    await writeInRuns(...keys);
+    rmSync(fileOf(/\.log$/));
+    await expectRefusal(/but no write-ahead log/);
+  });
+
+  it('opens without a write-ahead log when a crash interrupted its creation', async () => {
+    await writeInRuns('a');
+    renameSync(fileOf(/^MANIFEST-/), join(path, 'MANIFEST-000001'));
+    writeFileSync(join(path, 'CURRENT'), 'MANIFEST-000001\n');
+    rmSync(fileOf(/\.log$/));
+    await writeInRuns('b');
+    await expectKeys('b');
+  });
+
+  it.each([1, 60, 150])('is refused, and keeps its tables, when its manifest lacks %i bytes', async (bytes) => {
+    await writeInRuns('a', 'b');
+    cutManifest(bytes);
+    await expectRefusal(/MANIFEST-\d+ was cut short/);
+  });
+
+  it('is refused when, after a crash, its manifest lacks what the start wrote', async () => {
+    await writeInRuns('a');
+    const engine = await RocksKvEngine.open({ path });
+    const crashed = join(root, 'crashed');
+    copyStoreFiles(path, crashed);
+    await engine.close();
+    cutManifest(60, crashed);
+    await expectRefusal(/was cut short/, crashed);
+  });
+
+  it('is refused when, after a stop, its manifest lacks a flush', async () => {
+    const engine = await RocksKvEngine.open({ path, budget: { ...defaultRocksBudget, stateMemtableBytes: 2 ** 20 } });
+    const manifest = fileOf(/^MANIFEST-/);
+    const sizeAtStart = statSync(manifest).size;
+    for (let i = 0; i < 4; i++) putText(engine, `k${i}`, 'x'.repeat(2 ** 19));
+    await expect.poll(() => statSync(manifest).size, { timeout: 20_000 }).toBeGreaterThan(sizeAtStart);
+    await engine.close();
+    truncateSync(manifest, sizeAtStart);
+    await expectRefusal(/was cut short/);
+  });
+
+  it('opens when a crash interrupted a write to its manifest', async () => {
+    await writeInRuns('a', 'b');
+    writeFileSync(fileOf(/^MANIFEST-/), Uint8Array.of(1, 2, 3), { flag: 'a' });
+    await expectKeys('a', 'b');
+  });
+
+  it.each([
+    ['is missing, as in release 0.1', undefined],
+    ['is empty', ''],
+    ['is that of an earlier manifest', 'MANIFEST-000005 99999\n'],
+  ])('opens when the note of the size of its manifest %s', async (_, note) => {
+    await writeInRuns('a', 'b');
+    rmSync(join(path, 'manifest-size'), { force: true });
+    if (note !== undefined) writeFileSync(join(path, 'manifest-size'), note);
+    await expectKeys('a', 'b');
   });
 });
 

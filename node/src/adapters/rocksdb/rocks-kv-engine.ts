@@ -25,7 +25,7 @@ import type { ColumnOptions } from './rocks-kv-reader.ts';
 import { RocksKvReader, columnOptions } from './rocks-kv-reader.ts';
 import type { RocksBudget } from './rocks-options.ts';
 import { defaultRocksBudget, openOptions } from './rocks-options.ts';
-import { checkStoreFiles, findStore } from './store-files.ts';
+import { checkStoreFiles, findStore, noteManifestSize } from './store-files.ts';
 import type { WalCheck } from './wal-scan.ts';
 
 export interface RocksOpenOptions {
@@ -50,6 +50,7 @@ const syncWrite: { readonly sync: boolean } = { sync: true };
 
 /** The store of a node in RocksDB. One instance in the process owns the database; other threads read through its handle. */
 export class RocksKvEngine implements KvEngine {
+  readonly #path: string;
   readonly #db: DatabaseContext;
   readonly #columns: ColumnOptions;
   readonly #gate: RocksGate;
@@ -59,7 +60,8 @@ export class RocksKvEngine implements KvEngine {
   /** Result of the check of the write-ahead logs, made before the database was opened. */
   readonly walCheck: WalCheck;
 
-  private constructor(db: DatabaseContext, columns: ColumnOptions, walCheck: WalCheck) {
+  private constructor(path: string, db: DatabaseContext, columns: ColumnOptions, walCheck: WalCheck) {
+    this.#path = path;
     this.#db = db;
     this.#columns = columns;
     this.#gate = new RocksGate();
@@ -96,7 +98,9 @@ export class RocksKvEngine implements KvEngine {
     const walCheck = checkStoreFiles(path, found);
     const created = binding.db_init(options.keeper ?? path);
     const opened = await openNative(created, { ...native, createIfMissing: found === 'missing' });
-    return new RocksKvEngine(opened.db, columnOptions(opened.families), walCheck);
+    const engine = new RocksKvEngine(path, opened.db, columnOptions(opened.families), walCheck);
+    engine.#noteManifestSize();
+    return engine;
   }
 
   get handle(): RocksHandle {
@@ -163,12 +167,18 @@ export class RocksKvEngine implements KvEngine {
   async close(): Promise<void> {
     if (!this.#gate.close()) return;
     await this.#gate.drained(closeTimeoutMs);
+    this.#noteManifestSize();
     await new Promise<void>((resolve, reject) => {
       binding.db_close(this.#db, (error) => {
         if (error === null) resolve();
         else reject(storeError(error, 'closing'));
       });
     });
+  }
+
+  /** After a failed flush or compaction, the end of the manifest may never reach the disk, whatever a later fsync says. */
+  #noteManifestSize(): void {
+    if (binding.db_get_property(this.#db, 'rocksdb.background-errors') === '0') noteManifestSize(this.#path);
   }
 
   /** Refuses all further calls: after a failed fsync, the kernel may have lost pages and report success the next time. */
