@@ -46,3 +46,13 @@ it.each([
 ])('refuses %j in words', async (body, detail) => {
   expect(await api.ask('PUT', path, { body })).toMatchObject({ status: 422, body: { detail } });
 });
+
+it.each([
+  [{ 'if-match': '*' }, 'If-Match'],
+  [{ 'if-none-match': '"5"' }, 'If-None-Match'],
+  [{ 'if-match': '"5"', 'if-none-match': '*' }, 'If-None-Match'],
+])('refuses a condition that it cannot check, and writes nothing: %o', async (headers, field) => {
+  const answer = await api.ask('PUT', '/api/v1/keys/missing', { body: { value: 'x' }, headers });
+  expect(answer).toMatchObject({ status: 422, body: { field } });
+  expect(await api.ask('GET', '/api/v1/keys/missing')).toMatchObject({ status: 404 });
+});

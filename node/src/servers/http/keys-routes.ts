@@ -10,7 +10,7 @@ import { bytesFields, bytesOf } from './bytes-fields.ts';
 import { Fields } from './fields.ts';
 import { checkQueryNames, limitOf } from './query-parameters.ts';
 import { answerRead } from './route.ts';
-import type { ApiResponse, OpenApiParameter, Route, UnnamedRequest } from './route.ts';
+import type { ApiRequest, ApiResponse, OpenApiParameter, Route, UnnamedRequest } from './route.ts';
 import {
   consistencyParameter,
   cursorParameter,
@@ -90,7 +90,7 @@ function putRoute(kv: KvService): Route {
     },
     handle: async (request) => {
       const value = bytesOf(new Fields(await request.json(), ['value', 'valueBase64']), 'value');
-      const ifRevision = request.header('if-none-match')?.trim() === '*' ? 0 : ifMatch(request);
+      const ifRevision = revisionBeforePut(request);
       return written(await kv.put({ key: keyOf(request), value, ifRevision }, mutation(request)));
     },
   };
@@ -141,6 +141,17 @@ function listRoute(kv: KvService): Route {
       });
     },
   };
+}
+
+/** A write checks one revision, or that the key is missing. Other conditions are refused, since they must not be ignored. */
+function revisionBeforePut(request: ApiRequest): number | undefined {
+  const [match, noneMatch] = [request.header('if-match')?.trim(), request.header('if-none-match')?.trim()];
+  if (noneMatch === '*' && match === undefined) return 0;
+  if (noneMatch !== undefined) {
+    throw new ServiceError('invalid', 'If-None-Match must be *, and come without If-Match', { field: 'If-None-Match' });
+  }
+  if (match === '*') throw new ServiceError('invalid', 'If-Match must be the ETag of the key', { field: 'If-Match' });
+  return ifMatch(request);
 }
 
 function keyOf(request: UnnamedRequest): Uint8Array {
