@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { concatBytes, emptyBytes } from '@shortlink/common/bytes.ts';
+import { emptyBytes, keyAfter } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { CollectExpired } from './commands/links/collect-expired.ts';
@@ -36,7 +36,7 @@ export function findExpired(context: CollectContext): CollectExpired[] {
     found.push(...stillExpired(tier, page.rows));
     const last = page.rows.at(-1);
     if (!page.more || last === undefined) break;
-    gte = concatBytes(last.key, Uint8Array.of(0));
+    gte = keyAfter(last.key);
   }
   return found.slice(0, limit);
 }

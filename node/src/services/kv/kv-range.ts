@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lists the keys in a range, across shards and page by page.
 import { assert } from '@shortlink/common/assert.ts';
-import { compareBytes, concatBytes, emptyBytes } from '@shortlink/common/bytes.ts';
+import { compareBytes, concatBytes, emptyBytes, keyAfter } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { ShardInfo } from '../../core/cluster/cluster-map.ts';
@@ -41,7 +41,7 @@ const defaultPageRows = 1000;
 const forwardMark = 1;
 const reverseMark = 2;
 
-/** Reads one page, across shards. It ends at `limit` rows or at limits.rangePageMaxBytes. */
+/** Reads one page, across shards. It ends at `limit` rows, at limits.rangePageMaxBytes, or in a long run of deleted keys. */
 export async function rangePage(
   { shards, clock }: ServiceDependencies,
   query: KvPageQuery,
@@ -60,14 +60,13 @@ export async function rangePage(
     const operation = { type: 'kvRange', ...withinShard(range, shard), reverse, keysOnly, limit, maxBytes } as const;
     const [part] = await shards.read(shard.id, [operation], left());
     assert(part?.kind === 'kvRange', 'a read of a range is answered with rows');
-    assert(!part.more || part.rows.length > 0, 'a page that is not the last one has rows');
     for (const row of part.rows) {
       rows.push(row);
       bytes += row.key.length + row.value.length;
     }
-    const last = rows.at(-1);
+    const last = part.skippedTo ?? rows.at(-1)?.key;
     const full = rows.length >= query.limit || bytes >= limits.rangePageMaxBytes || part.more;
-    if (full && last !== undefined) return { rows, cursor: cursorAfter(last.key, query.reverse) };
+    if (full && last !== undefined) return { rows, cursor: cursorAfter(last, query.reverse) };
   }
   return { rows, cursor: undefined };
 }
@@ -113,7 +112,7 @@ function afterCursor(query: KvPageQuery): KvRange {
   const last = bytes.subarray(1);
   return query.reverse
     ? { ...query, lt: minKey(query.lt, last) }
-    : { ...query, gte: maxKey(query.gte ?? emptyBytes, concatBytes(last, new Uint8Array(1))) };
+    : { ...query, gte: maxKey(query.gte ?? emptyBytes, keyAfter(last)) };
 }
 
 function cursorAfter(key: Uint8Array, reverse: boolean): string {

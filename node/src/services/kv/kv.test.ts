@@ -2,8 +2,9 @@
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { beforeEach, describe, expect, test } from 'vitest';
+import { leaveDeletedKeys } from '../testing/deleted-keys.ts';
 import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
-import type { KvRange } from './kv-range.ts';
+import type { KvPage, KvRange } from './kv-range.ts';
 import { newKvService } from './kv.ts';
 import type { KvService } from './kv.ts';
 import type { KvWriteRequest } from './write-many.ts';
@@ -216,4 +217,20 @@ describe('range', () => {
     expect(await kindOf(collect({}, 100))).toBe('unavailable');
     expect(await collect({ lt: utf8('d') }, 100)).toEqual(['a', 'b', 'c']);
   });
+});
+
+test('pages of a range lead through a long run of deleted keys, in both directions', async () => {
+  const one = new FakeShards();
+  await leaveDeletedKeys(one);
+  const service = newKvService(fakeDependencies(one));
+  for (const reverse of [false, true]) {
+    const pages: string[][] = [];
+    let cursor: string | undefined;
+    do {
+      const page: KvPage = await service.range({ reverse, keysOnly: false, limit: 100, cursor }, query);
+      pages.push(page.rows.map(({ key }) => fromUtf8(key)));
+      cursor = page.cursor;
+    } while (cursor !== undefined);
+    expect(pages).toEqual(reverse ? [['z'], [], ['a']] : [['a'], [], ['z']]);
+  }
 });

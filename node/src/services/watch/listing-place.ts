@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads how far the first listing of a watch has come. Tokens are not signed, so a place may be any bytes (W-I3).
-import { compareBytes, concatBytes, textOrUndefined } from '@shortlink/common/bytes.ts';
+import { compareBytes, keyAfter, textOrUndefined } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import { getUint64, setUint64 } from '../../core/statemachine/rows/keys.ts';
 import { isWithin } from './interest.ts';
@@ -11,7 +11,7 @@ const revisionBytes = 8;
 /** Returns the part of a range behind a key; undefined when nothing is left. */
 export function rangeAfter(range: KeyBounds, after: Uint8Array | undefined): KeyBounds | undefined {
   if (after === undefined || compareBytes(after, range.gte) < 0) return range;
-  const gte = concatBytes(after, Uint8Array.of(0));
+  const gte = keyAfter(after);
   return isWithin(range, gte) ? { ...range, gte } : undefined;
 }
 

@@ -5,7 +5,7 @@ import type { Revision, ShardId } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { Changes } from '../../core/statemachine/reads/change-log.ts';
 import { readOf } from '../../core/statemachine/reads/changed-rows.ts';
-import type { KvRow, ReadOp, ReadResult } from '../../core/statemachine/reads/reads.ts';
+import type { RangePage, ReadOp, ReadResult } from '../../core/statemachine/reads/reads.ts';
 import type { PointRow } from '../../core/statemachine/rows/keys.ts';
 import { pointId } from '../../core/statemachine/rows/point-id.ts';
 import type { Clock, Timers } from '../../ports/clock.ts';
@@ -116,7 +116,7 @@ export class ShardFeed {
   }
 
   /** Reads the next keys of a range. */
-  async page({ gte, lt }: KeyBounds): Promise<{ readonly rows: readonly KvRow[]; readonly more: boolean }> {
+  async page({ gte, lt }: KeyBounds): Promise<RangePage> {
     const size = { limit: pageMaxRows, maxBytes: pageMaxBytes };
     const [page] = await this.#ask([{ type: 'kvRange', gte, lt, reverse: false, keysOnly: false, ...size }]);
     assert(page?.kind === 'kvRange', 'a read of a range is answered with rows');

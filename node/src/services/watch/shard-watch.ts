@@ -230,8 +230,8 @@ export class ShardWatch implements Follower {
     const range = ranges[done - points.length];
     if (range === undefined) return this.#listOthers({ done, after });
     const rest = rangeAfter(range, after);
-    const { rows, more } = rest === undefined ? { rows: [], more: false } : await this.feed.page(rest);
-    this.#listed(more ? { done, after: rows.at(-1)?.key } : { done: done + 1, after: undefined });
+    const { rows, more, skippedTo } = rest === undefined ? { rows: [], more: false } : await this.feed.page(rest);
+    this.#listed(more ? { done, after: skippedTo ?? rows.at(-1)?.key } : { done: done + 1, after: undefined });
     return rows.map(changeOfRow);
   }
 

@@ -5,6 +5,7 @@ import { utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, it } from 'vitest';
 import { newKvService } from '../kv/kv.ts';
+import { leaveDeletedKeys } from '../testing/deleted-keys.ts';
 import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
 import { FakeTime } from './testing/fake-time.ts';
 import { WatchingClient } from './testing/watching-client.ts';
@@ -237,4 +238,13 @@ it.each(['gte', 'lt'])('a range whose %s is longer than any key is refused', (bo
       .newNode()
       .open({ codes: [], keys: [], ranges: [range] }, undefined);
   expect(open).toThrow(/at most \d+ bytes/);
+});
+
+it('the first listing of a range goes on behind a long run of deleted keys', async () => {
+  const { shards, time, client, newNode } = newWorld();
+  await leaveDeletedKeys(shards);
+  client.connect(newNode(), { codes: [], keys: [], ranges: [{ gte: new Uint8Array(0), lt: undefined }] });
+  await time.pass(1000);
+  client.close();
+  expect([...client.known.keys()]).toEqual(['a', 'z']);
 });

@@ -6,6 +6,7 @@ import { encodeIndexRow } from '../rows/index-row.ts';
 import { creatorIndexSuffix, expiryIndexSuffix, generationKey, namespaces } from '../rows/keys.ts';
 import type { Namespace } from '../rows/keys.ts';
 import { createLink, deleteLink, kvDelete, kvPut, linkOf, updateLink } from '../testing/commands.ts';
+import { retireOldest } from '../testing/lifecycle.ts';
 import { TestShard } from '../testing/test-shard.ts';
 import type { ReadOp } from './reads.ts';
 
@@ -154,6 +155,21 @@ describe('a range of keys', () => {
       keysOnly: true,
     });
     expect(result).toMatchObject({ rows: [{ key: utf8('a'), value: utf8(''), version: 1 }], shardRevision: 1 });
+  });
+
+  it.each([
+    { before: 0, deleted: 100, limit: 1 },
+    { before: 99, deleted: 100, limit: 100 },
+    { before: 0, deleted: 7000, limit: 100 },
+  ])('skips keys of chunks that were deleted since: %o', ({ before, deleted, limit }) => {
+    const shard = new TestShard();
+    const keys = Array.from({ length: before + deleted + 200 }, (_, i) => `k${String(i).padStart(5, '0')}`);
+    shard.applyAll(...keys.map((key) => kvPut(key, 'value')));
+    shard.seal();
+    shard.state.confState = { ...shard.state.confState, voters: [1, 2, 3] };
+    expect(retireOldest(shard)).toMatchObject({ verdict: 'done' });
+    shard.applyAll(...keys.splice(before, deleted).map((key) => shard.coldChecked(kvDelete(key))));
+    expect(range(shard, { limit })).toEqual({ keys: keys.slice(0, limit), more: true });
   });
 
   it('goes through every key once, for all limits, generations and tombstones', () => {

@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined, unreachable } from '@shortlink/common/assert.ts';
-import { compareBytes, concatBytes, emptyBytes } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { limits } from '@shortlink/common/limits.ts';
 import { linkSuffix, namespaces, shardStateKey } from '../rows/keys.ts';
-import { decodeKvValue } from '../rows/kv-row.ts';
 import { decodeLinkRow, isExpired } from '../rows/link-row.ts';
 import type { HotTier } from '../state/generations.ts';
 import { decodeShardState } from '../state/shard-state.ts';
@@ -16,9 +13,10 @@ import { ColdOverlay } from './cold-overlay.ts';
 import { listLinks } from './list-links.ts';
 import { listStreams } from './list-stream-names.ts';
 import { readLifecycle } from './read-lifecycle.ts';
+import { readKey, readRange } from './read-range.ts';
 import { readStream } from './read-stream.ts';
-import type { KvRow, ReadOp, ReadResult } from './reads.ts';
-import { getRow, scanRows } from './tiers.ts';
+import type { ReadOp, ReadResult } from './reads.ts';
+import { getRow } from './tiers.ts';
 import type { Tiers } from './tiers.ts';
 
 export interface ReadContext {
@@ -46,7 +44,7 @@ export function executeRead(operation: ReadOp, context: ReadContext): ReadResult
     case 'links':
       return listLinks(tiers, operation, state.timeMs);
     case 'kvGet':
-      return { kind: 'kv', row: readKv(tiers, operation.key), shardRevision: state.revision };
+      return { kind: 'kv', row: readKey(tiers, operation.key), shardRevision: state.revision };
     case 'stream':
       return readStream(tiers, operation, state.timeMs);
     case 'streams':
@@ -91,47 +89,4 @@ function readLink(tiers: Tiers, code: string, timeMs: number): ReadResult {
   const row = decodeLinkRow(code, value);
   if (row.kind === 'dead') return { kind: 'gone', reason: row.dead.reason };
   return isExpired(row.link, timeMs) ? { kind: 'gone', reason: 'expired' } : { kind: 'link', link: row.link };
-}
-
-function readKv(tiers: Tiers, key: Uint8Array): KvRow | undefined {
-  const value = getRow(tiers, namespaces.kv, key);
-  return value === undefined ? undefined : kvRow(key, value);
-}
-
-function kvRow(key: Uint8Array, bytes: Uint8Array): KvRow | undefined {
-  const { value, createRevision, revision, version } = decodeKvValue(bytes);
-  return value === undefined ? undefined : { key, value, createRevision, revision, version };
-}
-
-type RangeOp = Extract<ReadOp, { readonly type: 'kvRange' }>;
-
-/** Skips tombstones, so that a page is empty only at the end: the caller continues after its last key. */
-function readRange(tiers: Tiers, operation: RangeOp): { rows: KvRow[]; more: boolean } {
-  const limit = Math.min(operation.limit, limits.rangePageMaxRows);
-  const maxBytes = Math.min(operation.maxBytes, limits.rangePageMaxBytes);
-  const rows: KvRow[] = [];
-  let bytes = 0;
-  let { gte, lt } = operation;
-  while (lt === undefined || compareBytes(gte, lt) < 0) {
-    const { reverse, keysOnly } = operation;
-    const page = scanRows(tiers, namespaces.kv, {
-      gte,
-      lt,
-      reverse,
-      limit: limit - rows.length,
-      maxBytes: maxBytes - bytes,
-    });
-    for (const { key, value } of page.rows) {
-      const row = kvRow(key, value);
-      if (row === undefined) continue;
-      rows.push(keysOnly ? { ...row, value: emptyBytes } : row);
-      bytes += key.length + value.length;
-    }
-    const last = page.rows.at(-1);
-    if (!page.more || last === undefined) return { rows, more: false };
-    if (rows.length >= limit || bytes >= maxBytes) return { rows, more: true };
-    if (reverse) lt = last.key;
-    else gte = concatBytes(last.key, Uint8Array.of(0));
-  }
-  return { rows, more: false };
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads a page of the index of streams, without those that were deleted or have ended.
-import { compareBytes, concatBytes, fromUtf8, prefixEnd, utf8 } from '@shortlink/common/bytes.ts';
+import { compareBytes, fromUtf8, keyAfter, prefixEnd, utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { namespaces } from '../rows/keys.ts';
 import { decodeKvValue } from '../rows/kv-row.ts';
@@ -22,7 +22,7 @@ export function listStreams(
 ): ReadResult {
   const first = utf8(prefix);
   // `after` comes from clients, and may lie outside the prefix.
-  const gte = after === '' || compareBytes(utf8(after), first) < 0 ? first : concatBytes(utf8(after), Uint8Array.of(0));
+  const gte = after === '' || compareBytes(utf8(after), first) < 0 ? first : keyAfter(utf8(after));
   const lt = first.length === 0 ? undefined : prefixEnd(first);
   if (lt !== undefined && compareBytes(gte, lt) >= 0) return { kind: 'streams', names: [], next: undefined };
   const scan = { gte, lt, limit: Math.min(limit, pageMaxRows), maxBytes: limits.rangePageMaxBytes };

@@ -205,6 +205,8 @@ export function encodeReadResult(result: ReadResult): Uint8Array {
       for (const row of result.rows) writeRow(writer, row);
       writeFlag(writer, result.more);
       writer.varint(result.shardRevision);
+      // Without a flag before it, so that all other pages are as release 0.1 reads them.
+      if (result.skippedTo !== undefined) writer.bytes(result.skippedTo);
       break;
     default:
       unreachable(result);
@@ -271,7 +273,8 @@ function readResult(reader: ByteReader): ReadResult {
     }
     case resultKinds.kvRange: {
       const rows = readList(reader, readRow);
-      return { kind: 'kvRange', rows, more: readFlag(reader), shardRevision: reader.varint() };
+      const page = { kind: 'kvRange', rows, more: readFlag(reader), shardRevision: reader.varint() } as const;
+      return page.more && rows.length === 0 ? { ...page, skippedTo: reader.bytes() } : page;
     }
     default:
       throw new DecodeError(`read result of unknown kind ${kind}`);

@@ -58,6 +58,14 @@ export interface KvRow {
   readonly version: number;
 }
 
+export interface RangePage {
+  readonly rows: readonly KvRow[];
+  /** The page ended by a limit; go on after its last key. */
+  readonly more: boolean;
+  /** Stands for the last key of a page that met only deleted keys. */
+  readonly skippedTo?: Uint8Array;
+}
+
 export interface ChangedRow {
   readonly point: ChangedPoint;
   /** Of the read of this point, without the chunks. */
@@ -85,10 +93,4 @@ export type ReadResult =
   /** `nextRevision`: pass it as `afterRevision` for the next page; undefined at the end. */
   | { readonly kind: 'links'; readonly links: readonly Link[]; readonly nextRevision: Revision | undefined }
   | { readonly kind: 'kv'; readonly row: KvRow | undefined; readonly shardRevision: Revision }
-  /** `more`: the page ended by a limit; go on after the last key. */
-  | {
-      readonly kind: 'kvRange';
-      readonly rows: readonly KvRow[];
-      readonly more: boolean;
-      readonly shardRevision: Revision;
-    };
+  | ({ readonly kind: 'kvRange'; readonly shardRevision: Revision } & RangePage);

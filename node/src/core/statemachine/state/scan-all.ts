@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { concatBytes } from '@shortlink/common/bytes.ts';
+import { keyAfter } from '@shortlink/common/bytes.ts';
 import type { StateRange } from '../rows/keys.ts';
 import type { StateReader, StateRow } from './state-reader.ts';
 
@@ -14,6 +14,6 @@ export function scanAll(reader: StateReader, { gte: first, lt }: StateRange): St
     found.push(...rows);
     const last = rows.at(-1);
     if (rows.length < pageRows || last === undefined) return found;
-    gte = concatBytes(last.key, Uint8Array.of(0));
+    gte = keyAfter(last.key);
   }
 }

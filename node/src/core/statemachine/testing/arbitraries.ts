@@ -295,7 +295,20 @@ export const readResult: fc.Arbitrary<ReadResult> = fc.oneof(
   fc.record({
     kind: fc.constant('kvRange' as const),
     rows: fc.array(kvRow, { maxLength: 3 }),
-    more: fc.boolean(),
+    more: fc.constant(false),
     shardRevision: number,
+  }),
+  fc.record({
+    kind: fc.constant('kvRange' as const),
+    rows: fc.array(kvRow, { minLength: 1, maxLength: 3 }),
+    more: fc.constant(true),
+    shardRevision: number,
+  }),
+  fc.record({
+    kind: fc.constant('kvRange' as const),
+    rows: fc.constant([]),
+    more: fc.constant(true),
+    shardRevision: number,
+    skippedTo: kvRow.map(({ key }) => key),
   }),
 );

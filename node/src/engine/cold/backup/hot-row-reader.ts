@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { compareBytes, concatBytes } from '@shortlink/common/bytes.ts';
+import { compareBytes, keyAfter } from '@shortlink/common/bytes.ts';
 import { generationKey, keySuffix } from '../../../core/statemachine/rows/keys.ts';
 import type { Namespace, StateRange } from '../../../core/statemachine/rows/keys.ts';
 import type { StateRow } from '../../../core/statemachine/state/state-reader.ts';
@@ -47,7 +47,7 @@ export class HotRowReader {
       }
       if (lowest === undefined) return;
       yield lowest;
-      from = concatBytes(lowest.key, Uint8Array.of(0));
+      from = keyAfter(lowest.key);
     }
   }
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads all rows of a chunk, for merges and searches: from the nearest copy, or from another source when that is damaged.
-import { concatBytes, emptyBytes } from '@shortlink/common/bytes.ts';
+import { emptyBytes, keyAfter } from '@shortlink/common/bytes.ts';
 import { ChunkReader } from '../../../core/chunk/chunk-reader.ts';
 import type { ChunkRange } from '../../../core/chunk/chunk-reader.ts';
 import { openTail } from '../../../core/chunk/chunk-source.ts';
@@ -29,7 +29,7 @@ export async function* rowsOfChunk(
     const { codec } = context;
     const source = pacedSource(context, plain);
     const tail = await openTail(source, { codec, chunkBytes: object.sizeBytes, tailBytes: object.tailBytes });
-    const gte = lastKey === undefined ? range.gte : concatBytes(lastKey, Uint8Array.of(0));
+    const gte = lastKey === undefined ? range.gte : keyAfter(lastKey);
     for await (const rows of new ChunkReader({ tail, source, codec }).rows({ ...range, gte })) {
       lastKey = rows.at(-1)?.key ?? lastKey;
       yield rows;

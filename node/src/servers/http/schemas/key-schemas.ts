@@ -30,6 +30,9 @@ export const keySchemas = {
   KeyWritten: whole({ revision, existed: { type: 'boolean', description: 'Whether the key existed before.' } }),
   KeyPage: whole({
     keys: list(ref('Key'), limits.rangePageMaxRows),
-    cursor: { type: ['string', 'null'], description: 'For the next page; null at the end.' },
+    cursor: {
+      type: ['string', 'null'],
+      description: 'For the next page; null at the end. Earlier pages may be short or empty.',
+    },
   }),
 } as const;
