@@ -92,7 +92,8 @@ function batchRoute(links: LinksService): Route {
       id: 'createLinks',
       tag: 'links',
       summary: 'Create up to 1,000 links',
-      description: 'Each link succeeds or fails by itself; the results are in the order of the links.',
+      description:
+        'Each link succeeds or fails by itself; the results are in the order of the links. A link that does not fit the schema fails the whole request.',
       parameters: [idempotencyParameter],
       request: 'NewLinks',
       success: { status: 200, description: 'One result per link.', schema: 'BatchResults' },

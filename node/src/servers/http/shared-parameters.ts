@@ -8,7 +8,7 @@ export const idempotencyParameter: OpenApiParameter = {
   name: 'Idempotency-Key',
   in: 'header',
   description:
-    'A repeated request with the same key gets the first answer again and has no second effect. Another request with the same key is refused.',
+    'A repeated request with the same key gets the first answer again and has no second effect. Another request for the same link or key is refused with it; one for another may be.',
   schema: { type: 'string', maxLength: limits.idempotencyKeyMaxBytes },
 };
 export const ifMatchParameter: OpenApiParameter = {
@@ -29,7 +29,7 @@ export function mutation(request: ApiRequest) {
   return { timeoutMs, actor, idempotencyKey: request.header('idempotency-key') };
 }
 
-/** Returns the revision that If-Match asks for. `*` means any revision, so it is the same as no condition. */
+/** Returns the revision that If-Match asks for. `*` means any revision: no condition for a request that creates nothing. */
 export function ifMatch(request: ApiRequest): number | undefined {
   const value = request.header('if-match')?.trim();
   if (value === undefined || value === '*') return undefined;

@@ -47,7 +47,7 @@ export type Error = Message<"shortlink.types.v1.Error"> & {
   message: string;
 
   /**
-   * The field of the request that is wrong; empty when no single field is.
+   * The field of the request that is wrong, mostly by its name in the HTTP API; empty when no single field is.
    *
    * @generated from field: string field = 4;
    */
