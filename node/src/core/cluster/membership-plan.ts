@@ -86,7 +86,8 @@ function leaveUnfit(fleet: Fleet, group: GroupView): PlannedAction | undefined {
 function growLearner(fleet: Fleet, group: GroupView): PlannedAction | undefined {
   const { shard, planned, observed } = group;
   for (const replica of planned) {
-    if (replica.role !== 'learner' || isVoter(group, replica.id)) continue;
+    // The role in the map does not count: a late order of release 0.1 may have made a voter a learner again.
+    if (isVoter(group, replica.id)) continue;
     const isLearning = observed.confState.learners.includes(replica.id);
     // The group would wait for a learner on a silent node, so another node takes its place.
     if (!fleet.keeps(replica.nodeId) || fleet.isSilent(replica.nodeId)) {

@@ -1,22 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ReplicaId, ShardId } from '@shortlink/common/ids.ts';
-import { hasFields, isCount, isListOf, isOneOf, isVariant } from '@shortlink/common/shape.ts';
+import { hasFields, isCount, isListOf, isOneOf, isOptional, isVariant } from '@shortlink/common/shape.ts';
 import type { GroupObservation } from '../../core/cluster/group-view.ts';
 import { encodeJson, readShape } from '../../core/cluster/map-codec.ts';
+import { equivalentConfStates } from '../../core/raft/confchange/restore.ts';
 import { confChangeV2 } from '../../core/raft/model/conf-change.ts';
 import type { ConfChangeSingle } from '../../core/raft/model/conf-change.ts';
+import type { ConfState } from '../../core/raft/model/types.ts';
 import type { Replica } from '../host/replica.ts';
 import type { Replicas } from '../host/replicas.ts';
+import { isConfState } from '../snapshots/snapshot-codec.ts';
 import { explain } from '../wire/answer.ts';
 import type { Answer } from '../wire/answer.ts';
 import type { RingWatch } from './ring-watch.ts';
+
+interface ConfChangeOrder {
+  readonly changes: readonly ConfChangeSingle[];
+  /** The configuration for which the changes were planned. Release 0.1 neither sends nor checks it. */
+  readonly observed: ConfState | undefined;
+}
 
 /** Orders that the leader of the meta group sends to the leaders of the other groups. */
 export type GroupOrder =
   | { readonly type: 'observe' }
   /** Asks the leader of the meta group for its report on the ring. */
   | { readonly type: 'ring' }
-  | { readonly type: 'confChange'; readonly changes: readonly ConfChangeSingle[] }
+  | ({ readonly type: 'confChange' } & ConfChangeOrder)
   | { readonly type: 'transfer'; readonly to: ReplicaId };
 
 export function encodeOrder(order: GroupOrder): Uint8Array {
@@ -46,6 +55,10 @@ export class GroupControl {
           : answer('ok', encodeJson(report));
       }
       case 'confChange': {
+        // Raft takes no change while another one is not applied, so this configuration is the one that would change (P-I11).
+        if (order.observed !== undefined && !equivalentConfStates(order.observed, replica.fullStatus().confState)) {
+          return answer('refused', explain('the group has changed since the order was planned'));
+        }
         const outcome = replica.raw.proposeConfChange(confChangeV2(order.changes));
         this.#replicas.activate(replica);
         return outcome === 'ok'
@@ -65,7 +78,8 @@ export class GroupControl {
 const isOrder = isVariant<'type', GroupOrder>('type', {
   observe: hasFields<object>({}),
   ring: hasFields<object>({}),
-  confChange: hasFields<{ readonly changes: readonly ConfChangeSingle[] }>({
+  confChange: hasFields<ConfChangeOrder>({
+    observed: isOptional(isConfState),
     changes: isListOf(
       hasFields<ConfChangeSingle>({
         type: isOneOf('addNode', 'removeNode', 'updateNode', 'addLearnerNode'),

@@ -70,7 +70,7 @@ export class MembershipDriver {
       const free = known.filter(({ shard }) => !waiting.has(shard));
       const staying = this.#notices.stayingNodes(current, heard, this.#options.clock.monotonicMs());
       for (const planned of planMembership(current, free, heard)) {
-        if (!removesOneOf(staying, planned)) await this.#act(planned);
+        if (!removesOneOf(staying, planned)) await this.#act(planned, known);
       }
     } finally {
       this.#busy = false;
@@ -111,15 +111,17 @@ export class MembershipDriver {
     return this.#options.router.call({ kind: 'control', shard, payload: encodeOrder(order) });
   }
 
-  async #act({ action, reason }: PlannedAction): Promise<void> {
+  async #act({ action, reason }: PlannedAction, observations: readonly GroupObservation[]): Promise<void> {
     this.#options.observer.log('info', 'membership step', { action, reason });
     switch (action.type) {
       case 'meta':
         await this.propose({ ...action.command, reason });
         return;
-      case 'confChange':
-        await this.#order(action.shard, { type: 'confChange', changes: action.changes });
+      case 'confChange': {
+        const observed = observations.find(({ shard }) => shard === action.shard)?.confState;
+        await this.#order(action.shard, { type: 'confChange', changes: action.changes, observed });
         return;
+      }
       case 'transfer':
         await this.#order(action.shard, { type: 'transfer', to: action.to });
         return;

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
+import { expect, it } from 'vitest';
+import type { ConfChangeSingle } from '../../core/raft/model/conf-change.ts';
+import type { ConfState } from '../../core/raft/model/types.ts';
+import { encodeOrder } from '../cluster/group-control.ts';
+import { create, engineAt, formedCluster, write } from '../testing/engine-client.ts';
+
+// A leader of the meta group may stand still between its look at a group and its order, while its successor goes on.
+
+async function threeVoters() {
+  const cluster = await formedCluster(3);
+  await write(cluster, engineAt(cluster, 0), create('first', 'https://a.b/'));
+  const replica = defined(engineAt(cluster, 0).replicas.byShard.get(1), 'replica');
+  const follower = defined(
+    replica.machine.confState.voters.find((id) => id !== replica.lead),
+    'follower',
+  );
+  async function order(change: ConfChangeSingle, observed: ConfState | undefined): Promise<string | undefined> {
+    const answers: string[] = [];
+    const payload = encodeOrder({ type: 'confChange', changes: [change], observed });
+    const request = { kind: 'control', shard: 1, payload, timeoutMs: 5_000, hops: 0 } as const;
+    engineAt(cluster, 0).router.route(request, (status) => answers.push(status));
+    await cluster.until('an answer', () => answers.length > 0);
+    return answers[0];
+  }
+  return { cluster, replica, follower, order };
+}
+
+it.each(['addLearnerNode', 'removeNode'] as const)(
+  '%s for an earlier configuration is refused (P-I11)',
+  async (type) => {
+    const { cluster, replica, follower, order } = await threeVoters();
+    const now = replica.machine.confState;
+    const earlier = { ...now, voters: [...now.voters, 99] };
+    expect(await order({ type, nodeId: follower }, earlier)).toBe('refused');
+    await write(cluster, engineAt(cluster, 0), create('later', 'https://a.b/'));
+    expect(replica.machine.confState).toEqual(now);
+  },
+);
+
+it('a voter that a late order of release 0.1 made a learner votes again', async () => {
+  const { cluster, replica, follower, order } = await threeVoters();
+  expect(await order({ type: 'addLearnerNode', nodeId: follower }, undefined)).toBe('ok');
+  await cluster.until('a learner', () => replica.machine.confState.learners.includes(follower));
+  await cluster.until('a voter', () => replica.machine.confState.voters.includes(follower));
+  expect(replica.machine.confState.voters).toHaveLength(3);
+});
