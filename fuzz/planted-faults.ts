@@ -15,7 +15,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'unchecked-length',
     table: 'peers',
-    target: 'snapshot-part',
+    target: 'command-list',
     file: reader,
     from: 'if (length > this.remaining) throw',
     to: 'if (length < 0) throw',

@@ -6,6 +6,7 @@ import { decodeHello, encodeHello } from '../../node/src/adapters/peers/hello.ts
 import { arbitraryFrame } from '../../node/src/adapters/peers/testing/arbitrary-frames.ts';
 import { decodeMap, encodeJson } from '../../node/src/core/cluster/map-codec.ts';
 import { formed, mapOf, nodeInfo } from '../../node/src/core/cluster/testing/maps.ts';
+import { newMessage } from '../../node/src/core/raft/model/message.ts';
 import { decodeCommand, encodeCommand } from '../../node/src/core/statemachine/command-codec.ts';
 import {
   decodeReadOp,
@@ -25,6 +26,7 @@ import {
 } from '../../node/src/engine/snapshots/snapshot-codec.ts';
 import { decodeChunkCopyRange, encodeChunkCopyRange } from '../../node/src/engine/wire/chunk-copy-range-codec.ts';
 import { decodeList, encodeList } from '../../node/src/engine/wire/shard-payload.ts';
+import type { PeerFrame } from '../../node/src/ports/peers.ts';
 import { withCrc32c } from '../base/seals.ts';
 import { codecTarget, sampled } from '../base/target.ts';
 import type { Target } from '../base/target.ts';
@@ -35,6 +37,17 @@ const founders = [nodeInfo('n0'), nodeInfo('n1')];
 const record = { clusterId: 'c', founders, initialShards: 4, policy: { shardReplicas: 3, reuseDeadCodes: false } };
 const confState = { voters: [1, 2], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
 const row = { key: new Uint8Array(14).fill(1), value: utf8('value') };
+
+/** In a long frame, a change seldom meets one given field and nothing else. */
+const shortFrames = (['MsgApp', 'MsgAppResp', 'MsgHeartbeat', 'MsgVote', 'MsgVoteResp', 'MsgReadIndex'] as const).map(
+  (type): PeerFrame => ({
+    clockMs: 1,
+    mapEpoch: 1,
+    raft: [{ shard: 1, message: { ...newMessage(type, 2), from: 1 } }],
+    requests: [],
+    replies: [],
+  }),
+);
 
 /** Encodes what it has accepted, which another node must be able to read. */
 function parseFrame(bytes: Uint8Array): void {
@@ -49,7 +62,9 @@ function parseFrame(bytes: Uint8Array): void {
 export const targets: readonly Target[] = [
   {
     name: 'peer-frame',
-    samples: sampled(arbitraryFrame).flatMap((frame) => new FrameEncoder(frameMaxBytes).encode(frame).parts),
+    samples: [...sampled(arbitraryFrame), ...shortFrames].flatMap(
+      (frame) => new FrameEncoder(frameMaxBytes).encode(frame).parts,
+    ),
     parse: parseFrame,
     errors: [],
   },

@@ -92,8 +92,8 @@ export const answerMutants: readonly Mutant[] = [
     source: [
       {
         file: 'core/statemachine/reads/execute-read.ts',
-        from: "{ kind: 'kv', row: readKv(tiers, operation.key),",
-        to: "{ kind: 'kv', row: ((row) => row && { ...row, revision: state.revision })(readKv(tiers, operation.key)),",
+        from: "{ kind: 'kv', row: readKey(tiers, operation.key),",
+        to: "{ kind: 'kv', row: ((row) => row && { ...row, revision: state.revision })(readKey(tiers, operation.key)),",
       },
     ],
     mutation: { profile: busyShard([]) },
