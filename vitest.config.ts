@@ -16,7 +16,7 @@ const withoutProcesses = {
   // A shared machine may stand still for longer than the default of a second.
   expect: { poll: { timeout: 15_000 } },
 };
-/** CI keeps the first line of a failure, and a failure among real nodes may never come again: that line shows the values. */
+/** CI keeps the message of a failure, and a failure among real nodes may never come again: the message shows the values. */
 const chaiConfig = { truncateThreshold: 600 };
 const alerts = 'e2e/monitoring/rules.e2e.ts';
 
@@ -50,7 +50,7 @@ export default defineConfig({
       {
         test: {
           name: 'object-store',
-          include: ['node/**/*.s3.test.ts'],
+          include: ['{node,e2e}/**/*.s3.test.ts'],
           fileParallelism: false,
           testTimeout: 180_000,
           // The first start of a server builds it.

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { freePort } from './ports.ts';
 import { root } from './program.ts';
+import { eventually } from './wait.ts';
 
 export type S3ServerKind = 'versitygw' | 'minio';
 
@@ -58,7 +59,15 @@ export async function startS3Server(kind: S3ServerKind): Promise<S3Server> {
     return (await promisify(execFile)(join(folder, script), argv, { timeout: startTimeoutMs })).stdout;
   };
   endWithThisProcess(kind, port);
-  const up = async (): Promise<string> => run('up', '--data', join(data, 'objects'), '--bucket', bucket);
+  const up = async (attemptsLeft = 3): Promise<string> => {
+    try {
+      return await run('up', '--data', join(data, 'objects'), '--bucket', bucket);
+    } catch (error) {
+      if (attemptsLeft === 1 || !(await isOnlyLate(error, port))) throw error;
+      await run('down');
+      return up(attemptsLeft - 1);
+    }
+  };
   const settings = new Map((await up()).split('\n').map((line) => line.split('=', 2) as [string, string]));
   const value = (name: string): string => settings.get(name) ?? '';
   const credentials = {
@@ -90,6 +99,21 @@ export async function startS3Server(kind: S3ServerKind): Promise<S3Server> {
       rmSync(data, { recursive: true, force: true });
     },
   };
+}
+
+/**
+ * `up` knows the server by its command line, so on a busy machine it takes a process that has not begun yet for one that
+ * has ended. Such a server answers a little later.
+ */
+async function isOnlyLate(error: unknown, port: string): Promise<boolean> {
+  if (!String(error).includes('ended at once')) return false;
+  const answers = async (): Promise<boolean> => succeeds(fetch(`http://127.0.0.1:${port}`, { method: 'HEAD' }));
+  return succeeds(eventually('the S3 server to answer', answers));
+}
+
+async function succeeds(work: Promise<unknown>): Promise<boolean> {
+  const [{ status }] = await Promise.allSettled([work]);
+  return status === 'fulfilled';
 }
 
 /**
