@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { KindLab } from './kind-lab.ts';
-import { failedTests, noCounts, parseVitestReport } from './report.ts';
+import { noCounts, parseVitestReport, vitestReporters } from './report.ts';
 import type { Counts } from './report.ts';
 
 const patienceMs = 55 * 60_000;
@@ -21,14 +21,12 @@ function runScenarios(enter: string, project: string): Counts {
   const reportFile = join('.reports', `${project}.json`);
   rmSync(reportFile, { force: true });
   const command = [process.execPath, join('node_modules', '.bin', 'vitest'), 'run', '--project', project];
-  const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${reportFile}`];
-  const { status } = spawnSync(enter, [...command, ...reporters], {
+  const { status } = spawnSync(enter, [...command, ...vitestReporters(reportFile)], {
     stdio: 'inherit',
     timeout: scenariosLimitMs,
     env: { ...process.env, LEVEL: 'smoke' },
   });
   const text = existsSync(reportFile) ? readFileSync(reportFile, 'utf8') : '';
-  for (const test of failedTests(text)) console.log(`failed: ${test}`);
   if (status !== 0) process.exitCode = 1;
   return parseVitestReport(text) ?? { ...noCounts, failed: 1 };
 }

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { join } from 'node:path';
 
 export interface Counts {
   readonly passed: number;
@@ -12,6 +13,12 @@ export function addCounts(a: Counts, b: Counts): Counts {
   return { passed: a.passed + b.passed, failed: a.failed + b.failed, skipped: a.skipped + b.skipped };
 }
 
+/** The arguments with which Vitest writes its counts to a file, and ends its output with `failed: ` lines. */
+export function vitestReporters(reportFile: string): string[] {
+  const reporters = ['default', 'json', join(import.meta.dirname, 'failure-reporter.ts')];
+  return [...reporters.map((reporter) => `--reporter=${reporter}`), `--outputFile.json=${reportFile}`];
+}
+
 /** Reads a report of vitest's JSON reporter; undefined when the text is no such report. */
 export function parseVitestReport(text: string): Counts | undefined {
   const report = parseJson(text);
@@ -21,38 +28,6 @@ export function parseVitestReport(text: string): Counts | undefined {
   const pending = typeof numPendingTests === 'number' ? numPendingTests : 0;
   const todo = typeof numTodoTests === 'number' ? numTodoTests : 0;
   return { passed: numPassedTests, failed: numFailedTests, skipped: pending + todo };
-}
-
-const messageMaxChars = 900;
-
-/**
- * Returns a line for each failed test of vitest's JSON report: its file, its title, and the first line of its failure.
- */
-export function failedTests(text: string): string[] {
-  const files = parseJson(text)?.['testResults'];
-  if (!Array.isArray(files)) return [];
-  return files.flatMap((file: unknown) => failedIn(file));
-}
-
-function failedIn(file: unknown): string[] {
-  if (!isRecord(file)) return [];
-  const name = String(file['name']).split('/').slice(-2).join('/');
-  const tests = Array.isArray(file['assertionResults']) ? file['assertionResults'] : [];
-  const failed = tests.filter((test: unknown) => isRecord(test) && test['status'] === 'failed');
-  // A file that could not be loaded has no tests.
-  if (failed.length === 0) return file['status'] === 'failed' ? [`${name}: ${firstLine(file['message'])}`] : [];
-  return failed.map((test: unknown) => {
-    const { fullName, failureMessages } = isRecord(test) ? test : {};
-    return `${name}: ${String(fullName)}: ${firstLine(Array.isArray(failureMessages) ? failureMessages[0] : '')}`;
-  });
-}
-
-function firstLine(text: unknown): string {
-  return (typeof text === 'string' ? (text.split('\n')[0] ?? '') : '').slice(0, messageMaxChars);
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null;
 }
 
 /** Reads the last `…: N passed, N failed[, N skipped]` line of a runner's output; undefined when there is none. */

@@ -69,27 +69,6 @@ test('slow preparations start before the first stage, unless their stage cannot 
 });
 
 describe('the exit code is not 0', () => {
-  test('when a test fails, which the end of the output names', async () => {
-    const failed = { fullName: 'a thing works', status: 'failed', failureMessages: ['Error: it does not\n  at x'] };
-    const report = JSON.stringify({
-      ...(JSON.parse(reportOf(3, 1)) as object),
-      testResults: [
-        { name: '/project/e2e/a.e2e.ts', status: 'failed', assertionResults: [failed, { status: 'passed' }] },
-        { name: '/project/e2e/b.e2e.ts', status: 'failed', message: 'cannot be loaded', assertionResults: [] },
-      ],
-    });
-    const result = await run(
-      vitestStage('f.json', `require('fs').writeFileSync(FILE, ${JSON.stringify(report)}); process.exit(1)`),
-    );
-    expect(result.text.split('\n').slice(-5)).toEqual([
-      'failed in stage: e2e/a.e2e.ts: a thing works: Error: it does not',
-      'failed in stage: e2e/b.e2e.ts: cannot be loaded',
-      '',
-      'tests: 3 passed, 1 failed, 2 skipped',
-      '',
-    ]);
-  });
-
   test('when a runner names a test that failed, which the end of the output repeats', async () => {
     const result = await run(stage('console.log("failed: a.k8s.ts: it drains: Error: no\\n1 passed, 1 failed")'));
     expect(result.exitCode).toBe(1);

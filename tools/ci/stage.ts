@@ -4,7 +4,6 @@ import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import type { Readable } from 'node:stream';
 import {
-  failedTests,
   noCounts,
   parseClosingLine,
   parseFailedLines,
@@ -21,8 +20,7 @@ export interface Stage {
   readonly command: readonly string[];
   /**
    * `check` succeeds or fails, and counts no tests. `vitest` reads the report in a file. `line` reads the last line of
-   * the output, and the names of failed tests from `failed: ` lines before it. `verdicts`, `seeds` and `mutants` have
-   * one line of output for each test.
+   * the output. `verdicts`, `seeds` and `mutants` have one line of output for each test.
    */
   readonly report:
     | { readonly kind: 'check' | 'line' | 'verdicts' | 'seeds' | 'mutants' }
@@ -43,7 +41,7 @@ export interface StageResult {
   readonly counts: Counts;
   /** The reason of the failure; undefined after a success. */
   readonly failure: string | undefined;
-  /** Names of the failed tests, if the report has them. */
+  /** The `failed: ` lines of its output. */
   readonly failedTests: readonly string[];
   readonly elapsedMs: number;
 }
@@ -80,7 +78,7 @@ export async function runStage(stage: Stage, write: (text: string) => void): Pro
     name: stage.name,
     elapsedMs,
     ...judge(stage, ended),
-    failedTests: namesOfFailed(stage.report, ended.output),
+    failedTests: parseFailedLines(ended.output),
   };
 }
 
@@ -117,12 +115,6 @@ function readCounts(report: Stage['report'], output: string): Counts | undefined
     case 'vitest':
       return existsSync(report.file) ? parseVitestReport(readFileSync(report.file, 'utf8')) : undefined;
   }
-}
-
-function namesOfFailed(report: Stage['report'], output: string): readonly string[] {
-  if (report.kind === 'line') return parseFailedLines(output);
-  if (report.kind !== 'vitest' || !existsSync(report.file)) return [];
-  return failedTests(readFileSync(report.file, 'utf8'));
 }
 
 async function runProcess(stage: Stage, write: (text: string) => void): Promise<Ended> {

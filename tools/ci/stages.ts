@@ -2,6 +2,7 @@
 import { existsSync, globSync } from 'node:fs';
 import { join } from 'node:path';
 import { KindLab } from './kind-lab.ts';
+import { vitestReporters } from './report.ts';
 import type { Stage } from './stage.ts';
 
 const minuteMs = 60_000;
@@ -26,7 +27,7 @@ function vitest(project: string, timeoutMs: number): Stage {
   const command = [node, bin('vitest'), 'run', '--project', project];
   return {
     name: `vitest ${project}`,
-    command: [...command, '--reporter=default', '--reporter=json', `--outputFile.json=${file}`],
+    command: [...command, ...vitestReporters(file)],
     report: { kind: 'vitest', file },
     timeoutMs,
   };

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { parseFailedLines, vitestReporters } from './report.ts';
+
+const files = {
+  'fails.test.js': "describe('a thing', () => it('works', () => { throw new Error('it does not'); }));",
+  'hook.test.js': `describe('a server', () => {
+    beforeAll(() => { throw new Error('Command failed: up\\nthe port is taken'); });
+    it('answers', () => {});
+  });`,
+  'loads-not.test.js': "throw new Error('cannot be loaded');",
+  'passes.test.js': "it('works', () => {});",
+  'uncaught.test.js':
+    "it('leaks', async () => { Promise.reject(new Error('lost')); await new Promise(setImmediate); });",
+};
+
+test('a run of Vitest names each error with its cause, wherever it was thrown', { timeout: 120_000 }, () => {
+  const root = mkdtempSync(join(tmpdir(), 'failure-reporter-'));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  mkdirSync(join(root, 'e2e'));
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(root, 'e2e', name), text);
+
+  const vitest = join(import.meta.dirname, '..', '..', 'node_modules', '.bin', 'vitest');
+  const args = [vitest, 'run', '--globals', ...vitestReporters('report.json')];
+  const { stdout } = spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' });
+
+  expect(parseFailedLines(stdout).toSorted()).toEqual([
+    'e2e/fails.test.js: a thing > works: it does not',
+    'e2e/hook.test.js: a server: Command failed: up the port is taken',
+    'e2e/loads-not.test.js: cannot be loaded',
+    'uncaught: lost',
+  ]);
+});
