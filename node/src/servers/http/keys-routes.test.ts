@@ -56,3 +56,11 @@ it.each([
   expect(answer).toMatchObject({ status: 422, body: { field } });
   expect(await api.ask('GET', '/api/v1/keys/missing')).toMatchObject({ status: 404 });
 });
+
+it.each(['*', '"5"'])('refuses a deletion with If-None-Match: %s, and keeps the key', async (value) => {
+  const kept = '/api/v1/keys/kept';
+  await api.ask('PUT', kept, { body: { value: 'x' } });
+  const answer = await api.ask('DELETE', kept, { headers: { 'if-none-match': value } });
+  expect(answer).toMatchObject({ status: 422, body: { field: 'If-None-Match' } });
+  expect(await api.ask('GET', kept)).toMatchObject({ status: 200 });
+});

@@ -111,7 +111,7 @@ function deleteRoute(kv: KvService): Route {
       problems: ['preconditionFailed', 'invalid', 'idempotencyMismatch'],
     },
     handle: async (request) =>
-      written(await kv.delete(keyOf(request), { ...mutation(request), ifRevision: ifMatch(request) })),
+      written(await kv.delete(keyOf(request), { ...mutation(request), ifRevision: revisionBeforeDelete(request) })),
   };
 }
 
@@ -152,6 +152,12 @@ function revisionBeforePut(request: ApiRequest): number | undefined {
   }
   if (match === '*') throw new ServiceError('invalid', 'If-Match must be the ETag of the key', { field: 'If-Match' });
   return ifMatch(request);
+}
+
+/** A deletion checks one revision. If-None-Match is refused, since it must not be ignored. */
+function revisionBeforeDelete(request: ApiRequest): number | undefined {
+  if (request.header('if-none-match') === undefined) return ifMatch(request);
+  throw new ServiceError('invalid', 'a deletion takes If-Match, but not If-None-Match', { field: 'If-None-Match' });
 }
 
 function keyOf(request: UnnamedRequest): Uint8Array {
