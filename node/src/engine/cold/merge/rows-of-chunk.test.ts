@@ -50,3 +50,8 @@ it('fails when a block is damaged everywhere', async () => {
   const { outcome } = await read({ own: badLastBlock, other: badLastBlock, stored: badLastBlock });
   expect(outcome).toBeInstanceOf(ChunkCorruptError);
 });
+
+it('takes an object that is cut off for damaged', async () => {
+  const { outcome } = await read({ stored: whole.subarray(0, -1) });
+  expect(outcome).toBeInstanceOf(ChunkCorruptError);
+});

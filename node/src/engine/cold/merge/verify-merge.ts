@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { compareBytes, toHex } from '@shortlink/common/bytes.ts';
-import { ChunkCorruptError } from '../../../core/chunk/format/chunk-corrupt-error.ts';
 import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
 import { ContentDigest } from '../../../core/chunk/rows/content-digest.ts';
 import type { ChunkObject, DroppedRows, MergeResult } from '../../../core/lifecycle/types.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
-import { ObjectMissingError, objectSource } from '../object-store/object-source.ts';
+import { isDamage, objectSource } from '../object-store/object-source.ts';
 import { verifyObject } from '../object-store/verify-object.ts';
 import { MergedRows } from './merged-rows.ts';
 import type { MergeSources } from './merged-rows.ts';
@@ -40,7 +39,7 @@ async function flawOfObject(context: ChunkContext, object: ChunkObject): Promise
     await verifyObject(context, object, objectSource(context.objects, object.name, object.sizeBytes));
     return undefined;
   } catch (error) {
-    if (error instanceof ChunkCorruptError || error instanceof ObjectMissingError) return error.message;
+    if (isDamage(error)) return error.message;
     throw error;
   }
 }

@@ -105,6 +105,15 @@ describe('a chunk that is only in the object store', () => {
   });
 });
 
+it('an object that is cut off does not keep reads from the copy of a holder that comes back', async () => {
+  const { lookUp, bucket, copies } = newLibrary({ holders: ['other'] });
+  bucket.delete(name);
+  bucket.put(name, built.bytes.subarray(0, -1), 0);
+  await expect(lookUp(rowOf(0).key)).rejects.toMatchObject({ kind: 'unavailable' });
+  copies.files.set(name, built.bytes);
+  expect(await lookUp(rowOf(0).key)).toMatchObject({ value: rowOf(0).value, tiers: ['holder', 'holder'] });
+});
+
 describe('the cache on disk', () => {
   it('saves the second read of a block, and of a tail that has no room in memory', async () => {
     const { lookUp } = newLibrary({ tailCacheBytes: 0 });

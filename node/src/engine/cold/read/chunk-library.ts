@@ -132,12 +132,17 @@ export class ChunkLibrary {
       const kept = await diskCache?.read(name, offset, length);
       if (kept !== undefined) return counted('cache', kept);
       const near = mayHaveCopies ? await readFromHolders({ peers, others }, { name, offset, length }) : undefined;
-      const bytes = near ?? (await remote.read(offset, length));
+      const bytes = near ?? (await remote.read(offset, length).catch(failWithoutBlamingCopies));
       diskCache?.write(name, offset, bytes);
       return counted(near === undefined ? 'store' : 'holder', bytes);
     };
     return { read };
   }
+}
+
+/** An object that is cut off says nothing about the copies, which may be the only good ones and must not be skipped. */
+function failWithoutBlamingCopies(error: unknown): never {
+  throw unavailable(error);
 }
 
 /** A source that cannot answer makes the request unavailable. It never means that the row does not exist. */

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { readExactly } from '../../../core/chunk/chunk-source.ts';
 import type { ChunkObject } from '../../../core/lifecycle/types.ts';
-import { asDamage } from '../backup/damage.ts';
 import { ObjectSink } from '../object-store/object-sink.ts';
-import { objectSource } from '../object-store/object-source.ts';
+import { isDamage, objectSource } from '../object-store/object-source.ts';
 import { verifyObject } from '../object-store/verify-object.ts';
 import type { RebuildContext } from './rebuild-context.ts';
 
@@ -51,7 +50,8 @@ async function copyOne(context: RebuildContext, { object, to }: ChunkCopy): Prom
     await verifyObject(paceless, copy, objectSource(store.objects, to, object.sizeBytes));
     return undefined;
   } catch (error) {
-    return (await asDamage(context.from, object, error)).message;
+    if (isDamage(error)) return error.message;
+    throw error;
   }
 }
 

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { ChunkCorruptError } from '../../../core/chunk/format/chunk-corrupt-error.ts';
 import type { ChunkObject, GenerationRecord } from '../../../core/lifecycle/types.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
 import { proposeResult } from '../base/propose.ts';
-import { ObjectMissingError, objectSource } from '../object-store/object-source.ts';
+import { isDamage, objectSource } from '../object-store/object-source.ts';
 import { verifyObject } from '../object-store/verify-object.ts';
 
 /**
@@ -29,7 +28,7 @@ async function digestOfObject(context: ChunkContext, object: ChunkObject): Promi
     await verifyObject(context, object, objectSource(context.objects, object.name, object.sizeBytes));
     return object.contentDigest;
   } catch (error) {
-    if (error instanceof ChunkCorruptError || error instanceof ObjectMissingError) {
+    if (isDamage(error)) {
       context.observer.failed(`reading ${object.name} again`, error);
       return undefined;
     }
