@@ -28,6 +28,8 @@ export const limits = {
   rangePageMaxRows: 10_000,
   idempotencyKeyMaxBytes: 255,
   streamNameMaxBytes: 1024,
+  /** The id of a producer, which is a part of a key, and other texts that are kept with a stream. */
+  streamTextMaxBytes: 1024,
   streamMessageMaxBytes: 1024 * 1024,
   /** Messages that are appended together, with their headers. */
   streamBatchMaxBytes: 2 * 1024 * 1024,

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Appends to, reads and changes streams. Failures are ServiceErrors; what a stream refuses is a verdict.
 import { assert } from '@shortlink/common/assert.ts';
-import { utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { areJsonValues, isJson } from '@shortlink/common/json-type.ts';
 import { limits } from '@shortlink/common/limits.ts';
@@ -9,6 +8,7 @@ import { encodeCommand } from '../../core/statemachine/command-codec.ts';
 import type { Dedup } from '../../core/statemachine/commands/base/dedup.ts';
 import type { AppendStream, Producer } from '../../core/statemachine/commands/streams/append-command.ts';
 import type { ChangeStream } from '../../core/statemachine/commands/streams/change-stream.ts';
+import { streamTextProblem } from '../../core/statemachine/commands/streams/stream-texts.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
 import type { StreamResult } from '../../core/statemachine/results/stream-result.ts';
 import { encodeMessages } from '../../core/statemachine/rows/stream-batch.ts';
@@ -78,8 +78,6 @@ export interface ReadSize {
 }
 
 const headerMaxBytes = 8192;
-/** Of texts that are kept with a stream: the id of a producer is a part of a key. */
-const textMaxBytes = 1024;
 
 export function newStreamService(dependencies: ServiceDependencies): StreamService {
   const { shards } = dependencies;
@@ -196,9 +194,8 @@ function checkTexts(
   texts: Readonly<Partial<Record<'producer' | 'contentType' | 'order' | 'fence', string | undefined>>>,
 ): void {
   for (const field of ['producer', 'contentType', 'order', 'fence'] as const) {
-    const text = texts[field];
-    if (text !== undefined && utf8(text).length > textMaxBytes)
-      throw new ServiceError('invalid', `${field} has at most ${textMaxBytes} bytes`, { field });
+    const problem = streamTextProblem(field, texts[field]);
+    if (problem !== undefined) throw new ServiceError('invalid', problem, { field });
   }
 }
 

@@ -36,14 +36,20 @@ import type { AppendStream } from './append-command.ts';
 import { misfitOf, refusalOf, unmetCondition } from './append-conditions.ts';
 import { applyLarge, partsProblem } from './large-message.ts';
 import { continued, findHead, findStreamRow, livingHead, putHead, putStreamRow, streamResult } from './stream-state.ts';
+import { streamTextProblem } from './stream-texts.ts';
 
 export const appendStream: CommandSpec<AppendStream> = {
   number: 24,
   write,
   read,
-  problem: ({ dedup, name, messages }) =>
+  problem: ({ dedup, name, messages, producer, contentType, create, order, fence }) =>
     dedupProblem(dedup) ??
     storedNameProblem(name) ??
+    streamTextProblem('producer', producer?.id) ??
+    streamTextProblem('contentType', contentType) ??
+    streamTextProblem('create.contentType', create?.contentType) ??
+    streamTextProblem('order', order) ??
+    streamTextProblem('fence', fence) ??
     (messages.length > limits.streamBatchMaxBytes
       ? `the messages have ${messages.length} bytes and may have ${limits.streamBatchMaxBytes}`
       : undefined),

@@ -26,6 +26,7 @@ import type { CommandSpec } from '../base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
 import type { Dedup } from '../base/dedup.ts';
 import { findHead, findStreamRow, livingHead, putHead, putStreamRow, streamResult } from './stream-state.ts';
+import { streamTextProblem } from './stream-texts.ts';
 
 /** In the order of their numbers in the log: new ones go to the end. */
 const actions = ['delete', 'trim', 'erase', 'fence', 'use', 'keep'] as const;
@@ -52,7 +53,7 @@ export const changeStream: CommandSpec<ChangeStream> = {
   number: 25,
   write,
   read,
-  problem: ({ dedup, name }) => dedupProblem(dedup) ?? storedNameProblem(name),
+  problem: ({ dedup, name, text }) => dedupProblem(dedup) ?? storedNameProblem(name) ?? streamTextProblem('text', text),
   rows: ({ name, action, batch }) => [
     streamPointRow(streamHeadKey(name)),
     ...(action === 'erase' ? [streamPointRow(streamBatchKey(name, batch))] : []),
