@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { impossibleCode } from '../../services/links/redirect.ts';
 import type { Resolution, Resolver } from '../../services/links/redirect.ts';
 import { CodeBatcher } from './code-batcher.ts';
 
@@ -136,10 +135,10 @@ test.each(['now', 'groupOf'])(
 test('an impossible code is answered at once and measured, but does not count as leased', () => {
   const { add, kinds, made, measured } = batcher(
     () => 0,
-    (code) => (code === '!' ? impossibleCode : { kind: 'gone' }),
+    (code) => ({ kind: code === '!' ? 'impossibleCode' : 'gone' }),
   );
   add('!a!');
-  expect(kinds).toEqual(['notFound', 'gone', 'notFound']);
+  expect(kinds).toEqual(['impossibleCode', 'gone', 'impossibleCode']);
   expect(made.measureKnown()).toBe(1);
   expect(measured).toEqual([[3, 0]]);
   expect(made.measureKnown()).toBe(0);

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the links of many redirects with one call, and refuses codes while too many wait.
-import { impossibleCode } from '../../services/links/redirect.ts';
 import type { Resolution, Resolver } from '../../services/links/redirect.ts';
 import { CallPace } from './call-pace.ts';
 import type { PaceOptions } from './call-pace.ts';
@@ -86,7 +85,7 @@ export class CodeBatcher {
       known = unavailable;
     }
     if (known !== undefined) {
-      if (known === impossibleCode || known === unavailable) this.#unleased++;
+      if (known.kind === 'impossibleCode' || known.kind === 'unavailable') this.#unleased++;
       else this.#leased++;
       done(known);
       return true;

@@ -161,7 +161,7 @@ export class Connection {
         return;
       }
     }
-    const kind = resolution.kind === 'found' || resolution.kind === 'stale' ? 'notFound' : resolution.kind;
+    const kind = resolution.kind === 'gone' || resolution.kind === 'unavailable' ? resolution.kind : 'notFound';
     count(kind);
     this.#fill(slot, kind === 'notFound' ? 404 : kind === 'gone' ? 410 : 503);
   }

@@ -16,6 +16,7 @@ const known: Readonly<Record<string, Resolution>> = {
   evil: { kind: 'found', url: 'https://example.org/\r\nSet-Cookie: a=b', expiresAtMs: undefined },
   dead: { kind: 'gone' },
   down: { kind: 'unavailable' },
+  impossible: { kind: 'impossibleCode' },
 };
 const resolver = {
   groupOf: () => 0,
@@ -289,4 +290,12 @@ describe('drain', () => {
     await drained;
     expect(await failure).toMatchObject({ code: 'ECONNREFUSED' });
   });
+});
+
+test('a code that no link can have gets the answer of an unknown one', async () => {
+  const { ask } = await start();
+  const answerTo = async (code: string): Promise<string> => ask(`GET /${code} HTTP/1.1\r\nHost: x\r\n\r\n`);
+  const answer = await answerTo('impossible');
+  expect(answer).toMatch(/^HTTP\/1.1 404 /);
+  expect(answer).toBe(await answerTo('unknown'));
 });

@@ -4,7 +4,7 @@ import { beforeEach, expect, test } from 'vitest';
 import type { ReadOptions, Shards } from '../../ports/shards.ts';
 import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
 import { newLinksService } from './links.ts';
-import { impossibleCode, newRedirectService } from './redirect.ts';
+import { newRedirectService } from './redirect.ts';
 import { StaleLinks } from './stale-links.ts';
 
 const url = 'https://example.org/';
@@ -41,8 +41,8 @@ test('each code of a turn has its resolution, for one read per shard', async () 
     'notFound',
     'gone',
     'found',
-    'notFound',
-    'notFound',
+    'impossibleCode',
+    'impossibleCode',
   ]);
   expect(shards.calls.map(({ shard, count }) => [shard, count]).sort()).toEqual([
     [1, 3],
@@ -59,7 +59,7 @@ test('the expiry comes with the URL, and ends the link', async () => {
 
 test('a shard without a leader makes its own codes unavailable only', async () => {
   shards.failures.set(1, new ServiceError('unavailable', 'no leader'));
-  expect(await kindsOf(['a', 'z', 'not a code'])).toEqual(['unavailable', 'found', 'notFound']);
+  expect(await kindsOf(['a', 'z', 'not a code'])).toEqual(['unavailable', 'found', 'impossibleCode']);
 });
 
 test('before the cluster has formed nothing is known', async () => {
@@ -97,8 +97,8 @@ test.each([undefined, { find: () => undefined }])(
   'a code that no link can have waits for no shard, once the cluster has formed',
   (known) => {
     const service = newRedirectService(shards, policy, known);
-    expect(service.now?.('')).toEqual({ kind: 'notFound' });
-    expect(service.now?.('not a code')).toBe(impossibleCode);
+    expect(service.now?.('')).toEqual({ kind: 'impossibleCode' });
+    expect(service.now?.('not a code')).toEqual({ kind: 'impossibleCode' });
     shards.formed = false;
     expect(service.now?.('')).toBeUndefined();
   },

@@ -12,6 +12,8 @@ import type { StaleLinks } from './stale-links.ts';
 /** Where a code leads, or why it leads nowhere. Plain data, because it is sent between threads. */
 export type Resolution =
   | LinkResolution
+  /** No link can have this code, which takes neither a shard nor a lease to know. Visitors get the answer of `notFound`. */
+  | { readonly kind: 'impossibleCode' }
   /** The shard cannot answer; this is where the link led `ageMs` ago. */
   | { readonly kind: 'stale'; readonly url: string; readonly ageMs: number }
   /** The shard cannot answer now, so nothing is known of the code. */
@@ -51,8 +53,7 @@ const readMaxCodes = 1000;
 /** No shard has this id. */
 const noShard: ShardId = -1;
 
-/** The resolution of a code that no link can have, told from others by its identity. It needs neither a shard nor a lease. */
-export const impossibleCode: Resolution = { kind: 'notFound' };
+const impossibleCode: Resolution = { kind: 'impossibleCode' };
 const unavailable: Resolution = { kind: 'unavailable' };
 
 export function newRedirectService(
