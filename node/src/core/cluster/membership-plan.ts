@@ -2,6 +2,7 @@
 import type { ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { ConfChangeSingle } from '../raft/model/conf-change.ts';
+import type { ConfState } from '../raft/model/types.ts';
 import { balanceLeaders, balanceReplicas } from './balance-plan.ts';
 import type { ClusterMap, ReplicaInfo } from './cluster-map.ts';
 import { Fleet } from './fleet.ts';
@@ -14,7 +15,13 @@ import { bestNode, surplusReplica } from './replica-choice.ts';
 
 export type MembershipAction =
   | { readonly type: 'meta'; readonly command: MetaCommand }
-  | { readonly type: 'confChange'; readonly shard: ShardId; readonly changes: readonly ConfChangeSingle[] }
+  | {
+      readonly type: 'confChange';
+      readonly shard: ShardId;
+      readonly changes: readonly ConfChangeSingle[];
+      /** The configuration for which the changes are planned (P-I11). */
+      readonly observed: ConfState;
+    }
   | { readonly type: 'transfer'; readonly shard: ShardId; readonly to: ReplicaId };
 
 export interface PlannedAction {
@@ -56,7 +63,8 @@ function planGroup(fleet: Fleet, group: GroupView, isBraked: boolean): PlannedAc
 }
 
 /** Updates the map after a change was committed in the group, whose own configuration is authoritative. */
-function followRaft({ shard, planned, observed }: GroupView): PlannedAction | undefined {
+function followRaft(group: GroupView): PlannedAction | undefined {
+  const { shard, planned, observed } = group;
   const { voters, learners } = observed.confState;
   for (const replica of planned) {
     if (replica.role === 'learner' && voters.includes(replica.id)) {
@@ -68,7 +76,7 @@ function followRaft({ shard, planned, observed }: GroupView): PlannedAction | un
   }
   const stray = [...voters, ...learners].find((id) => planned.every((replica) => replica.id !== id));
   if (stray === undefined || voters.length + learners.length === 1) return undefined;
-  return change(shard, [{ type: 'removeNode', nodeId: stray }], `replica ${stray} is not planned`);
+  return change(group, [{ type: 'removeNode', nodeId: stray }], `replica ${stray} is not planned`);
 }
 
 /** Transfers leadership before the replica is removed, so that writes do not have to wait for an election. */
@@ -93,12 +101,12 @@ function growLearner(fleet: Fleet, group: GroupView): PlannedAction | undefined 
     if (!fleet.keeps(replica.nodeId) || fleet.isSilent(replica.nodeId)) {
       const reason = `node ${replica.nodeId} ${absenceOf(fleet, replica)}`;
       return isLearning
-        ? change(shard, [{ type: 'removeNode', nodeId: replica.id }], reason)
+        ? change(group, [{ type: 'removeNode', nodeId: replica.id }], reason)
         : meta({ type: 'removeReplica', shard, replicaId: replica.id }, reason);
     }
     if (!isLearning) {
       return change(
-        shard,
+        group,
         [{ type: 'addLearnerNode', nodeId: replica.id }],
         `replica ${replica.id} starts as a learner`,
       );
@@ -119,7 +127,7 @@ function promote(fleet: Fleet, group: GroupView, replica: ReplicaInfo): PlannedA
   const changes: ConfChangeSingle[] = [{ type: 'addNode', nodeId: replica.id }];
   if (leaving !== undefined) changes.push({ type: 'removeNode', nodeId: leaving.id });
   return change(
-    group.shard,
+    group,
     changes,
     `replica ${replica.id} has caught up${leaving === undefined ? '' : ` and replaces ${leaving.id}`}`,
   );
@@ -144,11 +152,7 @@ function dropReplica(fleet: Fleet, group: GroupView): PlannedAction | undefined 
   // A draining replica leaves only after its successors have joined, so that enough replicas remain.
   const staying = voters.filter((replica) => replica !== leaving && fleet.keeps(replica.nodeId));
   if (staying.length < fleet.wantedReplicas) return undefined;
-  return change(
-    group.shard,
-    [{ type: 'removeNode', nodeId: leaving.id }],
-    `replica ${leaving.id} is one more than wanted`,
-  );
+  return change(group, [{ type: 'removeNode', nodeId: leaving.id }], `replica ${leaving.id} is one more than wanted`);
 }
 
 function removeEmptyNodes(map: ClusterMap): readonly PlannedAction[] {
@@ -193,6 +197,6 @@ function meta(command: MetaCommand, reason: string): PlannedAction {
   return { action: { type: 'meta', command }, reason };
 }
 
-function change(shard: ShardId, changes: readonly ConfChangeSingle[], reason: string): PlannedAction {
-  return { action: { type: 'confChange', shard, changes }, reason };
+function change({ shard, observed }: GroupView, changes: readonly ConfChangeSingle[], reason: string): PlannedAction {
+  return { action: { type: 'confChange', shard, changes, observed: observed.confState }, reason };
 }

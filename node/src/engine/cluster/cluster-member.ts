@@ -78,7 +78,11 @@ export class ClusterMember {
     this.driver = new MembershipDriver({
       ...options,
       map: () => volume.map,
-      liveness: () => ring.view()?.liveness,
+      leadership: () => ring.view(),
+      hasUnapplied: () => {
+        const meta = replicas.byShard.get(metaShardId);
+        return meta !== undefined && meta.status().lastIndex > meta.machine.appliedIndex;
+      },
       drainUploadMs: config.drainUploadMs,
       removalNoticeMs: config.removalNoticeMs,
     });

@@ -3,7 +3,6 @@ import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { GroupObservation } from '../../core/cluster/group-view.ts';
-import type { ClusterLiveness } from '../../core/cluster/liveness.ts';
 import { encodeJson, readShape } from '../../core/cluster/map-codec.ts';
 import { planMembership } from '../../core/cluster/membership-plan.ts';
 import type { PlannedAction } from '../../core/cluster/membership-plan.ts';
@@ -21,14 +20,17 @@ import type { DrainSituation } from './drain-uploads.ts';
 import { encodeOrder } from './group-control.ts';
 import type { GroupOrder } from './group-control.ts';
 import { RemovalNotices } from './removal-notices.ts';
+import type { LeaderView } from './ring-watch.ts';
 
 export interface DriverOptions {
   readonly map: () => ClusterMap | undefined;
   /**
-   * Returns which nodes are alive, on the leader of the meta group; undefined on other nodes, where the driver does
-   * nothing.
+   * Returns the term and which nodes are alive, on the leader of the meta group; undefined on other nodes, where the
+   * driver does nothing.
    */
-  readonly liveness: () => ClusterLiveness | undefined;
+  readonly leadership: () => Pick<LeaderView, 'term' | 'liveness'> | undefined;
+  /** Returns true while the log of the meta group here has entries that are not applied. */
+  readonly hasUnapplied: () => boolean;
   readonly router: Pick<Router, 'call'>;
   readonly clock: Clock;
   /** See DrainUploads. */
@@ -46,6 +48,8 @@ export class MembershipDriver {
   readonly #options: DriverOptions;
   readonly #drains: DrainUploads;
   readonly #notices: RemovalNotices;
+  /** The highest commit index that a leader of each group has reported. */
+  readonly #commits = new Map<ShardId, number>();
   #busy = false;
 
   constructor(options: DriverOptions) {
@@ -55,22 +59,29 @@ export class MembershipDriver {
   }
 
   async attempt(): Promise<void> {
-    const { map, liveness } = this.#options;
+    const { map, leadership, hasUnapplied } = this.#options;
     const current = map();
-    if (this.#busy || current === undefined || liveness() === undefined) return;
+    const term = leadership()?.term;
+    if (this.#busy || current === undefined || term === undefined) return;
+    // An entry of an earlier round or leader may still remove a replica that this round would make a voter (P-I12).
+    if (hasUnapplied()) return;
     this.#busy = true;
     try {
       const shards = [metaShardId, ...current.shards.map((shard) => shard.id)];
       const observations = await Promise.all(shards.map((shard) => this.#observe(shard)));
       // If there is a newer map by now, the observations do not fit it.
-      const heard = liveness();
-      if (map()?.epoch !== current.epoch || heard === undefined) return;
+      const view = leadership();
+      if (map()?.epoch !== current.epoch || view === undefined || view.term !== term) return;
+      const heard = view.liveness;
       const known = observations.filter((observation) => observation !== undefined);
       const waiting = await this.#uploadBeforeDrains({ map: current, observations: known, liveness: heard });
       const free = known.filter(({ shard }) => !waiting.has(shard));
       const staying = this.#notices.stayingNodes(current, heard, this.#options.clock.monotonicMs());
       for (const planned of planMembership(current, free, heard)) {
-        if (!removesOneOf(staying, planned)) await this.#act(planned, known);
+        // The router would forward a command to the successor. In this node's own log, Raft drops it or puts it before
+        // all that the successor does (P-I12).
+        if (leadership()?.term !== term) return;
+        if (!removesOneOf(staying, planned)) await this.#act(planned);
       }
     } finally {
       this.#busy = false;
@@ -104,24 +115,26 @@ export class MembershipDriver {
 
   async #observe(shard: ShardId): Promise<GroupObservation | undefined> {
     const answer = await this.#order(shard, { type: 'observe' });
-    return answer === undefined ? undefined : readShape(answer, isObservation);
+    const observation = answer === undefined ? undefined : readShape(answer, isObservation);
+    // A leader that was replaced and has not noticed it lacks the newer voters, as if they had left the group (P-I13).
+    if (observation === undefined || observation.commit < (this.#commits.get(shard) ?? 0)) return undefined;
+    this.#commits.set(shard, observation.commit);
+    return observation;
   }
 
   async #order(shard: ShardId, order: GroupOrder): Promise<Uint8Array | undefined> {
     return this.#options.router.call({ kind: 'control', shard, payload: encodeOrder(order) });
   }
 
-  async #act({ action, reason }: PlannedAction, observations: readonly GroupObservation[]): Promise<void> {
+  async #act({ action, reason }: PlannedAction): Promise<void> {
     this.#options.observer.log('info', 'membership step', { action, reason });
     switch (action.type) {
       case 'meta':
         await this.propose({ ...action.command, reason });
         return;
-      case 'confChange': {
-        const observed = observations.find(({ shard }) => shard === action.shard)?.confState;
-        await this.#order(action.shard, { type: 'confChange', changes: action.changes, observed });
+      case 'confChange':
+        await this.#order(action.shard, { type: 'confChange', changes: action.changes, observed: action.observed });
         return;
-      }
       case 'transfer':
         await this.#order(action.shard, { type: 'transfer', to: action.to });
         return;

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { ShardId } from '@shortlink/common/ids.ts';
+import { expect, it, vi } from 'vitest';
+import { decodeJson, encodeJson } from '../../core/cluster/map-codec.ts';
+import { FakeGroups } from '../../core/cluster/testing/fake-groups.ts';
+import { formed, nodeInfo, run } from '../../core/cluster/testing/maps.ts';
+import { silentObserver } from '../contract/engine-observer.ts';
+import type { OwnRequest } from '../host/router.ts';
+import type { GroupOrder } from './group-control.ts';
+import { MembershipDriver } from './membership-driver.ts';
+
+/** A driver that observes fake groups, and whose other requests are only recorded. */
+class Driven {
+  readonly sent: { readonly shard: ShardId; readonly content: unknown }[] = [];
+  /** The term in which the node leads the meta group. */
+  term: number | undefined = 1;
+  hasUnapplied = false;
+  onObserve: () => void = () => {};
+  onSend: () => void = () => {};
+  readonly driver: MembershipDriver;
+  readonly #groups: FakeGroups;
+
+  constructor(groups: FakeGroups) {
+    this.#groups = groups;
+    this.driver = new MembershipDriver({
+      map: () => groups.map,
+      leadership: () => (this.term === undefined ? undefined : { term: this.term, liveness: groups.liveness() }),
+      hasUnapplied: () => this.hasUnapplied,
+      router: { call: async (request) => this.#answer(request) },
+      clock: { nowMs: () => 0, monotonicMs: () => 0 },
+      drainUploadMs: 0,
+      removalNoticeMs: 0,
+      observer: silentObserver,
+    });
+  }
+
+  #answer({ kind, shard, payload }: OwnRequest): Uint8Array | undefined {
+    const content = decodeJson(payload);
+    if (kind === 'control' && (content as GroupOrder).type === 'observe') {
+      this.onObserve();
+      return encodeJson(this.#groups.observe().find((group) => group.shard === shard));
+    }
+    this.sent.push({ shard, content });
+    this.onSend();
+    return undefined;
+  }
+}
+
+/** Returns groups of one voter each. The map gives each a replica on node n1, which has not joined the group yet. */
+function growing(): FakeGroups {
+  const groups = new FakeGroups(run(formed({ nodes: 1, shards: 2 }), { type: 'putNode', node: nodeInfo('n1') }));
+  for (const { action } of groups.plan()) groups.act(action);
+  return groups;
+}
+
+/** Returns groups for each of which the next step is `removeReplica`. */
+function givingUp(): FakeGroups {
+  const groups = growing();
+  groups.silent.add('n1');
+  return groups;
+}
+
+it('sends each change with the configuration that its group has reported (P-I11)', async () => {
+  const groups = growing();
+  const { driver, sent } = new Driven(groups);
+  await driver.attempt();
+  expect(sent).toHaveLength(3);
+  expect(sent).toMatchObject(
+    groups.observe().map(({ shard, confState }) => ({ shard, content: { type: 'confChange', observed: confState } })),
+  );
+});
+
+it.each([
+  ['goes on while it leads', 1, 3],
+  ['ends its round when it no longer leads (P-I12)', undefined, 1],
+  ['ends its round when it leads in a later term (P-I12)', 3, 1],
+])('%s', async (_name, term, count) => {
+  const driven = new Driven(givingUp());
+  driven.onSend = () => void (driven.term = term);
+  await driven.driver.attempt();
+  expect(driven.sent).toMatchObject(Array.from({ length: count }, () => ({ content: [{ type: 'removeReplica' }] })));
+});
+
+it('does not act on what it has observed in an earlier term (P-I12)', async () => {
+  const driven = new Driven(givingUp());
+  driven.onObserve = () => void (driven.term = 3);
+  await driven.driver.attempt();
+  expect(driven.sent).toEqual([]);
+});
+
+it('changes no group while the log of the meta group may hold the removal of a replica (P-I12)', async () => {
+  const driven = new Driven(growing());
+  driven.hasUnapplied = true;
+  await driven.driver.attempt();
+  expect(driven.sent).toEqual([]);
+  driven.hasUnapplied = false;
+  await driven.driver.attempt();
+  expect(driven.sent).toHaveLength(3);
+});
+
+it('removes no voter because a replaced leader of its group does not know it (P-I13)', async () => {
+  const groups = growing();
+  const early = groups.observe().map((group) => ({ ...group, commit: group.commit - 1 }));
+  groups.settle();
+  const { driver, sent } = new Driven(groups);
+  await driver.attempt();
+  vi.spyOn(groups, 'observe').mockReturnValue(early);
+  await driver.attempt();
+  expect(sent).toEqual([]);
+});

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
+import { fromUtf8 } from '@shortlink/common/bytes.ts';
+import { metaShardId } from '@shortlink/common/ids.ts';
+import { expect, it, vi } from 'vitest';
+import { encodeJson } from '../../core/cluster/map-codec.ts';
+import type { MetaCommand } from '../../core/cluster/meta-commands.ts';
+import type { Engine } from '../engine.ts';
+import { RingFleet } from '../testing/ring-fleet.ts';
+
+// A node forwards commands of the meta group to its leader, so Raft does not reject those of a leader that was replaced.
+
+interface Standstill {
+  isReached: boolean;
+  readonly end: () => void;
+}
+
+/** Holds the engine's round of membership steps after its first command of this type. */
+function standStillAfter({ router }: Engine, type: MetaCommand['type']): Standstill {
+  const { promise, resolve } = Promise.withResolvers<undefined>();
+  const standstill: Standstill = { isReached: false, end: () => resolve(undefined) };
+  const call = router.call.bind(router);
+  vi.spyOn(router, 'call').mockImplementation(async (request) => {
+    const answer = await call(request);
+    if (request.kind === 'write' && fromUtf8(request.payload).includes(`"${type}"`)) {
+      standstill.isReached = true;
+      await promise;
+    }
+    return answer;
+  });
+  return standstill;
+}
+
+/** Proposes the commands in one entry, so that one round of the leader sees them all. */
+function proposeAll({ leader }: RingFleet, commands: readonly MetaCommand[]): void {
+  void leader.router.call({ kind: 'write', shard: metaShardId, payload: encodeJson(commands) });
+}
+
+async function replaceLeader(fleet: RingFleet): Promise<void> {
+  const old = fleet.leader;
+  const successor = defined(
+    fleet.map.meta.find(({ nodeId }) => nodeId !== old.nodeId),
+    'successor',
+  );
+  old.replicas.byShard.get(metaShardId)?.raw.transferLeader(successor.id);
+  await fleet.cluster.until('a successor', () => fleet.view !== undefined && fleet.leader !== old);
+}
+
+it('a replaced leader does not remove a node that was kept meanwhile (P-I12)', async () => {
+  const fleet = await RingFleet.of(5);
+  const idle = fleet.living.filter(({ replicas }) => replicas.byShard.size === 0).map(({ nodeId }) => nodeId);
+  const kept = defined(idle.toSorted()[1], 'second node without replicas');
+  const standstill = standStillAfter(fleet.leader, 'removeNode');
+  proposeAll(
+    fleet,
+    idle.map((nodeId) => ({ type: 'setNodeState', nodeId, state: 'draining' })),
+  );
+  await fleet.cluster.until('the first removal', () => standstill.isReached);
+  expect((await fleet.propose({ type: 'setNodeState', nodeId: kept, state: 'active' })).ok).toBe(true);
+  await replaceLeader(fleet);
+  standstill.end();
+  await fleet.cluster.run(20);
+  expect(fleet.map.nodes.map(({ id }) => id)).toContain(kept);
+});
+
+it('a replaced leader does not destroy a replica that has become a voter meanwhile (P-I12)', async () => {
+  const fleet = await RingFleet.of(6, { initialShards: 2, shardReplicas: 2 });
+  const { cluster } = fleet;
+  const idle = defined(
+    fleet.living.find(({ replicas }) => replicas.byShard.size === 0),
+    'node without replicas',
+  );
+  cluster.network.cut(idle.nodeId);
+  await cluster.until('DOWN', () => fleet.stateOf(idle) === 'DOWN');
+  const standstill = standStillAfter(fleet.leader, 'removeReplica');
+  proposeAll(
+    fleet,
+    fleet.map.shards.map(({ id }) => ({ type: 'addReplica', shard: id, nodeId: idle.nodeId })),
+  );
+  await cluster.until('the first removal', () => standstill.isReached);
+  cluster.network.heal(idle.nodeId);
+  await replaceLeader(fleet);
+  const isVoter = (): boolean =>
+    fleet.map.shards[1]?.replicas.some(({ nodeId, role }) => nodeId === idle.nodeId && role === 'voter') === true;
+  await cluster.until('the promotion', () => isVoter() && fleet.isWhole(2));
+  const replica = defined(idle.replicas.byShard.get(2), 'replica');
+  standstill.end();
+  await cluster.run(20);
+  expect(idle.replicas.byShard.get(2) === replica).toBe(true);
+  expect(fleet.isWhole(2)).toBe(true);
+});
