@@ -5,6 +5,7 @@ import { helpOf, overview } from './help.ts';
 import { clearProgress } from './io.ts';
 import type { Io } from './io.ts';
 import type { Program } from './program-description.ts';
+import { visibleText } from './visible-text.ts';
 
 /** Runs the command that `argv` names and returns the exit code. Errors are printed to standard error. */
 export async function runProgram(program: Program, argv: readonly string[], io: Io): Promise<number> {
@@ -15,14 +16,14 @@ export async function runProgram(program: Program, argv: readonly string[], io: 
     clearProgress(io);
     const message = error instanceof CliError ? error.message : systemFailure(error);
     if (message === undefined) throw error;
-    for (const line of message.split(/\r?\n/)) io.err(`${program.name}: ${withoutControls(line)}`);
+    for (const line of message.split(/\r?\n/)) io.err(`${program.name}: ${visibleLine(line)}`);
     return exitCodes[error instanceof CliError ? error.exit : 'failed'].code;
   }
 }
 
 /** Errors quote files and answers, and a terminal would obey the control characters in them. Tabs do no harm. */
-function withoutControls(line: string): string {
-  return line.replaceAll(/(?!\t)\p{Cc}/gu, (one) => `\\u{${one.charCodeAt(0).toString(16)}}`);
+function visibleLine(line: string): string {
+  return line.split('\t').map(visibleText).join('\t');
 }
 
 async function dispatch(program: Program, argv: readonly string[], io: Io): Promise<void> {

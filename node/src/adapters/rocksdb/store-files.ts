@@ -1,10 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides whether a node may start with the files of its database, or whether data was lost or is corrupt.
-import { closeSync, fstatSync, fsyncSync, openSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { closeSync, fstatSync, fsyncSync, openSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { StoreCorruptError } from '../../ports/kv-engine.ts';
-import { isNotFound, readFileIfPresent, syncDirectory, writeFileAtomic } from '../system/atomic-file.ts';
+import {
+  isNotFound,
+  readFileIfPresent,
+  removeFileDurably,
+  syncDirectory,
+  writeFileAtomic,
+} from '../system/atomic-file.ts';
 import type { TornTail, WalCheck } from './wal-scan.ts';
 import { checkWal } from './wal-scan.ts';
 
@@ -32,7 +38,7 @@ const advice = 'remove the data of this node, so that it joins again as a new re
 export function checkStoreFiles(path: string, found: 'missing' | 'present'): WalCheck {
   if (found === 'missing') {
     // A new database uses the names of an earlier one's manifests again.
-    rmSync(join(path, manifestSizeFile), { force: true });
+    removeFileDurably(join(path, manifestSizeFile));
     return { kind: 'clean', files: 0, operations: 0 };
   }
   checkLogExists(path);

@@ -3,6 +3,7 @@
 import { fileURLToPath } from 'node:url';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import { jsonLine } from '@shortlink/common/cli/visible-text.ts';
 import { checkObjectName } from '@shortlink/common/object-name.ts';
 import type { ChunkReader } from '../../core/chunk/chunk-reader.ts';
 import { ChunkCorruptError } from '../../core/chunk/format/chunk-corrupt-error.ts';
@@ -10,7 +11,6 @@ import type { ChunkPlace } from '../../offline/chunk-inspection.ts';
 import { objectStoreFlags, objectStoreProblem, objectStoreSettings } from '../object-store/object-store-flags.ts';
 import { chunkJson, chunkText, namespaceName, rowJson } from '../output/chunk-file-text.ts';
 import { outputFlags, printResult } from '../output/print-result.ts';
-import { jsonLine } from '../output/visible-text.ts';
 
 const placeArgument = {
   name: 'chunk',

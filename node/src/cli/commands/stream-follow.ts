@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Prints the messages of a stream as they come, until Ctrl-C (`shortlink stream follow`).
 import { command } from '@shortlink/common/cli/command.ts';
+import { jsonLine } from '@shortlink/common/cli/visible-text.ts';
 import { apiOf, clientFlags, grpcFlags } from '../client/client-flags.ts';
 import type { GrpcFlags } from '../client/grpc-access.ts';
 import { clusterTimeoutMs, untilStopped } from '../output/until-stopped.ts';
-import { jsonLine } from '../output/visible-text.ts';
 import { fromFlag, nameArgument } from './stream.ts';
 
 export const streamFollow = command({

@@ -5,10 +5,10 @@ import { utf8 } from '@shortlink/common/bytes.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
+import { visibleText } from '@shortlink/common/cli/visible-text.ts';
 import type { OptionTable } from '@shortlink/common/options.ts';
 import { clientFlags, grpcFlags } from '../client/client-flags.ts';
 import { printResult } from '../output/print-result.ts';
-import { visibleText } from '../output/visible-text.ts';
 
 export const nameArgument = { name: 'name', verbatim: true, help: 'name of the stream' } as const;
 export const streamFlags = { ...grpcFlags, ...clientFlags } as const;

@@ -2,7 +2,7 @@
 // Prints a list part by part, as one table or one JSON array, so that it may be larger than memory.
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
-import { jsonText } from './visible-text.ts';
+import { jsonText } from '@shortlink/common/cli/visible-text.ts';
 
 interface ListForm<T> {
   readonly head: readonly string[];

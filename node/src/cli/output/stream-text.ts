@@ -2,9 +2,9 @@
 // Prints messages of streams, as lines for people or for programs.
 import { timestampMs } from '@bufbuild/protobuf/wkt';
 import { toHex } from '@shortlink/common/bytes.ts';
+import { visibleText } from '@shortlink/common/cli/visible-text.ts';
 import type { Gone, Message } from '@shortlink/proto/streams.ts';
 import { bytesJson, bytesText } from './bytes-text.ts';
-import { visibleText } from './visible-text.ts';
 
 export function messageJson(message: Message): Readonly<Record<string, unknown>> {
   const { number, value, headers, large } = message;

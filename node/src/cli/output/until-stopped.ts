@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs a command until Ctrl-C, and says when it waits for a node.
 import type { Io } from '@shortlink/common/cli/io.ts';
-import { visibleText } from './visible-text.ts';
+import { visibleText } from '@shortlink/common/cli/visible-text.ts';
 
 /** Time for the question which nodes there are. It is asked again for as long as the command runs. */
 export const clusterTimeoutMs = 5000;

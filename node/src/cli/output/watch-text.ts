@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Prints what a watch tells, as lines for people or for programs.
 import { timestampMs } from '@bufbuild/protobuf/wkt';
+import { jsonLine, visibleText } from '@shortlink/common/cli/visible-text.ts';
 import type { Link } from '@shortlink/proto/links.ts';
 import type { Change, StreamState, WatchResponse } from '@shortlink/proto/watch.ts';
 import { bytesJson, bytesText } from './bytes-text.ts';
-import { jsonLine, visibleText } from './visible-text.ts';
 
 type WatchEvent = WatchResponse['event'];
 

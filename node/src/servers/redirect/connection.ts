@@ -2,6 +2,7 @@
 // Answers the requests on one connection to the redirect port, and closes it when the client is idle or too slow.
 import type { Socket } from 'node:net';
 import type { Resolution } from '../../services/links/redirect.ts';
+import { firstRequestGraceMs } from '../shared/late-clients.ts';
 import type { CodeBatcher } from './code-batcher.ts';
 import { RequestReader } from './request-reader.ts';
 import type { PageStatus, Responses } from './responses.ts';
@@ -35,9 +36,6 @@ interface Slot {
   readonly close: boolean;
   response: string | undefined;
 }
-
-/** How long a drain waits for the first request of a connection: the port stays open for such late clients. */
-const firstRequestGraceMs = 1000;
 
 /** The connection of one client. Answers requests in their order, and writes all answers of a turn with one call. */
 export class Connection {

@@ -7,7 +7,7 @@ import type { Server as TlsServer } from 'node:https';
 import type { Socket } from 'node:net';
 import type { SecureContextOptions, TlsOptions } from 'node:tls';
 import type { HostPort } from '@shortlink/common/host-port.ts';
-import { untilNoneConnects } from './late-clients.ts';
+import { firstRequestGraceMs, untilNoneConnects } from './late-clients.ts';
 import { boundAddress, handshakeTimeoutMs, listen, openConnections } from './listen.ts';
 
 export interface HttpListenerOptions {
@@ -21,9 +21,6 @@ export interface HttpListenerOptions {
   /** Turns on TLS; with `requestCert` and `ca` clients may authenticate by certificate. */
   readonly tls?: TlsOptions | undefined;
 }
-
-/** After the port has closed, so long a connection may take for its first request. */
-const firstRequestMs = 1000;
 
 /** A port for HTTP/1.1. */
 export class HttpListener {
@@ -69,7 +66,7 @@ export class HttpListener {
    */
   async drain(lameDuckMs: number): Promise<void> {
     await untilNoneConnects(this.#server, lameDuckMs);
-    const sweep = setInterval(() => this.#unused.forEach((socket) => socket.destroy()), firstRequestMs);
+    const sweep = setInterval(() => this.#unused.forEach((socket) => socket.destroy()), firstRequestGraceMs);
     await new Promise<void>((resolve) => {
       this.#server.close(() => resolve());
       this.#server.closeIdleConnections();

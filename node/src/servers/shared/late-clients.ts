@@ -7,6 +7,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 const quietMs = 500;
 const longestMs = 3000;
 
+/** How long a drain waits for the first request of a connection, which may be that of a late client. */
+export const firstRequestGraceMs = 1000;
+
 /**
  * Resolves when clients have stopped connecting, after `lameDuckMs` or 3 s at the latest. The system would reset the
  * connections that arrive while the port is closed.
