@@ -2,7 +2,16 @@
 import type { ChildProcess } from 'node:child_process';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, renameSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -198,6 +207,20 @@ describe('a store that lost files', () => {
     rmSync(join(path, 'manifest-size'), { force: true });
     if (note !== undefined) writeFileSync(join(path, 'manifest-size'), note);
     await expectKeys('a', 'b');
+  });
+});
+
+describe('a store whose flush has failed', () => {
+  it('does not note the size of its manifest when it closes', async () => {
+    const engine = await RocksKvEngine.open({ path, budget: { ...defaultRocksBudget, stateMemtableBytes: 2 ** 20 } });
+    rmSync(join(path, 'manifest-size'));
+    // Directories take the names of the next tables, so that the flush cannot create its file.
+    for (let number = 1; number < 100; number++) mkdirSync(join(path, `${number}.sst`.padStart(10, '0')));
+    // RocksDB flushes two full memtables together, so only the last write starts a flush.
+    for (const key of ['a', 'b', 'c']) putText(engine, key, 'x'.repeat(2 ** 21));
+    await expect.poll(() => engine.property('rocksdb.background-errors')).toBeGreaterThan(0);
+    await engine.close();
+    expect(readdirSync(path)).not.toContain('manifest-size');
   });
 });
 

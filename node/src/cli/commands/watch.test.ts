@@ -175,6 +175,15 @@ test.each([
   expect(ran.err).not.toContain('geheim');
 });
 
+test('what is too large for a watch ends the command as wrong input', async () => {
+  await grpc.close();
+  grpc = await startGrpc({ limits: { watchedMaxBytes: 20 } });
+  const args = ['watch', '--key', 'k'.repeat(21), '--grpc', `127.0.0.1:${grpc.port}`];
+  const ran = await runCli(args, { SHORTLINK_TOKEN: apiToken });
+  expect(ran).toMatchObject({ exitCode: 2, out: '' });
+  expect(ran.err).toContain('the codes and keys that a stream watches have at most');
+});
+
 test('a token without permission ends the command', async () => {
   const ran = await runCli(['watch', 'a', '--grpc', `127.0.0.1:${grpc.port}`], { SHORTLINK_TOKEN: 'wrong' });
   expect(ran).toMatchObject({ exitCode: 1, out: '' });
