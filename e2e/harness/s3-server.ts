@@ -63,8 +63,7 @@ export async function startS3Server(kind: S3ServerKind): Promise<S3Server> {
     try {
       return await run('up', '--data', join(data, 'objects'), '--bucket', bucket);
     } catch (error) {
-      if (attemptsLeft === 1 || !(await isOnlyLate(error, port))) throw error;
-      await run('down');
+      if (attemptsLeft === 1 || !(await isOnlyLate(String(error), port))) throw error;
       return up(attemptsLeft - 1);
     }
   };
@@ -102,18 +101,16 @@ export async function startS3Server(kind: S3ServerKind): Promise<S3Server> {
 }
 
 /**
- * `up` knows the server by its command line, so on a busy machine it takes a process that has not begun yet for one that
- * has ended. Such a server answers a little later.
+ * On a busy machine `up` gives up too early in two ways: it takes a process that has not begun yet for one that has
+ * ended, and it asks MinIO for a bucket while that still answers 503. Once the server serves, `up` only adds the bucket.
  */
-async function isOnlyLate(error: unknown, port: string): Promise<boolean> {
-  if (!String(error).includes('ended at once')) return false;
-  const answers = async (): Promise<boolean> => succeeds(fetch(`http://127.0.0.1:${port}`, { method: 'HEAD' }));
-  return succeeds(eventually('the S3 server to answer', answers));
-}
-
-async function succeeds(work: Promise<unknown>): Promise<boolean> {
-  const [{ status }] = await Promise.allSettled([work]);
-  return status === 'fulfilled';
+async function isOnlyLate(complaint: string, port: string): Promise<boolean> {
+  if (!/ended at once|HTTP 503/.test(complaint)) return false;
+  const status = async (): Promise<number> =>
+    (await fetch(`http://127.0.0.1:${port}/${bucket}`, { method: 'HEAD' })).status;
+  const serves = async (): Promise<boolean> => (await status().catch(() => 503)) !== 503;
+  const [waited] = await Promise.allSettled([eventually('the S3 server to serve', serves)]);
+  return waited.status === 'fulfilled';
 }
 
 /**

@@ -26,7 +26,5 @@ function failuresIn(file: TestModule): string[] {
 
 /** The cause often stands in a later line of a message, as the output of a command or the seed of a property does. */
 function linesOf(place: string, errors: readonly SerializedError[]): string[] {
-  return errors.map(
-    ({ message }) => `${place}: ${String(message).trim().replaceAll(/\s+/g, ' ').slice(0, messageMaxChars)}`,
-  );
+  return errors.map(({ message }) => `${place}: ${message.trim().replaceAll(/\s+/g, ' ').slice(0, messageMaxChars)}`);
 }
