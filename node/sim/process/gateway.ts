@@ -227,7 +227,7 @@ export class Gateway {
 }
 
 function refusalOf(resolution: Resolution | undefined, code: string): ServiceError {
-  const kind = resolution?.kind;
+  const kind = resolution?.kind === 'impossibleCode' ? 'notFound' : resolution?.kind;
   const isExpected = kind === 'notFound' || kind === 'gone' || kind === 'unavailable';
   return new ServiceError(isExpected ? kind : 'internal', `following ${code}`);
 }

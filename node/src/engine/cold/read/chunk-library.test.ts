@@ -105,10 +105,13 @@ describe('a chunk that is only in the object store', () => {
   });
 });
 
-it('an object that is cut off does not keep reads from the copy of a holder that comes back', async () => {
+it.each([
+  ['is cut off', built.bytes.subarray(0, -1)],
+  ['has a wrong byte', built.bytes.with(-1, ~(built.bytes.at(-1) ?? 0))],
+])('an object that %s does not keep reads from the copy of a holder that comes back', async (_, damaged) => {
   const { lookUp, bucket, copies } = newLibrary({ holders: ['other'] });
   bucket.delete(name);
-  bucket.put(name, built.bytes.subarray(0, -1), 0);
+  bucket.put(name, damaged, 0);
   await expect(lookUp(rowOf(0).key)).rejects.toMatchObject({ kind: 'unavailable' });
   copies.files.set(name, built.bytes);
   expect(await lookUp(rowOf(0).key)).toMatchObject({ value: rowOf(0).value, tiers: ['holder', 'holder'] });

@@ -51,7 +51,7 @@ export class ChunkLibrary {
   readonly #blocks: ByteCache<Block>;
   /**
    * Chunks of which a copy on this or another node was damaged. They are read from the object store until this node has
-   * a new copy.
+   * a new copy, or the object turns out to be damaged.
    */
   readonly #corruptCopies = new Set<string>();
 
@@ -71,22 +71,15 @@ export class ChunkLibrary {
    * be read.
    */
   async with<T>(chunk: HeldObject, use: (reader: ChunkReader) => Promise<T>): Promise<T> {
-    const { name } = chunk.object;
-    try {
-      return await use(await this.#open(chunk));
-    } catch (error) {
-      if (!(error instanceof ChunkCorruptError)) throw unavailable(error);
-      this.forget(name);
-      if (this.#corruptCopies.has(name)) throw unavailable(error);
-      this.#corruptCopies.add(name);
-      this.#options.onCorruptCopy(name);
-    }
-    try {
-      return await use(await this.#open(chunk));
-    } catch (error) {
-      // Damaged data must not stay in the cache, so that the next read fetches it again.
-      if (error instanceof ChunkCorruptError) this.forget(name);
-      throw unavailable(error);
+    for (let attempt = 1; ; attempt++) {
+      const asked = new Set<ReadTier>();
+      try {
+        return await use(await this.#open(chunk, asked));
+      } catch (error) {
+        if (!(error instanceof ChunkCorruptError)) throw unavailable(error);
+        this.#noteDamage(chunk.object.name, asked);
+        if (attempt === 2) throw unavailable(error);
+      }
     }
   }
 
@@ -102,10 +95,22 @@ export class ChunkLibrary {
     this.#corruptCopies.delete(name);
   }
 
-  async #open(chunk: HeldObject): Promise<ChunkReader> {
+  /** If the damage came from the object store, the copies may have the only good bytes, and must not be skipped. */
+  #noteDamage(name: string, asked: ReadonlySet<ReadTier>): void {
+    this.forget(name);
+    // A read that asked nobody has shared the failure of another one.
+    if (asked.size === 0) return;
+    if (asked.size === 1 && asked.has('store')) this.#corruptCopies.delete(name);
+    else if (!this.#corruptCopies.has(name)) {
+      this.#corruptCopies.add(name);
+      this.#options.onCorruptCopy(name);
+    }
+  }
+
+  async #open(chunk: HeldObject, asked: Set<ReadTier>): Promise<ChunkReader> {
     const { codec } = this.#options;
     const { name, sizeBytes: chunkBytes, tailBytes } = chunk.object;
-    const source = this.#source(chunk);
+    const source = this.#source(chunk, asked);
     const tail = await this.#tails.get(`${name} `, async () => openTail(source, { codec, chunkBytes, tailBytes }));
     const loadBlock = async (block: number, read: () => Promise<Block>): Promise<Block> =>
       this.#blocks.get(`${name} ${block}`, read);
@@ -114,14 +119,15 @@ export class ChunkLibrary {
 
   /**
    * Reads from the copy on this disk, else from the disk cache, else from a copy on another node, else from the object
-   * store. Skips copies of a chunk that had a damaged one.
+   * store. Skips copies of a chunk that had a damaged one. Adds the tiers whose bytes it uses to `asked`.
    */
-  #source({ object, holders }: HeldObject): ChunkSource {
+  #source({ object, holders }: HeldObject, asked: Set<ReadTier>): ChunkSource {
     const { files, peers, objects, self, diskCache, onRead } = this.#options;
     const { name, sizeBytes } = object;
     const remote = objectSource(objects, name, sizeBytes);
     const others = holders.filter((node) => node !== self).slice(0, holdersMax);
     const counted = (tier: ReadTier, bytes: Uint8Array): Uint8Array => {
+      asked.add(tier);
       onRead(tier, bytes.length);
       return bytes;
     };
@@ -132,17 +138,14 @@ export class ChunkLibrary {
       const kept = await diskCache?.read(name, offset, length);
       if (kept !== undefined) return counted('cache', kept);
       const near = mayHaveCopies ? await readFromHolders({ peers, others }, { name, offset, length }) : undefined;
-      const bytes = near ?? (await remote.read(offset, length).catch(failWithoutBlamingCopies));
+      // An object that is cut off fails before it gives any.
+      if (near === undefined) asked.add('store');
+      const bytes = near ?? (await remote.read(offset, length));
       diskCache?.write(name, offset, bytes);
       return counted(near === undefined ? 'store' : 'holder', bytes);
     };
     return { read };
   }
-}
-
-/** An object that is cut off says nothing about the copies, which may be the only good ones and must not be skipped. */
-function failWithoutBlamingCopies(error: unknown): never {
-  throw unavailable(error);
 }
 
 /** A source that cannot answer makes the request unavailable. It never means that the row does not exist. */
