@@ -29,6 +29,11 @@ export interface QueryResult {
   readonly error: string | undefined;
 }
 
+interface Answer {
+  readonly error?: string;
+  readonly data?: { readonly result: readonly { readonly metric: Readonly<Record<string, string>> }[] };
+}
+
 /** A real Prometheus on the loopback that scrapes its targets every second. */
 export class PrometheusServer implements AsyncDisposable {
   readonly #folder: string;
@@ -70,33 +75,52 @@ export class PrometheusServer implements AsyncDisposable {
     return server;
   }
 
-  /** Evaluates an expression now. */
-  async query(expression: string): Promise<QueryResult> {
-    const response = await fetch(`${this.#url}/api/v1/query`, {
-      method: 'POST',
-      body: new URLSearchParams({ query: expression }),
-      signal: AbortSignal.timeout(10_000),
-    });
-    const answer = (await response.json()) as {
-      readonly error?: string;
-      readonly data?: { readonly resultType: string; readonly result: readonly unknown[] };
-    };
-    return { series: answer.data?.result.length ?? 0, error: answer.error };
+  /** Evaluates an expression at an instant, by default now. */
+  async query(expression: string, time?: Date): Promise<QueryResult> {
+    const { data, error } = await this.#evaluate(expression, time);
+    return { series: data?.result.length ?? 0, error };
   }
 
-  /** Returns the names of the alerts that are pending or firing, sorted. */
-  async alerts(): Promise<readonly string[]> {
-    const response = await fetch(`${this.#url}/api/v1/alerts`, { signal: AbortSignal.timeout(10_000) });
-    const { data } = (await response.json()) as {
-      readonly data: { readonly alerts: readonly { readonly labels: { readonly alertname: string } }[] };
+  /** Returns the names of the alerts that were pending or firing at an instant, sorted. */
+  async alerts(time: Date): Promise<readonly string[]> {
+    const { data, error } = await this.#evaluate('count by (alertname) (ALERTS)', time);
+    if (data === undefined) throw new Error(`Prometheus did not list its alerts: ${error}`);
+    return data.result.map(({ metric }) => metric['alertname'] ?? '').toSorted();
+  }
+
+  /**
+   * Waits for an instant after this call around which all of `targets` targets were scraped without a failure. A scrape may
+   * take no longer than its interval, and one that fails hides all series of its target until the next one. Calls `meanwhile`
+   * again and again.
+   */
+  async wellScrapedInstant(targets: number, meanwhile: () => Promise<unknown>): Promise<Date> {
+    // The rules have seen the good scrapes of the 4 s before the instant. Those of the 2 s after it show that none is under way.
+    const afterMs = 2000;
+    const expression = 'min_over_time(up[6s]) == 1 and count_over_time(up[6s]) >= 5';
+    const earliestMs = Date.now() + 4000;
+    let timeMs = 0;
+    const isFound = async (): Promise<boolean> => {
+      await meanwhile();
+      timeMs = Date.now() - afterMs;
+      return timeMs >= earliestMs && (await this.query(expression, new Date(timeMs + afterMs))).series === targets;
     };
-    return [...new Set(data.alerts.map(({ labels }) => labels.alertname))].toSorted();
+    await eventually('6 s without a failed scrape', isFound, 60_000);
+    return new Date(timeMs);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     if (this.#child.exitCode === null && this.#child.kill('SIGTERM'))
       await new Promise((resolve) => this.#child.once('exit', resolve));
     rmSync(this.#folder, { recursive: true, force: true });
+  }
+
+  async #evaluate(query: string, time: Date | undefined): Promise<Answer> {
+    const response = await fetch(`${this.#url}/api/v1/query`, {
+      method: 'POST',
+      body: new URLSearchParams(time === undefined ? { query } : { query, time: time.toISOString() }),
+      signal: AbortSignal.timeout(10_000),
+    });
+    return (await response.json()) as Answer;
   }
 
   async #isReady(): Promise<boolean> {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { cli } from '../harness/command-line.ts';
@@ -92,6 +93,7 @@ const found = await findPrometheus();
 describe.skipIf('why' in found)(`real metrics${'why' in found ? ` (${found.why})` : ''}`, () => {
   const stack = new AsyncDisposableStack();
   let prometheus: PrometheusServer;
+  let time: Date;
 
   beforeAll(async () => {
     if ('why' in found) return;
@@ -120,11 +122,13 @@ describe.skipIf('why' in found)(`real metrics${'why' in found ? ` (${found.why})
       const { series } = await prometheus.query('shortlink_node_chunk_scrub_seconds > 0');
       return series > 0;
     });
-    await use(
-      cluster,
-      Array.from({ length: 30 }, (_, i) => `c${i}`),
-    );
-  }, 180_000);
+    // Ratios have no series without recent visits. All visits together stay below the 100 at which slow ones raise alerts.
+    let count = 0;
+    time = await prometheus.wellScrapedInstant(targets.length, async () => {
+      await use(cluster, [`c${count++}`]);
+      await sleep(2000);
+    });
+  }, 240_000);
   afterAll(async () => stack.disposeAsync());
 
   it.each([...dashboards, 'recorded rules'])('%s: every query returns series', async (path) => {
@@ -133,17 +137,18 @@ describe.skipIf('why' in found)(`real metrics${'why' in found ? ` (${found.why})
     const wrong: string[] = [];
     for (const [title, query] of queries) {
       if ([...absent.keys()].some((metric) => query.includes(metric))) continue;
-      const { series, error } = await prometheus.query(query);
+      const { series, error } = await prometheus.query(query, time);
       if (error !== undefined || series === 0) wrong.push(`${title}: ${query}: ${error ?? 'no series'}`);
     }
     expect(wrong).toEqual([]);
   });
 
   it('the metrics that are listed as absent have no series', async () => {
-    for (const metric of absent.keys()) expect(await prometheus.query(metric)).toEqual({ series: 0, error: undefined });
+    for (const metric of absent.keys())
+      expect(await prometheus.query(metric, time)).toEqual({ series: 0, error: undefined });
   });
 
   it('no alert is pending or firing in a healthy cluster', async () => {
-    expect((await prometheus.alerts()).filter((name) => !expectedAlerts.includes(name))).toEqual([]);
+    expect((await prometheus.alerts(time)).filter((name) => !expectedAlerts.includes(name))).toEqual([]);
   });
 });
