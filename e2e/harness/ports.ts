@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import { once } from 'node:events';
 import { createServer } from 'node:net';
+import type { AddressInfo } from 'node:net';
 
 const offsets = [0, 100, 200, 300, 400, 500];
 const firstBase = 21_000;
@@ -44,4 +46,15 @@ export async function freePort(): Promise<number> {
       });
     });
   });
+}
+
+/** Returns different ports of the loopback that are free now. Calls of `freePort` may return the same port twice. */
+export async function freePorts(count: number): Promise<number[]> {
+  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
+  try {
+    await Promise.all(servers.map(async (server) => once(server, 'listening')));
+    return servers.map((server) => (server.address() as AddressInfo).port);
+  } finally {
+    await Promise.all(servers.map(async (server) => once(server.close(), 'close')));
+  }
 }

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import { freePort } from '../../../harness/ports.ts';
+import { freePorts } from '../../../harness/ports.ts';
 import { mappedPorts } from '../kubectl/node-ports.ts';
 import { run, runLoudly } from '../kubectl/run.ts';
 import { letForward } from './docker.ts';
@@ -86,9 +86,12 @@ export class KindCluster {
 }
 
 async function configuration(shape: Shape): Promise<object> {
-  const extraPortMappings: object[] = [];
-  for (const containerPort of mappedPorts)
-    extraPortMappings.push({ containerPort, hostPort: await freePort(), listenAddress: '127.0.0.1' });
+  const hostPorts = await freePorts(mappedPorts.length);
+  const extraPortMappings = mappedPorts.map((containerPort, i) => ({
+    containerPort,
+    hostPort: hostPorts[i],
+    listenAddress: '127.0.0.1',
+  }));
   return {
     kind: 'Cluster',
     apiVersion: 'kind.x-k8s.io/v1alpha4',
