@@ -10,7 +10,8 @@ import type { Objects } from '../../world/objects.ts';
 /** Node ports that a cluster for tests must map from the host to its control plane. */
 export const mappedPorts = [30_480, 30_481, 30_482, 30_483, 30_484, 30_485, 30_486, 30_487] as const;
 
-const reachLimitMs = 60_000;
+/** Nothing answers before the first pod is ready, for which a new cluster has 180 s. kube-proxy gets 60 s more. */
+const reachLimitMs = 240_000;
 
 /** Returns host:port at which tests reach a node port; undefined when they cannot. */
 export type Route = (nodePort: number) => Promise<string | undefined>;

@@ -16,9 +16,12 @@ scenario(
       await world.timed('installation by Helm', async () => provider.operator.reinstall());
     const startMs = performance.now();
     const cluster = await world.request();
-    const exposed = world.expose(cluster);
-    await cluster.until('its first pod', ({ status }) => (status?.readyReplicas ?? 0) > 0, startLimitMs);
-    const target = asTarget(await exposed, await cluster.token());
+    // The Service is set up while the pods start, so that it adds nothing to the measured time.
+    const [exposed] = await Promise.all([
+      world.expose(cluster),
+      cluster.until('its first pod', ({ status }) => (status?.readyReplicas ?? 0) > 0, startLimitMs),
+    ]);
+    const target = asTarget(exposed, await cluster.token());
     const body = { url: 'https://example.com/first', code: 'first' };
     await eventually(
       'the first link to be created',

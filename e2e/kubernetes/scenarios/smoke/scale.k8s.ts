@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect } from 'vitest';
+import type { KubeObject } from '../../../../operator/src/ports/kube-api.ts';
+import { eventually } from '../../../harness/wait.ts';
 import { kinds } from '../../world/objects.ts';
 import { scenario } from '../../world/scenario.ts';
 
@@ -23,7 +25,13 @@ scenario(
     expect(await cluster.nodeIds()).toEqual(ids);
     // The operator deletes the volumes of removed nodes before its plan is complete.
     await cluster.until('the operator to have no plan', ({ status }) => status?.plan === undefined, 60_000);
-    const claims = await world.objects.list(kinds.claims, world.namespace, cluster.selector);
+    // Kubernetes lists a deleted claim until it has removed its finalizer.
+    let claims: readonly KubeObject[] = [];
+    const areGone = async (): Promise<boolean> => {
+      claims = await world.objects.list(kinds.claims, world.namespace, cluster.selector);
+      return claims.every(({ metadata }) => metadata.deletionTimestamp === undefined);
+    };
+    await eventually('the deleted claims to be gone', areGone, 60_000);
     expect(claims.map(({ metadata }) => metadata.name).toSorted()).toEqual([
       'data-links-0',
       'data-links-1',
