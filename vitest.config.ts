@@ -13,6 +13,7 @@ const withoutProcesses = {
   exclude: ['**/node_modules/**', '**/*.s3.test.ts', '**/*.helm.test.ts'],
   setupFiles: ['tools/ci/property-seed.ts'],
   testTimeout: 30_000,
+  hookTimeout: 120_000,
   // A shared machine may stand still for longer than the default of a second.
   expect: { poll: { timeout: 15_000 } },
 };

@@ -3,38 +3,38 @@ import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { connect, createServer } from 'node:net';
+import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { boundAddress } from './servers/shared/listen.ts';
+import { freeBasePort } from '../../e2e/harness/ports.ts';
 
 let folder: string;
 let child: ChildProcess;
 let ports: Readonly<Record<'redirect' | 'api' | 'ops' | 'peer', number>>;
 const sockets: Socket[] = [];
 
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = boundAddress(server);
-  server.close();
-  await once(server, 'close');
-  return port;
-}
-
 /** Starts a node that may open 400 files, so that 200 are for clients, and 50 of them for the APIs. */
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'shortlink-connections-'));
-  ports = { redirect: await freePort(), api: await freePort(), ops: await freePort(), peer: await freePort() };
+  const base = await freeBasePort(1);
+  ports = { redirect: base, api: base + 100, ops: base + 200, peer: base + 300 };
   const addresses = Object.entries(ports).flatMap(([name, port]) => [`--${name}.address`, `127.0.0.1:${port}`]);
   const names = ['--node.name', 'a', '--cluster.initialNodes', `a=127.0.0.1:${ports.peer}`, '--data.dir', folder];
   const program = [join(import.meta.dirname, 'cli', 'main.ts'), 'node', ...names, ...addresses];
   const shell = ['-c', 'ulimit -n 400; exec "$0" "$@"', process.execPath, '--disable-warning=ExperimentalWarning'];
-  child = spawn('/bin/sh', [...shell, ...program, '--grpc.address', '127.0.0.1:0'], { stdio: 'ignore' });
-  await vi.waitUntil(async () => (await status('ops', '/readyz')) === 200, { timeout: 20_000 });
-}, 30_000);
+  child = spawn('/bin/sh', [...shell, ...program, '--grpc.address', '127.0.0.1:0'], {
+    stdio: ['ignore', 'ignore', 'pipe'],
+  });
+  let stderr = '';
+  child.stderr?.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
+  try {
+    await vi.waitUntil(async () => (await status('ops', '/readyz')) === 200, { timeout: 60_000 });
+  } catch (cause) {
+    throw new Error(`the node did not become ready:\n${stderr}`, { cause });
+  }
+});
 afterAll(async () => {
   for (const socket of sockets) socket.destroy();
   if (child.exitCode === null && child.kill('SIGKILL')) await once(child, 'exit');

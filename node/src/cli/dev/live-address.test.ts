@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { defined } from '@shortlink/common/assert.ts';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { freePort } from '../../../../e2e/harness/ports.ts';
+import { freeBasePort } from '../../../../e2e/harness/ports.ts';
 import { createNodes } from './folders.ts';
 import type { DevNode } from './folders.ts';
 import { withDevLive } from './live-address.ts';
@@ -17,7 +17,7 @@ let data: string;
 let port: number;
 beforeEach(async () => {
   data = mkdtempSync(join(tmpdir(), 'dev-'));
-  port = await freePort();
+  port = (await freeBasePort(1)) + 500;
 });
 afterEach(() => rmSync(data, { recursive: true }));
 
