@@ -30,6 +30,11 @@ export interface Question<T> {
  * counts: the node may also be at long work, such as a request that waits for an election.
  */
 const usualSilenceMs = 1500;
+/**
+ * Silence is waited for in steps, so that a stall of this process counts as one step. A single timer would end after the stall,
+ * before what the node has sent meanwhile is read.
+ */
+const silenceSteps = 10;
 const firstPauseMs = 50;
 const maxPauseMs = 1000;
 /** After this many rounds in which every node refuses the connection, the cluster is down, and not electing a leader. */
@@ -71,8 +76,10 @@ export async function askInTurn<T>(question: Question<T>): Promise<{ readonly an
       if (signal.aborted || open.has(address)) continue;
       const request = askOne(address);
       open.set(address, request);
-      do await Promise.race([request, pause(silenceMs, signal, false)]);
-      while (heard.delete(address));
+      do {
+        for (let step = 0; step < silenceSteps && open.has(address); step++)
+          await Promise.race([request, pause(silenceMs / silenceSteps, signal, false)]);
+      } while (heard.delete(address));
     }
   };
   const askUntilTheEnd = async (): Promise<Pick<Failure, 'failure'>> => {

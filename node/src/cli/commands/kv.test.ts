@@ -82,27 +82,33 @@ test('a node that is silent until the time is over is unavailable', async () => 
   }
 });
 
-test('a scan stays with its node while rows arrive', { timeout: 60_000 }, async () => {
-  const server = new Server();
-  server.addService(serviceDefinition(KvService), {
-    streamRange: (call: ServerWritableStream<unknown, StreamRangeResponse>) => {
-      let sent = 0;
-      const timer = setInterval(() => {
-        call.write(create(StreamRangeResponseSchema, { rows: [{ key: utf8(`k${sent++}`) }] }));
-        if (sent < 8) return;
-        clearInterval(timer);
-        call.end();
-      }, 400);
-    },
-  });
-  disposers.push(() => server.forceShutdown());
-  const bind = promisify(server.bindAsync.bind(server));
-  const port = await bind('127.0.0.1:0', ServerCredentials.createInsecure());
-  const next = await silentAddress();
-  const ran = await run(['scan', '--output', 'json', '--timeout', '1h'], `127.0.0.1:${port},${next.host}`);
-  expect(JSON.parse(ran.out)).toHaveLength(8);
-  expect(next.connections()).toBe(0);
-});
+test.each([0, 2000])(
+  'a scan stays with its node while rows arrive, with a stall of %i ms',
+  { timeout: 60_000 },
+  async (stallMs) => {
+    const server = new Server();
+    server.addService(serviceDefinition(KvService), {
+      streamRange: (call: ServerWritableStream<unknown, StreamRangeResponse>) => {
+        let sent = 0;
+        const timer = setInterval(() => {
+          call.write(create(StreamRangeResponseSchema, { rows: [{ key: utf8(`k${sent++}`) }] }));
+          if (sent < 8) return;
+          clearInterval(timer);
+          call.end();
+        }, 400);
+        // Stops the command too, which runs in this thread.
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, stallMs);
+      },
+    });
+    disposers.push(() => server.forceShutdown());
+    const bind = promisify(server.bindAsync.bind(server));
+    const port = await bind('127.0.0.1:0', ServerCredentials.createInsecure());
+    const next = await silentAddress();
+    const ran = await run(['scan', '--output', 'json', '--timeout', '1h'], `127.0.0.1:${port},${next.host}`);
+    expect(JSON.parse(ran.out)).toHaveLength(8);
+    expect(next.connections()).toBe(0);
+  },
+);
 
 test('the bytes of a value are written as they are', async () => {
   const value = Uint8Array.of(0xff, 0xfe, 0, 0x0a);
