@@ -22,16 +22,13 @@ const visit = async () => {
   return undefined;
 };
 
-// A machine that stands still for half a second looks like a pause of the clients.
-test('a port stays open while clients connect, and no longer', { retry: 2 }, async () => {
-  let isOver = false;
-  const over = untilNoneConnects(server, 60_000).then(() => (isOver = true));
-  for (let i = 0; i < 8; i++) {
-    expect(await visit()).toBe('served');
-    expect(isOver).toBe(false);
-    await sleep(100);
-  }
-  await over;
+test('a port stays open while clients connect, and no longer', async () => {
+  const pauses: number[] = [];
+  await untilNoneConnects(server, 60_000, async (ms) => {
+    pauses.push(ms);
+    if (pauses.length <= 3) expect(await visit()).toBe('served');
+  });
+  expect(pauses).toEqual([500, 500, 500, 500]);
 });
 
 test('clients that never stop keep it open as long as load balancers are given, at the most', async () => {

@@ -14,14 +14,18 @@ export const firstRequestGraceMs = 1000;
  * Resolves when clients have stopped connecting, after `lameDuckMs` or 3 s at the latest. The system would reset the
  * connections that arrive while the port is closed.
  */
-export async function untilNoneConnects(server: Server, lameDuckMs: number): Promise<void> {
+export async function untilNoneConnects(
+  server: Server,
+  lameDuckMs: number,
+  pause: (ms: number) => Promise<void> = sleep,
+): Promise<void> {
   const limitMs = Math.min(lameDuckMs, longestMs);
   let connected = true;
   const onConnection = (): void => void (connected = true);
   server.on('connection', onConnection);
   for (let waitedMs = 0; connected && waitedMs < limitMs; waitedMs += quietMs) {
     connected = false;
-    await sleep(Math.min(quietMs, limitMs - waitedMs));
+    await pause(Math.min(quietMs, limitMs - waitedMs));
   }
   server.off('connection', onConnection);
 }
