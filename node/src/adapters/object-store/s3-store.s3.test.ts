@@ -62,7 +62,7 @@ describe.skipIf(why !== undefined).each<S3ServerKind>(['versitygw', 'minio'])('o
       const other = new S3ObjectStore(place);
       return { store, other, dispose: async () => void (await Promise.all([store.close(), other.close()])) };
     },
-    { listsUploadsByPrefix: kind !== 'minio' },
+    { listsUploadsByPrefix: kind !== 'minio', racesOnEmptyFolders: kind === 'versitygw' },
   );
 
   it('passes the check of the command line, with every promise that is needed', async () => {

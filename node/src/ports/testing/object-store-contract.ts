@@ -26,7 +26,7 @@ export function describeObjectStoreContract(
     describeCreation(stores);
     describeReads(stores);
     describeLists(stores);
-    describeDeletes(stores);
+    describeDeletes(stores, traits);
     describeUploads(stores);
     describeUploadEnds(stores, traits);
   });
@@ -242,7 +242,7 @@ function describeLists(stores: Stores): void {
   });
 }
 
-function describeDeletes(stores: Stores): void {
+function describeDeletes(stores: Stores, { racesOnEmptyFolders = false }: StoreTraits): void {
   describe('deletes', () => {
     it('remove the object for every reader, and may be repeated', async () => {
       const { store, other } = stores();
@@ -268,12 +268,14 @@ function describeDeletes(stores: Stores): void {
 
     it('and creations beside each other lose nothing', async () => {
       const { store, other } = stores();
+      if (racesOnEmptyFolders) await putText(store, 'x/y/anchor', 'a');
       await Promise.all(
         Array.from({ length: 8 }, async (_, i) => {
           await store.put(`x/y/gone-${i}`, utf8('x'), call);
           await Promise.all([other.delete(`x/y/gone-${i}`, call), store.put(`x/y/kept-${i}`, utf8('k'), call)]);
         }),
       );
+      if (racesOnEmptyFolders) await store.delete('x/y/anchor', call);
       expect(await namesIn(store, 'x/')).toEqual(Array.from({ length: 8 }, (_, i) => `x/y/kept-${i}`));
     });
   });

@@ -17,6 +17,8 @@ export interface ObjectStoreFixture {
 export interface StoreTraits {
   /** False when abandoned uploads are listed only by their full name (MinIO). */
   readonly listsUploadsByPrefix: boolean;
+  /** True when a put may fail while the last other object of its folder is deleted (versitygw). */
+  readonly racesOnEmptyFolders?: boolean;
 }
 
 export const call = { timeoutMs: 60_000 };
