@@ -30,6 +30,8 @@ export interface FollowedLoad {
 const host = '127.0.0.1';
 const arrivalLimitMs = 10_000;
 const pollMs = 20;
+/** All followers read into it. With a new buffer for each read, their garbage would take a quarter of a core from the nodes. */
+const received = Buffer.alloc(2 ** 20);
 
 /**
  * Appends batches at a steady rate while followers on all nodes read them. The latency is that of one batch at one follower, from
@@ -111,17 +113,18 @@ class Follower {
     { stream, values, warmUpMs, batchesPerSecond }: FollowedLoad,
     { sentMs, latency }: { readonly sentMs: readonly number[]; readonly latency: LatencyHistogram },
   ): Promise<Follower> {
-    const socket = connect(port, host);
-    await once(socket, 'connect');
-    const follower = new Follower(socket);
     const reader = new PlaceReader();
     const firstMeasured = (warmUpMs / 1000) * batchesPerSecond;
-    socket.on('data', (bytes) => {
+    const callback = (length: number): boolean => {
       const nowMs = performance.now();
-      const until = ((reader.push(bytes) ?? 1) - 1) / values.length;
+      const until = ((reader.push(received.subarray(0, length)) ?? 1) - 1) / values.length;
       for (; follower.batches < until; follower.batches++)
         if (follower.batches >= firstMeasured) latency.record(nowMs - (sentMs[follower.batches] ?? nowMs));
-    });
+      return true;
+    };
+    const socket = connect({ port, host, onread: { buffer: received, callback } });
+    const follower = new Follower(socket);
+    await once(socket, 'connect');
     socket.on('error', () => socket.destroy());
     socket.write(`GET /streams/${stream}?offset=-1&live=sse HTTP/1.1\r\nHost: ${host}\r\n\r\n`);
     return follower;
