@@ -58,9 +58,10 @@ class Model {
   }
 
   #refuses({ messages, closes, expected, order, fence, producer }: Append): string | undefined {
-    if (this.isClosed) return closes === true && messages.length === 0 && producer === undefined ? 'done' : 'closed';
+    if (this.isClosed && (closes !== true || messages.length > 0 || producer !== undefined)) return 'closed';
     if (fence !== undefined && fence !== this.fence) return 'fence';
     if (expected !== undefined && expected !== this.next) return 'expected';
+    if (this.isClosed) return 'done';
     return order !== undefined && this.order !== undefined && order <= this.order ? 'order' : undefined;
   }
 

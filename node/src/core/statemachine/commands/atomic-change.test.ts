@@ -210,3 +210,26 @@ it('does what its parts do one after the other, or nothing', () => {
   );
   expect(done).toBeGreaterThan(20);
 });
+
+describe('a change that closes a closed stream', () => {
+  function closeAgain(conditions: Parameters<typeof appendStream>[2]) {
+    const shard = filled(false);
+    shard.apply(appendStream(log, ['last'], { closes: true, order: '5' }));
+    const result = shard.apply(change(appendStream(log, [], { closes: true, ...conditions }), kvPut('hello', 'new')));
+    return { result, value: seen(shard).value };
+  }
+
+  it.each([
+    ['fence', { fence: 'former' }],
+    ['expected', { expected: 2 }],
+  ])('is refused when its condition `%s` is not met', (verdict, conditions) => {
+    expect(closeAgain(conditions)).toMatchObject({
+      result: { kind: 'atomicChangeRefused', part: 0, reason: { verdict, next: 3, isClosed: true } },
+      value: 'old',
+    });
+  });
+
+  it.each([{}, { fence: 'mine', expected: 3 }, { order: '5' }])('takes effect with the conditions %o', (conditions) => {
+    expect(closeAgain(conditions)).toMatchObject({ result: { kind: 'atomicChange' }, value: 'new' });
+  });
+});

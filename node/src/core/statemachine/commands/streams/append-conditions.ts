@@ -16,12 +16,16 @@ export function refusalOf(
   head: StreamHead,
   state: ProducerState | undefined,
 ): StreamResult | undefined {
-  const { producer, contentType, closes } = command;
+  const { producer, contentType, closes, fence, expected } = command;
   const count = countOfMessages(command.messages);
   // First of all what was answered before: a retry gets the same answer, whatever has happened since.
   const repeated = producer && producerRefusal(producer, { head, state, count });
   if (repeated !== undefined) return repeated;
-  if (head.isClosed) return streamResult(closes && count === 0 && producer === undefined ? 'done' : 'closed', head);
+  if (head.isClosed) {
+    if (!closes || count > 0 || producer !== undefined) return streamResult('closed', head);
+    // Without the order: a close that is repeated names the one that it has set itself.
+    return streamResult(unmetCondition({ fence, expected, order: undefined }, head) ?? 'done', head);
+  }
   if (count > 0 && contentType !== undefined && contentType !== head.settings.contentType)
     return streamResult('contentType', head);
   return undefined;
@@ -29,7 +33,7 @@ export function refusalOf(
 
 /** Returns which condition of the writer is not met by the head that numbers its messages, which may be about to be created. */
 export function unmetCondition(
-  { fence, expected, order }: AppendStream,
+  { fence, expected, order }: Pick<AppendStream, 'fence' | 'expected' | 'order'>,
   head: StreamHead,
 ): 'fence' | 'expected' | 'order' | undefined {
   if (fence !== undefined && fence !== head.fence) return 'fence';
