@@ -88,6 +88,23 @@ it('a stream that drops its oldest messages takes new ones for ever, up to the m
   expect((await streams.head('log', { ...options, consistency: 'linearizable' }))?.first).toBeGreaterThan(30);
 });
 
+it('messages that an append pushes out of a stream that keeps a number of them make room for it', async () => {
+  const append = async (bytes: number) => {
+    const asked = { messages: messages('x'.repeat(bytes)), create: typed('text/plain') };
+    return (await streams.append('log', asked, options)).verdict;
+  };
+  const keep = async (count: number) => {
+    const retention = { messages: count, seconds: undefined, bytes: undefined };
+    return streams.change('log', { action: 'keep', retention }, options);
+  };
+  await append(600);
+  await keep(1);
+  expect([await append(600), await append(600), await append(1100)]).toEqual(['done', 'done', 'full']);
+  await keep(2);
+  expect([await append(600), await append(300), await append(600)]).toEqual(['full', 'done', 'done']);
+  expect(await streams.head('log', { ...options, consistency: 'linearizable' })).toMatchObject({ first: 4, next: 6 });
+});
+
 it('a repeated request gets the first answer also from a node with another limit', async () => {
   const shards = new FakeShards();
   const through = async (streamMaxBytes: number, text: string) =>

@@ -6,7 +6,7 @@ import type { StreamResult } from '../../results/stream-result.ts';
 import { countOfMessages } from '../../rows/stream-batch.ts';
 import type { StreamHead } from '../../rows/stream-head.ts';
 import type { ProducerState } from '../../rows/stream-producer.ts';
-import { heldBytes } from '../../rows/stream-retention.ts';
+import { firstKept, heldBytes } from '../../rows/stream-retention.ts';
 import type { AppendStream, Producer } from './append-command.ts';
 import { streamResult } from './stream-state.ts';
 
@@ -44,13 +44,16 @@ export function unmetCondition(
 }
 
 /** Returns why the messages do not fit into the stream, which may be about to be created; undefined when they do. */
-export function misfitOf(command: AppendStream, head: StreamHead): 'notJson' | 'full' | undefined {
+export function misfitOf(command: AppendStream, head: StreamHead, timeMs: number): 'notJson' | 'full' | undefined {
   const { messages, parts, maxBytes = Infinity } = command;
-  if (countOfMessages(messages) === 0) return undefined;
+  const count = countOfMessages(messages);
+  if (count === 0) return undefined;
   if (isJson(head.settings.contentType) && command.isJson !== true) return 'notJson';
   // A stream that drops its oldest messages in time has room by itself, but only once it has taken the new ones.
   const { bytes: keptBytes = Infinity } = head.retention;
-  const held = keptBytes <= maxBytes ? 0 : heldBytes(head);
+  // Messages that the new ones push out by their number do not count.
+  const first = firstKept({ ...head, next: head.next + count }, timeMs);
+  const held = keptBytes <= maxBytes ? 0 : heldBytes({ first, marks: head.marks });
   return held + messages.length + (parts?.bytes ?? 0) > maxBytes ? 'full' : undefined;
 }
 

@@ -92,7 +92,7 @@ function apply(context: ApplyContext, command: AppendStream): CommandResult {
   const unmet = unmetCondition(command, head);
   // Who expected another number learns the one that would be given, which after a rebuild is not the end of the stream.
   if (unmet !== undefined) return streamResult(unmet, unmet === 'expected' ? head : ground.living);
-  const misfit = misfitOf(command, base);
+  const misfit = misfitOf(command, base, timeMs);
   if (misfit !== undefined) return streamResult(misfit, ground.living);
   const bytes = messages.length + (parts?.bytes ?? 0);
   const revision = nextRevision(context);
