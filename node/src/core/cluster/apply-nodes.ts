@@ -4,12 +4,32 @@ import type { NodeId } from '@shortlink/common/ids.ts';
 import { firstLevel, levelRefusal } from '@shortlink/common/levels.ts';
 import { isSameDescription, levelOf, takesData } from './cluster-map.ts';
 import type { ClusterMap, NodeDescription, NodeInfo } from './cluster-map.ts';
+import type { MetaCommand } from './meta-commands.ts';
 import { changed, isHeld, noted, refused, unchanged } from './meta-state.ts';
 import type { MetaState, NewEvent, Outcome } from './meta-state.ts';
 
 interface Change {
   readonly nodeId: NodeId;
   readonly why: string;
+}
+
+/** Returns true for the commands that `objectionTo` may object to. */
+export function needsCheck({ type }: MetaCommand): boolean {
+  return type === 'putNode';
+}
+
+/**
+ * Returns why a command must not enter the log if it would be applied to this state; undefined when it may. The leader asks this,
+ * because applying must have the same effect as in release 0.1, which has none of these checks (P-I14).
+ */
+export function objectionTo({ map }: MetaState, command: MetaCommand): string | undefined {
+  if (map === undefined || command.type !== 'putNode') return undefined;
+  const { node } = command;
+  const known = map.nodes.find((n) => n.id === node.id);
+  if (known === undefined) return undefined;
+  const successor = activeNamesake(map, node);
+  if (successor === undefined || isSameDescription(known, node)) return undefined;
+  return `node ${successor.id} has taken the name ${node.name}: node ${node.id} cannot change its description`;
 }
 
 /** Adds a node, or updates its description. Whether it may join was decided before (engine/cluster/admit-node.ts). */
@@ -29,7 +49,7 @@ export function putNode(
   if (known !== undefined && isSameDescription(known, next)) return unchanged(state, map);
   // The node that had the name before has lost its volume and cannot return under another id, so its replicas move
   // away.
-  const replaced = map.nodes.find((n) => n.id !== node.id && n.name === node.name && n.state === 'active');
+  const replaced = activeNamesake(map, node);
   const others = map.nodes
     .filter((n) => n.id !== node.id)
     .map((n) => (n.name === node.name ? { ...n, state: 'draining' as const } : n));
@@ -59,7 +79,7 @@ export function setNodeState(
   if (next === 'draining' && isLast(map, nodeId)) {
     return refused(state, `node ${nodeId} is the last active one; add another node first`);
   }
-  const successor = map.nodes.find((n) => n.id !== nodeId && n.name === known.name && n.state === 'active');
+  const successor = activeNamesake(map, known);
   if (next === 'active' && successor !== undefined)
     return refused(state, `node ${successor.id} has taken the name ${known.name}: node ${nodeId} cannot stay`);
   const event: NewEvent = { kind: next === 'draining' ? 'nodeDraining' : 'nodeKept', nodeId, reason: why };
@@ -106,6 +126,10 @@ export function markBack(state: MetaState, map: ClusterMap, { nodeId, why }: Cha
 export function withoutHold(state: MetaState, nodeId: NodeId): MetaState {
   if (state.holds.every((hold) => hold.nodeId !== nodeId)) return state;
   return { ...state, holds: state.holds.filter((hold) => hold.nodeId !== nodeId) };
+}
+
+function activeNamesake(map: ClusterMap, { id, name }: NodeDescription): NodeInfo | undefined {
+  return map.nodes.find((n) => n.id !== id && n.name === name && n.state === 'active');
 }
 
 /** Returns true if no other node takes data. */

@@ -27,7 +27,10 @@ export async function admitNode(
   const result = await driver.propose({ type: 'putNode', node, supportedLevel });
   const map = volume.map;
   if (result?.ok !== true || map === undefined)
-    return { kind: 'refused', message: result?.ok === false ? result.message : 'the meta group has no leader' };
+    return {
+      kind: 'refused',
+      message: result?.ok === false ? result.message : 'the meta group has no leader, or is busy with another change',
+    };
   return { kind: 'joined', clusterId: map.clusterId, map };
 }
 

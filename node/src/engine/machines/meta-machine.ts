@@ -4,6 +4,7 @@ import { metaShardId } from '@shortlink/common/ids.ts';
 import { newestLevel, releaseFor } from '@shortlink/common/levels.ts';
 import { areLevelMembers } from '../../core/cluster/apply-level.ts';
 import { applyMetaCommand } from '../../core/cluster/apply-meta.ts';
+import { needsCheck, objectionTo } from '../../core/cluster/apply-nodes.ts';
 import { levelOf, mapVersionAt } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap, MapVersion } from '../../core/cluster/cluster-map.ts';
 import { checkLevel, checkVersion, decodeJson, encodeJson, readShape } from '../../core/cluster/map-codec.ts';
@@ -104,7 +105,7 @@ export class MetaMachine implements Machine {
     // An entry that raises the level ends replicas of older programs, even if it has no effect. So nothing may come
     // between this check and its effect: neither an earlier entry nor another command.
     const isAlone = !hasUnapplied && asked.flat().length === 1;
-    const commands = asked.map((list, i) => {
+    const candidates = asked.map((list, i) => {
       const raise = list.find((command) => command.type === 'raiseLevel');
       if (raise === undefined) return list;
       if (raise.to > newestLevel) refuseOne(i, 'refused', `level ${raise.to} needs ${releaseFor(raise.to)}`);
@@ -113,6 +114,7 @@ export class MetaMachine implements Machine {
       else return list;
       return [];
     });
+    const commands = withoutObjections(this.#row.state, candidates, { nowMs, hasUnapplied }, refuseOne);
     if (asked.length > 0 && refused.size === asked.length) return undefined;
     const version = mapVersionAt(levelAfter(levelOf(map), commands.flat()));
     const entry: MetaEntry = { version, timeMs: nowMs, commands: commands.flat() };
@@ -198,6 +200,37 @@ export function putInitialMetaRow(
     state,
   };
   batch.put('state', metaRowKey(start.slot), encodeJson(row));
+}
+
+/**
+ * Returns the commands of each request, and none for a request that it refuses. Each command is checked against the state that it
+ * will be applied to, which is known only while the whole log is applied (P-I14).
+ */
+function withoutObjections(
+  applied: MetaState,
+  requests: readonly (readonly MetaCommand[])[],
+  { nowMs, hasUnapplied }: EntryContext,
+  refuse: Refuse,
+): readonly (readonly MetaCommand[])[] {
+  if (!requests.flat().some(needsCheck)) return requests;
+  let state = applied;
+  return requests.map((commands, i) => {
+    if (hasUnapplied && commands.some(needsCheck)) {
+      refuse(i, 'unavailable', 'the meta group has not applied an earlier change yet; try again');
+      return [];
+    }
+    let next = state;
+    for (const command of commands) {
+      const objection = objectionTo(next, command);
+      if (objection !== undefined) {
+        refuse(i, 'refused', objection);
+        return [];
+      }
+      next = applyMetaCommand(next, command, nowMs).state;
+    }
+    state = next;
+    return commands;
+  });
 }
 
 /** The level at which an entry is written: one that raises the level must already be unreadable for older programs. */

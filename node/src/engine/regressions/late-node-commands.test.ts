@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+import { metaShardId } from '@shortlink/common/ids.ts';
+import { describe, expect, it } from 'vitest';
+import { encodeJson } from '../../core/cluster/map-codec.ts';
+import type { MetaCommand } from '../../core/cluster/meta-commands.ts';
+import { nodeInfo } from '../../core/cluster/testing/maps.ts';
+import type { ForwardStatus } from '../../ports/peers.ts';
+import type { Engine } from '../engine.ts';
+import { RingFleet } from '../testing/ring-fleet.ts';
+
+// Applying these commands has the effect that it has in release 0.1, so the leader has to keep them out of the log (P-I14).
+
+const timings = ['applied', 'in the log', 'in the same bundle'] as const;
+type Timing = (typeof timings)[number];
+
+/** Sends two commands to the leader. Returns the answer to the second, at whose arrival the first is as far as `timing` says. */
+async function race(
+  fleet: RingFleet,
+  timing: Timing,
+  first: MetaCommand,
+  second: MetaCommand,
+): Promise<ForwardStatus | undefined> {
+  const { cluster, leader } = fleet;
+  const answers = new Map<MetaCommand, ForwardStatus>();
+  const submit = (command: MetaCommand): void =>
+    leader.submit(
+      { kind: 'write', shard: metaShardId, payload: encodeJson([command]), timeoutMs: 20_000 },
+      (status) => void answers.set(command, status),
+    );
+  if (timing === 'in the log') cluster.network.cut(leader.nodeId);
+  submit(first);
+  if (timing !== 'in the same bundle') await cluster.pass(10);
+  expect(answers.has(first)).toBe(timing === 'applied');
+  submit(second);
+  await cluster.pass(10);
+  cluster.network.heal(leader.nodeId);
+  await cluster.until('both answers', () => answers.size === 2);
+  expect(answers.get(first)).toBe('ok');
+  return answers.get(second);
+}
+
+function refusalAt(timing: Timing): ForwardStatus {
+  return timing === 'in the log' ? 'unavailable' : 'refused';
+}
+
+function stateOf({ map }: RingFleet, nodeId: string): string | undefined {
+  return map.nodes.find(({ id }) => id === nodeId)?.state;
+}
+
+describe('a node whose name was taken', () => {
+  const successorOf = ({ self }: Engine): MetaCommand => ({
+    type: 'putNode',
+    node: { ...nodeInfo('new'), name: self.current.name },
+    supportedLevel: 1,
+  });
+
+  it('does not drain its successor when it returns with another address', async () => {
+    const fleet = await RingFleet.of(3);
+    const old = fleet.other;
+    await fleet.kill(old);
+    await fleet.propose(successorOf(old));
+    fleet.cluster.start(fleet.index(old), { addresses: nodeInfo('elsewhere').addresses });
+    await fleet.cluster.run(30);
+    expect([stateOf(fleet, old.nodeId), stateOf(fleet, 'new')]).toEqual(['draining', 'active']);
+  });
+
+  it.each(timings)('cannot change its description when the join of its successor is %s', async (timing) => {
+    const fleet = await RingFleet.of(3);
+    const old = fleet.other;
+    const update: MetaCommand = { type: 'putNode', node: { ...old.self.current, weight: 50 } };
+    expect(await race(fleet, timing, successorOf(old), update)).toBe(refusalAt(timing));
+    expect(stateOf(fleet, 'new')).toBe('active');
+  });
+
+  it('does not keep its successor from changing its description', async () => {
+    const fleet = await RingFleet.of(3);
+    const old = fleet.other;
+    const update: MetaCommand = { type: 'putNode', node: { ...nodeInfo('new', 'b'), name: old.self.current.name } };
+    expect(await race(fleet, 'applied', successorOf(old), update)).toBe('ok');
+  });
+});
