@@ -22,11 +22,16 @@ export function needsCheck({ type }: MetaCommand): boolean {
  * Returns why a command must not enter the log if it would be applied to this state; undefined when it may. The leader asks this,
  * because applying must have the same effect as in release 0.1, which has none of these checks (P-I14).
  */
-export function objectionTo({ map }: MetaState, command: MetaCommand): string | undefined {
+export function objectionTo({ map, events }: MetaState, command: MetaCommand): string | undefined {
   if (map === undefined || command.type !== 'putNode') return undefined;
-  const { node } = command;
+  const { node, supportedLevel, isUpdate } = command;
   const known = map.nodes.find((n) => n.id === node.id);
-  if (known === undefined) return undefined;
+  if (known === undefined) {
+    // Joins and updates of release 0.1 look the same: they have neither field.
+    const wasRemoved = events.some(({ kind, nodeId }) => kind === 'nodeRemoved' && nodeId === node.id);
+    const isStale = isUpdate === true || (supportedLevel === undefined && wasRemoved);
+    return isStale ? `node ${node.id} is no member of the cluster any more` : undefined;
+  }
   const successor = activeNamesake(map, node);
   if (successor === undefined || isSameDescription(known, node)) return undefined;
   return `node ${successor.id} has taken the name ${node.name}: node ${node.id} cannot change its description`;

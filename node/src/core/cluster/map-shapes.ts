@@ -89,7 +89,11 @@ type FieldsOf<T extends MetaMutation['type']> = Omit<Extract<MetaMutation, { rea
 const ofReplica = hasFields<FieldsOf<'promoteReplica'>>({ shard: isCount, replicaId: isCount });
 const isMutation = isVariant<'type', MetaMutation>('type', {
   initialize: hasFields<FieldsOf<'initialize'>>({ record: isFormationRecord }),
-  putNode: hasFields<FieldsOf<'putNode'>>({ node: isNodeDescription, supportedLevel: isOptional(isCount) }),
+  putNode: hasFields<FieldsOf<'putNode'>>({
+    node: isNodeDescription,
+    supportedLevel: isOptional(isCount),
+    isUpdate: isOptional(isFlag),
+  }),
   setNodeState: hasFields<FieldsOf<'setNodeState'>>({ nodeId: isText, state: isOneOf('active', 'draining') }),
   removeNode: ofNode,
   markOut: hasFields<FieldsOf<'markOut'>>({ nodeId: isText, ringEpoch: isCount }),

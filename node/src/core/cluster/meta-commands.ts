@@ -36,10 +36,15 @@ export type MetaCommand = MetaMutation & {
 export type MetaMutation =
   | { readonly type: 'initialize'; readonly record: FormationRecord }
   /**
-   * Adds a node, or changes its description. `supportedLevel` is given for a new node, and is not part of the map. Release 0.1
-   * neither sends nor reads it, which makes no difference at the first level.
+   * Adds a node, or changes its description. `supportedLevel` is given for a new node, and `isUpdate` for a listed one; neither
+   * is part of the map. Release 0.1 neither sends nor reads them, which makes no difference to applying at the first level.
    */
-  | { readonly type: 'putNode'; readonly node: NodeDescription; readonly supportedLevel?: number | undefined }
+  | {
+      readonly type: 'putNode';
+      readonly node: NodeDescription;
+      readonly supportedLevel?: number | undefined;
+      readonly isUpdate?: boolean | undefined;
+    }
   | { readonly type: 'setNodeState'; readonly nodeId: NodeId; readonly state: 'active' | 'draining' }
   | { readonly type: 'removeNode'; readonly nodeId: NodeId }
   /** Names the epoch of the ring on which the decision was based; refused if the ring has changed since then. */

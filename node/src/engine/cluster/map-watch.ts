@@ -86,7 +86,7 @@ export class MapWatch {
     const listed = volume.map?.nodes.find((node) => node.id === volume.nodeId);
     const { current } = self;
     if (listed === undefined || isSameDescription(listed, current)) return;
-    await driver.propose({ type: 'putNode', node: current });
+    await driver.propose({ type: 'putNode', node: current, isUpdate: true });
   }
 }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import { maxEvents } from '../../core/cluster/cluster-event.ts';
 import { encodeJson } from '../../core/cluster/map-codec.ts';
 import type { MetaCommand } from '../../core/cluster/meta-commands.ts';
 import { nodeInfo } from '../../core/cluster/testing/maps.ts';
@@ -47,6 +49,13 @@ function stateOf({ map }: RingFleet, nodeId: string): string | undefined {
   return map.nodes.find(({ id }) => id === nodeId)?.state;
 }
 
+/** Returns a cluster, and a node of it that has no replicas. */
+async function withIdleNode(): Promise<{ fleet: RingFleet; idle: Engine }> {
+  const fleet = await RingFleet.of(4);
+  const idle = fleet.living.find(({ replicas }) => replicas.byShard.size === 0);
+  return { fleet, idle: defined(idle, 'node without replicas') };
+}
+
 describe('a node whose name was taken', () => {
   const successorOf = ({ self }: Engine): MetaCommand => ({
     type: 'putNode',
@@ -77,5 +86,44 @@ describe('a node whose name was taken', () => {
     const old = fleet.other;
     const update: MetaCommand = { type: 'putNode', node: { ...nodeInfo('new', 'b'), name: old.self.current.name } };
     expect(await race(fleet, 'applied', successorOf(old), update)).toBe('ok');
+  });
+});
+
+describe('a node that was removed', () => {
+  async function remove(fleet: RingFleet, { nodeId }: Engine): Promise<void> {
+    await fleet.propose({ type: 'setNodeState', nodeId, state: 'draining' });
+    await fleet.cluster.until('the removal', () => stateOf(fleet, nodeId) === undefined);
+  }
+
+  const other: MetaCommand = { type: 'takeOperatorEpoch' };
+
+  it('does not add itself by an update, however late', async () => {
+    const { fleet, idle } = await withIdleNode();
+    const propose = vi.spyOn(idle.member.driver, 'propose').mockResolvedValue(undefined);
+    idle.self.useZone('b');
+    await fleet.cluster.until('an update', () => propose.mock.calls.length > 0);
+    const update = defined(propose.mock.calls[0]?.[0], 'update');
+    await remove(fleet, idle);
+    for (let i = 0; i < maxEvents; i++) void fleet.leader.member.driver.propose(other);
+    await fleet.cluster.until('no event of the removal', () => !fleet.kinds().includes('nodeRemoved'));
+    expect(await race(fleet, 'applied', other, update)).toBe('refused');
+    expect(stateOf(fleet, idle.nodeId)).toBeUndefined();
+  });
+
+  it.each(timings)('does not add itself by an update of release 0.1 when its removal is %s', async (timing) => {
+    const { fleet, idle } = await withIdleNode();
+    const { nodeId } = idle;
+    await fleet.propose({ type: 'setNodeState', nodeId, state: 'draining' });
+    const update: MetaCommand = { type: 'putNode', node: { ...idle.self.current, weight: 50 } };
+    expect(await race(fleet, timing, { type: 'removeNode', nodeId }, update)).toBe(refusalAt(timing));
+    expect(stateOf(fleet, nodeId)).toBeUndefined();
+  });
+
+  it('may be admitted again, and others may join through a member of release 0.1', async () => {
+    const { fleet, idle } = await withIdleNode();
+    await remove(fleet, idle);
+    const admitted: MetaCommand = { type: 'putNode', node: idle.self.current, supportedLevel: 1 };
+    expect(await race(fleet, 'applied', { type: 'putNode', node: nodeInfo('new') }, admitted)).toBe('ok');
+    expect([stateOf(fleet, 'new'), stateOf(fleet, idle.nodeId)]).toEqual(['active', 'active']);
   });
 });
