@@ -15,7 +15,7 @@ interface Change {
 
 /** Returns true for the commands that `objectionTo` may object to. */
 export function needsCheck({ type }: MetaCommand): boolean {
-  return type === 'putNode';
+  return type === 'putNode' || type === 'removeNode';
 }
 
 /**
@@ -23,7 +23,12 @@ export function needsCheck({ type }: MetaCommand): boolean {
  * because applying must have the same effect as in release 0.1, which has none of these checks (P-I14).
  */
 export function objectionTo({ map, events }: MetaState, command: MetaCommand): string | undefined {
-  if (map === undefined || command.type !== 'putNode') return undefined;
+  if (map === undefined) return undefined;
+  if (command.type === 'removeNode') {
+    const isKept = map.nodes.some((n) => n.id === command.nodeId && n.state === 'active');
+    return isKept ? `node ${command.nodeId} is not draining` : undefined;
+  }
+  if (command.type !== 'putNode') return undefined;
   const { node, supportedLevel, isUpdate } = command;
   const known = map.nodes.find((n) => n.id === node.id);
   if (known === undefined) {

@@ -127,3 +127,18 @@ describe('a node that was removed', () => {
     expect([stateOf(fleet, 'new'), stateOf(fleet, idle.nodeId)]).toEqual(['active', 'active']);
   });
 });
+
+describe.each(['an administrator', 'an operator'])('a draining node that %s keeps', (who) => {
+  const keep = (nodeId: string): MetaCommand =>
+    who === 'an operator'
+      ? { type: 'order', operatorEpoch: 0, order: { type: 'keep', nodeId } }
+      : { type: 'setNodeState', nodeId, state: 'active' };
+
+  it.each(timings)('is not removed by a step that was planned before, when the order is %s', async (timing) => {
+    const { fleet, idle } = await withIdleNode();
+    const { nodeId } = idle;
+    await fleet.propose({ type: 'setNodeState', nodeId, state: 'draining' });
+    expect(await race(fleet, timing, keep(nodeId), { type: 'removeNode', nodeId })).toBe(refusalAt(timing));
+    expect(stateOf(fleet, nodeId)).toBe('active');
+  });
+});
