@@ -36,6 +36,7 @@ const authority: AuthorityState = { fingerprint: 'A', notBeforeMs: 0, notAfterMs
 const leaf: CertificateState = {
   trusted: ['A'],
   issuer: 'A',
+  notBeforeMs: nowMs - 30 * dayMs,
   notAfterMs: nowMs + 60 * dayMs,
   dnsNames: tls.dnsNames,
   trustedSinceMs: 0,
@@ -90,6 +91,7 @@ describe('the CA and the certificate of a cluster', () => {
 
   it('are left alone while they are good', () => {
     expect(plan({})).toEqual([]);
+    expect(plan({ nodes: whole({ ...leaf, notBeforeMs: nowMs }) })).toEqual([]);
     expect(plan({ nodes: whole({ ...leaf, notAfterMs: nowMs + 30 * dayMs + 1 }) })).toEqual([]);
   });
 
@@ -101,6 +103,7 @@ describe('the CA and the certificate of a cluster', () => {
       ['issue'],
     ],
     ['the certificate has ended', { nodes: whole({ ...leaf, notAfterMs: nowMs - 1 }) }, {}, ['issue']],
+    ['the certificate is not valid yet', { nodes: whole({ ...leaf, notBeforeMs: nowMs + 1 }) }, {}, ['issue']],
     ['the certificate lacks a name', {}, { dnsNames: ['links-api.web.svc'] }, ['issue']],
     ['the certificate cannot be read', { nodes: damaged }, {}, ['issue']],
     [
@@ -167,6 +170,17 @@ describe('a new CA (K-I11)', () => {
     ]);
     expect(plan({ authority: next, nodes: whole({ ...shown, issuedAtMs: nowMs - spreadMs }) })).toEqual(['trust -A']);
     expect(plan({ authority: next, nodes: whole({ ...shown, trusted: ['B'] }) })).toEqual([]);
+  });
+
+  it('takes no other steps for a certificate that is not valid yet', () => {
+    const early = { notBeforeMs: nowMs + hourMs };
+    expect(plan({ authority: next, nodes: whole({ ...leaf, ...early }) })).toEqual(['trust']);
+    expect(plan({ authority: next, nodes: whole({ ...trusting, ...early }) })).toEqual([
+      'wait: all nodes to read the new CA, which may take 10 minutes',
+    ]);
+    expect(plan({ authority: next, nodes: whole({ ...shown, ...early, issuedAtMs: nowMs + hourMs }) })).toEqual([
+      'wait: all nodes to use a certificate of the new CA, which may take 10 minutes',
+    ]);
   });
 
   it('is waited for again when it is unknown since when nodes trust it', () => {

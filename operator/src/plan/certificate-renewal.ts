@@ -86,7 +86,7 @@ function certificatePart(authority: AuthorityState, now: CertificateState, tls: 
       return { steps: [], waitingFor: `all nodes to read the new CA, which may take ${spreadMs / 60_000} minutes` };
     return only(renewCertificate(tls, 'all nodes trust the new CA by now', { issue: true }));
   }
-  const reason = renewalReason(now, tls, nowMs);
+  const reason = renewalReason(now, tls, nowMs) ?? earlyReason(authority, now, nowMs);
   if (reason !== undefined) return only(renewCertificate(tls, reason, { issue: true }));
   const drop = trusted.filter((fingerprint) => fingerprint !== authority.fingerprint);
   if (drop.length === 0) return { steps: [] };
@@ -102,6 +102,22 @@ function renewalReason({ notAfterMs, dnsNames }: CertificateState, tls: TlsInten
   const absent = tls.dnsNames.find((name) => !dnsNames.includes(name));
   if (absent !== undefined) return `the certificate does not name ${absent}`;
   return notAfterMs - nowMs <= tls.renewBeforeMs ? `the certificate expires on ${dateText(notAfterMs)}` : undefined;
+}
+
+/**
+ * A certificate that is not valid yet was issued by a clock that was ahead, or this clock is behind. Its successor keeps
+ * its end, and so is valid in both cases.
+ *
+ * A CA that is not valid yet can sign nothing better. It is not replaced, and nothing is issued while two CAs are
+ * trusted: a clock that is behind would note too early a time, and cut the wait short when it is set right (K-I11).
+ */
+function earlyReason(
+  authority: AuthorityState,
+  { notBeforeMs, trusted }: CertificateState,
+  nowMs: number,
+): string | undefined {
+  if (notBeforeMs <= nowMs || authority.notBeforeMs > nowMs || trusted.length > 1) return undefined;
+  return `the certificate is not valid before ${dateText(notBeforeMs)}`;
 }
 
 function renewCertificate(

@@ -156,6 +156,7 @@ export interface CertificateState {
   readonly trusted: readonly string[];
   /** Fingerprint of the CA that signed the certificate. */
   readonly issuer: string;
+  readonly notBeforeMs: number;
   readonly notAfterMs: number;
   readonly dnsNames: readonly string[];
   /** When the newest CA was added to the trusted ones; undefined when unknown. */

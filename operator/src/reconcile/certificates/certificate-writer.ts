@@ -88,13 +88,20 @@ export class CertificateWriter {
     await this.#apply(secret, `${this.#options.fieldManager}-owner`, signal);
   }
 
-  #issue({ cluster, tls, nowMs }: CertificateContext, signer: KeyedCertificate, authority: Validity): KeyedCertificate {
-    const { notBeforeMs, notAfterMs } = lasting(nowMs, tls.durationMs);
+  #issue(context: CertificateContext, signer: KeyedCertificate, authority: Validity): KeyedCertificate {
+    const { cluster, tls, nodes, nowMs } = context;
+    const { pki } = this.#options;
+    const [former] = pki.read(secretText(nodes, 'tls.crt')) ?? [];
+    const isEarly =
+      former !== undefined && former.notBeforeMs > nowMs && pki.isSignedBy(former.pem, signer.certificate);
+    // This clock may be behind: an earlier end may have passed for the nodes.
+    const durationMs = isEarly ? Math.max(tls.durationMs, former.notAfterMs - nowMs) : tls.durationMs;
+    const { notBeforeMs, notAfterMs } = lasting(nowMs, durationMs);
     const validity = {
       notBeforeMs: Math.max(notBeforeMs, authority.notBeforeMs),
       notAfterMs: Math.min(notAfterMs, authority.notAfterMs),
     };
-    return this.#options.pki.issue(signer, `${cluster.name} nodes`, tls.dnsNames, validity);
+    return pki.issue(signer, `${cluster.name} nodes`, tls.dnsNames, validity);
   }
 
   async #write(wanted: Secret, found: SecretObject | undefined, signal: AbortSignal): Promise<void> {

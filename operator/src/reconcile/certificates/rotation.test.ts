@@ -13,6 +13,8 @@ import type { TlsIntent } from '../../plan/intent.ts';
 import type { CertificateState } from '../../plan/observed.ts';
 import { CachedReads } from '../kube/cached-reads.ts';
 import type { SecretObject } from '../kube/kube-views.ts';
+import { certificatesVerdict } from '../status/certificates-verdict.ts';
+import type { Verdict } from '../status/verdict.ts';
 import { CertificateWriter } from './certificate-writer.ts';
 import { SecretStates } from './secret-states.ts';
 
@@ -41,6 +43,10 @@ class Rotation {
   readonly #history: { readonly atMs: number; readonly state: CertificateState }[] = [];
   readonly #states = new SecretStates(nodePki);
   points: CrashPoints;
+  /** How far the operator's clock is ahead of the nodes' clocks. */
+  aheadMs = 0;
+  /** The condition CertificatesValid of the last round. */
+  verdict: Verdict | undefined;
   #api: Gateway;
   #cachedReads: CachedReads;
 
@@ -54,6 +60,11 @@ class Rotation {
     this.points = new CrashPoints(crash);
     this.#api = new Gateway(this.#double.connect(), this.points);
     this.#cachedReads = new CachedReads(this.#api, this.#double.clock);
+  }
+
+  /** The time of the nodes. */
+  get nowMs(): number {
+    return this.#double.clock.nowMs();
   }
 
   async loseAuthority(): Promise<void> {
@@ -88,7 +99,7 @@ class Rotation {
       this.#cachedReads.get(resources.secret, { namespace, name }, never);
     const authority = await secret(tls.authoritySecret);
     const nodes = await secret(tls.nodesSecret);
-    const nowMs = this.#double.clock.nowMs();
+    const nowMs = this.nowMs + this.aheadMs;
     const seen = {
       isRequested: false,
       isTied: true,
@@ -96,6 +107,7 @@ class Rotation {
       authority: this.#states.authority(authority, cluster),
       nodes: this.#states.certificate(nodes, cluster),
     };
+    this.verdict = certificatesVerdict({ certificates: seen, nowMs, pods: [] }, tls);
     const { steps, waitingFor } = planCertificates({ certificates: seen, nowMs }, { tls });
     const action = steps[0]?.action;
     if (action === undefined) return waitingFor === undefined;
@@ -168,5 +180,63 @@ describe('a change of the CA (K-I11)', () => {
     }
     const { trusted, issuer } = await rotation.settle();
     expect(trusted).toEqual([issuer]);
+  });
+});
+
+describe('an operator whose clock is wrong', () => {
+  it('replaces the certificate that it issued ahead of time, once its clock is right', async () => {
+    const rotation = new Rotation();
+    const before = await rotation.settle();
+    rotation.aheadMs = 24 * hourMs;
+    await rotation.settle();
+    rotation.aheadMs = 0;
+    await rotation.round();
+    expect(rotation.verdict).toMatchObject({ reason: 'NotYetValid' });
+    const after = await rotation.settle();
+    expect(after.notBeforeMs).toBeLessThan(rotation.nowMs);
+    expect(after.trusted).toEqual(before.trusted);
+    expect(rotation.verdict).toMatchObject({ reason: 'Issued' });
+  });
+
+  it('issues once while it is behind, and the certificate lasts as long as the one before', async () => {
+    const rotation = new Rotation();
+    await rotation.settle();
+    for (let i = 0; i < 5 * 60; i++) await rotation.round();
+    const before = await rotation.settle();
+    rotation.replaceOperator();
+    rotation.aheadMs = -4 * hourMs;
+    const after = await rotation.settle();
+    expect(after.notAfterMs).toBe(before.notAfterMs);
+    rotation.aheadMs = 0;
+    expect(await rotation.settle()).toEqual(after);
+    expect(rotation.points.passed).toEqual(['apply secrets links-nodes-tls']);
+  });
+
+  it('writes nothing while it is behind the start of the CA, and names its clock', async () => {
+    const rotation = new Rotation();
+    await rotation.settle();
+    rotation.replaceOperator();
+    rotation.aheadMs = -24 * hourMs;
+    await rotation.settle();
+    expect(rotation.points.passed).toEqual([]);
+    expect(rotation.verdict).toMatchObject({ reason: 'NotYetValid' });
+    expect(rotation.verdict?.message).toContain("the operator's clock");
+  });
+
+  it('asks for the deletion of a CA that it made ahead of time, and replaces it in the usual steps', async () => {
+    const rotation = new Rotation();
+    rotation.aheadMs = 24 * hourMs;
+    const before = await rotation.settle();
+    rotation.aheadMs = 0;
+    expect(await rotation.settle()).toEqual(before);
+    expect(rotation.verdict).toMatchObject({ reason: 'NotYetValid' });
+    expect(rotation.verdict?.message).toContain('delete Secret links-ca');
+    await rotation.loseAuthority();
+    rotation.replaceOperator();
+    const after = await rotation.settle();
+    expect(after.notBeforeMs).toBeLessThan(rotation.nowMs);
+    expect(after.notAfterMs).toBeLessThan(rotation.nowMs + tls.durationMs);
+    expect(after.trusted).toEqual([after.issuer]);
+    expect(rotation.verdict).toMatchObject({ reason: 'Issued' });
   });
 });

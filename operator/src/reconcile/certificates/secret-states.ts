@@ -99,6 +99,7 @@ function readCertificate(secret: SecretObject, pki: Pki): CertificateState | str
   return {
     trusted: authorities.map(({ fingerprint }) => fingerprint),
     issuer: issuer.fingerprint,
+    notBeforeMs: certificate.notBeforeMs,
     notAfterMs: certificate.notAfterMs,
     dnsNames: certificate.dnsNames,
     trustedSinceMs: timeOf(secret, trustedSinceAnnotation),

@@ -12,7 +12,10 @@ const type = 'CertificatesValid';
  * Decides the condition CertificatesValid, which says whether nodes have a valid certificate, until when, and who
  * renews it.
  */
-export function certificatesVerdict(observed: Observed, tls: TlsIntent | undefined): Verdict {
+export function certificatesVerdict(
+  observed: Pick<Observed, 'certificates' | 'nowMs' | 'pods'>,
+  tls: TlsIntent | undefined,
+): Verdict {
   const { certificates, nowMs, pods } = observed;
   if (certificates === undefined || tls === undefined)
     return verdict(
@@ -31,7 +34,14 @@ export function certificatesVerdict(observed: Observed, tls: TlsIntent | undefin
   if (nodes.kind === 'damaged')
     return verdict(type, 'SecretDamaged', `Secret ${nodesSecret} cannot be used: ${nodes.problem}.`);
   if (nodes.kind !== 'whole') return verdict(type, 'SecretMissing', `There is no Secret ${nodesSecret} yet.`);
-  const found = ofCertificate(nodes.content, tls, nowMs);
+  const found =
+    mode === 'Managed' && authority.kind === 'whole' && authority.content.notBeforeMs > nowMs
+      ? notYetValid(
+          `The CA of Secret ${authoritySecret}`,
+          authority.content.notBeforeMs,
+          `delete Secret ${authoritySecret}`,
+        )
+      : ofCertificate(nodes.content, tls, nowMs);
   const plain = pods
     .filter(({ lacksTlsPorts }) => lacksTlsPorts === true)
     .toSorted((a, b) => a.ordinal - b.ordinal)
@@ -43,13 +53,17 @@ export function certificatesVerdict(observed: Observed, tls: TlsIntent | undefin
 }
 
 function ofCertificate(
-  { notAfterMs, dnsNames, trusted }: CertificateState,
+  { notBeforeMs, notAfterMs, dnsNames, trusted }: CertificateState,
   { mode, dnsNames: wanted, nodesSecret, renewBeforeMs }: TlsIntent,
   nowMs: number,
 ): Verdict {
   const end = timeText(notAfterMs);
   if (notAfterMs <= nowMs)
     return verdict(type, 'Expired', `The certificate of Secret ${nodesSecret} expired on ${end}.`);
+  if (notBeforeMs > nowMs) {
+    const remedy = mode === 'Secret' ? `renew Secret ${nodesSecret}` : `delete Secret ${nodesSecret}`;
+    return notYetValid(`The certificate of Secret ${nodesSecret}`, notBeforeMs, remedy);
+  }
   const [pods = ''] = wanted;
   if (!dnsNames.includes(pods))
     return verdict(type, 'NamesMissing', `The certificate of Secret ${nodesSecret} does not contain the name ${pods}.`);
@@ -67,4 +81,13 @@ function ofCertificate(
   const renewal = timeText(notAfterMs - renewBeforeMs);
   const maker = mode === 'Managed' ? 'the operator' : 'cert-manager';
   return verdict(type, 'Issued', `Valid until ${end}; ${maker} will renew it after ${renewal}.`);
+}
+
+function notYetValid(what: string, notBeforeMs: number, remedy: string): Verdict {
+  const cause = "the operator's clock is behind, or the clock of its issuer was ahead";
+  return verdict(
+    type,
+    'NotYetValid',
+    `${what} is not valid before ${timeText(notBeforeMs)}: ${cause}. Set the clocks right; if this message stays, ${remedy}.`,
+  );
 }

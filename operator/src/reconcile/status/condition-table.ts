@@ -193,6 +193,10 @@ export const conditionTable = {
         'The certificate has expired: nodes cannot open new connections to each other.',
         'As for `ExpiresSoon`, at once.',
       ),
+      NotYetValid: off(
+        "By the operator's clock, the certificate or the CA is not valid yet. Unless that clock is behind, nodes cannot open new connections to each other with it.",
+        'Set the clocks right. If the reason stays, delete the Secret that the message names; in mode `Secret`, renew it. See [security](../operations/security.md#after-a-wrong-clock).',
+      ),
       SecretMissing: off(
         'The Secret with the certificate does not exist yet. A new cluster waits for it.',
         'Mode `Secret`: create it. Mode `CertManager`: look at the Certificate. Otherwise wait.',
