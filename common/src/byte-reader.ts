@@ -70,6 +70,11 @@ export class ByteReader {
     return out;
   }
 
+  skip(length: number): void {
+    this.#need(length);
+    this.#offset += length;
+  }
+
   bytes(): Uint8Array {
     return this.raw(this.varint());
   }

@@ -74,7 +74,7 @@ export function takeReady(raft: Raft, state: ReadyState): Ready {
     readStates: raft.readStates,
     entries: log.unstable.nextEntries(),
     snapshot: log.unstable.nextSnapshot(),
-    committedEntries: log.nextCommittedEntries(appliesUnstable(raft)),
+    committedEntries: log.nextCommittedEntries(appliesUnstable(raft), raft.config.isHeavyEntry),
     messages,
     mustSync: log.unstable.hasNextEntries() || votingStateChanged(raft, state),
   };

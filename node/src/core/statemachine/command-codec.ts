@@ -2,9 +2,9 @@
 // Encodes the commands of log entries, and refuses those that break a limit.
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
-import { areSameActors, readActors, writeActors } from './commands/base/actors.ts';
+import { areSameActors, readActors, skipActors, writeActors } from './commands/base/actors.ts';
 import type { Acted } from './commands/base/actors.ts';
-import { specOf, specOfNumber } from './commands/table.ts';
+import { isHeavy, specOf, specOfNumber } from './commands/table.ts';
 import type { Command } from './commands/table.ts';
 import { expectVersion } from './rows/wire-fields.ts';
 
@@ -27,6 +27,18 @@ export function decodeCommand(bytes: Uint8Array): Command {
   refuse(command, specOf(command).expensiveProblem?.(command));
   reader.end();
   return command;
+}
+
+/** Returns whether an encoded command is heavy. Decodes it only if its type may be. @throws DecodeError */
+export function isHeavyCommand(bytes: Uint8Array): boolean {
+  const reader = new ByteReader(bytes);
+  expectVersion(reader, formatVersion, 'command');
+  let number = reader.uint8();
+  if (number === actorsFollow) {
+    skipActors(reader);
+    number = reader.uint8();
+  }
+  return specOfNumber(number)?.isHeavy !== undefined && isHeavy(decodeCommand(bytes));
 }
 
 /** Writes the actors only if they differ from those of the command `before` it. */

@@ -4,7 +4,7 @@ import { assert } from '@shortlink/common/assert.ts';
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { readCommand, writeCommand } from './command-codec.ts';
-import { commandProblem, specOf } from './commands/table.ts';
+import { commandProblem, isHeavy, specOf } from './commands/table.ts';
 import type { Command } from './commands/table.ts';
 import { expectVersion } from './rows/wire-fields.ts';
 
@@ -48,6 +48,18 @@ export function decodeEntryAhead(bytes: Uint8Array): EntryContent {
   const content = decodeEntry(bytes);
   readAhead.set(bytes, content);
   return content;
+}
+
+/** Returns whether an entry that is about to be applied has a heavy command. */
+export function isHeavyEntry(bytes: Uint8Array): boolean {
+  if (bytes.length === 0) return false;
+  try {
+    return decodeEntryAhead(bytes).commands.some(isHeavy);
+  } catch (error) {
+    // Applying the entry will stop the replica, and says why.
+    if (error instanceof DecodeError) return false;
+    throw error;
+  }
 }
 
 /**

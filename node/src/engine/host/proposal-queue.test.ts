@@ -8,11 +8,12 @@ import type { Releases } from './proposal-queue.ts';
 
 /** A machine that encodes results as text, and whose results tell of changes when they begin with "changed". */
 const machine = {
+  isHeavyRequest: () => false,
   tellOfChange: (results: readonly unknown[], from: number, count: number) =>
     results.slice(from, from + count).some((result) => String(result).startsWith('changed')),
   encodeResults: (results: readonly unknown[], from: number, count: number) =>
     new TextEncoder().encode(results.slice(from, from + count).join(',')),
-} as Pick<Machine, 'encodeResults' | 'tellOfChange'> as Machine;
+} as Pick<Machine, 'encodeResults' | 'isHeavyRequest' | 'tellOfChange'> as Machine;
 
 /** Leases that have released everything up to an index. */
 function releasedUpTo(index: number) {
@@ -49,7 +50,7 @@ describe('the proposal queue', () => {
     const { queue, answers, add } = queued();
     add('a');
     add('b');
-    const [a, b] = queue.takeBundle();
+    const [a, b] = queue.takeBundle(machine);
     if (a === undefined || b === undefined) throw new Error('two requests wait');
     queue.appended(5, 2, [
       { request: a, from: 0, count: 2, isAboutLinks: true },
@@ -63,7 +64,7 @@ describe('the proposal queue', () => {
     const { queue, answers, add } = queued();
     add('a');
     add('b');
-    const [a, b] = queue.takeBundle();
+    const [a, b] = queue.takeBundle(machine);
     if (a === undefined || b === undefined) throw new Error('two requests wait');
     queue.appended(5, 2, [
       { request: a, from: 0, count: 1, isAboutLinks: true },
@@ -79,7 +80,7 @@ describe('the proposal queue', () => {
   it('says that a write did not happen when another leader’s entry took its place', () => {
     const { queue, answers, add } = queued();
     add('a');
-    const [a] = queue.takeBundle();
+    const [a] = queue.takeBundle(machine);
     if (a === undefined) throw new Error('a request waits');
     queue.appended(5, 2, [{ request: a, from: 0, count: 1, isAboutLinks: true }]);
     queue.settle(entry(5, 3), ['x'], machine, leases);
@@ -90,7 +91,7 @@ describe('the proposal queue', () => {
     const { queue, answers, add } = queued();
     add('a');
     add('b');
-    const [a, b] = queue.takeBundle();
+    const [a, b] = queue.takeBundle(machine);
     if (a === undefined || b === undefined) throw new Error('two requests wait');
     queue.appended(5, 2, [{ request: a, from: 0, count: 1, isAboutLinks: true }]);
     queue.appended(5, 4, [{ request: b, from: 0, count: 1, isAboutLinks: true }]);
@@ -103,17 +104,17 @@ describe('the proposal queue', () => {
     const { queue, add } = queued(300 * 1024);
     for (const name of ['a', 'b', 'c']) add(name);
     expect([
-      queue.takeBundle().length,
-      queue.takeBundle().length,
-      queue.takeBundle().length,
-      queue.takeBundle().length,
+      queue.takeBundle(machine).length,
+      queue.takeBundle(machine).length,
+      queue.takeBundle(machine).length,
+      queue.takeBundle(machine).length,
     ]).toEqual([1, 1, 1, 0]);
   });
 
   it('tells a late write whose outcome is unknown from one that was never proposed', () => {
     const { queue, answers, add } = queued();
     add('proposed', 100);
-    const [proposed] = queue.takeBundle();
+    const [proposed] = queue.takeBundle(machine);
     if (proposed === undefined) throw new Error('a request waits');
     queue.appended(5, 2, [{ request: proposed, from: 0, count: 1, isAboutLinks: true }]);
     add('waiting', 100);

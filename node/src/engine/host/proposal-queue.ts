@@ -53,14 +53,15 @@ export class ProposalQueue {
     return this.#pendingByIndex.size;
   }
 
-  /** Takes the next requests that fit into one entry; none when no request waits. */
-  takeBundle(): readonly WriteRequest[] {
+  /** Takes the next requests that fit into one entry, which ends with the first heavy one; none when no request waits. */
+  takeBundle(machine: Pick<Machine, 'isHeavyRequest'>): readonly WriteRequest[] {
     let bytes = 0;
     let count = 0;
     for (const request of this.#waiting) {
       if (count > 0 && bytes + request.payload.length > entryTargetBytes) break;
       bytes += request.payload.length;
       count++;
+      if (machine.isHeavyRequest(request.payload)) break;
     }
     this.#waitingBytes -= bytes;
     return this.#waiting.splice(0, count);

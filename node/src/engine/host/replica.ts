@@ -95,6 +95,7 @@ export class Replica {
       stepDownOnRemoval: true,
       vouchedReads: true,
       disableProposalForwarding: true,
+      isHeavyEntry: ({ type, data }) => type === 'normal' && this.machine.isHeavyEntry(data),
       logger: { level: 1, log: (_level, text) => options.onRaftLog(text) },
       ...options.settings,
     });

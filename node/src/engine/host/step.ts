@@ -46,7 +46,8 @@ function propose(replica: Replica, context: StepContext): void {
   const dueInMs = replica.pace.dueInMs(context.nowMs, proposals.waitingBytes);
   if (dueInMs > 0) return context.later(replica, dueInMs);
   let writes = 0;
-  for (let bundle = proposals.takeBundle(); bundle.length > 0; bundle = proposals.takeBundle()) {
+  while (proposals.waitingCount > 0) {
+    const bundle = proposals.takeBundle(replica.machine);
     const refused = new Set<number>();
     const hasUnapplied = raw.basicStatus().lastIndex > replica.machine.appliedIndex;
     const built = replica.machine.buildEntry(

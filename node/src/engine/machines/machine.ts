@@ -56,6 +56,10 @@ export interface Machine {
   /** True when replicas may have read leases, so that changes must be released. */
   readonly hasLeases: boolean;
   status(): MachineStatus;
+  /** Returns whether a write may cost far more to apply than its bytes say. */
+  isHeavyRequest(payload: Uint8Array): boolean;
+  /** Returns whether an entry has such a write. */
+  isHeavyEntry(data: Uint8Array): boolean;
   /** Builds one entry from several requests, on the leader. Calls `refuse` for each request that must not enter the log. */
   buildEntry(requests: readonly Uint8Array[], context: EntryContext, refuse: Refuse): BuiltEntry | undefined;
   /**

@@ -157,6 +157,14 @@ export class MetaMachine implements Machine {
     return false;
   }
 
+  isHeavyRequest(): boolean {
+    return false;
+  }
+
+  isHeavyEntry(): boolean {
+    return false;
+  }
+
   changedLinks(): readonly [] {
     return [];
   }

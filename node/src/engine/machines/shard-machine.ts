@@ -8,13 +8,13 @@ import { applyEntry } from '../../core/statemachine/apply.ts';
 import { changedLinks, linksBeside, tellsOfChange } from '../../core/statemachine/changed-links.ts';
 import { planColdCheck, withoutTakenCodes } from '../../core/statemachine/cold-check.ts';
 import { findExpired } from '../../core/statemachine/collect.ts';
-import { decodeCommand, encodeCommand } from '../../core/statemachine/command-codec.ts';
+import { decodeCommand, encodeCommand, isHeavyCommand } from '../../core/statemachine/command-codec.ts';
 import { additionOf } from '../../core/statemachine/commands/additions.ts';
 import type { Addition } from '../../core/statemachine/commands/additions.ts';
 import { actedAt } from '../../core/statemachine/commands/base/actors.ts';
 import { singleCommands } from '../../core/statemachine/commands/single-commands.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
-import { encodeEntry } from '../../core/statemachine/entry-codec.ts';
+import { encodeEntry, isHeavyEntry } from '../../core/statemachine/entry-codec.ts';
 import { prepareCommands } from '../../core/statemachine/prepare.ts';
 import type { PrepareContext } from '../../core/statemachine/prepare.ts';
 import { ColdOverlay } from '../../core/statemachine/reads/cold-overlay.ts';
@@ -146,6 +146,15 @@ export class ShardMachine implements Machine {
   status(): MachineStatus {
     const { revision, timeMs, stateHash, generations } = this.#state;
     return { revision, timeMs, stateHash, generations: generations.map(({ id, rows }) => ({ id, rows })) };
+  }
+
+  isHeavyRequest(payload: Uint8Array): boolean {
+    const areHeavy = decodeRequest(payload, isHeavyCommand);
+    return typeof areHeavy !== 'string' && areHeavy.includes(true);
+  }
+
+  isHeavyEntry(data: Uint8Array): boolean {
+    return isHeavyEntry(data);
   }
 
   buildEntry(requests: readonly Uint8Array[], { nowMs }: EntryContext, refuse: Refuse): BuiltEntry | undefined {

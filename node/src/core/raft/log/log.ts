@@ -10,6 +10,9 @@ import { ApplyWindow } from './apply-window.ts';
 import type { Compacted, SnapshotTemporarilyUnavailable, Storage, Unavailable } from './storage.ts';
 import { Unstable } from './unstable.ts';
 
+/** How much is read after a heavy entry. More of them may follow, and a whole window would be read for each one. */
+const bytesAfterCut = 16 * 1024;
+
 /**
  * Keeps the Raft log of one replica: the durable entries (storage), followed by those that are not yet durable
  * (unstable); replaces entries that conflict with the leader's.
@@ -21,6 +24,8 @@ export class RaftLog {
   committed: LogIndex;
   readonly #storage: Storage;
   readonly #logger: RaftLogger;
+  /** True when entries that were read for the state machine had to stay behind a heavy one. */
+  #wasCut = false;
 
   constructor(storage: Storage, logger: RaftLogger, maxApplyingBytes: number) {
     this.#storage = storage;
@@ -178,15 +183,17 @@ export class RaftLog {
 
   /**
    * Returns the committed entries to apply next, within the window. Without `allowUnstable` it returns only entries
-   * that are durable on this replica.
+   * that are durable on this replica. They end with the first heavy one.
    */
-  nextCommittedEntries(allowUnstable: boolean): readonly Entry[] {
+  nextCommittedEntries(allowUnstable: boolean, isHeavy?: (entry: Entry) => boolean): readonly Entry[] {
     if (!this.hasNextCommittedEntries(allowUnstable)) return [];
     const hi = this.maxAppliableIndex(allowUnstable) + 1;
-    const entries = this.slice(this.window.applying + 1, hi, this.window.roomBytes());
-    return entries === 'compacted'
-      ? broken(`unapplied entries from ${this.window.applying + 1} are compacted`)
-      : entries;
+    const maxBytes = Math.min(this.window.roomBytes(), this.#wasCut ? bytesAfterCut : Infinity);
+    const entries = this.slice(this.window.applying + 1, hi, maxBytes);
+    if (entries === 'compacted') return broken(`unapplied entries from ${this.window.applying + 1} are compacted`);
+    const heavy = entries.findIndex((entry, i) => i < entries.length - 1 && isHeavy?.(entry) === true);
+    this.#wasCut = heavy >= 0;
+    return this.#wasCut ? entries.slice(0, heavy + 1) : entries;
   }
 
   maxAppliableIndex(allowUnstable: boolean): LogIndex {

@@ -6,7 +6,7 @@ import type { Storage } from '../log/storage.ts';
 import { silentLogger } from '../model/logger.ts';
 import type { RaftLogger } from '../model/logger.ts';
 import { localApplyThread, noLimit } from '../model/types.ts';
-import type { LogIndex } from '../model/types.ts';
+import type { Entry, LogIndex } from '../model/types.ts';
 
 /**
  * - `safe`: a quorum of heartbeat responses confirms each read index.
@@ -39,6 +39,11 @@ export interface RaftConfig {
    * `maxSizePerMsgBytes`.
    */
   readonly maxCommittedSizePerReadyBytes?: number | undefined;
+  /**
+   * Returns whether an entry costs far more to apply than its size says. The committed entries of a Ready end with the
+   * first such entry. Default: none does.
+   */
+  readonly isHeavyEntry?: ((entry: Entry) => boolean) | undefined;
   /** The maximum payload of the leader's uncommitted tail; it drops proposals beyond that. Default no limit. */
   readonly maxUncommittedEntriesSizeBytes?: number | undefined;
   /** The maximum number of MsgApps in flight to one follower. */
@@ -120,6 +125,7 @@ export function resolveConfig(config: RaftConfig): ResolvedConfig {
     maxSizePerMsgBytes,
     // With a limit of 0 no entry would ever be handed out; with one byte, single entries are.
     maxCommittedSizePerReadyBytes: config.maxCommittedSizePerReadyBytes ?? Math.max(1, maxSizePerMsgBytes),
+    isHeavyEntry: config.isHeavyEntry ?? ((): boolean => false),
     maxUncommittedEntriesSizeBytes: config.maxUncommittedEntriesSizeBytes ?? noLimit,
     maxInflightMsgs: config.maxInflightMsgs,
     maxInflightBytes: config.maxInflightBytes ?? noLimit,

@@ -94,6 +94,10 @@ export function specOf(command: Command): CommandSpec<Command> {
 }
 
 /** Returns undefined where this version knows no command of that number. */
+export function isHeavy(command: Command): boolean {
+  return specOf(command).isHeavy?.(command) ?? false;
+}
+
 export function specOfNumber(number: number): CommandSpec<Command> | undefined {
   return specsByNumber.get(number);
 }

@@ -71,11 +71,59 @@ export function decodeMessages(encoded: Uint8Array): readonly StreamMessage[] {
   return readMessages(new ByteReader(encoded));
 }
 
+export interface ErasedBatch {
+  readonly bytes: Uint8Array;
+  /** By how much the messages count less in the marks of their stream. */
+  readonly freedBytes: number;
+}
+
+/**
+ * Returns a row with holes for the message at `place` and for the first `cut` ones, which lie before it; undefined when it has no message
+ * there. Decodes none of the others, of which there may be half a million. @throws DecodeError
+ */
+export function eraseMessage(bytes: Uint8Array, place: number, cut: number): ErasedBatch | undefined {
+  const reader = new ByteReader(bytes, bytes.length - messagesOf(bytes).length);
+  if (place < cut || place >= reader.varint()) return undefined;
+  const start = reader.offset;
+  let inParts = skipMessages(reader, cut);
+  const keptFrom = reader.offset;
+  skipMessages(reader, place - cut);
+  const keptTo = reader.offset;
+  if (bytes[keptTo] === hole) return undefined;
+  inParts += skipMessages(reader, 1);
+  const after = concatBytes(
+    bytes.subarray(0, start),
+    new Uint8Array(cut).fill(hole),
+    bytes.subarray(keptFrom, keptTo),
+    Uint8Array.of(hole),
+    bytes.subarray(reader.offset),
+  );
+  return { bytes: after, freedBytes: bytes.length - after.length + inParts };
+}
+
+/** Returns how many bytes the messages have in parts. */
+function skipMessages(reader: ByteReader, count: number): number {
+  let inParts = 0;
+  for (let left = count; left > 0; left--) {
+    const kind = readKind(reader);
+    if (kind === hole) continue;
+    for (let texts = 2 * reader.varint(); texts > 0; texts--) reader.skip(reader.varint());
+    if (kind === large) inParts += readParts(reader).bytes;
+    else reader.skip(reader.varint());
+  }
+  return inParts;
+}
+
+function readKind(reader: ByteReader): number {
+  const kind = reader.uint8();
+  if (kind > large) throw new DecodeError(`message of unknown kind ${kind}`);
+  return kind;
+}
+
 function readMessages(reader: ByteReader): readonly StreamMessage[] {
   const messages: StreamMessage[] = [];
   for (let left = reader.varint(); left > 0; left--) {
-    const kind = reader.uint8();
-    if (kind > large) throw new DecodeError(`message of unknown kind ${kind}`);
+    const kind = readKind(reader);
     messages.push(kind === hole ? undefined : readMessage(reader, kind === large));
   }
   reader.end();

@@ -64,3 +64,11 @@ export function readActors(reader: ByteReader): Acted['actors'] {
   }
   return count === 0 ? undefined : actors;
 }
+
+/** @throws DecodeError */
+export function skipActors(reader: ByteReader): void {
+  for (let left = reader.varint(); left > 0; left--) {
+    reader.skip(reader.varint());
+    reader.varint();
+  }
+}

@@ -4,8 +4,7 @@ import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import { isPartsName, storedNameProblem } from '../../rows/message-parts.ts';
-import { decodeBatch, encodeBatch, encodeMessages } from '../../rows/stream-batch.ts';
-import type { StreamMessage } from '../../rows/stream-batch.ts';
+import { eraseMessage } from '../../rows/stream-batch.ts';
 import { noDeletions, withDeletion } from '../../rows/stream-deletions.ts';
 import type { StreamHead } from '../../rows/stream-head.ts';
 import { streamBatchKey, streamHeadKey, streamPoint, streamPointRow } from '../../rows/stream-keys.ts';
@@ -58,6 +57,7 @@ export const changeStream: CommandSpec<ChangeStream> = {
     streamPointRow(streamHeadKey(name)),
     ...(action === 'erase' ? [streamPointRow(streamBatchKey(name, batch))] : []),
   ],
+  isHeavy: ({ action }) => action === 'erase',
   routingKeys: ({ name }) => [streamPoint(name)],
   coldCheck: {
     isDrawn: () => false,
@@ -105,27 +105,19 @@ function withRetention(head: StreamHead, wanted: Retention, timeMs: number): Par
 function erase(context: ApplyContext, command: ChangeStream, head: StreamHead): CommandResult {
   const { name, number, batch: first } = command;
   const key = streamBatchKey(name, first);
-  const found = findStreamRow(context, key, command.coldBatch, decodeBatch);
-  if (found === 'lookAgain') return { kind: 'lookAgain' };
-  const batch = found.value;
-  if (number < head.first || batch?.messages[number - first] === undefined) return streamResult('notFound', head);
   // Messages that were cut off must not return with the row.
-  const isGone = (one: number): boolean => one === number || one < head.first;
-  const messages = batch.messages.map((message, i) => (isGone(first + i) ? undefined : message));
+  const cut = Math.max(0, head.first - first);
+  const found = findStreamRow(context, key, command.coldBatch, (batch) => eraseMessage(batch, number - first, cut));
+  if (found === 'lookAgain') return { kind: 'lookAgain' };
+  if (found.value === undefined) return streamResult('notFound', head);
+  const { bytes, freedBytes } = found.value;
   const revision = nextRevision(context);
-  putStreamRow(context, key, encodeBatch(batch.timeMs, encodeMessages(messages)), revision);
-  const freedBytes = bytesOf(batch.messages) - bytesOf(messages);
+  putStreamRow(context, key, bytes, revision);
   // Followers learn of it by the head.
   const deletions = withDeletion(head.deletions ?? noDeletions, number);
   const after = { ...head, deletions, marks: marksWithout(head.marks, number, freedBytes) };
   putHead(context, name, { head: after, wasLiving: true }, revision);
   return streamResult('done', head, { first: number });
-}
-
-/** Returns what messages count in the marks of their stream. */
-function bytesOf(messages: readonly StreamMessage[]): number {
-  const inParts = messages.reduce((sum, message) => sum + (message?.parts?.bytes ?? 0), 0);
-  return encodeMessages(messages).length + inParts;
 }
 
 function write(writer: ByteWriter, command: ChangeStream): void {
