@@ -35,7 +35,8 @@ export function limitConnections({ max, pool, exemptPort, onRefused }: Connectio
   let refused = 0;
   const onConnection = (message: unknown): void => {
     const socket = socketOf(message);
-    if (socket === undefined || socket.localPort === exemptPort) return;
+    // Reading the port takes a system call.
+    if (socket === undefined || (exemptPort !== undefined && socket.localPort === exemptPort)) return;
     if (open >= max || (pool !== undefined && Atomics.load(pool.open, 0) >= pool.max)) {
       const caller = socket.remoteAddress ?? 'unknown';
       socket.destroy();

@@ -3,21 +3,12 @@ import type { ShardId } from '@shortlink/common/ids.ts';
 
 /** What a serving thread needs of a lease in order to answer from its cache. */
 export interface SharedLease {
-  readonly place: number;
   /** Another number means that there was a time without a lease in between. */
   readonly number: number;
+  readonly endMs: number;
   /** The copy of the shard here; a link that was read from another one does not count. */
   readonly slot: number;
   /** The time by which links expired when the lease was shown, at `shownMs` of the monotonic clock. */
-  readonly timeMs: number;
-  readonly shownMs: number;
-}
-
-/** A lease as the engine shows it. */
-export interface ShownLease {
-  readonly number: number;
-  readonly endMs: number;
-  readonly slot: number;
   readonly timeMs: number;
   readonly shownMs: number;
 }
@@ -36,6 +27,8 @@ const half = 2 ** 31;
 export class LeaseBoard {
   /** The shared memory; it can be posted to other threads. */
   readonly words: Int32Array<SharedArrayBuffer>;
+  /** What this thread has read last. While the sequence is the same, one atomic load does the work of eight. */
+  readonly #lastRead = new Map<ShardId, { readonly sequence: number; readonly lease: SharedLease }>();
 
   constructor(
     words: Int32Array<SharedArrayBuffer> = new Int32Array(new SharedArrayBuffer(4 * wordsPerPlace * places)),
@@ -44,7 +37,7 @@ export class LeaseBoard {
   }
 
   /** Shows a lease. Only the engine calls this. */
-  show(shard: ShardId, lease: ShownLease): void {
+  show(shard: ShardId, lease: SharedLease): void {
     const at = placeOf(shard);
     Atomics.add(this.words, at + sequence, 1);
     Atomics.store(this.words, at + owner, shard);
@@ -70,35 +63,32 @@ export class LeaseBoard {
   read(shard: ShardId): SharedLease | undefined {
     const at = placeOf(shard);
     const before = this.#word(at + sequence);
+    const last = this.#lastRead.get(shard);
+    if (last?.sequence === before) return last.lease;
     const isOwner = this.#word(at + owner) === shard;
-    const timeMs = this.#word(at + timeHigh) * half + this.#word(at + timeLow);
-    const shownMs = this.#word(at + shown);
-    const lease = { place: at, number: this.#word(at + number), slot: this.#word(at + slot), timeMs, shownMs };
-    return isOwner && before % 2 === 0 && this.#word(at + sequence) === before ? lease : undefined;
+    const lease: SharedLease = {
+      number: this.#word(at + number),
+      endMs: this.#word(at + end),
+      slot: this.#word(at + slot),
+      timeMs: this.#word(at + timeHigh) * half + this.#word(at + timeLow),
+      shownMs: this.#word(at + shown),
+    };
+    if (!isOwner || before % 2 !== 0 || this.#word(at + sequence) !== before) return undefined;
+    this.#lastRead.set(shard, { sequence: before, lease });
+    return lease;
   }
 
   /** Returns whether a lease that was read earlier has held without a break, up to `nowMs`. */
   holds(lease: SharedLease, shard: ShardId, nowMs: number): boolean {
-    const before = this.#word(lease.place + sequence);
-    const isSame = this.#word(lease.place + owner) === shard && this.#word(lease.place + number) === lease.number;
-    return (
-      isSame &&
-      this.#leftMs(lease.place, nowMs) > 0 &&
-      before % 2 === 0 &&
-      this.#word(lease.place + sequence) === before
-    );
+    const present = this.read(shard);
+    return present?.number === lease.number && leftMs(present.endMs, nowMs) > 0;
   }
 
   /** Returns how long this node has had no lease for a shard; undefined when it has one, or never had one. */
   lapsedMs(shard: ShardId, nowMs: number): number | undefined {
     const at = placeOf(shard);
-    const leftMs = this.#leftMs(at, nowMs);
-    return this.#word(at + owner) === shard && leftMs <= 0 ? -leftMs : undefined;
-  }
-
-  /** The clock outgrows 32 bits, but the difference of two times that are close does not. */
-  #leftMs(at: number, nowMs: number): number {
-    return (this.#word(at + end) - (Math.ceil(nowMs) | 0)) | 0;
+    const left = leftMs(this.#word(at + end), nowMs);
+    return this.#word(at + owner) === shard && left <= 0 ? -left : undefined;
   }
 
   #word(index: number): number {
@@ -109,6 +99,11 @@ export class LeaseBoard {
 /** Returns the time by which links expire at `nowMs` of the monotonic clock. */
 export function expiryClockMs({ timeMs, shownMs }: SharedLease, nowMs: number): number {
   return timeMs + Math.max(0, ((Math.floor(nowMs) | 0) - shownMs) | 0);
+}
+
+/** The clock outgrows 32 bits, but the difference of two times that are close does not. */
+function leftMs(endMs: number, nowMs: number): number {
+  return (endMs - (Math.ceil(nowMs) | 0)) | 0;
 }
 
 function placeOf(shard: ShardId): number {
