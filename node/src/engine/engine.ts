@@ -112,7 +112,7 @@ export class Engine implements EngineApi, PeerHandler {
     const host = new Host({ ...base, transfers, keptLog });
     const lifecycle = new ReplicaLifecycle({ ...base, transfers, openMachine, settings: config.raft });
     const lostMajorities = new LostMajorities({ ...base, electionTicks: config.raft.electionTicks });
-    const router = new Router({ ...base, ring, lostMajorities, control: new GroupControl(replicas, ring) });
+    const router = new Router({ ...base, ring, lostMajorities, control: new GroupControl(replicas, ring, clock) });
     const { disk } = host;
     const member = new ClusterMember({ ...base, config, self, peerAddresses, ring, router, lifecycle, disk });
     const health = (): EngineHealth => engineHealth({ ...base, router, formation: member.formation });

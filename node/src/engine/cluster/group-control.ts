@@ -1,18 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ReplicaId, ShardId } from '@shortlink/common/ids.ts';
-import { hasFields, isCount, isListOf, isOneOf, isOptional, isVariant } from '@shortlink/common/shape.ts';
+import { hasFields, isCount, isFlag, isListOf, isOneOf, isOptional, isVariant } from '@shortlink/common/shape.ts';
 import type { GroupObservation } from '../../core/cluster/group-view.ts';
 import { encodeJson, readShape } from '../../core/cluster/map-codec.ts';
 import { equivalentConfStates } from '../../core/raft/confchange/restore.ts';
 import { confChangeV2 } from '../../core/raft/model/conf-change.ts';
 import type { ConfChangeSingle } from '../../core/raft/model/conf-change.ts';
 import type { ConfState } from '../../core/raft/model/types.ts';
+import type { Clock } from '../../ports/clock.ts';
 import type { Replica } from '../host/replica.ts';
 import type { Replicas } from '../host/replicas.ts';
 import { isConfState } from '../snapshots/snapshot-codec.ts';
 import { explain } from '../wire/answer.ts';
 import type { Answer } from '../wire/answer.ts';
 import type { RingWatch } from './ring-watch.ts';
+
+interface ObserveOrder {
+  /** Asks for a report with all that the group had committed when the order arrived. Release 0.1 ignores it, and reports at once. */
+  readonly needsQuorum?: boolean | undefined;
+}
+
+const quorumTimeoutMs = 2_000;
 
 interface ConfChangeOrder {
   readonly changes: readonly ConfChangeSingle[];
@@ -22,7 +30,7 @@ interface ConfChangeOrder {
 
 /** Orders that the leader of the meta group sends to the leaders of the other groups. */
 export type GroupOrder =
-  | { readonly type: 'observe' }
+  | ({ readonly type: 'observe' } & ObserveOrder)
   /** Asks the leader of the meta group for its report on the ring. */
   | { readonly type: 'ring' }
   | ({ readonly type: 'confChange' } & ConfChangeOrder)
@@ -36,10 +44,12 @@ export function encodeOrder(order: GroupOrder): Uint8Array {
 export class GroupControl {
   readonly #replicas: Replicas;
   readonly #ring: Pick<RingWatch, 'report'>;
+  readonly #clock: Clock;
 
-  constructor(replicas: Replicas, ring: Pick<RingWatch, 'report'>) {
+  constructor(replicas: Replicas, ring: Pick<RingWatch, 'report'>, clock: Clock) {
     this.#replicas = replicas;
     this.#ring = ring;
+    this.#clock = clock;
   }
 
   /** Executes an order at the leader. A configuration change is only proposed: the next observation shows its effect. */
@@ -47,7 +57,9 @@ export class GroupControl {
     const order = readShape(payload, isOrder);
     switch (order?.type) {
       case 'observe':
-        return answer('ok', encodeJson(observe(replica)));
+        return order.needsQuorum === true
+          ? this.#observeWithQuorum(replica, answer)
+          : answer('ok', encodeJson(observe(replica)));
       case 'ring': {
         const report = replica.isMeta ? this.#ring.report() : undefined;
         return report === undefined
@@ -73,10 +85,20 @@ export class GroupControl {
         return answer('refused', explain('this node does not know the order; the nodes run different versions'));
     }
   }
+
+  /** Reports as a linearizable read, which a replaced leader cannot answer from what it knew (P-I13). */
+  #observeWithQuorum(replica: Replica, answer: Answer): void {
+    replica.reads.add({
+      ready: () => answer('ok', encodeJson(observe(replica))),
+      failed: (message) => answer('unavailable', explain(message)),
+      deadlineMs: this.#clock.monotonicMs() + quorumTimeoutMs,
+    });
+    this.#replicas.activate(replica);
+  }
 }
 
 const isOrder = isVariant<'type', GroupOrder>('type', {
-  observe: hasFields<object>({}),
+  observe: hasFields<ObserveOrder>({ needsQuorum: isOptional(isFlag) }),
   ring: hasFields<object>({}),
   confChange: hasFields<ConfChangeOrder>({
     observed: isOptional(isConfState),

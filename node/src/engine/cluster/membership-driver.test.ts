@@ -15,7 +15,7 @@ class Driven {
   /** The term in which the node leads the meta group. */
   term: number | undefined = 1;
   hasUnapplied = false;
-  onObserve: () => void = () => {};
+  onObserve: (order: GroupOrder) => void = () => {};
   onSend: () => void = () => {};
   readonly driver: MembershipDriver;
   readonly #groups: FakeGroups;
@@ -37,8 +37,9 @@ class Driven {
   #answer({ kind, shard, payload }: OwnRequest): Uint8Array | undefined {
     const content = decodeJson(payload);
     if (kind === 'control' && (content as GroupOrder).type === 'observe') {
-      this.onObserve();
-      return encodeJson(this.#groups.observe().find((group) => group.shard === shard));
+      this.onObserve(content as GroupOrder);
+      const report = this.#groups.observe().find((group) => group.shard === shard);
+      return report === undefined ? undefined : encodeJson(report);
     }
     this.sent.push({ shard, content });
     this.onSend();
@@ -107,4 +108,40 @@ it('removes no voter because a replaced leader of its group does not know it (P-
   vi.spyOn(groups, 'observe').mockReturnValue(early);
   await driver.attempt();
   expect(sent).toEqual([]);
+});
+
+function asksQuorum(order: GroupOrder): boolean {
+  return order.type === 'observe' && order.needsQuorum === true;
+}
+
+it.each(['its successor', 'nobody'])(
+  'removes no voter when the first report is that of a replaced leader, and %s confirms one (P-I13)',
+  async (who) => {
+    const groups = growing();
+    const early = groups.observe();
+    groups.settle();
+    const confirmed = who === 'nobody' ? [] : groups.observe();
+    const driven = new Driven(groups);
+    driven.onObserve = (order) =>
+      void vi.spyOn(groups, 'observe').mockReturnValue(asksQuorum(order) ? confirmed : early);
+    await driven.driver.attempt();
+    expect(driven.sent).toEqual([]);
+  },
+);
+
+it('removes no replica when its term ends while it waits for a quorum (P-I12)', async () => {
+  const driven = new Driven(givingUp());
+  driven.onObserve = (order) => void (driven.term = asksQuorum(order) ? 3 : driven.term);
+  await driven.driver.attempt();
+  expect(driven.sent).toEqual([]);
+});
+
+it('asks for no quorum while there is nothing to remove', async () => {
+  const groups = growing();
+  groups.settle();
+  const driven = new Driven(groups);
+  const orders: GroupOrder[] = [];
+  driven.onObserve = (order) => void orders.push(order);
+  await driven.driver.attempt();
+  expect(orders).toEqual(groups.shards().map(() => ({ type: 'observe' })));
 });

@@ -78,6 +78,7 @@ export class MembershipDriver {
       const free = known.filter(({ shard }) => !waiting.has(shard));
       const staying = this.#notices.stayingNodes(current, heard, this.#options.clock.monotonicMs());
       for (const planned of planMembership(current, free, heard)) {
+        if (await this.#mayRemoveMember(planned)) continue;
         // The router would forward a command to the successor. In this node's own log, Raft drops it or puts it before
         // all that the successor does (P-I12).
         if (leadership()?.term !== term) return;
@@ -113,8 +114,18 @@ export class MembershipDriver {
     return waiting;
   }
 
-  async #observe(shard: ShardId): Promise<GroupObservation | undefined> {
-    const answer = await this.#order(shard, { type: 'observe' });
+  /** Returns true for a `removeReplica` unless a quorum of the group confirms that the replica is no member of it (P-I13). */
+  async #mayRemoveMember({ action }: PlannedAction): Promise<boolean> {
+    if (action.type !== 'meta' || action.command.type !== 'removeReplica') return false;
+    const { shard, replicaId } = action.command;
+    const confirmed = await this.#observe(shard, { type: 'observe', needsQuorum: true });
+    if (confirmed === undefined) return true;
+    const { voters, votersOutgoing, learners } = confirmed.confState;
+    return [...voters, ...votersOutgoing, ...learners].includes(replicaId);
+  }
+
+  async #observe(shard: ShardId, order: GroupOrder = { type: 'observe' }): Promise<GroupObservation | undefined> {
+    const answer = await this.#order(shard, order);
     const observation = answer === undefined ? undefined : readShape(answer, isObservation);
     // A leader that was replaced and has not noticed it lacks the newer voters, as if they had left the group (P-I13).
     if (observation === undefined || observation.commit < (this.#commits.get(shard) ?? 0)) return undefined;

@@ -46,3 +46,23 @@ it('a voter that a late order of release 0.1 made a learner votes again', async 
   await cluster.until('a voter', () => replica.machine.confState.voters.includes(follower));
   expect(replica.machine.confState.voters).toHaveLength(3);
 });
+
+it('a leader that is cut off reports, but not with the confirmation of a quorum (P-I13)', async () => {
+  const { cluster } = await threeVoters();
+  const leader = defined(
+    cluster.engines.find(({ replicas }) => replicas.leads(1)),
+    'leader',
+  );
+  async function observe(needsQuorum: boolean): Promise<string | undefined> {
+    const answers: string[] = [];
+    const payload = encodeOrder({ type: 'observe', needsQuorum });
+    leader.router.route({ kind: 'control', shard: 1, payload, timeoutMs: 5_000, hops: 0 }, (status) =>
+      answers.push(status),
+    );
+    await cluster.until('an answer', () => answers.length > 0);
+    return answers[0];
+  }
+  expect(await observe(true)).toBe('ok');
+  cluster.network.cut(leader.nodeId);
+  expect([await observe(false), await observe(true)]).toEqual(['ok', 'unavailable']);
+});
