@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { once } from 'node:events';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
@@ -261,6 +262,23 @@ describe('connections', () => {
     expect(halfAnswer).toMatch(/^HTTP\/1\.1 408 [^]*<h1>408 /);
     expect(halfHeadAnswer).toMatch(/^HTTP\/1\.1 408 [^]*\r\n\r\n$/);
     expect(idleAnswer).toBe('');
+  });
+
+  test.each([
+    ['a request', 0],
+    ['the rest of a head', 10],
+  ])('%s that arrives during a stall of the server is answered', async (_, sentBytes) => {
+    let monotonicMs = 0;
+    const { open } = await start({ clock: { nowMs: () => nowMs, monotonicMs: () => monotonicMs } });
+    const socket = open().setNoDelay();
+    socket.write(get('a') + last('a').slice(0, sentBytes));
+    await once(socket, 'readable');
+    // From here the event loop goes to its timers before it reads again.
+    await new Promise(setImmediate);
+    socket.write(last('a').slice(sentBytes));
+    monotonicMs += 3_600_000;
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 600);
+    expect((await readAll(socket)).match(/HTTP\/1\.1 \d+/g)).toEqual(['HTTP/1.1 302', 'HTTP/1.1 302']);
   });
 });
 

@@ -145,7 +145,10 @@ export class RedirectServer {
 
   #sweep(): void {
     const nowMs = this.#options.clock.monotonicMs();
-    for (const connection of this.#connections) connection.sweep(nowMs);
+    // After a stall of this thread, timers run before what has arrived meanwhile is read.
+    setImmediate(() => {
+      for (const connection of this.#connections) connection.sweep(nowMs);
+    });
     this.#publish();
   }
 
