@@ -31,6 +31,19 @@ test('a port stays open while clients connect, and no longer', async () => {
   expect(pauses).toEqual([500, 500, 500, 500]);
 });
 
+test('a client that connects during a stall of the server is served', async () => {
+  let answer: Promise<string | undefined> | undefined;
+  await untilNoneConnects(server, 60_000, async () => {
+    await sleep(0);
+    answer ??= visit();
+    // The client connects in the next tick, and the event loop reads nothing before the pause ends.
+    await new Promise((resolve) => process.nextTick(resolve));
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
+  });
+  server.close();
+  expect(await answer).toBe('served');
+});
+
 test('clients that never stop keep it open as long as load balancers are given, at the most', async () => {
   let isOver = false;
   const over = untilNoneConnects(server, 700).then(() => (isOver = true));

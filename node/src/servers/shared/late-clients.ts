@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Keeps a port open at a shutdown for clients whose load balancer has noticed it late.
 import type { Server } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate as turn, setTimeout as sleep } from 'node:timers/promises';
 
 /** Without a new connection for this time, the load balancers are taken to have noticed. */
 const quietMs = 500;
@@ -26,6 +26,8 @@ export async function untilNoneConnects(
   for (let waitedMs = 0; connected && waitedMs < limitMs; waitedMs += quietMs) {
     connected = false;
     await pause(Math.min(quietMs, limitMs - waitedMs));
+    // After a stall of this thread, the pause ends before the connections that wait are accepted.
+    await turn();
   }
   server.off('connection', onConnection);
 }
