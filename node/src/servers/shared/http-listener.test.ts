@@ -1,17 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
-import type { ServerResponse } from 'node:http';
+import type { RequestListener, ServerResponse } from 'node:http';
 import { connect } from 'node:net';
+import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { connect as connectTls } from 'node:tls';
 import { hasOpenssl, makePair } from '@shortlink/common/testing/certificates.ts';
-import { expect, it, onTestFinished } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { HttpListener } from './http-listener.ts';
 
 const host = '127.0.0.1';
+const request = 'GET / HTTP/1.1\r\nHost: a\r\n\r\n';
+const lastRequest = 'GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n';
 
 function newPair() {
   const folder = mkdtempSync(join(tmpdir(), 'http-listener-'));
@@ -20,24 +23,52 @@ function newPair() {
   return { cert, key };
 }
 
-it.for(['plain', 'TLS'])(
-  'a drain ends a %s connection that never asks, as browsers open them ahead, and waits for one that has asked',
-  async (kind, context) => {
+/** Stops the thread for longer than the grace of a drain, and than the second that Node.js adds to the idle time. */
+function stall(): void {
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1100);
+}
+
+describe.for(['plain', 'TLS'])('a %s connection', (kind) => {
+  beforeEach((context) => {
     if (kind === 'TLS' && !hasOpenssl()) context.skip('needs the openssl program for its certificate');
+  });
+
+  async function start(idleTimeoutMs: number, handle: RequestListener) {
     const tls = kind === 'TLS' ? newPair() : undefined;
-    const asked = Promise.withResolvers<ServerResponse>();
-    const options = { headMaxBytes: 16_384, maxConnections: 10, idleTimeoutMs: 600_000, tls };
-    const listener = new HttpListener(options, (_, response) => asked.resolve(response));
+    const listener = new HttpListener({ headMaxBytes: 16_384, maxConnections: 10, idleTimeoutMs, tls }, handle);
     onTestFinished(async () => listener.close());
     const { port } = await listener.listen({ host, port: 0 });
-    const open = async () => {
+    const open = async (): Promise<Socket> => {
       const socket = tls ? connectTls({ host, port, rejectUnauthorized: false }) : connect({ host, port });
+      onTestFinished(() => void socket.destroy());
       await once(socket, tls ? 'secureConnect' : 'connect');
-      return socket;
+      return socket.setNoDelay();
     };
+    return { listener, open };
+  }
+
+  /** Returns all that a client gets who sends more during a stall, which begins with the idle time after its first answer. */
+  async function answersAround(sentInStall: string): Promise<string> {
+    let requests = 0;
+    const { open } = await start(1, (_, response) => {
+      response.end(`answer ${++requests}`);
+      if (requests > 1) return;
+      response.once('close', () => {
+        socket.write(sentInStall);
+        stall();
+      });
+    });
+    const socket = await open();
+    socket.write(request);
+    return text(socket);
+  }
+
+  it('is ended by a drain if it never asks, as browsers open them ahead, and waited for if it has asked', async () => {
+    const asked = Promise.withResolvers<ServerResponse>();
+    const { listener, open } = await start(600_000, (_, response) => asked.resolve(response));
     const silent = await open();
     const asking = await open();
-    asking.write('GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n');
+    asking.write(lastRequest);
     const response = await asked.promise;
 
     const drained = listener.drain(0);
@@ -45,5 +76,41 @@ it.for(['plain', 'TLS'])(
     response.end('late');
     expect(await text(asking)).toMatch(/^HTTP\/1.1 200 .*late$/s);
     await drained;
-  },
-);
+  });
+
+  it('gets the answer to a first request that arrives during a stall of a drain', async () => {
+    const { listener, open } = await start(600_000, (_, response) => response.end('served'));
+    const late = await open();
+    // Once a later connection is served, the server has accepted the earlier one.
+    const other = await open();
+    other.write(lastRequest);
+    await text(other);
+
+    const drained = listener.drain(0);
+    await new Promise((resolve) => process.nextTick(resolve));
+    late.write(lastRequest);
+    stall();
+    expect(await text(late)).toMatch(/served$/);
+    await drained;
+  });
+
+  it('gets the answer to a request that arrives during a stall that outlasts its idle time', async () => {
+    expect(await answersAround(lastRequest)).toMatch(/answer 2$/);
+  });
+
+  it.for(['', '\r\n', 'GET / HT'])('is closed after its idle time when only %j arrives', async (sent) => {
+    expect(await answersAround(sent)).toMatch(/answer 1$/);
+  });
+
+  it('is left to its handler when the time that this has set for an answer ends', async () => {
+    const timedOut = Promise.withResolvers<ServerResponse>();
+    const { open } = await start(600_000, (_, response) => response.setTimeout(1, () => timedOut.resolve(response)));
+    const socket = await open();
+    socket.write(lastRequest);
+    const response = await timedOut.promise;
+    await new Promise(setImmediate);
+    await new Promise(setImmediate);
+    response.end('quiet until now');
+    expect(await text(socket)).toMatch(/quiet until now$/);
+  });
+});

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Opens a port for HTTP, with or without TLS, and closes it at a shutdown.
 import { createServer } from 'node:http';
-import type { IncomingMessage, RequestListener, Server, ServerOptions } from 'node:http';
+import type { IncomingMessage, RequestListener, Server, ServerOptions, ServerResponse } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import type { Server as TlsServer } from 'node:https';
 import type { Socket } from 'node:net';
@@ -28,6 +28,8 @@ export class HttpListener {
   readonly #connections: ReadonlySet<Socket>;
   /** Connections without a request so far. Node.js does not count them as idle, and a closed server has no time limit for them. */
   readonly #unused = new Set<Socket>();
+  /** The answer to the latest request of a connection, until it is sent. */
+  readonly #answering = new WeakMap<Socket, ServerResponse>();
 
   constructor(options: HttpListenerOptions, handle: RequestListener) {
     const settings: ServerOptions = {
@@ -46,7 +48,20 @@ export class HttpListener {
       this.#unused.add(socket);
       socket.once('close', () => this.#unused.delete(socket));
     });
-    this.#server.on('request', ({ socket }: IncomingMessage) => this.#unused.delete(socket));
+    this.#server.on('request', ({ socket }: IncomingMessage, response: ServerResponse) => {
+      this.#unused.delete(socket);
+      this.#answering.set(socket, response);
+      response.on('finish', () => {
+        if (this.#answering.get(socket) === response) this.#answering.delete(socket);
+      });
+    });
+    // With this listener Node.js closes no connection at a time-out. One during an answer is for the handler that has set it.
+    this.#server.on('timeout', (socket: Socket) => {
+      if (this.#answering.has(socket)) return;
+      // Any byte starts the idle time anew.
+      const { bytesRead } = socket;
+      destroyAfterReading(socket, () => socket.bytesRead === bytesRead);
+    });
   }
 
   /** Resolves with the address that was bound; rejects when that fails. */
@@ -66,7 +81,9 @@ export class HttpListener {
    */
   async drain(lameDuckMs: number): Promise<void> {
     await untilNoneConnects(this.#server, lameDuckMs);
-    const sweep = setInterval(() => this.#unused.forEach((socket) => socket.destroy()), firstRequestGraceMs);
+    const sweep = setInterval(() => {
+      for (const socket of this.#unused) destroyAfterReading(socket, () => this.#unused.has(socket));
+    }, firstRequestGraceMs);
     await new Promise<void>((resolve) => {
       this.#server.close(() => resolve());
       this.#server.closeIdleConnections();
@@ -81,4 +98,11 @@ export class HttpListener {
       for (const socket of this.#connections) socket.destroy();
     });
   }
+}
+
+/** For timers: after a stall of this thread, they run before what a client has sent meanwhile is read. */
+function destroyAfterReading(socket: Socket, isStillDue: () => boolean): void {
+  setImmediate(() => {
+    if (isStillDue()) socket.destroy();
+  });
 }
