@@ -37,6 +37,7 @@ beforeEach(() => {
   });
 });
 afterEach(() => {
+  vi.restoreAllMocks();
   vi.useRealTimers();
   vi.unstubAllGlobals();
 });
@@ -70,6 +71,20 @@ for (const [name, call] of Object.entries(calls)) {
     expect(await after(0, call(shortlink))).toBe('done');
   });
 
+  it(`${name}: a call goes on when the time of day is set forward`, async () => {
+    const called = call(connectTo(silent));
+    expect(await after(1000, called)).toBe('waits');
+    vi.setSystemTime(Date.now() + 3_600_000);
+    expect(await after(9000, called)).toBe('done');
+  });
+
+  it(`${name}: a call keeps its time when the time of day is set back`, async () => {
+    const called = call(connectTo(silent, { timeoutMs: 1000 }));
+    expect(await after(500, called)).toBe('waits');
+    vi.setSystemTime(Date.now() - 3_600_000);
+    expect(await after(500, called)).toBe('TimeoutError');
+  });
+
   it(`${name}: a call keeps its time when the token does not come`, async () => {
     const shortlink = connectTo(up, { timeoutMs: 1000, token: async () => new Promise(() => {}) });
     expect(await after(1000, call(shortlink))).toBe('TimeoutError');
@@ -92,7 +107,8 @@ it('after a read that its program gave up, another node is asked', async () => {
 it('a timer that fires early begins no attempt that has no time', async () => {
   vi.spyOn(Math, 'random').mockReturnValueOnce(0);
   const call = connectTo(silent, { timeoutMs: 1000 }).keys.get('a');
-  vi.setSystemTime(Date.now() - 1);
+  const now = performance.now.bind(performance);
+  vi.spyOn(performance, 'now').mockImplementation(() => now() - 1);
   expect(await after(1001, call)).toBe('TimeoutError');
   expect(asked).toEqual([silent]);
 });

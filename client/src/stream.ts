@@ -139,7 +139,7 @@ export class Stream<T> {
   async #append(messages: readonly T[]): Promise<Numbers> {
     const headers = { 'content-type': json, ...this.#producer.nextHeaders() };
     const request = { method: 'POST', headers, body: JSON.stringify(messages) };
-    const patience = { endMs: Date.now() + this.#transport.timeoutMs };
+    const patience = { endMs: performance.now() + this.#transport.timeoutMs };
     const response = await this.#ask(request, patience).catch(async (error: unknown) => {
       if (!(error instanceof ShortlinkError) || error.status !== 404) throw error;
       await this.#ask({ method: 'PUT', headers: { 'content-type': json } }, patience);

@@ -30,7 +30,7 @@ export interface Request {
 }
 
 export interface Patience {
-  /** When the call is given up; `timeoutMs` from now by default. */
+  /** When the call is given up, by `performance.now()`; `timeoutMs` from now by default. */
   readonly endMs?: number;
   /** A node that sends nothing for this time hangs, and the next one is asked. */
   readonly silenceMs?: number;
@@ -78,7 +78,7 @@ export class Transport {
 
   /** Asks until a node has sent its whole answer or the time is over. The request must be safe to repeat. */
   async ask(request: Request, patience: Patience = {}): Promise<Response> {
-    const { endMs = Date.now() + this.timeoutMs, silenceMs = usualSilenceMs } = patience;
+    const { endMs = performance.now() + this.timeoutMs, silenceMs = usualSilenceMs } = patience;
     const token = this.newToken();
     let failure: unknown;
     for (let attempt = 0; ; attempt++) {
@@ -95,7 +95,7 @@ export class Transport {
         const pause = pauseMs(attempt);
         // Where there is no room, there will be none for longer than anybody waits.
         const leastMs = error instanceof ShortlinkError ? (error.retryAfterMs ?? 0) : 0;
-        const leftMs = endMs - Date.now() - leastAttemptMs;
+        const leftMs = endMs - performance.now() - leastAttemptMs;
         // An attempt that the end of the call has cut short says less than the one before it.
         if (attempt === 0 || leftMs > 0) failure = error;
         if (Math.max(pause, leastMs) >= leftMs) throw failure;
@@ -108,7 +108,7 @@ export class Transport {
   async #attempt(request: Request, token: CallToken, { endMs, silenceMs }: Required<Patience>): Promise<Response> {
     const silence = new AbortController();
     const giveUp = (): void => silence.abort(new DOMException('the node did not answer in time', 'TimeoutError'));
-    const wait = () => setTimeout(giveUp, Math.max(0, Math.min(silenceMs, endMs - Date.now())));
+    const wait = () => setTimeout(giveUp, Math.max(0, Math.min(silenceMs, endMs - performance.now())));
     const signal = request.signal === undefined ? silence.signal : AbortSignal.any([request.signal, silence.signal]);
     let timer = wait();
     try {
