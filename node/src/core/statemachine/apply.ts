@@ -81,7 +81,7 @@ function applyCommand(context: ApplyContext, command: Command): CommandResult {
 }
 
 /**
- * Returns the keys of every row that a command may read, so that one read of RocksDB fetches those of a whole entry.
+ * Returns the keys of every row that a command may read, so that few reads of RocksDB fetch those of a whole entry.
  */
 function keysOf(state: ShardState, command: Command, tx: StateTx): Uint8Array[] {
   const inGenerations = specOf(command)

@@ -4,10 +4,10 @@ import type { ColdRow } from './commands/base/cold-sight.ts';
 import { specOf } from './commands/table.ts';
 import type { Command } from './commands/table.ts';
 import type { ColdFound, ColdNeed } from './reads/cold-overlay.ts';
-import { namespaces, pointNamespaces } from './rows/keys.ts';
+import { generationKey, namespaces } from './rows/keys.ts';
 import { withoutValue } from './rows/kv-row.ts';
-import { hotGetMany } from './state/generations.ts';
 import type { HotTier } from './state/generations.ts';
+import { readForWrites } from './state/read-for-writes.ts';
 
 type RowNeed = Exclude<ColdNeed, { readonly kind: 'page' }>;
 
@@ -50,18 +50,13 @@ function needsOf(command: Command, mayDraw: boolean): RowNeed[] {
   return spec.rows(command).map(({ namespace, suffix }) => ({ kind, namespace, suffix }));
 }
 
-function areHot(rows: readonly Omit<RowNeed, 'kind'>[], tier: HotTier): boolean[] {
-  const isHot = rows.map(() => false);
-  for (const namespace of pointNamespaces) {
-    const places = rows.flatMap((row, i) => (row.namespace === namespace ? [i] : []));
-    const values = hotGetMany(
-      tier,
-      namespace,
-      places.map((place) => rows[place]?.suffix ?? new Uint8Array(0)),
-    );
-    for (const [i, place] of places.entries()) isHot[place] = values[i] !== undefined;
-  }
-  return isHot;
+function areHot(rows: readonly Omit<RowNeed, 'kind'>[], { reader, scope, generations }: HotTier): boolean[] {
+  const keys = rows.flatMap(({ namespace, suffix }) =>
+    generations.map(({ id }) => generationKey(namespace, scope, id, suffix)),
+  );
+  const values = readForWrites(reader, keys);
+  const { length } = generations;
+  return rows.map((_, i) => values.slice(i * length, (i + 1) * length).some((value) => value !== undefined));
 }
 
 /** The old value of a key has no effect on a write, and would make the log entry as large as all old values together. */

@@ -3,6 +3,7 @@ import { assert } from '@shortlink/common/assert.ts';
 import { compareBytes } from '@shortlink/common/bytes.ts';
 import { KeyTable } from '../rows/key-table.ts';
 import type { ShardScope, StateRange } from '../rows/keys.ts';
+import { readForWrites } from './read-for-writes.ts';
 import { scanAll } from './scan-all.ts';
 import type { StateReader } from './state-reader.ts';
 
@@ -50,7 +51,7 @@ export class StateTx {
     return value;
   }
 
-  /** Reads rows that are not known yet in one call of RocksDB, for the `get`s that follow. */
+  /** Reads rows that are not known yet in few calls of RocksDB, for the `get`s that follow. Leaves out large values of keys. */
   prefetch(keys: readonly Uint8Array[]): void {
     const missing: KnownRow[] = [];
     for (const key of keys) {
@@ -60,7 +61,10 @@ export class StateTx {
       missing.push(row);
     }
     if (missing.length === 0) return;
-    const values = this.#reader.getMany(missing.map(({ key }) => key));
+    const values = readForWrites(
+      this.#reader,
+      missing.map(({ key }) => key),
+    );
     for (const [i, row] of missing.entries()) row.value = values[i];
   }
 

@@ -4,6 +4,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import { generationKey, pointNamespaces } from '../../rows/keys.ts';
 import type { Namespace } from '../../rows/keys.ts';
+import { storedLength } from '../../state/read-for-writes.ts';
 import type { GenerationInfo, ShardState } from '../../state/shard-state.ts';
 import { absorbEffect } from '../../state/state-hash.ts';
 import type { StateHasher } from '../../state/state-hash.ts';
@@ -74,7 +75,7 @@ export function putRow(context: ApplyContext, namespace: Namespace, suffix: Uint
   const key = generationKey(namespace, tx.scope, activeGeneration(context).id, suffix);
   const isPoint = isPointNamespace(namespace);
   const before = isPoint ? tx.get(key) : undefined;
-  const bytes = value.length + (before === undefined ? key.length : -before.length);
+  const bytes = value.length + (before === undefined ? key.length : -storedLength(before));
   countRows(context, isPoint && before === undefined ? 1 : 0, bytes);
   putEffect(context, key, value);
 }
@@ -145,7 +146,7 @@ function uncount(context: ApplyContext, key: Uint8Array): void {
   const before = context.tx.get(key);
   if (before === undefined) return;
   const rows = active.rows - 1;
-  const bytes = Math.max(0, active.bytes - key.length - before.length);
+  const bytes = Math.max(0, active.bytes - key.length - storedLength(before));
   context.state.generations[0] = { ...active, rows, bytes, startedAtMs: rows === 0 ? 0 : active.startedAtMs };
 }
 

@@ -11,8 +11,11 @@ import type { ApplyContext } from '../base/apply-context.ts';
 import type { ColdSight } from '../base/cold-sight.ts';
 import { numberProblem } from '../base/field-problems.ts';
 
+/** All that a write may depend on: large values are not kept when their rows are read. */
+type PairRevisions = Omit<KvRowValue, 'value'>;
+
 /** The row of a key; undefined where there is none or only a tombstone. */
-type FoundPair = { readonly row: KvRowValue | undefined } | 'lookAgain';
+type FoundPair = { readonly row: PairRevisions | undefined } | 'lookAgain';
 
 export function findPair(context: ApplyContext, key: Uint8Array, cold: ColdSight | undefined): FoundPair {
   const found = findRow(context, namespaces.kv, key, cold);
@@ -27,13 +30,13 @@ export function kvRowOf(key: Uint8Array): PointRow {
 }
 
 /** Returns whether a key has the revision that a command asks for: 0 means that the key must not exist. */
-export function hasRevision(row: KvRowValue | undefined, ifRevision: Revision | undefined): boolean {
+export function hasRevision(row: PairRevisions | undefined, ifRevision: Revision | undefined): boolean {
   return ifRevision === undefined || ifRevision === (row?.revision ?? 0);
 }
 
 interface PairChange {
   readonly value: Uint8Array;
-  readonly before: KvRowValue | undefined;
+  readonly before: PairRevisions | undefined;
   readonly revision: Revision;
 }
 
