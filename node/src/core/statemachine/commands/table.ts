@@ -93,11 +93,11 @@ export function specOf(command: Command): CommandSpec<Command> {
   return specs[command.type];
 }
 
-/** Returns undefined where this version knows no command of that number. */
 export function isHeavy(command: Command): boolean {
   return specOf(command).isHeavy?.(command) ?? false;
 }
 
+/** Returns undefined where this version knows no command of that number. */
 export function specOfNumber(number: number): CommandSpec<Command> | undefined {
   return specsByNumber.get(number);
 }

@@ -107,7 +107,7 @@ describe('a chunk that is only in the object store', () => {
 
 it.each([
   ['is cut off', built.bytes.subarray(0, -1)],
-  ['has a wrong byte', built.bytes.with(-1, ~(built.bytes.at(-1) ?? 0))],
+  ['has a wrong byte', built.bytes.map((byte, i, { length }) => (i === length - 1 ? ~byte : byte))],
 ])('an object that %s does not keep reads from the copy of a holder that comes back', async (_, damaged) => {
   const { lookUp, bucket, copies } = newLibrary({ holders: ['other'] });
   bucket.delete(name);
