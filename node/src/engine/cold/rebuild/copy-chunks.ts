@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { readExactly } from '../../../core/chunk/chunk-source.ts';
 import type { ChunkObject } from '../../../core/lifecycle/types.ts';
+import type { BackupStore } from '../backup/documents.ts';
 import { ObjectSink } from '../object-store/object-sink.ts';
 import { isDamage, objectSource } from '../object-store/object-source.ts';
 import { verifyObject } from '../object-store/verify-object.ts';
+import { RebuildError } from './rebuild-context.ts';
 import type { RebuildContext } from './rebuild-context.ts';
 
 /** Chunks that are copied at the same time. Each needs memory for two parts. */
@@ -41,18 +43,31 @@ export async function copyChunks(
   return damaged;
 }
 
+/** Returns what is wrong with the object. @throws RebuildError when only its copy is damaged, which is no reason to lose it */
 async function copyOne(context: RebuildContext, { object, to }: ChunkCopy): Promise<string | undefined> {
-  try {
+  const problem = await damageIn(async () => {
     if (to !== object.name) await copyBytes(context, object, to);
-    const { to: store, yieldThread } = context;
-    const copy = { ...object, name: to };
-    const paceless = { codec: store.codec, yieldThread, pace: async () => {} };
-    await verifyObject(paceless, copy, objectSource(store.objects, to, object.sizeBytes));
+    await verify(context, context.to, { ...object, name: to });
+  });
+  if (problem === undefined || to === object.name) return problem;
+  const ofSource = await damageIn(async () => verify(context, context.from, object));
+  if (ofSource !== undefined) return ofSource;
+  throw new RebuildError(`${object.name} is whole, but its copy is not (${problem}): delete ${to}, and try again`);
+}
+
+async function damageIn(work: () => Promise<void>): Promise<string | undefined> {
+  try {
+    await work();
     return undefined;
   } catch (error) {
     if (isDamage(error)) return error.message;
     throw error;
   }
+}
+
+async function verify({ yieldThread }: RebuildContext, store: BackupStore, object: ChunkObject): Promise<void> {
+  const paceless = { codec: store.codec, yieldThread, pace: async () => {} };
+  await verifyObject(paceless, object, objectSource(store.objects, object.name, object.sizeBytes));
 }
 
 async function copyBytes({ from, to, yieldThread }: RebuildContext, object: ChunkObject, name: string): Promise<void> {

@@ -246,6 +246,20 @@ describe('a rebuild', () => {
     expect((await read(fresh.cluster, engineAt(fresh.cluster, 0), 'b1')).kind).toBe('link');
   });
 
+  it('does not leave out a whole chunk whose copy was damaged in the new place', async () => {
+    const old = await oldCluster();
+    const context = rebuildContext(old.bucket, old.cluster.nowMs, dedup++);
+    const known = new Set(old.objects('/chunks/'));
+    const { objects } = context.to;
+    const getRange = objects.getRange.bind(objects);
+    objects.getRange = async (name, range, options) => {
+      if (name.includes('/chunks/') && !known.has(name)) old.bucket.corrupt(name, 100);
+      known.add(name);
+      return getRange(name, range, options);
+    };
+    await expect(rebuildInMemory(context, 1, { skipDamaged: true })).rejects.toThrow(/is whole, but its copy is not/);
+  });
+
   it('falls back to an older checkpoint when the newest one is damaged, and says so', async () => {
     const old = await oldCluster();
     await load(old, 'e', 2);
