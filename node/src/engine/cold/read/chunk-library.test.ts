@@ -51,6 +51,7 @@ function newLibrary({ tailCacheBytes = 1 << 20, diskCacheBytes = 1 << 24, holder
     observer: { holds: () => {}, switchedOff: () => {}, damaged: () => damaged++ },
   });
   const reads: Read[] = [];
+  const reported: string[] = [];
   const files = new MemoryChunkFiles();
   const library = new ChunkLibrary({
     files,
@@ -62,7 +63,7 @@ function newLibrary({ tailCacheBytes = 1 << 20, diskCacheBytes = 1 << 24, holder
     blockCacheBytes: 0,
     diskCache,
     onRead: (tier, bytes) => void reads.push({ tier, bytes }),
-    onCorruptCopy: () => {},
+    onCorruptCopy: (object) => void reported.push(object),
   });
   const { chunkBytes: sizeBytes, tailBytes } = built.summary;
   const chunk: HeldObject = { object: { ...chunkObject(name), sizeBytes, tailBytes }, holders };
@@ -73,7 +74,7 @@ function newLibrary({ tailCacheBytes = 1 << 20, diskCacheBytes = 1 << 24, holder
     for (let i = 0; i < 5; i++) await nextTurn();
     return { value, tiers: reads.map(({ tier }) => tier), gets: [...gets] };
   };
-  return { library, lookUp, files, copies, cacheFiles, bucket, damagedCount: () => damaged };
+  return { library, lookUp, files, copies, cacheFiles, bucket, reported, damagedCount: () => damaged };
 }
 
 const rowOf = (place: number): ReturnType<typeof linkRow> => linkRow(links[place] ?? expect.fail('no such link'));
@@ -115,6 +116,14 @@ it.each([
   await expect(lookUp(rowOf(0).key)).rejects.toMatchObject({ kind: 'unavailable' });
   copies.files.set(name, built.bytes);
   expect(await lookUp(rowOf(0).key)).toMatchObject({ value: rowOf(0).value, tiers: ['holder', 'holder'] });
+});
+
+it('reports a damaged copy once, also when the object is damaged, too', async () => {
+  const { lookUp, bucket, copies, reported } = newLibrary({ holders: ['other'] });
+  bucket.corrupt(name, built.bytes.length - 1);
+  copies.files.set(name, new Uint8Array(built.bytes.length));
+  for (let i = 0; i < 3; i++) await expect(lookUp(rowOf(0).key)).rejects.toMatchObject({ kind: 'unavailable' });
+  expect(reported).toEqual([name]);
 });
 
 describe('the cache on disk', () => {

@@ -50,10 +50,10 @@ export class ChunkLibrary {
   readonly #tails: ByteCache<ChunkTail>;
   readonly #blocks: ByteCache<Block>;
   /**
-   * Chunks of which a copy on this or another node was damaged. They are read from the object store until this node has
-   * a new copy, or the object turns out to be damaged.
+   * Chunks of which a copy on this or another node was damaged, and whether their copies are skipped. They are until this node
+   * has a new copy, or the object turns out to be damaged, too.
    */
-  readonly #corruptCopies = new Set<string>();
+  readonly #corruptCopies = new Map<string, boolean>();
 
   constructor(options: ChunkLibraryOptions) {
     this.#options = options;
@@ -100,11 +100,10 @@ export class ChunkLibrary {
     this.forget(name);
     // A read that asked nobody has shared the failure of another one.
     if (asked.size === 0) return;
-    if (asked.size === 1 && asked.has('store')) this.#corruptCopies.delete(name);
-    else if (!this.#corruptCopies.has(name)) {
-      this.#corruptCopies.add(name);
-      this.#options.onCorruptCopy(name);
-    }
+    const mayBeCopy = asked.size > 1 || !asked.has('store');
+    const isKnown = this.#corruptCopies.has(name);
+    if (mayBeCopy || isKnown) this.#corruptCopies.set(name, mayBeCopy);
+    if (mayBeCopy && !isKnown) this.#options.onCorruptCopy(name);
   }
 
   async #open(chunk: HeldObject, asked: Set<ReadTier>): Promise<ChunkReader> {
@@ -132,7 +131,7 @@ export class ChunkLibrary {
       return bytes;
     };
     const read = async (offset: number, length: number): Promise<Uint8Array> => {
-      const mayHaveCopies = !this.#corruptCopies.has(name);
+      const mayHaveCopies = this.#corruptCopies.get(name) !== true;
       const local = mayHaveCopies ? await files.read(name, offset, length) : undefined;
       if (local !== undefined) return counted('local', local);
       const kept = await diskCache?.read(name, offset, length);
