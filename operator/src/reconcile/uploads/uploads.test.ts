@@ -40,6 +40,14 @@ describe('an upload that an annotation asks for', () => {
     expect(dueUpload(cluster({ wanted, upload: { requestedAt: wanted } }), nowMs)).toBeUndefined();
   });
 
+  it('is due once when its time has a fraction of a second, and again for a later one of the same second', () => {
+    for (const exact of ['2026-01-02T00:00:00.250Z', '2026-01-02T01:00:00.250123456+01:00']) {
+      const { requestedAt } = defined(dueUpload(cluster({ wanted: exact }), nowMs), 'due');
+      expect(dueUpload(cluster({ wanted: exact, upload: { requestedAt } }), nowMs)).toBeUndefined();
+      expect(dueUpload(cluster({ wanted: '2026-01-02T00:00:00.750Z', upload: { requestedAt } }), nowMs)).toBeDefined();
+    }
+  });
+
   it('is not due without a time that can be read, an object store, or pods', () => {
     expect(dueUpload(cluster({}), nowMs)).toBeUndefined();
     expect(dueUpload(cluster({ wanted: 'now' }), nowMs)).toBeUndefined();

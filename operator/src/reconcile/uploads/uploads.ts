@@ -34,7 +34,9 @@ function annotated({ metadata, status }: ShortLinkCluster): DueUpload | undefine
   const orderedMs = Date.parse(status?.upload?.requestedAt ?? '');
   if (wanted === undefined || Number.isNaN(wantedMs) || orderedMs >= wantedMs) return undefined;
   const because = `annotation ${uploadAnnotation} asks for it since ${wanted}`;
-  return { reason: 'Annotation', requestedAt: timeText(wantedMs), because };
+  // A time that was cut to the second would stay before the request, which would be due for ever.
+  const requestedAt = wantedMs % 1000 === 0 ? timeText(wantedMs) : new Date(wantedMs).toISOString();
+  return { reason: 'Annotation', requestedAt, because };
 }
 
 function scheduled(cluster: ShortLinkCluster, nowMs: number): DueUpload | undefined {
