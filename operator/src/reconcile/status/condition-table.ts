@@ -79,6 +79,10 @@ export const conditionTable = {
     reasons: {
       Whole: off('Every node is alive.', ''),
       Suspended: off('The cluster is suspended.', ''),
+      NoAnswer: unknown(
+        'No node reports which nodes are alive, and no pod shows a problem. That is usual while a cluster starts.',
+        'See `Ready`.',
+      ),
       StepFailed: on(
         'The API server or the cluster refused the last step; the message has its words. The step is tried again, with growing pauses.',
         'Do what the message asks for: missing rights, a quota, an admission webhook. "Another operator is in charge" ends by itself, unless two operators watch the same namespace.',

@@ -173,7 +173,9 @@ function degraded({ cluster, observed, plan, failure }: Situation): Verdict {
     const cause = isRefusal(late.waitsFor) ? late.waitsFor : `it waits for ${late.waitsFor}`;
     return verdict('Degraded', 'PodNotReady', `Pod ${late.name} is not ready: ${cause}.`);
   }
-  const gone = observed.clusterState?.nodes.find(({ liveness }) => liveness !== 'alive');
+  if (observed.clusterState === undefined)
+    return verdict('Degraded', 'NoAnswer', 'No node reports which nodes are alive.');
+  const gone = observed.clusterState.nodes.find(({ liveness }) => liveness !== 'alive');
   if (gone !== undefined)
     return verdict('Degraded', 'NodeNotAlive', `Node ${gone.name} (${gone.id}) is ${gone.liveness}.`);
   return verdict('Degraded', 'Whole', 'Every node is alive.');

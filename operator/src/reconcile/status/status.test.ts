@@ -338,3 +338,15 @@ describe('conditions', () => {
     expect(standing.nodes?.find((one) => one.pod === 'links-0')).toMatchObject({ state: 'FENCED' });
   });
 });
+
+describe('the condition Degraded', () => {
+  it('is unknown while no node answers, unless the cluster is suspended', () => {
+    const silent = { ...observed, clusterState: undefined };
+    expect(condition(status({ observed: silent }), 'Degraded')).toMatchObject({
+      status: 'Unknown',
+      reason: 'NoAnswer',
+    });
+    const suspended = status({ cluster: cluster({ suspend: true }), observed: silent });
+    expect(condition(suspended, 'Degraded')).toMatchObject({ status: 'False', reason: 'Suspended' });
+  });
+});
