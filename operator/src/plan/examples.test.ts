@@ -238,7 +238,7 @@ describe('fewer replicas', () => {
     const behind = observe(
       4,
       {},
-      { nodes: [node(0), node(1), node(2)], chunks: { total: 9, underReplicated: 2, moving: 0 } },
+      { nodes: [node(0), node(1), node(2)], chunks: { total: 9, underReplicated: 2, moving: 2 } },
     );
     expect(plan(behind)).toMatchObject({ steps: [], waitingFor: '2 chunks to have all copies on other nodes' });
   });

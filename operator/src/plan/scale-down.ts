@@ -86,8 +86,9 @@ function scaleDownRefusal(
  */
 function shrink(observed: Observed, intent: Intent, { chunks }: ClusterState, ordinal: number): Part {
   const name = podName(intent.name, ordinal);
-  const { underReplicated } = chunks;
-  if (underReplicated > 0)
+  const { underReplicated, moving } = chunks;
+  // With fewer nodes than `chunks.redundancy`, chunks have too few copies for good, and none is left to be made.
+  if (underReplicated > 0 && moving > 0)
     return { steps: [], waitingFor: `${counted(underReplicated, 'chunk')} to have all copies on other nodes` };
   const problem = disruptionProblem(observed, intent, ordinal);
   if (problem !== undefined) return { steps: [], waitingFor: `${problem}, before pod ${name} is removed` };

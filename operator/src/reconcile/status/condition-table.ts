@@ -167,7 +167,7 @@ export const conditionTable = {
       NoAnswer: unknown('No node reports the state of the ring.', 'See `Ready`.'),
       UnderReplicated: off(
         'Chunks have fewer copies on nodes than `spec.chunks.redundancy`. The object store still has them.',
-        'The cluster restores them by itself if enough nodes have free space: [a holder is missing](../operations/chunks.md#a-holder-is-missing).',
+        'The cluster restores them by itself if enough nodes have free space: [a holder is missing](../operations/chunks.md#a-holder-is-missing). With fewer nodes than `spec.chunks.redundancy`, add nodes or lower it.',
       ),
       Moving: off('Chunks are being copied to other nodes, after nodes joined or left.', ''),
     },
