@@ -2,7 +2,7 @@
 // Decides whether a pod may be restarted, replaced or removed now, so that no shard loses its quorum.
 import { podName } from '../desired/names.ts';
 import type { Intent } from './intent.ts';
-import { hasLeft, neverJoined, nodeOf, podOf } from './nodes-of-pods.ts';
+import { hasLeft, neverJoined, nodeOf, nodesNamed, podOf } from './nodes-of-pods.ts';
 import type { ClusterNode, ClusterShard, ClusterState, Observed, PodState } from './observed.ts';
 
 /** Entries by which a replica may lag and still count as caught up: under load, some are always on their way. */
@@ -30,9 +30,10 @@ export function disruptionProblem(observed: Observed, intent: Intent, ordinal: n
  * Returns whether the cluster loses nothing with this pod: its node is not alive or, where no node reports that, its
  * container does not run. Such a pod may be replaced in spite of other problems, since the replacement may solve them.
  */
-export function isDispensable(observed: Observed, { name }: Intent, pod: PodState): boolean {
+export function isDispensable(observed: Observed, pod: PodState): boolean {
   if (pod.isReady) return false;
-  if (observed.clusterState !== undefined) return nodeOf(observed, name, pod.ordinal)?.liveness !== 'alive';
+  if (observed.clusterState !== undefined)
+    return nodesNamed(observed, pod.name).every(({ liveness }) => liveness !== 'alive');
   return pod.isStopped || pod.isWaiting === true || pod.kubeNode === undefined;
 }
 

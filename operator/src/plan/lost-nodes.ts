@@ -18,7 +18,7 @@ export function planLostVolumes(observed: Observed, intent: Intent): Part {
   // Volumes whose pods do not serve come first: other steps may wait for those pods.
   const unused = lost.filter(({ ordinal }) => {
     const pod = podOf(observed, ordinal);
-    return pod === undefined || isDispensable(observed, intent, pod);
+    return pod === undefined || isDispensable(observed, pod);
   });
   if (unused.length > 0) return { steps: unused.flatMap(replace) };
   const [claim] = lost;

@@ -11,7 +11,7 @@ import { refuseNewerFields } from './newer-fields.ts';
 import { claimOf, nodesNamed } from './nodes-of-pods.ts';
 import type { Observed } from './observed.ts';
 import { awaitPods, planPodCount } from './pod-count.ts';
-import { outdatedPods, planHoldReleases, planRollingUpdate } from './rolling-update.ts';
+import { isCureNext, outdatedPods, planHoldReleases, planRollingUpdate } from './rolling-update.ts';
 import { isLeaving, planLeftoverVolumes, planScaleDown, planStrayMembers } from './scale-down.ts';
 import type { Action, Part, Plan, Progress, Step } from './step.ts';
 import { planClaimOwners, planVolumes } from './volumes.ts';
@@ -117,15 +117,17 @@ function isIndependent(action: Action): boolean {
 
 /**
  * Plans the steps that add, replace or remove pods, one change at a time: each is finished before the next one begins.
+ * Only the cure of a broken pod goes in between, since a change may be unable to end without it.
  */
 function planPods(observed: Observed, intent: Intent): { readonly progress: Progress; readonly part: Part }[] {
   const podCount = planPodCount(observed, intent);
   if (intent.isSuspended) return [{ progress: 'Suspending', part: podCount }];
   const progress = podCountProgress(observed);
   if (!isIdle(podCount)) return [{ progress, part: podCount }];
+  const update = { progress: 'Upgrading', part: planRollingUpdate(observed, intent) } as const;
+  if (isCureNext(observed, intent)) return [update];
   const strays = { progress: 'Scaling', part: planStrayMembers(observed, intent) } as const;
   if (!isIdle(strays.part)) return [strays];
-  const update = { progress: 'Upgrading', part: planRollingUpdate(observed, intent) } as const;
   const scaleDown = { progress: 'Scaling', part: planScaleDown(observed, intent) } as const;
   const arriving = { progress: arrivalProgress(observed, intent), part: awaitPods(observed, intent) };
   const isOutdated = outdatedPods(observed, intent).length > 0;

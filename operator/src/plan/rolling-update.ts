@@ -20,8 +20,7 @@ export function planRollingUpdate(observed: Observed, intent: Intent): Part {
     (a, b) => updateOrder(observed, intent, a) - updateOrder(observed, intent, b) || b.ordinal - a.ordinal,
   );
   if (next === undefined) return awaitLastPod(observed, intent);
-  const isCure = isDispensable(observed, intent, next) && !mayTemplateBeBad(observed, intent);
-  const problem = isCure ? undefined : disruptionProblem(observed, intent, next.ordinal);
+  const problem = isCurable(observed, intent, next) ? undefined : disruptionProblem(observed, intent, next.ordinal);
   if (problem !== undefined) return { steps: [], waitingFor: `${problem}, before pod ${next.name} is replaced` };
   return { steps: replacePod(observed, intent, next) };
 }
@@ -37,6 +36,16 @@ export function outdatedPods(observed: Observed, intent: Intent): readonly PodSt
   return observed.pods.filter(
     (pod) => pod.templateHash !== intent.templateHash && !goesSoon(pod) && !hasLeft(observed, intent, pod.ordinal),
   );
+}
+
+/** Returns whether the next step of the rolling update replaces a broken pod. Other work may be waiting for that pod. */
+export function isCureNext(observed: Observed, intent: Intent): boolean {
+  const outdated = outdatedPods(observed, intent).filter((pod) => !isFenced(pod, intent));
+  return outdated.every((pod) => !pod.isDeleting) && outdated.some((pod) => isCurable(observed, intent, pod));
+}
+
+function isCurable(observed: Observed, intent: Intent, pod: PodState): boolean {
+  return isDispensable(observed, pod) && !mayTemplateBeBad(observed, intent);
 }
 
 /** Returns whether the new template may be what keeps pods from starting. Then no second pod is made from it. */
@@ -55,7 +64,7 @@ function awaitLastPod(observed: Observed, intent: Intent): Part {
 }
 
 function updateOrder(observed: Observed, { name }: Intent, pod: PodState): number {
-  if (!pod.isReady) return -1;
+  if (!pod.isReady) return isDispensable(observed, pod) ? -2 : -1;
   const node = nodeOf(observed, name, pod.ordinal);
   const led = observed.clusterState?.shards.filter(({ leaderNodeId }) => leaderNodeId === node?.id) ?? [];
   return led.some(({ id }) => id === 0) ? Number.MAX_SAFE_INTEGER : led.length;
