@@ -31,7 +31,9 @@ export class CopyDriver {
     const { self, ring, placement, map } = role;
     const plan = planHoldings({ self, ring, placement, shards, files });
     for (const held of plan.downloads) {
-      this.#downloads.start(held.object.name, async () => fetchChunk(this.#context, held));
+      // A generation cannot retire without its copies, and a new node may fetch old chunks for hours.
+      const sinceMs = held.freesRows === true ? 0 : Infinity;
+      this.#downloads.start(held.object.name, async () => fetchChunk(this.#context, held), sinceMs);
     }
     for (const { shard, holds, drops } of plan.reports) {
       const refused = await this.#report(shard, { type: 'holdings', node: self, holds, drops, placement });
