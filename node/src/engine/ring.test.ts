@@ -6,6 +6,7 @@ import type { AdminRequest, AdminResponse } from '../ports/admin.ts';
 import type { Engine } from './engine.ts';
 import { create, read, write } from './testing/engine-client.ts';
 import { RingFleet, outTicks } from './testing/ring-fleet.ts';
+import { encodeChunkCopyRange } from './wire/chunk-copy-range-codec.ts';
 
 describe('the loss of a node', () => {
   it('of five, and then of another one, needs no operator: every group gets three living voters again', async () => {
@@ -274,6 +275,17 @@ describe('a sick node', () => {
     expect(reads).toEqual([]);
     disk.mockRestore();
     await cluster.until('all nodes to know', () => !idle.ring.isSilent(sick.nodeId), outTicks);
+  });
+
+  it('is not waited for by nodes that need a copy of a chunk', async () => {
+    const fleet = await RingFleet.of(3);
+    const { leader, other: sick } = fleet;
+    vi.spyOn(sick.host.disk, 'isFresh').mockReturnValue(false);
+    await fleet.cluster.until('all nodes to know', () => leader.ring.isSilent(sick.nodeId), outTicks);
+    const statuses: string[] = [];
+    const payload = encodeChunkCopyRange({ name: 'one', offset: 0, length: 1 });
+    leader.askForChunkCopy(sick.nodeId, { payload, timeoutMs: 1500 }, (status) => void statuses.push(status));
+    expect(statuses).toEqual(['unavailable']);
   });
 
   it('leads nothing for long once it is DOWN', async () => {

@@ -8,13 +8,13 @@ export interface ChunkCopyRange {
   readonly length: number;
 }
 
+/** Exactly the range; `late` after the timeout; undefined when the node has no such copy, or cannot be asked. */
+export type CopyAnswer = Uint8Array | 'late' | undefined;
+
 /** Reads copies of chunks on other nodes. */
 export interface ChunkPeers {
-  /**
-   * Resolves with exactly the range; undefined when that node has no such copy, or does not answer in time. Never
-   * rejects.
-   */
-  read(node: NodeId, range: ChunkCopyRange, timeoutMs: number): Promise<Uint8Array | undefined>;
+  /** Never rejects. */
+  read(node: NodeId, range: ChunkCopyRange, timeoutMs: number): Promise<CopyAnswer>;
 }
 
 /** Reads copies of chunks on this node, for other nodes. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId } from '@shortlink/common/ids.ts';
-import type { ChunkPeers, ChunkCopyRange } from '../../ports/chunk-peers.ts';
+import type { ChunkPeers, ChunkCopyRange, CopyAnswer } from '../../ports/chunk-peers.ts';
 import type { EngineApi } from '../contract/engine-api.ts';
 import { encodeChunkCopyRange } from '../wire/chunk-copy-range-codec.ts';
 
@@ -12,11 +12,12 @@ export class EngineChunkPeers implements ChunkPeers {
     this.#engine = engine;
   }
 
-  async read(node: NodeId, range: ChunkCopyRange, timeoutMs: number): Promise<Uint8Array | undefined> {
+  async read(node: NodeId, range: ChunkCopyRange, timeoutMs: number): Promise<CopyAnswer> {
     return new Promise((resolve) => {
-      this.#engine.askForChunkCopy(node, { payload: encodeChunkCopyRange(range), timeoutMs }, (status, payload) =>
-        resolve(status === 'ok' && payload.length === range.length ? payload : undefined),
-      );
+      this.#engine.askForChunkCopy(node, { payload: encodeChunkCopyRange(range), timeoutMs }, (status, payload) => {
+        if (status === 'timeout') resolve('late');
+        else resolve(status === 'ok' && payload.length === range.length ? payload : undefined);
+      });
     });
   }
 }

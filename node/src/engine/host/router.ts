@@ -141,9 +141,9 @@ export class Router {
     });
   }
 
-  /** Sends a request to one particular node, whether it leads the shard or not. */
+  /** Sends a request to one particular node, whether it leads the shard or not. Does not wait for one that is DOWN. */
   askNode(node: NodeId, request: RoutedRequest, answer: Answer): void {
-    if (!this.#options.peers.isConnected(node))
+    if (!this.#options.peers.isConnected(node) || this.#options.ring.isSilent(node))
       return answer('unavailable', explain(`node ${node} cannot be reached from here`));
     const { kind, shard, payload, timeoutMs, hops } = request;
     this.#options.forwarder.forward(node, { kind, shard, payload, timeoutMs, hops }, answer);

@@ -2,7 +2,7 @@
 import { concatBytes } from '@shortlink/common/bytes.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import type { ChunkPeers, ChunkCopyRange } from '../../../ports/chunk-peers.ts';
+import type { ChunkPeers, ChunkCopyRange, CopyAnswer } from '../../../ports/chunk-peers.ts';
 
 export interface Holders {
   readonly peers: ChunkPeers;
@@ -10,8 +10,12 @@ export interface Holders {
   readonly others: readonly NodeId[];
 }
 
-/** Timeout for another node. After that the object store is asked. */
 const copyTimeoutMs = 1500;
+/**
+ * After so many timeouts the object store is asked. Other holders do not count: the list keeps nodes that have left the
+ * cluster, and asking them takes no time.
+ */
+const timeoutsMax = 2;
 
 /**
  * Reads a range of a copy on another node, in pieces that are small enough to go between Raft messages. Undefined when
@@ -21,19 +25,26 @@ export async function readFromHolders(
   { peers, others }: Holders,
   range: ChunkCopyRange,
 ): Promise<Uint8Array | undefined> {
+  let timeouts = 0;
   for (const node of others) {
-    const bytes = await readFrom(peers, node, range);
-    if (bytes !== undefined) return bytes;
+    const answer = await readFrom(peers, node, range);
+    if (answer === undefined) continue;
+    if (answer !== 'late') return answer;
+    if (++timeouts === timeoutsMax) break;
   }
   return undefined;
 }
 
-async function readFrom(peers: ChunkPeers, node: NodeId, { name, offset, length }: ChunkCopyRange) {
+async function readFrom(
+  peers: ChunkPeers,
+  node: NodeId,
+  { name, offset, length }: ChunkCopyRange,
+): Promise<CopyAnswer> {
   const pieces: Uint8Array[] = [];
   for (let done = 0; done < length;) {
     const piece = { name, offset: offset + done, length: Math.min(limits.copyReadMaxBytes, length - done) };
     const bytes = await peers.read(node, piece, copyTimeoutMs);
-    if (bytes === undefined) return undefined;
+    if (bytes === undefined || bytes === 'late') return bytes;
     pieces.push(bytes);
     done += bytes.length;
   }

@@ -38,8 +38,13 @@ function newLibrary({ tailCacheBytes = 1 << 20, diskCacheBytes = 1 << 24, holder
     return getRange(object, range, options);
   };
   const copies = new MemoryChunkFiles();
+  const asked: string[] = [];
   const peers: ChunkPeers = {
-    read: async (_node, { name: of, offset, length }: ChunkCopyRange) => copies.read(of, offset, length),
+    read: async (node, { name: of, offset, length }: ChunkCopyRange) => {
+      asked.push(node);
+      if (node.startsWith('gone')) return undefined;
+      return node.startsWith('slow') ? 'late' : copies.read(of, offset, length);
+    },
   };
   const cacheFiles = new MemoryCacheFiles();
   let damaged = 0;
@@ -74,7 +79,7 @@ function newLibrary({ tailCacheBytes = 1 << 20, diskCacheBytes = 1 << 24, holder
     for (let i = 0; i < 5; i++) await nextTurn();
     return { value, tiers: reads.map(({ tier }) => tier), gets: [...gets] };
   };
-  return { library, lookUp, files, copies, cacheFiles, bucket, reported, damagedCount: () => damaged };
+  return { library, lookUp, files, copies, cacheFiles, bucket, reported, asked, damagedCount: () => damaged };
 }
 
 const rowOf = (place: number): ReturnType<typeof linkRow> => linkRow(links[place] ?? expect.fail('no such link'));
@@ -124,6 +129,18 @@ it('reports a damaged copy once, also when the object is damaged, too', async ()
   copies.files.set(name, new Uint8Array(built.bytes.length));
   for (let i = 0; i < 3; i++) await expect(lookUp(rowOf(0).key)).rejects.toMatchObject({ kind: 'unavailable' });
   expect(reported).toEqual([name]);
+});
+
+it('finds the copy of a holder behind those that have left the cluster', async () => {
+  const { lookUp, copies } = newLibrary({ holders: ['gone1', 'gone2', 'gone3', 'other'] });
+  copies.files.set(name, built.bytes);
+  expect(await lookUp(rowOf(0).key)).toMatchObject({ value: rowOf(0).value, tiers: ['holder', 'holder'] });
+});
+
+it('waits for two holders at most, so that time is left for the object store', async () => {
+  const { lookUp, asked } = newLibrary({ holders: ['slow1', 'gone', 'slow2', 'slow3'] });
+  expect(await lookUp(rowOf(0).key)).toMatchObject({ value: rowOf(0).value, tiers: ['store', 'store'] });
+  expect(new Set(asked)).toEqual(new Set(['slow1', 'gone', 'slow2']));
 });
 
 describe('the cache on disk', () => {

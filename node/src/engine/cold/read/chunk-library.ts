@@ -38,9 +38,6 @@ export interface ChunkLibraryOptions {
   readonly onCorruptCopy: (name: string) => void;
 }
 
-/** The most nodes that are asked before the object store. */
-const holdersMax = 2;
-
 /**
  * Decides from where a chunk is read: from this disk, the disk cache, another node or the object store. Keeps filters,
  * indexes and blocks in memory.
@@ -50,10 +47,10 @@ export class ChunkLibrary {
   readonly #tails: ByteCache<ChunkTail>;
   readonly #blocks: ByteCache<Block>;
   /**
-   * Chunks of which a copy on this or another node was damaged, and whether their copies are skipped. They are until this node
-   * has a new copy, or the object turns out to be damaged, too.
+   * Chunks of which a copy on this or another node was damaged, until this node has a new copy. Their copies are skipped,
+   * unless the object has turned out to be damaged, too.
    */
-  readonly #corruptCopies = new Map<string, boolean>();
+  readonly #corruptCopies = new Map<string, 'skipped' | 'needed'>();
 
   constructor(options: ChunkLibraryOptions) {
     this.#options = options;
@@ -102,7 +99,7 @@ export class ChunkLibrary {
     if (asked.size === 0) return;
     const mayBeCopy = asked.size > 1 || !asked.has('store');
     const isKnown = this.#corruptCopies.has(name);
-    if (mayBeCopy || isKnown) this.#corruptCopies.set(name, mayBeCopy);
+    if (mayBeCopy || isKnown) this.#corruptCopies.set(name, mayBeCopy ? 'skipped' : 'needed');
     if (mayBeCopy && !isKnown) this.#options.onCorruptCopy(name);
   }
 
@@ -124,14 +121,14 @@ export class ChunkLibrary {
     const { files, peers, objects, self, diskCache, onRead } = this.#options;
     const { name, sizeBytes } = object;
     const remote = objectSource(objects, name, sizeBytes);
-    const others = holders.filter((node) => node !== self).slice(0, holdersMax);
+    const others = holders.filter((node) => node !== self);
     const counted = (tier: ReadTier, bytes: Uint8Array): Uint8Array => {
       asked.add(tier);
       onRead(tier, bytes.length);
       return bytes;
     };
     const read = async (offset: number, length: number): Promise<Uint8Array> => {
-      const mayHaveCopies = this.#corruptCopies.get(name) !== true;
+      const mayHaveCopies = this.#corruptCopies.get(name) !== 'skipped';
       const local = mayHaveCopies ? await files.read(name, offset, length) : undefined;
       if (local !== undefined) return counted('local', local);
       const kept = await diskCache?.read(name, offset, length);
