@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
+import { defined } from '@shortlink/common/assert.ts';
 
 const offsets = [0, 100, 200, 300, 400, 500];
 const firstBase = 21_000;
@@ -35,17 +36,7 @@ async function isFree(port: number): Promise<boolean> {
 
 /** Returns a port of the loopback that is free now. */
 export async function freePort(): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const server = createServer();
-    server.once('error', reject);
-    server.listen(0, '127.0.0.1', () => {
-      const address = server.address();
-      server.close(() => {
-        if (address === null || typeof address === 'string') reject(new Error('no port'));
-        else resolve(address.port);
-      });
-    });
-  });
+  return defined((await freePorts(1))[0], 'port');
 }
 
 /** Returns different ports of the loopback that are free now. Calls of `freePort` may return the same port twice. */
