@@ -28,7 +28,12 @@ export class Fleet {
 
   /** Returns true if the node may get new replicas. */
   canTake(id: NodeId): boolean {
-    return this.keeps(id) && this.#alive.has(id);
+    return this.keeps(id) && this.isAlive(id);
+  }
+
+  /** Returns true if the node is ALIVE, and this leader of the meta group has heard it. It may be draining. */
+  isAlive(id: NodeId): boolean {
+    return this.#alive.has(id);
   }
 
   /** Returns true if the node has been silent for so long that traffic should go elsewhere. */

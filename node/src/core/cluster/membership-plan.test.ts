@@ -59,6 +59,28 @@ describe('the membership plan', () => {
     for (const shard of cluster.shards()) expect(cluster.voters.get(shard)).toHaveLength(2);
   });
 
+  it.each(['stalled', 'unheard', 'silent'] as const)(
+    'keeps a draining voter while the others would have no majority, because one is %s (P-I15)',
+    (absence) => {
+      const cluster = new FakeGroups(formed({ nodes: 3, shards: 1 }));
+      cluster[absence].add('n1');
+      cluster.state = run(cluster.state, { type: 'setNodeState', nodeId: 'n2', state: 'draining' });
+      cluster.settle();
+      cluster.expectVoters(3);
+      cluster[absence].clear();
+      cluster.settle();
+      cluster.expectVoters(2);
+    },
+  );
+
+  it('drains two of three nodes at once, because a draining voter still counts for the majority', () => {
+    const cluster = new FakeGroups(formed({ nodes: 3, shards: 2 }));
+    for (const nodeId of ['n0', 'n2'])
+      cluster.state = run(cluster.state, { type: 'setNodeState', nodeId, state: 'draining' });
+    cluster.settle();
+    cluster.expectVoters(1);
+  });
+
   it('stops if the drain is cancelled halfway', () => {
     const state = applyMetaCommand(formed({ nodes: 3, shards: 1 }), { type: 'putNode', node: nodeInfo('n3') }).state;
     const cluster = new FakeGroups(

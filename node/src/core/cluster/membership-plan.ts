@@ -150,8 +150,13 @@ function dropReplica(fleet: Fleet, group: GroupView): PlannedAction | undefined 
   const leaving = surplusReplica(fleet, voters, [group.observed.leader]);
   if (leaving === undefined) return undefined;
   // A draining replica leaves only after its successors have joined, so that enough replicas remain.
-  const staying = voters.filter((replica) => replica !== leaving && fleet.keeps(replica.nodeId));
-  if (staying.length < fleet.wantedReplicas) return undefined;
+  const remaining = voters.filter((replica) => replica !== leaving);
+  if (remaining.filter(({ nodeId }) => fleet.keeps(nodeId)).length < fleet.wantedReplicas) return undefined;
+  // A group without a working majority could not even take the voter back (P-I15).
+  const working = remaining.filter(
+    ({ id, nodeId }) => fleet.isAlive(nodeId) && (id === group.observed.leader || isCaughtUp(group, id)),
+  );
+  if (working.length * 2 <= remaining.length) return undefined;
   return change(group, [{ type: 'removeNode', nodeId: leaving.id }], `replica ${leaving.id} is one more than wanted`);
 }
 

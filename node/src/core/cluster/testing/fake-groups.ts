@@ -20,6 +20,8 @@ export class FakeGroups {
   readonly history: string[] = [];
   readonly silent = new Set<NodeId>();
   readonly unheard = new Set<NodeId>();
+  /** Nodes whose replicas do not answer their leaders, although the nodes count as ALIVE. */
+  readonly stalled = new Set<NodeId>();
   brake: string | undefined;
 
   constructor(state: MetaState) {
@@ -89,7 +91,8 @@ export class FakeGroups {
         generations: [],
         commit: 100,
         progress: [...voters, ...learners].map((id) => {
-          return { id, match: 100, recentActive: !this.silent.has(this.#nodeOf(shard, id) ?? '') };
+          const node = this.#nodeOf(shard, id) ?? '';
+          return { id, match: 100, recentActive: !this.silent.has(node) && !this.stalled.has(node) };
         }),
       };
     });
