@@ -84,7 +84,7 @@ it('writes a generation that waits for its upload once after its seal, however o
     const taken = await checkpoint(chunks);
     for (const { object, generation } of taken.parts) written.set(object.name, generation);
     let found = 0;
-    for await (const rows of hotRows(rebuildContext(chunks.bucket, 0).from, { chunks: [] }, taken))
+    for await (const rows of hotRows(rebuildContext(chunks.bucket, 0).from, { generations: [] }, taken))
       found += rows.filter(({ key }) => key[0] === namespaces.link).length;
     expect(found).toBe((i + 1) * links + i);
     expect(taken.garbage.filter(({ name }) => taken.parts.some(({ object }) => object.name === name))).toEqual([]);

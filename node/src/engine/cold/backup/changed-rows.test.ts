@@ -77,7 +77,7 @@ it('changes that lie in several generations have the same rows as a checkpoint o
   const rowsNow = async (): Promise<string[]> => {
     const rows: string[] = [];
     const { from } = rebuildContext(chunks.bucket, 0);
-    for await (const page of hotRows(from, { chunks: [] }, await newestCheckpoint(chunks)))
+    for await (const page of hotRows(from, { generations: [] }, await newestCheckpoint(chunks)))
       rows.push(...page.map(({ key, value }) => `${toHex(key)}=${toHex(value)}`));
     return rows;
   };

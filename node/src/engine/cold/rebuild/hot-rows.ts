@@ -38,17 +38,15 @@ const memoryOnly = { gte: Uint8Array.of(namespaces.idempotency), lt: Uint8Array.
  */
 export async function* hotRows(
   store: BackupStore,
-  manifest: Pick<ShardManifest, 'chunks'>,
+  manifest: Pick<ShardManifest, 'generations'>,
   checkpoint: CheckpointManifest,
 ): AsyncGenerator<readonly ChunkRow[]> {
-  // Generations may have retired after the checkpoint. For these the chunks have newer rows.
-  const retired = Math.max(0, ...manifest.chunks.map(({ lastGeneration }) => lastGeneration));
-  const facts = { generations: [{ id: retired + 1 }] };
   const oldestEpochMs = checkpoint.idempotencyEpochs.at(-1) ?? Number.POSITIVE_INFINITY;
   const isAlive = ({ key }: ChunkRow): boolean =>
     key[0] !== namespaces.idempotency || getUint64(key, 1) >= oldestEpochMs;
   const newestFirst = checkpoint.parts.toReversed();
-  const sources = newestFirst.map((part) => rowsOf(store, part, holdsHotRows(part, facts)));
+  // Generations may have retired after the checkpoint. The chunks do not tell which: a merge may have left no row of them.
+  const sources = newestFirst.map((part) => rowsOf(store, part, holdsHotRows(part, manifest)));
   const merged = mergeRows(sources, { describe: describeCheckpointRow, dropped: () => {}, nothingOlder: () => false });
   for await (const rows of merged) yield rows.filter(isAlive);
 }

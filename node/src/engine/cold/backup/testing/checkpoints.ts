@@ -3,7 +3,9 @@
 import { defined } from '@shortlink/common/assert.ts';
 import type { CheckpointManifest } from '../../../../core/backup/manifests.ts';
 import { clusterOfName } from '../../../../core/lifecycle/chunk-names.ts';
+import { chunkFormat } from '../../../../core/lifecycle/testing/chunk-format.ts';
 import { create, engineAt, write } from '../../../testing/engine-client.ts';
+import type { WatchedShard } from '../../base/shard-watch.ts';
 import { rebuildContext, rebuildInMemory } from '../../rebuild/testing/rebuild-in-memory.ts';
 import type { ChunkCluster } from '../../testing/chunk-cluster.ts';
 import { getDocument } from '../documents.ts';
@@ -40,4 +42,17 @@ export async function checkpointWith(chunks: ChunkCluster, code: string): Promis
 export async function rebuiltRows(chunks: ChunkCluster): Promise<{ rows: number; problems: readonly string[] }> {
   const { report } = await rebuildInMemory(rebuildContext(chunks.bucket, chunks.cluster.nowMs), 1);
   return { rows: report.shards.reduce((sum, shard) => sum + shard.checkpointRows, 0), problems: report.problems };
+}
+
+/** Returns the first shard as the last round of the first node saw it. */
+export function watched({ nodes }: ChunkCluster): WatchedShard {
+  return defined(nodes[0]?.driver.watch.latest[0], 'shard');
+}
+
+/** Seals the active generation, and runs rounds until it is a chunk. */
+export async function retire(chunks: ChunkCluster): Promise<void> {
+  await chunks.round();
+  const { id: generation } = defined(watched(chunks).view.generations[0], 'generation');
+  await write(chunks.cluster, engineAt(chunks.cluster, 0), { type: 'seal', generation, format: chunkFormat });
+  await chunks.until('a chunk', () => watched(chunks).view.generations.every(({ id }) => id > generation));
 }
