@@ -4,7 +4,7 @@ import type { NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import type { Fleet } from './fleet.ts';
 import { isReadyVoter } from './group-view.ts';
 import type { GroupView } from './group-view.ts';
-import { surplusReplica } from './replica-choice.ts';
+import { bestNode, surplusReplica, zoneCrowd } from './replica-choice.ts';
 
 export interface LeaderMove {
   readonly shard: ShardId;
@@ -36,6 +36,20 @@ export function balanceLeaders(fleet: Fleet, shards: readonly GroupView[]): Lead
       ({ id, nodeId }) => fleet.canTake(nodeId) && isReadyVoter(group, id) && (ledByNode.get(nodeId) ?? 0) <= led - 2,
     );
     if (to !== undefined) return { shard: group.shard, to: to.id, reason: `node ${from} leads ${led} shards` };
+  }
+  return undefined;
+}
+
+/**
+ * Plans one more replica in a zone that has at least two fewer of a group's replicas than another. The surplus replica
+ * is then in the most used zone. Balancing the load never makes a group's zones less equal, so the moves end (P-I16).
+ */
+export function spreadReplicas(fleet: Fleet, groups: readonly GroupView[]): ReplicaMove | undefined {
+  for (const { shard, planned } of groups) {
+    const most = Math.max(...planned.map(({ nodeId }) => zoneCrowd(fleet, planned, nodeId)));
+    const to = most < 2 ? undefined : bestNode(fleet, planned);
+    if (to === undefined || zoneCrowd(fleet, planned, to.id) > most - 2) continue;
+    return { shard, toNodeId: to.id, reason: `${most} of ${planned.length} replicas are in one zone` };
   }
   return undefined;
 }

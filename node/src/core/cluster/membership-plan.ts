@@ -3,7 +3,7 @@ import type { ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { ConfChangeSingle } from '../raft/model/conf-change.ts';
 import type { ConfState } from '../raft/model/types.ts';
-import { balanceLeaders, balanceReplicas } from './balance-plan.ts';
+import { balanceLeaders, balanceReplicas, spreadReplicas } from './balance-plan.ts';
 import type { ClusterMap, ReplicaInfo } from './cluster-map.ts';
 import { Fleet } from './fleet.ts';
 import { isCaughtUp, isReadyVoter, isVoter } from './group-view.ts';
@@ -178,7 +178,7 @@ function balance(fleet: Fleet, groups: readonly GroupView[]): readonly PlannedAc
     return [{ action: { type: 'transfer', shard: leader.shard, to: leader.to }, reason: leader.reason }];
   // Replicas are balanced only if each shard has reported, because others may be in the middle of a change.
   const isSettled = groups.length === fleet.map.shards.length + 1 && groups.every((group) => isComplete(fleet, group));
-  const replica = isSettled ? balanceReplicas(fleet, shards) : undefined;
+  const replica = isSettled ? (spreadReplicas(fleet, groups) ?? balanceReplicas(fleet, shards)) : undefined;
   if (replica === undefined) return [];
   return [meta({ type: 'addReplica', shard: replica.shard, nodeId: replica.toNodeId }, replica.reason)];
 }

@@ -13,14 +13,18 @@ export function replicaLoads(map: ClusterMap): ReadonlyMap<NodeId, number> {
   return loads;
 }
 
+/** Returns how many of the replicas are in the zone of this node, and may stay there. */
+export function zoneCrowd(fleet: Fleet, replicas: readonly ReplicaInfo[], id: NodeId): number {
+  return replicas.filter(({ nodeId }) => fleet.keeps(nodeId) && fleet.zoneOf(nodeId) === fleet.zoneOf(id)).length;
+}
+
 /**
  * Returns the node that should get a replica: in the least used zone, then with the fewest replicas, then with the
  * smallest id.
  */
 export function bestNode(fleet: Fleet, planned: readonly ReplicaInfo[]): NodeInfo | undefined {
   const loads = replicaLoads(fleet.map);
-  const staying = planned.filter((replica) => fleet.keeps(replica.nodeId));
-  const crowd = ({ zone }: NodeInfo): number => staying.filter(({ nodeId }) => fleet.zoneOf(nodeId) === zone).length;
+  const crowd = ({ id }: NodeInfo): number => zoneCrowd(fleet, planned, id);
   const load = ({ id }: NodeInfo): number => loads.get(id) ?? 0;
   return fleet.map.nodes
     .filter((node) => fleet.canTake(node.id) && planned.every((replica) => replica.nodeId !== node.id))
@@ -38,9 +42,7 @@ export function surplusReplica(
   excluded: readonly ReplicaId[],
 ): ReplicaInfo | undefined {
   const loads = replicaLoads(fleet.map);
-  const staying = replicas.filter(({ nodeId }) => fleet.keeps(nodeId));
-  const crowd = ({ nodeId }: ReplicaInfo): number =>
-    staying.filter((other) => fleet.zoneOf(other.nodeId) === fleet.zoneOf(nodeId)).length;
+  const crowd = ({ nodeId }: ReplicaInfo): number => zoneCrowd(fleet, replicas, nodeId);
   const load = ({ nodeId }: ReplicaInfo): number => loads.get(nodeId) ?? 0;
   return replicas
     .filter((replica) => !excluded.includes(replica.id))

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { planMembership } from './membership-plan.ts';
+import { replicasOf } from './meta-state.ts';
+import { FakeGroups } from './testing/fake-groups.ts';
+import { formed, nodeInfo, run } from './testing/maps.ts';
+
+function nodesOf(cluster: FakeGroups, shard: number): string[] {
+  return (replicasOf(cluster.map, shard) ?? []).map(({ nodeId }) => nodeId);
+}
+
+/** Returns for each group the number of zones that it lies in. */
+function zoneCounts(cluster: FakeGroups): number[] {
+  return cluster.shards().map((shard) => new Set(nodesOf(cluster, shard).map((id) => cluster.zoneOf(id))).size);
+}
+
+/** Settles the cluster with learners that take some rounds to catch up, in which other steps are planned. */
+function settleSlowly(cluster: FakeGroups): void {
+  for (let round = 0; round < 2_000; round++) {
+    const observations = cluster.observe().map((group) => {
+      const late = round % 4 === 0 ? [] : group.confState.learners;
+      return { ...group, progress: group.progress.filter(({ id }) => !late.includes(id)) };
+    });
+    const actions = planMembership(cluster.map, observations, cluster.liveness());
+    if (actions.length === 0 && round % 4 === 0) return;
+    for (const { action } of actions) cluster.act(action);
+  }
+  throw new Error(`no end: ${cluster.history.slice(-6).join(' ')}`);
+}
+
+describe('replicas that share a zone (P-I16)', () => {
+  it('are spread again when a zone returns, those of the meta group too', () => {
+    const cluster = new FakeGroups(formed({ nodes: 6, shards: 2, zones: ['a', 'b', 'c', 'a', 'b', 'c'] }));
+    for (const id of ['n2', 'n5']) cluster.lose(id);
+    cluster.settle();
+    expect(zoneCounts(cluster)).toEqual([2, 2, 2]);
+    cluster.silent.clear();
+    for (const nodeId of ['n2', 'n5']) cluster.state = run(cluster.state, { type: 'markBack', nodeId });
+    cluster.settle();
+    expect(zoneCounts(cluster)).toEqual([3, 3, 3]);
+    cluster.expectVoters(3);
+  });
+
+  it('stay while the free zone has no node that is ALIVE, and while the brake is on', () => {
+    const cluster = new FakeGroups(formed({ nodes: 3, shards: 1, zones: ['a', 'a', 'b'] }));
+    cluster.state = run(cluster.state, { type: 'putNode', node: nodeInfo('n3', 'c') });
+    cluster.unheard.add('n3');
+    expect(cluster.plan()).toEqual([]);
+    cluster.unheard.clear();
+    cluster.brake = 'too many are down';
+    expect(cluster.plan()).toEqual([]);
+  });
+
+  it('end up in as many zones as there are, and then nothing moves, whatever nodes come, go and change zones', () => {
+    const zones = fc.constantFrom('a', 'b', 'c', '');
+    const event = fc.record({ kind: fc.constantFrom('join', 'drain', 'return', 'move'), pick: fc.nat(), zone: zones });
+    const founders = fc.array(zones, { minLength: 3, maxLength: 7 });
+    fc.assert(
+      fc.property(founders, fc.integer({ min: 1, max: 8 }), fc.array(event, { maxLength: 5 }), (at, shards, events) => {
+        const cluster = new FakeGroups(formed({ nodes: at.length, shards, zones: at }));
+        for (const [i, { kind, pick, zone }] of events.entries()) {
+          const { nodes } = cluster.map;
+          const nodeId = kind === 'join' ? `m${i}` : (nodes[pick % nodes.length]?.id ?? '');
+          if (kind === 'return') {
+            cluster.lose(nodeId);
+            settleSlowly(cluster);
+            cluster.silent.clear();
+            cluster.state = run(cluster.state, { type: 'markBack', nodeId });
+          } else if (kind !== 'drain') {
+            cluster.state = run(cluster.state, { type: 'putNode', node: nodeInfo(nodeId, zone) });
+          } else if (nodes.length > 3) {
+            cluster.state = run(cluster.state, { type: 'setNodeState', nodeId, state: 'draining' });
+          }
+          settleSlowly(cluster);
+          cluster.expectVoters(3);
+          const possible = Math.min(3, new Set(cluster.map.nodes.map((node) => node.zone)).size);
+          expect(zoneCounts(cluster)).toEqual(cluster.shards().map(() => possible));
+        }
+      }),
+    );
+  });
+});
