@@ -33,6 +33,7 @@ function plan(fields: Partial<MergeInput>) {
     verifiers: ['n3', 'n1', 'n2'],
     verified: undefined,
     nowMs: 2000,
+    stepForMs: 0,
     ...fields,
   });
 }
@@ -118,6 +119,16 @@ describe('a merge', () => {
     expect(plan({ merge: merged, self: 'n4', verifiers: ['n1', 'n3'], ...later }), 'it is OUT').toBeUndefined();
     const alone = { placement: { ...placement, nodes: ['n1'] }, verifiers: ['n1'] };
     expect(plan({ merge: merged, self: 'n1', ...alone })).toEqual(verify);
+  });
+
+  it('waits no longer than usual when shard time is ahead of the clock', () => {
+    const waited = { nowMs: 0, stepForMs: 2 * 24 * 60 * 60_000 };
+    const few = { ...placement, nodes: ['n1', 'n2', 'n4'] };
+    expect(plan({ merge: merged, self: 'n3', nowMs: 0 })).toMatchObject({ kind: 'verify' });
+    expect(plan({ merge: merged, self: 'n2', nowMs: 0 })).toBeUndefined();
+    expect(plan({ merge: merged, self: 'n2', ...waited })).toMatchObject({ kind: 'verify' });
+    expect(plan({ merge: record, self: 'n2', ...waited })).toEqual(abandon);
+    expect(plan({ merge: merged, placement: few, ...waited })).toEqual(abandon);
   });
 
   it('is completed by a node that has read it again, once there are copies', () => {

@@ -35,6 +35,11 @@ export interface MergeInput {
   readonly verified: number | undefined;
   /** Wall clock. It may be wrong, so it only decides when to act. */
   readonly nowMs: number;
+  /**
+   * For how long this node has seen the result of the merge, or the merge while it has none. Needed because shard time may
+   * be ahead of every clock.
+   */
+  readonly stepForMs: number;
 }
 
 /** One thing to do next. Doing it late or twice does no harm. */
@@ -73,11 +78,11 @@ function planBegin(input: MergeInput): MergeWork | undefined {
 }
 
 function planVerification(record: MergeRecord, result: MergeResult, input: MergeInput): MergeWork | undefined {
-  const { self, placement, verifiers, verified, nowMs } = input;
+  const { self, placement, verifiers, verified } = input;
   if (verified !== record.id) {
     const isAlone = placement.nodes.length === 1;
     const turn = verifiers.filter((node) => isAlone || node !== record.node).indexOf(self);
-    const isDue = turn >= 0 && nowMs - result.mergedAtMs >= turn * verifyTimeoutMs;
+    const isDue = turn >= 0 && ageOfStep(record, input) >= turn * verifyTimeoutMs;
     return isDue ? { kind: 'verify', record, result } : undefined;
   }
   if (lacksCopies(result, placement)) return undefined;
@@ -104,8 +109,15 @@ function lacksCopies({ outputs }: MergeResult, placement: Placement): boolean {
   return outputs.some(({ holders }) => missingHolders(holders, placement) > 0);
 }
 
-function isStuck({ node, startedAtMs, result }: MergeRecord, { self, placement, nowMs }: MergeInput): boolean {
-  if (result !== undefined) return nowMs - result.mergedAtMs >= copyTimeoutMs && lacksCopies(result, placement);
+function isStuck(record: MergeRecord, input: MergeInput): boolean {
+  const { node, result } = record;
+  const { self, placement } = input;
+  if (result !== undefined) return ageOfStep(record, input) >= copyTimeoutMs && lacksCopies(result, placement);
   if (node === self) return false;
-  return !placement.nodes.includes(node) || nowMs - startedAtMs >= mergeTimeoutMs;
+  return !placement.nodes.includes(node) || ageOfStep(record, input) >= mergeTimeoutMs;
+}
+
+/** The age of the result, or of the merge while it has none. */
+function ageOfStep({ startedAtMs, result }: MergeRecord, { nowMs, stepForMs }: MergeInput): number {
+  return Math.max(nowMs - (result?.mergedAtMs ?? startedAtMs), stepForMs);
 }

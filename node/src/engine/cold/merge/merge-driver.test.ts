@@ -6,6 +6,7 @@ import { candidatesMax } from '../../../core/lifecycle/chunk-set.ts';
 import type { LifecycleRecords } from '../../../core/lifecycle/view.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
 import { create, engineAt, read, write } from '../../testing/engine-client.ts';
+import { retire } from '../backup/testing/checkpoints.ts';
 import { ChunkCluster } from '../testing/chunk-cluster.ts';
 import type { ChunkClusterOptions } from '../testing/chunk-cluster.ts';
 
@@ -142,3 +143,18 @@ describe('chunks', () => {
 function dedup(byte: number) {
   return { key: new Uint8Array(16).fill(byte), fingerprint: new Uint8Array(8) };
 }
+
+it('a merge ends although shard time is ahead of the clock', async () => {
+  const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9, merges: { ...merges, maxCandidates: 2 } });
+  const { cluster } = chunks;
+  cluster.aheadMsByNode.set(0, 365 * 24 * 60 * 60_000);
+  await cluster.run(10);
+  await write(cluster, engineAt(cluster, 0), create('ahead', 'https://example.com/'));
+  cluster.aheadMsByNode.delete(0);
+  for (const code of ['a', 'b']) {
+    await write(cluster, engineAt(cluster, 0), create(code, 'https://example.com/'));
+    await retire(chunks);
+  }
+  await chunks.until('merged chunks', () => recordsOf(chunks).chunks.some(({ level }) => level > 0));
+  expect(recordsOf(chunks).merge).toBeUndefined();
+});

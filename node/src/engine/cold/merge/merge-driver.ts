@@ -4,7 +4,7 @@ import type { MergePolicy } from '../../../core/lifecycle/choose-merge.ts';
 import { runsOf } from '../../../core/lifecycle/chunk-set.ts';
 import { planMerges } from '../../../core/lifecycle/plan-merges.ts';
 import type { MergeWork } from '../../../core/lifecycle/plan-merges.ts';
-import type { ChunkFormat } from '../../../core/lifecycle/types.ts';
+import type { ChunkFormat, MergeRecord } from '../../../core/lifecycle/types.ts';
 import { place } from '../../../core/placement/place.ts';
 import { BackgroundWork } from '../base/background-work.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
@@ -39,6 +39,8 @@ export class MergeDriver {
   readonly #pausedUntilMs = new Map<ShardId, number>();
   /** Lifecycle version at which no merge was due. It need not be planned again before the version changes. */
   readonly #idleAt = new Map<ShardId, number>();
+  /** When this process first saw the latest merge of each shard, or its result, on the monotonic clock. */
+  readonly #steps = new Map<ShardId, { readonly id: number; readonly hasResult: boolean; readonly sinceMs: number }>();
   #stopped = false;
 
   constructor(
@@ -89,6 +91,7 @@ export class MergeDriver {
       verifiers: merge === undefined ? [] : place(ring, `merge ${merge.id} of ${shard}`, placement.nodes.length),
       verified: this.#verified.get(shard),
       nowMs: this.#context.clock.nowMs(),
+      stepForMs: merge === undefined ? 0 : this.#stepForMs(shard, merge),
     });
     if (mayBegin && work === undefined) {
       this.#idleAt.set(shard, view.lifecycleVersion);
@@ -96,6 +99,15 @@ export class MergeDriver {
       if (erases !== undefined) this.#pause(shard);
     }
     return work;
+  }
+
+  #stepForMs(shard: ShardId, { id, result }: MergeRecord): number {
+    const hasResult = result !== undefined;
+    const nowMs = this.#context.clock.monotonicMs();
+    const known = this.#steps.get(shard);
+    if (known?.id === id && known.hasResult === hasResult) return nowMs - known.sinceMs;
+    this.#steps.set(shard, { id, hasResult, sinceMs: nowMs });
+    return 0;
   }
 
   async #start(watched: WatchedShard, work: MergeWork, { clusterId }: NodeRole): Promise<void> {
