@@ -74,11 +74,17 @@ it('remembers what it no longer needs until that is deleted, and never what it n
 
 it('writes all rows anew when an old part may have rows that are in chunks', () => {
   const parts = [part(10, { kind: 'all' }), part(20, { generation: 2 })];
-  expect(hasOutlivedRows(parts, { generations: [{ id: 2 }] }, 10)).toBe(true);
-  expect(hasOutlivedRows(parts, { generations: [{ id: 2 }] }, 9)).toBe(false);
-  expect(hasOutlivedRows(parts, { generations: [{ id: 2 }, { id: 1 }] }, 20), 'all rows are hot').toBe(false);
-  expect(hasOutlivedRows(parts.slice(1), { generations: [{ id: 2 }] }, 20), 'changes of generation 1').toBe(true);
-  expect(hasOutlivedRows([part(20, { kind: 'all', generation: 2 })], { generations: [{ id: 2 }] }, 20)).toBe(false);
+  const rule = { minAgeMs: 100, knownForMs: () => 99 };
+  expect(hasOutlivedRows(parts, { generations: [{ id: 2 }] }, 109, { ...rule, knownForMs: () => 100 })).toBe(true);
+  expect(hasOutlivedRows(parts, { generations: [{ id: 2 }] }, 110, rule)).toBe(true);
+  expect(hasOutlivedRows(parts, { generations: [{ id: 2 }] }, 109, rule)).toBe(false);
+  expect(hasOutlivedRows(parts, { generations: [{ id: 2 }, { id: 1 }] }, 120, rule), 'all rows are hot').toBe(false);
+  expect(hasOutlivedRows(parts.slice(1), { generations: [{ id: 2 }] }, 120, rule), 'changes of generation 1').toBe(
+    true,
+  );
+  expect(hasOutlivedRows([part(20, { kind: 'all', generation: 2 })], { generations: [{ id: 2 }] }, 120, rule)).toBe(
+    false,
+  );
 });
 
 it('deletes garbage some time after the checkpoint that lists it, also in a shard whose time stands still', () => {

@@ -22,6 +22,13 @@ export interface CheckpointAges {
   readonly garbageMinAgeMs: number;
 }
 
+/** Says from when on an object of a checkpoint is old. */
+export interface AgeRule {
+  readonly minAgeMs: number;
+  /** How long this process has known the object, since shard time may stand still or be ahead of every clock. */
+  readonly knownForMs: (name: string) => number;
+}
+
 /** Garbage may be deleted after so much shard time; by then every reader has finished. */
 export const checkpointGarbageMinAgeMs: number = 60 * 60_000;
 
@@ -95,19 +102,22 @@ export function sealedPart(
 }
 
 /**
- * Returns whether to write all rows again because a part from `untilMs` or before may have rows that are in chunks, where
+ * Returns whether to write all rows again because an old part may have rows that are in chunks, where
  * deleted messages are erased in time. Such a part would stay until an entry ends its idempotency memory. Changes may
  * also have rows of generations before their own, which is never sealed while it stays empty.
  */
 export function hasOutlivedRows(
   parts: readonly CheckpointPart[],
   facts: Pick<CheckpointFacts, 'generations'>,
-  untilMs: number,
+  nowMs: number,
+  rule: AgeRule,
 ): boolean {
   const hasRetired = (facts.generations.at(-1)?.id ?? 0) > firstGeneration;
   const mayHaveRetiredRows = (part: CheckpointPart): boolean =>
     !holdsHotRows(part, facts) || (part.kind === 'changes' && hasRetired);
-  return parts.some((part) => part.timeMs <= untilMs && mayHaveRetiredRows(part));
+  const isOld = ({ timeMs, object }: CheckpointPart): boolean =>
+    Math.max(nowMs - timeMs, rule.knownForMs(object.name)) >= rule.minAgeMs;
+  return parts.some((part) => isOld(part) && mayHaveRetiredRows(part));
 }
 
 /**
@@ -138,11 +148,7 @@ export function nextGarbage(
 export function deletableGarbage(
   garbage: readonly CheckpointGarbage[],
   timeMs: number,
-  rule: {
-    readonly minAgeMs: number;
-    /** How long this process has known that a checkpoint lists the name, since shard time stands still in an idle shard. */
-    readonly knownForMs: (name: string) => number;
-  },
+  rule: AgeRule,
 ): readonly string[] {
   return garbage
     .filter(({ name, unlinkedAtMs }) => Math.max(timeMs - unlinkedAtMs, rule.knownForMs(name)) >= rule.minAgeMs)

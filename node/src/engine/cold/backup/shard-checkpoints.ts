@@ -10,7 +10,7 @@ import {
   nextGarbage,
   sealedPart,
 } from '../../../core/backup/checkpoint-plan.ts';
-import type { CheckpointAges } from '../../../core/backup/checkpoint-plan.ts';
+import type { AgeRule, CheckpointAges } from '../../../core/backup/checkpoint-plan.ts';
 import { describeCheckpointRow } from '../../../core/backup/describe-checkpoint-row.ts';
 import { documentVersion } from '../../../core/backup/manifests.ts';
 import type { CheckpointManifest, CheckpointPart } from '../../../core/backup/manifests.ts';
@@ -49,6 +49,8 @@ export class ShardCheckpoints {
   #newest: { readonly published: Published | undefined } | undefined;
   /** When this leader first saw each name of its garbage in a checkpoint, on the monotonic clock. */
   #listedSinceMs: ReadonlyMap<string, number> = new Map();
+  /** The same for its parts. */
+  #partSinceMs: ReadonlyMap<string, number> = new Map();
   /** The newest checkpoint covers all entries up to this index. */
   #coveredIndex = 0;
   /** Objects that may be in the object store although no document refers to them. */
@@ -92,7 +94,7 @@ export class ShardCheckpoints {
     const takenAtMs = this.#context.clock.nowMs();
     const kept = neededParts(before?.manifest.parts ?? [], snapshot.state);
     const mustReplace =
-      hasOutlivedRows(kept, snapshot.state, takenAtMs - this.#ages.outlivedAfterMs) ||
+      hasOutlivedRows(kept, snapshot.state, takenAtMs, this.#ageRule(this.#partSinceMs, this.#ages.outlivedAfterMs)) ||
       kept.some(({ object }) => this.#damaged.has(object.name));
     const mustPublish = mustReplace || this.#damaged.size > 0 || this.#abandoned.length > 0;
     // A checkpoint is named by its index, so an idle shard needs an entry, which has no other effect.
@@ -113,9 +115,8 @@ export class ShardCheckpoints {
   deletable(timeMs: number): readonly string[] {
     const { newest } = this;
     if (newest === undefined) return [];
-    const nowMs = this.#context.clock.monotonicMs();
-    const knownForMs = (name: string): number => nowMs - (this.#listedSinceMs.get(name) ?? nowMs);
-    const due = deletableGarbage(newest.manifest.garbage, timeMs, { minAgeMs: this.#ages.garbageMinAgeMs, knownForMs });
+    const rule = this.#ageRule(this.#listedSinceMs, this.#ages.garbageMinAgeMs);
+    const due = deletableGarbage(newest.manifest.garbage, timeMs, rule);
     // A checkpoint of release 0.1 may list itself.
     return due.filter((name) => !this.#gone.has(name) && name !== newest.name);
   }
@@ -140,11 +141,18 @@ export class ShardCheckpoints {
     this.#abandoned = [...new Set([...this.#abandoned, ...names])];
   }
 
+  #ageRule(sinceMs: ReadonlyMap<string, number>, minAgeMs: number): AgeRule {
+    const nowMs = this.#context.clock.monotonicMs();
+    return { minAgeMs, knownForMs: (name) => nowMs - (sinceMs.get(name) ?? nowMs) };
+  }
+
   #continueFrom(published: Published | undefined): void {
     this.#newest = { published };
     const nowMs = this.#context.clock.monotonicMs();
     const garbage = (published?.manifest.garbage ?? []).filter(({ name }) => name !== published?.name);
     this.#listedSinceMs = new Map(garbage.map(({ name }) => [name, this.#listedSinceMs.get(name) ?? nowMs]));
+    const parts = (published?.manifest.parts ?? []).map(({ object }) => object.name);
+    this.#partSinceMs = new Map(parts.map((name) => [name, this.#partSinceMs.get(name) ?? nowMs]));
     for (const name of this.#damaged) if (!this.needs(name)) this.#damaged.delete(name);
   }
 

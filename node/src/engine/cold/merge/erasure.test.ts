@@ -12,7 +12,7 @@ import { encodeMessages } from '../../../core/statemachine/rows/stream-batch.ts'
 import { keepAll } from '../../../core/statemachine/rows/stream-retention.ts';
 import { pageOf } from '../../../services/streams/stream-page.ts';
 import { create, engineAt, read, readOne, write } from '../../testing/engine-client.ts';
-import { checkpointed, idleFor } from '../backup/testing/checkpoints.ts';
+import { checkpointed, idleFor, retire } from '../backup/testing/checkpoints.ts';
 import { ChunkCluster } from '../testing/chunk-cluster.ts';
 
 const minuteMs = 60_000;
@@ -197,4 +197,21 @@ it('a message is gone from a checkpoint that was taken just after its seal, alth
   expect(await inCheckpoints()).toHaveLength(1);
   await idleFor(chunks, 3 * 60, 5);
   expect(await inCheckpoints()).toEqual([]);
+});
+
+it('an erased message leaves the checkpoints although shard time is ahead of the clock', async () => {
+  const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9, config: patient.config });
+  const { cluster } = chunks;
+  cluster.aheadMsByNode.set(0, 365 * 24 * 60 * minuteMs);
+  await cluster.run(10);
+  await append(chunks, 'orders', 'to-go', 'stays');
+  cluster.aheadMsByNode.delete(0);
+  await checkpointed(chunks);
+  await change(chunks, 'orders', { action: 'erase', number: 1, batch: 1 });
+  await retire(chunks);
+  const inParts = async (): Promise<string[]> =>
+    mentions(await contents(chunks), 'to-go').filter((name) => name.includes('/checkpoint-rows/'));
+  expect(await inParts()).not.toEqual([]);
+  await idleFor(chunks, 32 * 60, 120);
+  expect(await inParts()).toEqual([]);
 });
