@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
+import { referencedObjects } from '../../../core/lifecycle/object-standing.ts';
 import type { FullLifecycle, ReferencedObject } from '../../../core/lifecycle/object-standing.ts';
 import type { ChunkRecord } from '../../../core/lifecycle/types.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
@@ -36,12 +37,28 @@ export async function repairObject(
         ? { type: 'readback', generation: referenced.record.id, object: object.name, digest: undefined }
         : { type: 'mergeAbandoned', merge: referenced.record.id };
     await context.shards.write(shard, [command], { timeoutMs: proposeTimeoutMs });
-    return 'repaired';
+    // The command has no effect on an object that has become a chunk meanwhile.
+    const after = await referenceNow(context, shard, object.name);
+    if (after === undefined) return 'repaired';
+    return after.kind === 'chunk' ? await rewriteChunk(context, shard, after.record) : 'failed';
   } catch (error) {
     if (!(error instanceof ServiceError)) throw error;
     context.observer.failed(`repairing ${object.name}`, error);
     return 'failed';
   }
+}
+
+/**
+ * Returns the record that names an object now, if any does.
+ * @throws ServiceError
+ */
+export async function referenceNow(
+  { shards }: ChunkContext,
+  shard: ShardId,
+  name: string,
+): Promise<ReferencedObject | undefined> {
+  const { records } = await readLifecycleNow(shards, shard);
+  return referencedObjects(records).find(({ object }) => object.name === name);
 }
 
 async function rewriteChunk(context: ChunkContext, shard: ShardId, chunk: ChunkRecord): Promise<RepairOutcome> {

@@ -11,7 +11,7 @@ import { readLifecycleNow } from '../base/read-lifecycle-now.ts';
 import { ObjectMissingError, objectSource } from '../object-store/object-source.ts';
 import { verifyObject } from '../object-store/verify-object.ts';
 import type { GarbageCollector } from './garbage-collector.ts';
-import { repairObject } from './repair-object.ts';
+import { referenceNow, repairObject } from './repair-object.ts';
 
 export interface ScrubJob {
   readonly collector: GarbageCollector;
@@ -33,10 +33,12 @@ export async function scrubShard(context: ChunkContext, job: ScrubJob): Promise<
   for (const referenced of objects) {
     const flaw = await flawOf(context, referenced);
     onBytes({ done: referenced.object.sizeBytes });
-    if (flaw === undefined || !(await isStillReferenced(context, shard, referenced))) continue;
+    if (flaw === undefined) continue;
+    const current = await stillReferenced(context, shard, referenced);
+    if (current === undefined) continue;
     context.observer.count('corrupt', referenced.object.sizeBytes);
     const repair =
-      job.repair && flaw.problem !== 'unreadable' ? await repairObject(context, shard, referenced) : undefined;
+      job.repair && flaw.problem !== 'unreadable' ? await repairObject(context, shard, current) : undefined;
     findings.push({ name: referenced.object.name, ...flaw, repair });
   }
   const extra = orphans.due.map(({ name, size }): ScrubFinding => {
@@ -66,17 +68,16 @@ async function flawOf(context: ChunkContext, { object }: ReferencedObject): Prom
   }
 }
 
-/** The object may have been replaced and deleted during the scrub. */
-async function isStillReferenced(
+/** During the scrub the object may have become a chunk, got other holders, or been replaced and deleted. */
+async function stillReferenced(
   context: ChunkContext,
   shard: ShardId,
-  { object }: ReferencedObject,
-): Promise<boolean> {
+  listed: ReferencedObject,
+): Promise<ReferencedObject | undefined> {
   try {
-    const { records } = await readLifecycleNow(context.shards, shard);
-    return referencedObjects(records).some((one) => one.object.name === object.name);
+    return await referenceNow(context, shard, listed.object.name);
   } catch (error) {
-    if (error instanceof ServiceError) return true;
+    if (error instanceof ServiceError) return listed;
     throw error;
   }
 }

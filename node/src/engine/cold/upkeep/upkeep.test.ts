@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { chunkName } from '../../../core/lifecycle/chunk-names.ts';
 import type { LifecycleRecords } from '../../../core/lifecycle/view.ts';
 import type { ScrubFinding, UpkeepReport, UpkeepRequest } from '../../../ports/chunk-upkeep.ts';
 import { create, engineAt, read, write } from '../../testing/engine-client.ts';
+import { retire } from '../backup/testing/checkpoints.ts';
 import { ChunkCluster } from '../testing/chunk-cluster.ts';
 import type { ChunkClusterOptions, ChunkNode } from '../testing/chunk-cluster.ts';
 
@@ -128,6 +129,40 @@ describe('a scrub', () => {
       for (const node of chunks.nodes) for (const file of node.files.files.keys()) await node.files.remove(file);
       await readAll(chunks);
     }
+  });
+
+  it.each(['retire', 'replace'] as const)('repairs an object that %s makes a chunk meanwhile', async (step) => {
+    const merges = { maxCandidates: 2, targetBytes: 1e6 };
+    const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: step === 'retire' ? 1 : 1e9, merges });
+    let isReady = false;
+    chunks.isHeld = ({ type }) => {
+      isReady ||= type === step;
+      return type === step;
+    };
+    for (const code of step === 'retire' ? ['a'] : ['a', 'b']) {
+      await write(chunks.cluster, engineAt(chunks.cluster, 0), create(code, 'https://example.com/'));
+      if (step === 'replace') await retire(chunks);
+    }
+    await chunks.until('the last step', () => isReady);
+    const { generations, merge } = recordsOf(chunks);
+    const { name } = merge?.result?.outputs[0]?.object ?? generations[0]?.object ?? expect.fail('no object');
+    const { objects } = nodeOf(chunks).context;
+    const getRange = objects.getRange.bind(objects);
+    const isChunk = Promise.withResolvers<void>();
+    vi.spyOn(objects, 'getRange').mockImplementation(async (read, ...rest) => {
+      if (read === name) {
+        chunks.isHeld = () => false;
+        await isChunk.promise;
+      }
+      return getRange(read, ...rest);
+    });
+    await nodeOf(chunks).upkeep.start({ kind: 'scrub', repair: true });
+    await chunks.until('a chunk', () => recordsOf(chunks).chunks.some(({ object }) => object.name === name));
+    flip(chunks, name);
+    isChunk.resolve();
+    await chunks.until('its repair', () => recordsOf(chunks).garbage.some((one) => one.name === name));
+    for (let round = 0; round < 20; round++) await chunks.round();
+    expect(await scrub(chunks, false)).toEqual([]);
   });
 
   it('says so when there is no right copy left', async () => {
