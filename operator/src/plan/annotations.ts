@@ -8,13 +8,13 @@ import type { Part, Step } from './step.ts';
 
 /**
  * Records on each claim which node's data its volume holds. It has to be done while the node is seen: later the volume alone does
- * not tell, and only volumes with this record are ever deleted.
+ * not tell, and only volumes with this record are ever deleted. An emptied volume holds a new node, and gets a new record.
  */
 export function planNodeRecords(observed: Observed, { name }: Intent): Part {
   const steps = observed.claims.flatMap((claim): Step[] => {
-    const node = claim.nodeId === undefined ? nodeOf(observed, name, claim.ordinal) : undefined;
+    const node = nodeOf(observed, name, claim.ordinal);
     const isPodReady = podOf(observed, claim.ordinal)?.isReady === true;
-    if (node === undefined || !isPodReady || node.liveness !== 'alive') return [];
+    if (node === undefined || node.id === claim.nodeId || !isPodReady || node.liveness !== 'alive') return [];
     const reason = `it holds the data of node ${node.id}`;
     return [{ action: { kind: 'recordNode', claim: claim.name, nodeId: node.id }, reason }];
   });

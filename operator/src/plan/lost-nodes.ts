@@ -3,7 +3,7 @@
 import { podName } from '../desired/names.ts';
 import { disruptionProblem, isDispensable } from './disruption-check.ts';
 import type { Intent } from './intent.ts';
-import { claimOf, isForgotten, ordinalOf, podOf } from './nodes-of-pods.ts';
+import { claimOf, isForgotten, isSuperseded, ordinalOf, podOf } from './nodes-of-pods.ts';
 import type { ClaimState, ClusterNode, Observed } from './observed.ts';
 import type { Part, Step } from './step.ts';
 
@@ -77,7 +77,8 @@ function lossOf(observed: Observed, { name, isSuspended }: Intent, node: Cluster
   if (observed.claims.some(({ nodeId }) => nodeId === node.id)) return undefined;
   const claim = claimOf(observed, ordinal);
   if (claim === undefined) return `the volume of node ${node.name} (${node.id}) does not exist any more`;
-  if (claim.nodeId === undefined) return undefined;
+  // Without a successor, the record may be that of an earlier node on the same, emptied volume.
+  if (claim.nodeId === undefined || !isSuperseded(observed, node)) return undefined;
   return `the volume of node ${node.name} (${node.id}) was replaced by one of node ${claim.nodeId}`;
 }
 

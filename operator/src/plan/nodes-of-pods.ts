@@ -27,16 +27,14 @@ export function nodesNamed({ clusterState }: Observed, name: string): readonly C
 }
 
 /**
- * The node whose data the pod's volume holds: the one recorded on the claim or, without a record, the only node of that
- * name that is not being drained.
+ * The node whose data the pod's volume holds: the only node of that name that is not being drained, or else the one
+ * recorded on the claim. The record comes second, since a volume may be emptied while its claim stays.
  */
 export function nodeOf(observed: Observed, cluster: string, ordinal: number): ClusterNode | undefined {
   const named = nodesNamed(observed, podName(cluster, ordinal));
-  const recorded = claimOf(observed, ordinal)?.nodeId;
-  const node = named.find(({ id }) => id === recorded);
-  if (node !== undefined) return node;
   const staying = named.filter((one) => !one.isDraining);
-  return staying.length === 1 ? staying[0] : undefined;
+  const recorded = claimOf(observed, ordinal)?.nodeId;
+  return staying.length === 1 ? staying[0] : named.find(({ id }) => id === recorded);
 }
 
 /** Returns whether a new node has taken the name of this one. */
@@ -44,10 +42,13 @@ export function isSuperseded(observed: Observed, node: ClusterNode): boolean {
   return nodesNamed(observed, node.name).some((other) => other.id !== node.id && !other.isDraining);
 }
 
-/** Returns whether the cluster has forgotten the node whose data the pod's volume holds. */
+/**
+ * Returns whether the cluster has forgotten the node whose data the pod's volume holds. While it knows any node of that
+ * name, the record on the claim may be outdated.
+ */
 export function isForgotten(observed: Observed, name: string, ordinal: number): boolean {
   const nodeId = claimOf(observed, ordinal)?.nodeId;
-  const isKnown = nodesNamed(observed, podName(name, ordinal)).some(({ isDraining }) => !isDraining);
+  const isKnown = nodesNamed(observed, podName(name, ordinal)).length > 0;
   return nodeId !== undefined && !isKnown && observed.clusterState?.nodes.every(({ id }) => id !== nodeId) === true;
 }
 
