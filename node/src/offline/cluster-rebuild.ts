@@ -33,9 +33,11 @@ export async function rebuildClusterAt(request: RebuildRequest): Promise<Rebuild
   const volumes: RocksKvEngine[] = [];
   try {
     const codec = zlibChunkCodec;
+    const url = nodes[0]?.config.objectStore.url;
     const context: RebuildContext = {
       from: { objects: from, codec },
       to: { objects: to, codec },
+      toUrl: url === request.from.url ? undefined : url,
       clock: systemClock,
       random: new SystemRandom(),
       yieldThread: async () => nextTurn(),

@@ -95,6 +95,8 @@ export interface SupersededMark extends DocumentHead {
   readonly kind: 'superseded';
   readonly by: ClusterId;
   readonly atMs: number;
+  /** URL of the object store of the other cluster; empty when it is this one. Release 0.1 does not write it. */
+  readonly target?: string | undefined;
 }
 
 export type BackupDocument = ClusterManifest | ShardManifest | CheckpointManifest | SupersededMark;

@@ -71,24 +71,30 @@ async function whatIsThere(objects: ObjectStore): Promise<string> {
 /**
  * Marks the old cluster as replaced and returns the id of the new one. From then on the old cluster uploads and deletes
  * nothing. An unfinished rebuild continues under the id that it had.
- * @throws RebuildError when an earlier rebuild has finished.
+ * @throws RebuildError when an earlier rebuild has finished, or may have in another object store.
  */
 export async function takePlace(
   context: RebuildContext,
   clusterId: ClusterId,
   options: { readonly again: boolean; readonly resumes: boolean; readonly nodes: readonly NewNode[] },
 ): Promise<ClusterId> {
-  const { from, to, random, clock } = context;
+  const { from, to, toUrl: target = '', random, clock } = context;
   const by = mintClusterId(random);
   const mark = { kind: 'superseded', version: documentVersion, clusterId, by, atMs: clock.nowMs() } as const;
-  const outcome = await putDocument(from, supersededName(clusterId), mark);
+  const outcome = await putDocument(from, supersededName(clusterId), { ...mark, target });
   if (outcome === 'created') return by;
   const earlier = await supersededBy(from.objects, clusterId, (bytes) => from.codec.sha256Of(bytes));
   if (earlier === undefined)
     throw new RebuildError(`${supersededName(clusterId)} was deleted in the meantime; try again`);
   const isDone = earlier === 'unknown' || (await hasManifest(to.objects, earlier));
-  if (!isDone) return earlier;
+  const elsewhere = isDone ? undefined : await otherTarget(context, clusterId, earlier);
+  if (!isDone && elsewhere === undefined) return earlier;
   if (options.again) return by;
+  if (elsewhere !== undefined) {
+    throw new RebuildError(
+      `cluster ${clusterId} was rebuilt as cluster ${earlier} in ${elsewhere} already, or that was begun: go on there, or rebuild ${clusterId} once more with --cluster ${clusterId} --again`,
+    );
+  }
   if (earlier !== 'unknown' && !(await hasUploads(to.objects, earlier))) {
     if (options.resumes && (await wasFoundedFor(options.nodes, to, earlier))) return by;
     throw new RebuildError(
@@ -98,6 +104,18 @@ export async function takePlace(
   throw new RebuildError(
     `cluster ${clusterId} was rebuilt as cluster ${earlier} already; rebuild that one with --cluster ${earlier}, or rebuild ${clusterId} once more with --again`,
   );
+}
+
+/** Describes the object store of an earlier rebuild. Undefined when it is that of this rebuild, or is not known. */
+async function otherTarget(
+  { from, toUrl = '' }: RebuildContext,
+  clusterId: ClusterId,
+  earlier: ClusterId,
+): Promise<string | undefined> {
+  const mark = await getDocument(from, { kind: 'superseded', clusterId, name: supersededName(clusterId) });
+  const target = mark?.target ?? ((await hasManifest(from.objects, earlier)) ? '' : toUrl);
+  if (target === toUrl) return undefined;
+  return target === '' ? 'the object store of --from' : target;
 }
 
 /** Returns whether the cluster has had no other nodes than these. */

@@ -2,6 +2,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { newestLevel } from '@shortlink/common/levels.ts';
 import { describe, expect, it } from 'vitest';
+import { MemoryBucket } from '../../../../sim/object-store/memory-bucket.ts';
 import { supersededName } from '../../../core/backup/backup-names.ts';
 import { chunkPrefix } from '../../../core/lifecycle/chunk-names.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
@@ -175,6 +176,30 @@ describe('a rebuild', () => {
     const again = await rebuild(old, { cluster, again: true });
     expect([report.clusterId, report.from]).not.toContain(again.report.clusterId);
     await expectAll(await started(old, again));
+  });
+
+  it('goes on only in the object store in which it began', async () => {
+    const old = await oldCluster();
+    const [first, second] = [new MemoryBucket(), new MemoryBucket()];
+    const into = async (bucket: MemoryBucket, options: Parameters<typeof rebuild>[1] = {}) => {
+      const context = rebuildContext(old.bucket, old.cluster.nowMs, dedup++);
+      const toUrl = bucket === first ? 's3://first' : 's3://second';
+      return rebuildInMemory({ ...context, to: rebuildContext(bucket, 0).to, toUrl }, 1, options);
+    };
+    const broken = into(first, { openVolumes: async () => Promise.reject(new Error('the disk is full')) });
+    await expect(broken).rejects.toThrow('the disk is full');
+    const { clusterId } = (await into(first)).report;
+    await expect(rebuild(old)).rejects.toThrow(`as cluster ${clusterId} in s3://first`);
+    await expect(into(second)).rejects.toThrow(`as cluster ${clusterId} in s3://first`);
+    expect((await into(second, { again: true })).report.clusterId).not.toBe(clusterId);
+  });
+
+  it('into another object store refuses what was rebuilt in the old one', async () => {
+    const old = await oldCluster();
+    const { clusterId } = (await rebuild(old)).report;
+    const other = { to: rebuildContext(new MemoryBucket(), 0).to, toUrl: 's3://other' };
+    const context = { ...rebuildContext(old.bucket, old.cluster.nowMs, dedup++), ...other };
+    await expect(rebuildInMemory(context, 1)).rejects.toThrow(`as cluster ${clusterId} in the object store of --from`);
   });
 
   it('does not take a cluster that was rebuilt and never ran for the lost one', async () => {

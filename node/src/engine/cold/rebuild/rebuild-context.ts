@@ -12,6 +12,8 @@ export interface RebuildContext {
   readonly from: BackupStore;
   /** Object store of the new cluster, which may be the same. */
   readonly to: BackupStore;
+  /** `objectStore.url` of the new cluster. Undefined when it is that of the old one. */
+  readonly toUrl?: string | undefined;
   readonly clock: Clock;
   readonly random: Random;
   /** Yields to other work on the same thread. */
