@@ -81,3 +81,40 @@ describe('replicas that share a zone (P-I16)', () => {
     );
   });
 });
+
+describe('a shard with a learner', () => {
+  /** Returns a cluster in which a learner on n3 is to replace the replica of shard 1 on n0, in the same zone. */
+  function moving(): FakeGroups {
+    const cluster = new FakeGroups(formed({ nodes: 3, shards: 3, zones: ['a', 'b', 'c'] }));
+    cluster.settle();
+    cluster.state = run(
+      cluster.state,
+      { type: 'putNode', node: nodeInfo('n3', 'a') },
+      { type: 'addReplica', shard: 1, nodeId: 'n3' },
+    );
+    for (const { action } of cluster.plan()) cluster.act(action);
+    return cluster;
+  }
+
+  function lead(cluster: FakeGroups, shard: number, node: string): void {
+    cluster.leaders.set(shard, replicasOf(cluster.map, shard)?.find(({ nodeId }) => nodeId === node)?.id ?? 0);
+  }
+
+  it('keeps all its zones when the replica that is to be replaced has become its leader', () => {
+    const cluster = moving();
+    lead(cluster, 1, 'n0');
+    for (let round = 0; round < 4; round++) {
+      for (const { action } of cluster.plan()) cluster.act(action);
+      expect(zoneCounts(cluster)).toEqual([3, 3, 3, 3]);
+    }
+    expect(nodesOf(cluster, 1).toSorted()).toEqual(['n1', 'n2', 'n3']);
+  });
+
+  it('keeps its leader while others move to balance the load', () => {
+    const cluster = moving();
+    cluster.stalled.add('n3');
+    for (const shard of [1, 2, 3]) lead(cluster, shard, 'n1');
+    cluster.settle();
+    expect([1, 2, 3].map((shard) => cluster.leaderNode(shard))).toEqual(['n1', 'n0', 'n2']);
+  });
+});

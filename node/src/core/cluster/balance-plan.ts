@@ -30,7 +30,8 @@ export function balanceLeaders(fleet: Fleet, shards: readonly GroupView[]): Lead
   }
   for (const group of shards) {
     const from = leaderNode(group);
-    if (from === undefined) continue;
+    // The new leader might be the replica that the learner is to replace.
+    if (from === undefined || group.planned.some(({ role }) => role === 'learner')) continue;
     const led = ledByNode.get(from) ?? 0;
     const to = group.planned.find(
       ({ id, nodeId }) => fleet.canTake(nodeId) && isReadyVoter(group, id) && (ledByNode.get(nodeId) ?? 0) <= led - 2,

@@ -11,7 +11,7 @@ import type { GroupObservation, GroupView } from './group-view.ts';
 import type { ClusterLiveness } from './liveness.ts';
 import type { MetaCommand } from './meta-commands.ts';
 import { replicasOf } from './meta-state.ts';
-import { bestNode, surplusReplica } from './replica-choice.ts';
+import { bestNode, surplusReplica, zoneCrowd } from './replica-choice.ts';
 
 export type MembershipAction =
   | { readonly type: 'meta'; readonly command: MetaCommand }
@@ -83,12 +83,14 @@ function followRaft(group: GroupView): PlannedAction | undefined {
 function leaveUnfit(fleet: Fleet, group: GroupView): PlannedAction | undefined {
   const leader = group.planned.find((replica) => replica.id === group.observed.leader);
   if (leader === undefined || (fleet.keeps(leader.nodeId) && !fleet.isSilent(leader.nodeId))) return undefined;
+  return handOver(fleet, group, `the leader's node ${leader.nodeId} ${absenceOf(fleet, leader)}`);
+}
+
+/** Returns undefined if no other replica can take over the leadership. */
+function handOver(fleet: Fleet, group: GroupView, reason: string): PlannedAction | undefined {
   const successor = group.planned.find((replica) => fleet.canTake(replica.nodeId) && isReadyVoter(group, replica.id));
   if (successor === undefined) return undefined;
-  return {
-    action: { type: 'transfer', shard: group.shard, to: successor.id },
-    reason: `the leader's node ${leader.nodeId} ${absenceOf(fleet, leader)}`,
-  };
+  return { action: { type: 'transfer', shard: group.shard, to: successor.id }, reason };
 }
 
 function growLearner(fleet: Fleet, group: GroupView): PlannedAction | undefined {
@@ -123,7 +125,15 @@ function promote(fleet: Fleet, group: GroupView, replica: ReplicaInfo): PlannedA
   const { leader } = group.observed;
   const isSurplus =
     staying.length >= fleet.wantedReplicas || voters.some(({ id, nodeId }) => id !== leader && !fleet.keeps(nodeId));
-  const leaving = isSurplus ? surplusReplica(fleet, [...voters, replica], [leader, replica.id]) : undefined;
+  const grown = [...voters, replica];
+  const leaving = isSurplus ? surplusReplica(fleet, grown, [leader, replica.id]) : undefined;
+  // The leader is never removed. If it is the one in the learner's zone, another zone would lose its replica.
+  const costsZone =
+    leaving !== undefined &&
+    fleet.keeps(leaving.nodeId) &&
+    zoneCrowd(fleet, grown, leaving.nodeId) < zoneCrowd(fleet, grown, replica.nodeId);
+  const transfer = costsZone ? handOver(fleet, group, `replica ${replica.id} is to replace the leader`) : undefined;
+  if (transfer !== undefined) return transfer;
   const changes: ConfChangeSingle[] = [{ type: 'addNode', nodeId: replica.id }];
   if (leaving !== undefined) changes.push({ type: 'removeNode', nodeId: leaving.id });
   return change(
