@@ -111,8 +111,7 @@ export class BackupSchedule {
   async #checkpoint(shard: ShardId, backup: ShardBackup): Promise<void> {
     const startMs = this.#context.clock.monotonicMs();
     this.#dueAtMs.set(shard, startMs + Math.min(retryMs, this.#checkpointEveryMs));
-    await backup.takeCheckpoint();
-    this.#dueAtMs.set(shard, startMs + this.#checkpointEveryMs);
+    if (await backup.takeCheckpoint()) this.#dueAtMs.set(shard, startMs + this.#checkpointEveryMs);
   }
 
   /** Keeps one backup for each shard that this node leads, and begins anew with each term. */

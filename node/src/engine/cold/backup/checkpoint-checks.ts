@@ -48,16 +48,23 @@ export class CheckpointChecks {
     const { newest } = this.#checkpoints;
     if (newest === undefined) return;
     if (this.#waiting.length === 0) this.#waiting = this.#checksOf(newest);
-    const check = this.#waiting.shift();
-    if (check !== undefined && this.#checkpoints.needs(check.name)) await this.#run(check);
-    if (this.#waiting.length === 0) this.#recurrence.done();
+    const waiting = this.#waiting;
+    const check = waiting.shift();
+    if (check !== undefined && this.#checkpoints.needs(check.name)) await this.#run(check, waiting);
+    if (waiting === this.#waiting && waiting.length === 0) this.#recurrence.done();
   }
 
-  async #run(check: Check): Promise<void> {
+  /** Checks all objects soon, as in a new term. */
+  beginAnew(): void {
+    this.#waiting = [];
+    this.#recurrence.pause();
+  }
+
+  async #run(check: Check, waiting: Check[]): Promise<void> {
     const damage = await check.damage().catch((error: unknown) => {
       const failures = (check.failures ?? 0) + 1;
       // At the end, so that an object that cannot be read does not hide the others.
-      if (failures < failuresMax) this.#waiting.push({ ...check, failures });
+      if (failures < failuresMax) waiting.push({ ...check, failures });
       else if (this.#checkpoints.needs(check.name)) this.#checkpoints.replace(check.name);
       this.#recurrence.pause();
       throw error;

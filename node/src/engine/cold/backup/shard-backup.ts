@@ -74,17 +74,28 @@ export class ShardBackup {
 
   /**
    * Takes a checkpoint if something has changed.
+   * @returns false when the replica is not in the term of this backup.
    * @throws SupersededError, ObjectStoreError
    */
-  async takeCheckpoint(): Promise<void> {
+  async takeCheckpoint(): Promise<boolean> {
     await this.#load();
     const nowMs = this.#context.clock.nowMs();
-    await this.#withSnapshot(async (snapshot) => {
-      await this.#manifests.publish(this.#led, snapshot);
-      await this.#checkpoints.take(snapshot);
+    const isTaken = await this.#withSnapshot(async (snapshot) => {
+      // So the checkpoints of a later leader have higher indexes, and none of this one can follow them.
+      if (snapshot.state.appliedTerm !== this.#led.term) return false;
+      await this.#take(snapshot);
       this.#freshAsOfMs = nowMs;
       await this.#deleteGarbage(snapshot);
+      return true;
     });
+    return isTaken === true;
+  }
+
+  async #take(snapshot: ShardSnapshot): Promise<void> {
+    await this.#manifests.publish(this.#led, snapshot);
+    await this.#checkpoints.take(snapshot);
+    // Another node has taken the checkpoint of this index, and may have named parts that are gone.
+    if (this.#checkpoints.newest === undefined) this.checks.beginAnew();
   }
 
   async #load(): Promise<void> {
@@ -94,11 +105,11 @@ export class ShardBackup {
     this.#isLoaded = true;
   }
 
-  async #withSnapshot(use: (snapshot: ShardSnapshot) => Promise<void>): Promise<void> {
+  async #withSnapshot<T>(use: (snapshot: ShardSnapshot) => Promise<T>): Promise<T | undefined> {
     const snapshot = ShardSnapshot.open(this.#context.reader, this.#led.scope);
-    if (snapshot === undefined) return;
+    if (snapshot === undefined) return undefined;
     try {
-      await use(snapshot);
+      return await use(snapshot);
     } finally {
       snapshot.close();
     }
