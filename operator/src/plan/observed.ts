@@ -131,6 +131,8 @@ export interface ClusterState {
   readonly chunks: { readonly total: number; readonly underReplicated: number; readonly moving: number };
   /** Undefined when the leader of the meta group runs release 0.1. */
   readonly level: LevelReport | undefined;
+  /** Pods that answer as members of another cluster, as on a volume that was left over before a rebuild. */
+  readonly strangers?: readonly { readonly name: string; readonly clusterId: string }[] | undefined;
 }
 
 /**

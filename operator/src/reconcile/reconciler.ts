@@ -117,7 +117,7 @@ export class Reconciler {
     forgetUnusable(cluster, secrets, certificates, cachedReads);
     const clusterApi = clusterApiOf(cluster);
     const view = await this.#orReport(cluster, 'asking the nodes', signal, async () =>
-      this.#view(cluster, clusterApi, cached.pods, signal),
+      this.#view(clusterApi, cached.pods, signal),
     );
     const nowMs = clock.nowMs();
     const { state: clusterState, waits } = view;
@@ -158,13 +158,8 @@ export class Reconciler {
     return { requeueAfterMs: plan.waitingFor === undefined ? steadyMs : whileWaitingMs };
   }
 
-  async #view(
-    { status }: ShortLinkCluster,
-    clusterApi: ClusterApi,
-    pods: readonly PodObject[],
-    signal: AbortSignal,
-  ): Promise<ClusterView> {
-    const view = await viewCluster(clusterApi, pods, this.#mapEpochs.get(status?.clusterID ?? '') ?? 0, signal);
+  async #view(clusterApi: ClusterApi, pods: readonly PodObject[], signal: AbortSignal): Promise<ClusterView> {
+    const view = await viewCluster(clusterApi, pods, this.#mapEpochs, signal);
     if (view.state !== undefined) this.#mapEpochs.set(view.state.clusterId, view.state.mapEpoch);
     return view;
   }

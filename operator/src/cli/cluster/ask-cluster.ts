@@ -25,7 +25,7 @@ export async function askCluster(session: Session, cluster: ShortLinkCluster, si
   if (pods === undefined)
     throw new CliError('failed', `you have no permission to list the pods of ${namespace ?? ''}/${name}`);
   const clusterApi = session.clusterApiOf(cluster, pods, signal);
-  const { answers, state, address } = await viewCluster(clusterApi, pods, 0, signal);
+  const { answers, state, address } = await viewCluster(clusterApi, pods, new Map(), signal);
   if (state !== undefined && address !== undefined) return { clusterApi, address, state };
   const why = answers.map(({ report }) => report.waitingFor).find((text) => text !== '');
   const what = `${answers.length} of ${pods.length} pods answer, and none of them reaches the leader of the meta group`;

@@ -112,7 +112,7 @@ async function viewOrWarn(
 ): Promise<Pick<ClusterView, 'state' | 'waits'> & { readonly warnings: readonly string[] }> {
   if (pods.length === 0) return { state: undefined, waits: new Map(), warnings: [] };
   try {
-    const view = await viewCluster(session.clusterApiOf(cluster, pods, signal), pods, 0, signal);
+    const view = await viewCluster(session.clusterApiOf(cluster, pods, signal), pods, new Map(), signal);
     const warning = `${view.answers.length} of ${pods.length} nodes answer, and none of them reaches the leader of the meta group`;
     return { ...view, warnings: view.state === undefined ? [warning] : [] };
   } catch (error) {

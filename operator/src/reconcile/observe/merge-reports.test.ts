@@ -43,9 +43,11 @@ const report = (nodeId: string, change: Partial<NodeReport> = {}): NodeReport =>
   ...change,
 });
 
+const seen = (epoch: number) => new Map([['cluster', epoch]]);
+
 describe('what the nodes say, together', () => {
   it('is the newest map, with the liveness of the ring', () => {
-    const state = mergeReports([report('a', { map: map(6, ['a', 'b']) }), report('b'), report('c')], 7);
+    const state = mergeReports([report('a', { map: map(6, ['a', 'b']) }), report('b'), report('c')], seen(7));
     expect(state).toMatchObject({ mapEpoch: 7, ringEpoch: 4, operatorEpoch: 2, clusterId: 'cluster' });
     expect(
       state?.nodes.map(({ id, liveness, isHeld, objectStoreProblem }) => [id, liveness, isHeld, objectStoreProblem]),
@@ -57,34 +59,36 @@ describe('what the nodes say, together', () => {
   });
 
   it('names the versions of those that say one', () => {
-    const versions = mergeReports([report('a', { version: '' }), report('b')], 7)?.nodes.map(({ version }) => version);
+    const versions = mergeReports([report('a', { version: '' }), report('b')], seen(7))?.nodes.map(
+      ({ version }) => version,
+    );
     expect(versions).toEqual([undefined, '0.1.0', undefined]);
   });
 
   it('is nothing without a leader of the meta group, or with less than was known before', () => {
-    expect(mergeReports([], 0)).toBeUndefined();
-    expect(mergeReports([report('a', { ring: undefined })], 0)).toBeUndefined();
-    expect(mergeReports([report('a')], 8)).toBeUndefined();
-    expect(mergeReports([report('a', { map: undefined })], 0)).toBeUndefined();
+    expect(mergeReports([])).toBeUndefined();
+    expect(mergeReports([report('a', { ring: undefined })])).toBeUndefined();
+    expect(mergeReports([report('a')], seen(8))).toBeUndefined();
+    expect(mergeReports([report('a', { map: undefined })])).toBeUndefined();
   });
 
   it('tells how far replicas are behind, and nothing of those that did not say or are sick', () => {
     const replica = { shard: 1, commitIndex: 90, appliedIndex: 80, isHealthy: true };
     const slow = report('b', { replicas: [replica] });
-    expect(mergeReports([report('a'), slow], 0)?.shards[0]?.replicas.map(({ lagEntries }) => lagEntries)).toEqual([
+    expect(mergeReports([report('a'), slow])?.shards[0]?.replicas.map(({ lagEntries }) => lagEntries)).toEqual([
       0,
       20,
       undefined,
     ]);
     const sick = report('b', { replicas: [{ ...replica, isHealthy: false }] });
-    expect(mergeReports([report('a'), sick], 0)?.shards[0]?.replicas[1]?.lagEntries).toBeUndefined();
+    expect(mergeReports([report('a'), sick])?.shards[0]?.replicas[1]?.lagEntries).toBeUndefined();
   });
 
   it('believes the leader that most follow', () => {
     const lost = report('c', { leaders: [{ shard: 1, nodeId: 'c' }] });
-    expect(mergeReports([lost, report('a'), report('b')], 0)?.shards[0]?.leaderNodeId).toBe('a');
+    expect(mergeReports([lost, report('a'), report('b')])?.shards[0]?.leaderNodeId).toBe('a');
     const none = ['a', 'b'].map((id) => report(id, { leaders: [] }));
-    expect(mergeReports(none, 0)?.shards[0]?.leaderNodeId).toBeUndefined();
+    expect(mergeReports(none)?.shards[0]?.leaderNodeId).toBeUndefined();
   });
 
   it('believes no node about shards of which it has no replica: it remembers who answered once', () => {
@@ -101,9 +105,9 @@ describe('what the nodes say, together', () => {
     const ofMeta = { shard: 0, nodeId: 'd' };
     const remembered = [ofMeta, { shard: 1, nodeId: 'a' }];
     const reports = [alive('c', [0, 1], [ofMeta]), alive('d', [0], remembered), alive('e', [0], remembered)];
-    const leaders = mergeReports(reports, 0)?.shards.map(({ leaderNodeId }) => leaderNodeId);
+    const leaders = mergeReports(reports)?.shards.map(({ leaderNodeId }) => leaderNodeId);
     expect(leaders).toEqual(['d', undefined]);
-    const onlyOthers = mergeReports([alive('a', [1], [{ shard: 0, nodeId: 'd' }])], 0);
+    const onlyOthers = mergeReports([alive('a', [1], [{ shard: 0, nodeId: 'd' }])]);
     expect(onlyOthers?.shards[0]?.leaderNodeId).toBeUndefined();
   });
 });

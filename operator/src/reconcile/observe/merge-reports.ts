@@ -5,12 +5,21 @@ import type { ClusterMapReport, MapNode, MapShard, NodeReport, RingReport } from
 /**
  * Merges the reports of the nodes into one view of the cluster. Returns undefined when no node reaches the leader of
  * the meta group, since a node that is cut off only remembers an old state. The newest reported map counts, unless it
- * is older than one that was seen before.
+ * is older than one that was seen before: `mapEpochs` has their epochs by cluster id. Members of other clusters are only
+ * named.
  */
-export function mergeReports(reports: readonly NodeReport[], minMapEpoch: number): ClusterState | undefined {
+export function mergeReports(
+  all: readonly NodeReport[],
+  mapEpochs: ReadonlyMap<string, number> = new Map(),
+): ClusterState | undefined {
+  const clusterId = mostFrequent(all.flatMap(({ map, ring }) => (ring === undefined ? [] : (map?.clusterId ?? []))));
+  const reports = all.filter(({ map }) => map === undefined || map.clusterId === clusterId);
+  const strangers = all.flatMap(({ name, map }) =>
+    map === undefined || map.clusterId === clusterId ? [] : [{ name, clusterId: map.clusterId }],
+  );
   const ring = newest(reports.flatMap((report) => report.ring ?? []));
   const map = newest(reports.flatMap((report) => report.map ?? []));
-  if (ring === undefined || map === undefined || map.epoch < minMapEpoch) return undefined;
+  if (ring === undefined || map === undefined || map.epoch < (mapEpochs.get(map.clusterId) ?? 0)) return undefined;
   return {
     mapEpoch: map.epoch,
     clusterId: map.clusterId,
@@ -25,6 +34,7 @@ export function mergeReports(reports: readonly NodeReport[], minMapEpoch: number
     operatorEpoch: ring.operatorEpoch,
     chunks: ring.chunks,
     level: ring.level,
+    strangers,
   };
 }
 
@@ -76,10 +86,15 @@ function clusterShard({ id, replicas }: MapShard, map: ClusterMapReport, reports
  * are not asked, since they hear of no election and may remember a dead leader.
  */
 function leaderOf(shard: number, reports: readonly NodeReport[]): string | undefined {
-  const votes = new Map<string, number>();
   const followers = reports.filter(({ replicas }) => replicas.some((own) => own.shard === shard));
-  for (const { leaders } of followers)
-    for (const { shard: led, nodeId } of leaders) if (led === shard) votes.set(nodeId, (votes.get(nodeId) ?? 0) + 1);
+  const followed = followers.flatMap(({ leaders }) => leaders.filter((leader) => leader.shard === shard));
+  return mostFrequent(followed.map(({ nodeId }) => nodeId));
+}
+
+/** Of several that are equally frequent, the lowest. */
+function mostFrequent(ids: readonly string[]): string | undefined {
+  const votes = new Map<string, number>();
+  for (const id of ids) votes.set(id, (votes.get(id) ?? 0) + 1);
   const [first] = [...votes].toSorted(([a, m], [b, n]) => n - m || (a < b ? -1 : 1));
   return first?.[0];
 }

@@ -18,22 +18,24 @@ export interface ClusterView {
 }
 
 /**
- * Asks the nodes of all running pods for the state of their cluster. An older cluster map than that of `minMapEpoch`,
- * the newest one seen before, is not believed.
+ * Asks the nodes of all running pods for the state of their cluster. An older cluster map than the newest one seen
+ * before is not believed: `mapEpochs` has their epochs by cluster id.
  */
 export async function viewCluster(
   clusterApi: ClusterApi,
   pods: readonly PodObject[],
-  minMapEpoch: number,
+  mapEpochs: ReadonlyMap<string, number>,
   signal: AbortSignal,
 ): Promise<ClusterView> {
   const answers = await askNodes(clusterApi, pods, signal);
   const reports = answers.map(({ report }) => report);
   const waiting = answers.filter(({ report }) => report.waitingFor !== '');
+  const state = mergeReports(reports, mapEpochs);
+  const own = answers.filter(({ report }) => state === undefined || report.map?.clusterId === state.clusterId);
   return {
     answers,
-    state: mergeReports(reports, minMapEpoch),
-    address: answers.find(({ report }) => report.ring !== undefined)?.address,
+    state,
+    address: own.find(({ report }) => report.ring !== undefined)?.address,
     waits: new Map(waiting.map(({ pod, report }) => [pod, report.waitingFor])),
   };
 }

@@ -91,6 +91,10 @@ export const conditionTable = {
         'The operator refuses a change of the spec that would cost redundancy or cannot succeed. Everything else goes on.',
         'The message says what makes it possible: see [scaling](../operations/scaling.md#what-refuses-and-why) and [growth](../operations/volumes.md#growth). Or set the old value again.',
       ),
+      OtherCluster: on(
+        'The pods are members of different clusters, as after a rebuild beside volumes of the old cluster. The status describes the one in which most pods reach a leader.',
+        'Decide which cluster is to go on: [volumes of another cluster](../operations/replacing.md#volumes-of-another-cluster).',
+      ),
       NodesFenced: on(
         'Nodes are stopped because `spec.fencedNodes` names them.',
         'Take them out of the list when you have finished examining them: [fencing](../operations/fencing.md).',

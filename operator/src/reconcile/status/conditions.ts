@@ -155,6 +155,12 @@ function ready({ cluster, observed: { pods, clusterState } }: Situation): Verdic
 
 function degraded({ cluster, observed, plan, failure }: Situation): Verdict {
   if (failure !== undefined) return verdict('Degraded', 'StepFailed', failure);
+  const { clusterId = '', strangers = [] } = observed.clusterState ?? {};
+  if (strangers.length > 0) {
+    const pods = strangers.map((one) => `${one.name} (${one.clusterId})`).toSorted();
+    const message = `Pods that are members of another cluster than ${clusterId}: ${pods.join(', ')}.`;
+    return verdict('Degraded', 'OtherCluster', message);
+  }
   const [refusal] = plan.refusals;
   if (refusal !== undefined) return verdict('Degraded', 'Refused', refusal);
   if (cluster.spec.suspend) return verdict('Degraded', 'Suspended', 'spec.suspend is true.');

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+import { beforeEach, describe, expect, it } from 'vitest';
+import type { NodeReport } from '../ports/cluster-api.ts';
+import { Scene } from './testing/scene.ts';
+
+let scene: Scene;
+/** Names of the pods that answer as members of another cluster, whose map has a higher epoch. */
+let strangers: readonly string[];
+let hasQuorum: boolean;
+
+beforeEach(async () => {
+  scene = new Scene();
+  strangers = [];
+  hasQuorum = false;
+  const ask = scene.nodes.report.bind(scene.nodes);
+  scene.nodes.report = async (address): Promise<NodeReport> => {
+    const report = await ask(address);
+    if (report.map === undefined || !strangers.includes(report.name)) return report;
+    const nodes = report.map.nodes.map((node) => ({ ...node, id: `old-${node.id}` }));
+    const map = { ...report.map, clusterId: 'old', epoch: 40, nodes };
+    return { ...report, nodeId: `old-${report.nodeId ?? ''}`, map, ring: hasQuorum ? report.ring : undefined };
+  };
+  await scene.want({});
+  await scene.settle();
+});
+
+async function statusSoon() {
+  for (let i = 0; i < 5; i++) await scene.round();
+  const { status } = await scene.cluster();
+  return { id: status?.clusterID, degraded: status?.conditions?.find(({ type }) => type === 'Degraded') };
+}
+
+const whole = { id: 'cluster', degraded: { reason: 'Whole' } };
+
+describe('pods that are members of another cluster', () => {
+  it.each([false, true])('are named, and their map does not count; it has a quorum: %s', async (quorum) => {
+    strangers = ['links-2'];
+    hasQuorum = quorum;
+    const message = 'Pods that are members of another cluster than cluster: links-2 (old).';
+    expect(await statusSoon()).toMatchObject({ id: 'cluster', degraded: { reason: 'OtherCluster', message } });
+    strangers = [];
+    expect(await statusSoon()).toMatchObject(whole);
+  });
+
+  it('do not make the map of the cluster that follows them too old', async () => {
+    strangers = ['links-0', 'links-1', 'links-2'];
+    hasQuorum = true;
+    expect(await statusSoon()).toMatchObject({ id: 'old' });
+    strangers = [];
+    expect(await statusSoon()).toMatchObject(whole);
+  });
+});
