@@ -7,16 +7,20 @@ import type { Observed, PodState } from './observed.ts';
 import type { Part, Step } from './step.ts';
 
 /**
- * Records on each claim which node's data its volume holds. It has to be done while the node is seen: later the volume alone does
- * not tell, and only volumes with this record are ever deleted. An emptied volume holds a new node, and gets a new record.
+ * Records on each claim which node's data its volume holds, and of which cluster. It has to be done while the node is
+ * seen: later the volume alone does not tell, and only volumes with this record are ever deleted. An emptied volume holds
+ * a new node, and gets a new record.
  */
 export function planNodeRecords(observed: Observed, { name }: Intent): Part {
+  if (observed.clusterState === undefined) return { steps: [] };
+  const { clusterId } = observed.clusterState;
   const steps = observed.claims.flatMap((claim): Step[] => {
     const node = nodeOf(observed, name, claim.ordinal);
-    const isPodReady = podOf(observed, claim.ordinal)?.isReady === true;
-    if (node === undefined || node.id === claim.nodeId || !isPodReady || node.liveness !== 'alive') return [];
+    if (node === undefined) return [];
+    const isServing = podOf(observed, claim.ordinal)?.isReady === true && node.liveness === 'alive';
+    const isDue = node.id === claim.nodeId ? claim.clusterId !== clusterId : isServing;
     const reason = `it holds the data of node ${node.id}`;
-    return [{ action: { kind: 'recordNode', claim: claim.name, nodeId: node.id }, reason }];
+    return isDue ? [{ action: { kind: 'recordNode', claim: claim.name, nodeId: node.id, clusterId }, reason }] : [];
   });
   return { steps };
 }

@@ -288,7 +288,7 @@ describe('fewer replicas', () => {
     expect(actions(plan(late))).toEqual(['markNodeOut n3', 'removeNode n3']);
     const unseen = { claims: [claim(0), claim(1), claim(2), claim(3, { nodeId: undefined })] };
     const { nodes } = late.clusterState ?? { nodes: [] };
-    expect(actions(plan(observe(3, unseen, { nodes })))).toEqual(['recordNode data-links-3 n3', 'removeNode n3']);
+    expect(actions(plan(observe(3, unseen, { nodes })))).toEqual(['recordNode data-links-3 n3 c', 'removeNode n3']);
     expect(actions(plan(late, { replicas: 4 }))).toContain('setReplicas 4');
   });
 

@@ -34,12 +34,43 @@ export function planLostVolumes(observed: Observed, intent: Intent): Part {
  * again.
  */
 export function planForgottenNodes(observed: Observed, intent: Intent): Part {
-  const steps = observed.claims.flatMap((claim): Step[] => {
-    if (claim.ordinal >= intent.replicas || intent.drainedPods.includes(podName(intent.name, claim.ordinal))) return [];
-    if (!isForgotten(observed, intent.name, claim.ordinal)) return [];
-    return recreate(observed, claim, `the cluster has forgotten node ${claim.nodeId ?? ''}, whose data it holds`);
-  });
-  return { steps };
+  const forgotten = observed.claims.filter(
+    ({ ordinal }) =>
+      ordinal < intent.replicas &&
+      !intent.drainedPods.includes(podName(intent.name, ordinal)) &&
+      isForgotten(observed, intent.name, ordinal),
+  );
+  return deleteOwnClaims(observed, intent, forgotten, (claim) =>
+    recreate(observed, claim, `the cluster has forgotten node ${claim.nodeId ?? ''}, whose data it holds`),
+  );
+}
+
+/**
+ * Deletes those claims of unknown nodes that are of this cluster, and names the others (K-I8). A cluster does not know
+ * the nodes of another one either, such as of the one that it was rebuilt from.
+ */
+export function deleteOwnClaims(
+  { clusterState }: Observed,
+  { name }: Intent,
+  claims: readonly ClaimState[],
+  deletion: (claim: ClaimState) => Step[],
+): Part {
+  if (clusterState === undefined) return { steps: [] };
+  const { clusterId, strangers = [] } = clusterState;
+  const steps: Step[] = [];
+  const refusals: string[] = [];
+  for (const claim of claims) {
+    const pod = podName(name, claim.ordinal);
+    const owner = strangers.find((one) => one.name === pod)?.clusterId ?? claim.clusterId;
+    const doubt =
+      owner === undefined
+        ? `cluster ${clusterId} does not know its node ${claim.nodeId ?? ''}, and no cluster is recorded on it`
+        : `it holds data of cluster ${owner}, not of cluster ${clusterId}`;
+    const remedy = `if its data is not needed, delete the claim, and pod ${pod} if there is one`;
+    if (owner === clusterId) steps.push(...deletion(claim));
+    else if (!claim.isDeleting) refusals.push(`volume ${claim.name} is kept: ${doubt}; ${remedy}`);
+  }
+  return { steps, refusals };
 }
 
 /** Deletes claim and pod; the StatefulSet creates both again. */

@@ -9,7 +9,7 @@ describe('a claim whose volume was emptied', () => {
   const old = node(1, { id: 'wiped', isDraining: true, liveness: 'down' });
 
   it('records the new node once its pod is ready, whether or not the old one is forgotten', () => {
-    const record = ['recordNode data-links-1 n1'];
+    const record = ['recordNode data-links-1 n1 c'];
     expect(actions(plan(observe(3, { claims })))).toEqual(record);
     expect(actions(plan(observe(3, { claims }, { nodes: [node(0), old, node(1), node(2)] })))).toEqual(record);
     expect(actions(plan(observe(3, { claims, pods: restarting })))).toEqual([]);
@@ -28,5 +28,42 @@ describe('a claim whose volume was emptied', () => {
 
   it('keeps the record of the new node, and the old one is given up', () => {
     expect(actions(plan(observe(3, {}, { nodes: [node(0), old, node(1), node(2)] })))).toEqual(['markNodeOut wiped']);
+  });
+});
+
+describe('a claim whose node the cluster does not know', () => {
+  const nodes = [node(0), node(2)];
+  const recorded = (clusterId: string | undefined) => [claim(0), claim(1, { clusterId }), claim(2)];
+
+  it.each([
+    ['old', 'volume data-links-1 is kept: it holds data of cluster old, not of cluster c;'],
+    [undefined, 'volume data-links-1 is kept: cluster c does not know its node n1, and no cluster is recorded on it;'],
+  ])('is kept and named when its recorded cluster is %s (K-I8)', (clusterId, words) => {
+    const wanted = plan(observe(3, { claims: recorded(clusterId), pods: restarting }, { nodes }));
+    expect(wanted).toMatchObject({ steps: [], refusals: [expect.stringContaining(words)] });
+    const leftover = observe(1, { claims: recorded(clusterId).slice(0, 2) }, { shardReplicas: 1 });
+    expect(plan(leftover, { replicas: 1 })).toMatchObject({ steps: [], refusals: [expect.stringContaining(words)] });
+  });
+
+  it('is kept when its pod answers as a member of another cluster, whatever is recorded', () => {
+    const strangers = [{ name: 'links-1', clusterId: 'old' }];
+    expect(actions(plan(observe(3, {}, { nodes, strangers })))).toEqual([]);
+  });
+
+  it('needs no recorded cluster while spec.drainedNodes names its pod, or for the pod to be removed', () => {
+    const drained = observe(3, { claims: recorded(undefined), pods: restarting }, { nodes });
+    expect(plan(drained, { drainedPods: ['links-1'] })).toMatchObject({ steps: [], refusals: [] });
+    const claims = [claim(0), claim(1), claim(2), claim(3, { clusterId: undefined })];
+    expect(actions(plan(observe(4, { claims }, { nodes: [node(0), node(1), node(2)] })))).toEqual(['setReplicas 3']);
+  });
+});
+
+describe('a claim on which only the node is recorded', () => {
+  it('gets the cluster while that node is a member, even one that is down or leaves', () => {
+    const claims = [claim(0), claim(1, { clusterId: undefined }), claim(2)];
+    const nodes = [node(0), node(1, { isDraining: true, liveness: 'down' }), node(2)];
+    expect(actions(plan(observe(3, { claims, pods: restarting }, { nodes })))).toEqual([
+      'recordNode data-links-1 n1 c',
+    ]);
   });
 });

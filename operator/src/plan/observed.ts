@@ -69,6 +69,8 @@ export interface ClaimState extends ObjectVersion {
   readonly isDeleting: boolean;
   /** Id of the ShortLink node whose data the volume holds; undefined until it is recorded. */
   readonly nodeId: string | undefined;
+  /** Id of that node's cluster; undefined until it is recorded, which earlier operators did not do. */
+  readonly clusterId?: string | undefined;
   /** Whether it is deleted together with the cluster. */
   readonly goesWithCluster: boolean;
   /** Why it does not grow, as its conditions say. */

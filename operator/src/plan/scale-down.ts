@@ -3,6 +3,7 @@ import { podName } from '../desired/names.ts';
 import { disruptionProblem } from './disruption-check.ts';
 import type { Intent } from './intent.ts';
 import { drainWhenSafe, handoverOf, leaveRefusal } from './leaving-nodes.ts';
+import { deleteOwnClaims } from './lost-nodes.ts';
 import { isForgotten, nodesNamed, ordinalOf, podOf } from './nodes-of-pods.ts';
 import type { ClaimState, ClusterNode, ClusterState, Observed } from './observed.ts';
 import type { Part, Step } from './step.ts';
@@ -51,7 +52,8 @@ export function planStrayMembers(observed: Observed, intent: Intent): Part {
     if (claim === undefined || claim.nodeId !== undefined || claim.isDeleting) return [removal];
     // Written down while the node is still a member: afterwards it could not be told whose data the volume holds, and
     // it would never be deleted.
-    return [{ action: { kind: 'recordNode', claim: claim.name, nodeId: id }, reason }, removal];
+    const { clusterId } = clusterState;
+    return [{ action: { kind: 'recordNode', claim: claim.name, nodeId: id, clusterId }, reason }, removal];
   });
   return { steps };
 }
@@ -109,10 +111,9 @@ export function planLeftoverVolumes(observed: Observed, intent: Intent): Part {
     claim.nodeId !== undefined &&
     !observed.pods.some(({ ordinal }) => ordinal === claim.ordinal) &&
     !clusterState.nodes.some(({ id, name }) => id === claim.nodeId || name === podName(intent.name, claim.ordinal));
-  const steps = observed.claims.filter(isLeftover).map((claim): Step => {
+  return deleteOwnClaims(observed, intent, observed.claims.filter(isLeftover), (claim) => {
     const { name, uid, resourceVersion } = claim;
     const reason = `the cluster has forgotten the node whose data it holds, and pod ${podName(intent.name, claim.ordinal)} is gone`;
-    return { action: { kind: 'deleteClaim', claim: name, version: { uid, resourceVersion } }, reason };
+    return [{ action: { kind: 'deleteClaim', claim: name, version: { uid, resourceVersion } }, reason }];
   });
-  return { steps };
 }

@@ -31,7 +31,7 @@ export type Action =
   | { readonly kind: 'growClaim' | 'lowerClaim'; readonly claim: string; readonly bytes: number }
   | { readonly kind: 'deletePod'; readonly pod: string; readonly version: ObjectVersion }
   | { readonly kind: 'deleteClaim'; readonly claim: string; readonly version: ObjectVersion }
-  | { readonly kind: 'recordNode'; readonly claim: string; readonly nodeId: string }
+  | { readonly kind: 'recordNode'; readonly claim: string; readonly nodeId: string; readonly clusterId: string }
   | { readonly kind: 'tieClaim'; readonly claim: string; readonly goesWithCluster: boolean }
   | { readonly kind: 'holdNode'; readonly nodeId: string }
   | Exclude<ClusterOrder, { readonly kind: 'holdNode' }>;

@@ -91,7 +91,7 @@ export class Actor {
       case 'tieClaim':
         return this.#applyClaim(context, action.claim, { goesWithCluster: action.goesWithCluster }, signal);
       case 'recordNode':
-        return this.#applyClaim(context, action.claim, { nodeId: action.nodeId }, signal);
+        return this.#applyClaim(context, action.claim, { nodeId: action.nodeId, clusterId: action.clusterId }, signal);
       case 'renewAuthority':
         return this.#options.certificates.renewAuthority(certificatesOf(context), signal);
       case 'renewCertificate':

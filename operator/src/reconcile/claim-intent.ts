@@ -4,11 +4,12 @@ import type { ShortLinkCluster } from '../crd/shortlink-cluster.gen.ts';
 import { owner } from '../desired/metadata.ts';
 import type { KubeObject } from '../ports/kube-api.ts';
 import type { ClaimObject } from './kube/kube-views.ts';
-import { nodeIdAnnotation } from './observe/observe.ts';
+import { clusterIdAnnotation, nodeIdAnnotation } from './observe/observe.ts';
 
 export interface ClaimChange {
   readonly size?: string;
   readonly nodeId?: string;
+  readonly clusterId?: string;
   readonly goesWithCluster?: boolean;
 }
 
@@ -19,6 +20,8 @@ export interface ClaimChange {
 export function claimIntent(cluster: ShortLinkCluster, claim: ClaimObject, change: ClaimChange): KubeObject {
   const { name, namespace, uid, annotations, ownerReferences } = claim.metadata;
   const nodeId = change.nodeId ?? annotations?.[nodeIdAnnotation];
+  const clusterId = change.clusterId ?? annotations?.[clusterIdAnnotation];
+  const ofCluster = clusterId === undefined ? {} : { [clusterIdAnnotation]: clusterId };
   const storage = change.size ?? claim.spec?.resources?.requests?.storage;
   const clusterUid = defined(cluster.metadata.uid, 'uid of a cluster of the cache');
   const isOwned = ownerReferences?.some((one) => one.uid === clusterUid) === true;
@@ -30,7 +33,7 @@ export function claimIntent(cluster: ShortLinkCluster, claim: ClaimObject, chang
       ...(namespace === undefined ? {} : { namespace }),
       // The uid keeps the change from reaching a newer claim of the same name.
       ...(uid === undefined ? {} : { uid }),
-      ...(nodeId === undefined ? {} : { annotations: { [nodeIdAnnotation]: nodeId } }),
+      ...(nodeId === undefined ? {} : { annotations: { [nodeIdAnnotation]: nodeId, ...ofCluster } }),
       ...((change.goesWithCluster ?? isOwned)
         ? { ownerReferences: [owner({ name: cluster.metadata.name, uid: clusterUid })] }
         : {}),

@@ -55,6 +55,7 @@ export const claim = (ordinal: number, change: Partial<ClaimState> = {}): ClaimS
   isLost: false,
   isDeleting: false,
   nodeId: `n${ordinal}`,
+  clusterId: 'c',
   goesWithCluster: false,
   resizeProblem: undefined,
   ...change,

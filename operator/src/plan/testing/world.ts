@@ -95,7 +95,7 @@ export class World {
       if (claim !== undefined) claim.isDeleting = true;
     } else if (action.kind === 'recordNode') {
       const claim = [...this.claims.values()].find(({ name }) => name === action.claim);
-      if (claim !== undefined) claim.nodeId = action.nodeId;
+      if (claim !== undefined) Object.assign(claim, { nodeId: action.nodeId, clusterId: action.clusterId });
     } else if (action.kind === 'holdNode') this.cluster.node(action.nodeId).isHeld = true;
     else if (action.kind === 'releaseNode') this.cluster.node(action.nodeId).isHeld = false;
     else if (action.kind === 'markNodeOut') this.cluster.node(action.nodeId).isDraining = true;

@@ -29,6 +29,8 @@ import type { Warnings } from './warnings.ts';
 
 /** Annotation of claims: id of the node whose data the volume holds. */
 export const nodeIdAnnotation = 'shortlink.dev/node-id';
+/** Annotation of claims: id of that node's cluster. */
+export const clusterIdAnnotation = 'shortlink.dev/cluster-id';
 
 export interface ObserveInput {
   readonly cluster: { readonly name: string; readonly uid: string };
@@ -233,6 +235,7 @@ function claimState(
     isLost: claim.status?.phase === 'Lost',
     isDeleting: deletionTimestamp !== undefined,
     nodeId: annotations?.[nodeIdAnnotation],
+    clusterId: annotations?.[clusterIdAnnotation],
     goesWithCluster: claim.metadata.ownerReferences?.some(({ uid }) => uid === clusterUid) === true,
     resizeProblem: telling?.message || (telling ?? resizing[0])?.type,
   };

@@ -88,8 +88,8 @@ export const conditionTable = {
         'Do what the message asks for: missing rights, a quota, an admission webhook. "Another operator is in charge" ends by itself, unless two operators watch the same namespace.',
       ),
       Refused: on(
-        'The operator refuses a change of the spec that would cost redundancy or cannot succeed. Everything else goes on.',
-        'The message says what makes it possible: see [scaling](../operations/scaling.md#what-refuses-and-why) and [growth](../operations/volumes.md#growth). Or set the old value again.',
+        'The operator refuses a change of the spec that would cost redundancy or cannot succeed, or to delete a volume that may be of another cluster. Everything else goes on.',
+        'The message says what makes it possible: see [scaling](../operations/scaling.md#what-refuses-and-why), [growth](../operations/volumes.md#growth) and [volumes of another cluster](../operations/replacing.md#volumes-of-another-cluster). Or set the old value again.',
       ),
       OtherCluster: on(
         'The pods are members of different clusters, as after a rebuild beside volumes of the old cluster. The status describes the one in which most pods reach a leader.',

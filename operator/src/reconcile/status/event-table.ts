@@ -60,7 +60,8 @@ export const eventTable: Readonly<Record<Action['kind'], { readonly meaning: str
     failed: '',
   },
   recordNode: {
-    meaning: 'A claim got an annotation that records whose data its volume holds. Only such volumes are ever deleted.',
+    meaning:
+      'A claim got annotations that record the node and the cluster whose data its volume holds. Only such volumes are ever deleted.',
     failed: '',
   },
   tieClaim: {
