@@ -27,6 +27,8 @@ export interface Intent {
   /** Name of the cluster, and of its StatefulSet. */
   readonly name: string;
   readonly replicas: number;
+  /** Number of pods that have to found the cluster together; undefined once it has formed. */
+  readonly founders?: number | undefined;
   readonly templateHash: string;
   readonly volumeBytes: number;
   /** Undefined when volumes have the default class. */

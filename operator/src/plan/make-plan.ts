@@ -12,7 +12,7 @@ import { claimOf, nodesNamed } from './nodes-of-pods.ts';
 import type { Observed } from './observed.ts';
 import { awaitPods, planPodCount } from './pod-count.ts';
 import { isCureNext, outdatedPods, planHoldReleases, planRollingUpdate } from './rolling-update.ts';
-import { isLeaving, planLeftoverVolumes, planScaleDown, planStrayMembers } from './scale-down.ts';
+import { isLeaving, planLeftoverVolumes, planScaleDown, planStrayMembers, refuseFewerFounders } from './scale-down.ts';
 import type { Action, Part, Plan, Progress, Step } from './step.ts';
 import { planClaimOwners, planVolumes } from './volumes.ts';
 import { planWrongClaims } from './wrong-claims.ts';
@@ -40,6 +40,7 @@ const undisturbing: readonly (readonly [Progress | undefined, Planner])[] = [
   [undefined, planUploads],
   [undefined, planLevel],
   [undefined, refuseNewerFields],
+  [undefined, refuseFewerFounders],
 ];
 
 /** Planners for what pods are made from. Their steps must be done before a pod is created. */

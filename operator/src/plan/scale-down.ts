@@ -31,6 +31,17 @@ export function planScaleDown(observed: Observed, intent: Intent): Part {
 }
 
 /**
+ * Refuses fewer pods than have to found the cluster. The founders cannot be changed: nodes with different lists of them
+ * could form two clusters (H-I6).
+ */
+export function refuseFewerFounders({ pods, claims }: Observed, { replicas, founders = 0, isSuspended }: Intent): Part {
+  const hasServed = pods.some(({ isReady }) => isReady) || claims.some(({ nodeId }) => nodeId !== undefined);
+  if (replicas >= founders || hasServed || isSuspended) return { steps: [] };
+  const refusal = `spec.replicas ${replicas} takes effect only when the cluster has formed, for which all ${founders} pods that it was created with must run; if they cannot and the cluster is new, delete the ShortLinkCluster and its volume claims, and create it again`;
+  return { steps: [], refusals: [refusal] };
+}
+
+/**
  * Removes members that have no pod and are above the wanted number. Such a node joined in the last moment before its
  * pod was deleted; left alone, it would count as missing for ever.
  */

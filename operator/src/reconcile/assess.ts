@@ -70,6 +70,7 @@ export function assess(cluster: ShortLinkCluster, input: AssessmentInput): Asses
     nowMs,
   });
   const due = dueUpload(cluster, nowMs);
-  const settled = { templateHash: wanted.templateHash, uploadReason: due?.because, tls: input.secrets.tls };
+  const { founders, templateHash } = wanted;
+  const settled = { founders, templateHash, uploadReason: due?.because, tls: input.secrets.tls };
   return { image, wanted, observed, due, plan: makePlan(observed, intentOf(cluster, settled)) };
 }

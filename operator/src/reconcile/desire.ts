@@ -9,6 +9,7 @@ import { adminTokenSecret, settledInitialReplicas } from '../desired/configurati
 import { desiredObjects } from '../desired/desired-objects.ts';
 import type { DesiredObject } from '../desired/desired-objects.ts';
 import { objectNames } from '../desired/names.ts';
+import { founderCount } from '../desired/node-options.ts';
 import { podHash } from '../desired/pod-hash.ts';
 import { resources } from '../desired/resources.ts';
 import type { Observed } from '../plan/observed.ts';
@@ -27,6 +28,8 @@ export interface Desire {
   readonly outdated: readonly string[];
   readonly stray: Observed['strayObjects'];
   readonly templateHash: string;
+  /** Number of initial nodes; undefined once the cluster has formed. */
+  readonly founders: number | undefined;
   readonly statefulSet: (replicas: number) => DesiredObject;
 }
 
@@ -76,6 +79,7 @@ export function desire({ cluster, image, formed, caches, secrets, applier, rando
     outdated: [...missing, ...changed],
     stray,
     templateHash: podHash(input.pod),
+    founders: formed ? undefined : founderCount(input, facts),
     statefulSet: (replicas) => statefulSetOf(input, { ...facts, replicas }),
   };
 }

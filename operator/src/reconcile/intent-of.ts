@@ -9,7 +9,7 @@ import type { Intent, NewerField } from '../plan/intent.ts';
 /** Converts the spec of a cluster into the intent that the planner carries out in several ordered steps. */
 export function intentOf(
   cluster: ShortLinkCluster,
-  settled: Pick<Intent, 'templateHash' | 'uploadReason' | 'tls'>,
+  settled: Pick<Intent, 'founders' | 'templateHash' | 'uploadReason' | 'tls'>,
 ): Intent {
   const { metadata, spec } = cluster;
   return {
