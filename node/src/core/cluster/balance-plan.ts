@@ -34,7 +34,8 @@ export function balanceLeaders(fleet: Fleet, shards: readonly GroupView[]): Lead
     if (from === undefined || group.planned.some(({ role }) => role === 'learner')) continue;
     const led = ledByNode.get(from) ?? 0;
     const to = group.planned.find(
-      ({ id, nodeId }) => fleet.canTake(nodeId) && isReadyVoter(group, id) && (ledByNode.get(nodeId) ?? 0) <= led - 2,
+      (replica) =>
+        fleet.canLead(replica) && isReadyVoter(group, replica.id) && (ledByNode.get(replica.nodeId) ?? 0) <= led - 2,
     );
     if (to !== undefined) return { shard: group.shard, to: to.id, reason: `node ${from} leads ${led} shards` };
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { NodeId } from '@shortlink/common/ids.ts';
+import type { NodeId, ReplicaId } from '@shortlink/common/ids.ts';
 import { takesData } from './cluster-map.ts';
-import type { ClusterMap, NodeInfo } from './cluster-map.ts';
+import type { ClusterMap, NodeInfo, ReplicaInfo } from './cluster-map.ts';
 import type { ClusterLiveness } from './liveness.ts';
 
 /** Tells which nodes may keep or get replicas, from the cluster map and the liveness of the nodes. */
@@ -10,9 +10,11 @@ export class Fleet {
   readonly #nodes: ReadonlyMap<NodeId, NodeInfo>;
   readonly #alive: ReadonlySet<NodeId>;
   readonly #silent: ReadonlySet<NodeId>;
+  readonly #paused: ReadonlySet<ReplicaId>;
 
-  constructor(map: ClusterMap, liveness: ClusterLiveness) {
+  constructor(map: ClusterMap, liveness: ClusterLiveness, paused: ReadonlySet<ReplicaId>) {
     this.map = map;
+    this.#paused = paused;
     this.#nodes = new Map(map.nodes.map((node) => [node.id, node]));
     this.#alive = new Set(
       liveness.nodes.filter(({ state, isHeard }) => state === 'ALIVE' && isHeard).map(({ id }) => id),
@@ -29,6 +31,11 @@ export class Fleet {
   /** Returns true if the node may get new replicas. */
   canTake(id: NodeId): boolean {
     return this.keeps(id) && this.isAlive(id);
+  }
+
+  /** Returns true if the replica may be offered a leadership. */
+  canLead({ id, nodeId }: ReplicaInfo): boolean {
+    return this.canTake(nodeId) && !this.#paused.has(id);
   }
 
   /** Returns true if the node is ALIVE, and this leader of the meta group has heard it. It may be draining. */

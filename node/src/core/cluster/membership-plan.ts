@@ -34,13 +34,15 @@ export interface PlannedAction {
  * replica starts as a learner. A voter is removed only in the joint change that promotes its successor, or if the group
  * has more voters than wanted. While the brake is on, the map only follows the groups, and leaderships leave silent
  * nodes (P-I7).
+ * @param paused replicas that are offered no leadership at the moment (P-I17).
  */
 export function planMembership(
   map: ClusterMap,
   observations: readonly GroupObservation[],
   liveness: ClusterLiveness,
+  paused: ReadonlySet<ReplicaId> = new Set(),
 ): readonly PlannedAction[] {
-  const fleet = new Fleet(map, liveness);
+  const fleet = new Fleet(map, liveness, paused);
   const groups = observations.flatMap((observed): GroupView[] => {
     const planned = replicasOf(map, observed.shard);
     return planned === undefined ? [] : [{ shard: observed.shard, planned, observed }];
@@ -88,7 +90,7 @@ function leaveUnfit(fleet: Fleet, group: GroupView): PlannedAction | undefined {
 
 /** Returns undefined if no other replica can take over the leadership. */
 function handOver(fleet: Fleet, group: GroupView, reason: string): PlannedAction | undefined {
-  const successor = group.planned.find((replica) => fleet.canTake(replica.nodeId) && isReadyVoter(group, replica.id));
+  const successor = group.planned.find((replica) => fleet.canLead(replica) && isReadyVoter(group, replica.id));
   if (successor === undefined) return undefined;
   return { action: { type: 'transfer', shard: group.shard, to: successor.id }, reason };
 }

@@ -21,6 +21,7 @@ import { encodeOrder } from './group-control.ts';
 import type { GroupOrder } from './group-control.ts';
 import { RemovalNotices } from './removal-notices.ts';
 import type { LeaderView } from './ring-watch.ts';
+import { TransferPauses } from './transfer-pauses.ts';
 
 export interface DriverOptions {
   readonly map: () => ClusterMap | undefined;
@@ -48,6 +49,7 @@ export class MembershipDriver {
   readonly #options: DriverOptions;
   readonly #drains: DrainUploads;
   readonly #notices: RemovalNotices;
+  readonly #pauses = new TransferPauses();
   /** The highest commit index that a leader of each group has reported. */
   readonly #commits = new Map<ShardId, number>();
   #busy = false;
@@ -76,8 +78,10 @@ export class MembershipDriver {
       const known = observations.filter((observation) => observation !== undefined);
       const waiting = await this.#uploadBeforeDrains({ map: current, observations: known, liveness: heard });
       const free = known.filter(({ shard }) => !waiting.has(shard));
-      const staying = this.#notices.stayingNodes(current, heard, this.#options.clock.monotonicMs());
-      for (const planned of planMembership(current, free, heard)) {
+      const nowMs = this.#options.clock.monotonicMs();
+      const staying = this.#notices.stayingNodes(current, heard, nowMs);
+      const paused = this.#pauses.pausedReplicas(current, known, nowMs);
+      for (const planned of planMembership(current, free, heard, paused)) {
         if (await this.#mayRemoveMember(planned)) continue;
         // The router would forward a command to the successor. In this node's own log, Raft drops it or puts it before
         // all that the successor does (P-I12).
@@ -147,6 +151,7 @@ export class MembershipDriver {
         await this.#order(action.shard, { type: 'confChange', changes: action.changes, observed: action.observed });
         return;
       case 'transfer':
+        this.#pauses.offered(action.to, this.#options.clock.monotonicMs());
         await this.#order(action.shard, { type: 'transfer', to: action.to });
         return;
     }

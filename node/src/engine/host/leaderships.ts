@@ -4,7 +4,7 @@ import type { Replica } from './replica.ts';
 import type { Replicas } from './replicas.ts';
 
 /**
- * Asks the most up-to-date follower of every group that this node leads to take over. Returns true when no leadership is
+ * Asks a follower of every group that this node leads to take over. Returns true when no leadership is
  * left that can be handed over.
  */
 export function handOverLeaderships(replicas: Replicas): boolean {
@@ -14,6 +14,9 @@ export function handOverLeaderships(replicas: Replicas): boolean {
     const successor = bestSuccessor(replica);
     if (successor === undefined) continue;
     open = true;
+    const { voters } = replica.machine.confState;
+    const others = replica.askedSuccessors.filter((id) => id !== successor && voters.includes(id));
+    replica.askedSuccessors = [...others, successor];
     replica.raw.transferLeader(successor);
     replicas.activate(replica);
   }
@@ -29,9 +32,16 @@ export async function drainLeaderships(
   for (let left = ticks; left > 0 && !handOverLeaderships(replicas); left--) await nextTick();
 }
 
+/**
+ * Returns the target of a transfer that is under way, or else the most up-to-date follower that was not asked yet. After
+ * that they take turns, because one may be unable to lead (P-I17).
+ */
 function bestSuccessor(replica: Replica): number | undefined {
-  const { progress, confState } = replica.fullStatus();
-  return progress
-    .filter((p) => p.id !== replica.key.replicaId && p.recentActive && !p.isLearner && confState.voters.includes(p.id))
-    .sort((a, b) => b.match - a.match)[0]?.id;
+  const { progress, confState, leadTransferee } = replica.fullStatus();
+  const ready = progress.filter(
+    (p) => p.id !== replica.key.replicaId && p.recentActive && !p.isLearner && confState.voters.includes(p.id),
+  );
+  if (ready.some(({ id }) => id === leadTransferee)) return leadTransferee;
+  const turn = (id: number): number => replica.askedSuccessors.indexOf(id);
+  return ready.sort((a, b) => turn(a.id) - turn(b.id) || b.match - a.match)[0]?.id;
 }

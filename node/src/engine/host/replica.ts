@@ -65,6 +65,8 @@ export class Replica {
   lead: ReplicaId = 0;
   /** False once a state hash differed from the leader's: the replica no longer answers requests (H-I8). */
   healthy = true;
+  /** The followers that this replica has asked to take over its leadership, the latest one last. */
+  askedSuccessors: readonly ReplicaId[] = [];
   /** Index of the snapshot that is being sent to each replica. The log after it must be kept. */
   readonly snapshotsInFlight = new Map<ReplicaId, number>();
   readonly #options: ReplicaOptions;

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, it } from 'vitest';
+import { FakeGroups } from '../../core/cluster/testing/fake-groups.ts';
+import { formed } from '../../core/cluster/testing/maps.ts';
+import { TransferPauses } from './transfer-pauses.ts';
+
+/** Offers a replica the leadership whenever its pause is over, and returns the lengths of the pauses in seconds. */
+function pausesOf(replica: number, count: number): number[] {
+  const groups = new FakeGroups(formed({ nodes: 3, shards: 1 }));
+  const pauses = new TransferPauses();
+  let nowMs = 0;
+  return Array.from({ length: count }, () => {
+    const beginMs = nowMs;
+    pauses.offered(replica, nowMs);
+    while (pauses.pausedReplicas(groups.map, groups.observe(), nowMs).has(replica)) nowMs += 1_000;
+    return (nowMs - beginMs) / 1_000;
+  });
+}
+
+it('doubles the pause of a replica that does not lead, up to ten minutes (P-I17)', () => {
+  expect(pausesOf(2, 9)).toEqual([5, 10, 20, 40, 80, 160, 320, 600, 600]);
+});
+
+it.each([
+  ['leads after its pause', 1],
+  ['is not in the map', 99],
+])('forgets a replica that %s', (_name, replica) => {
+  expect(pausesOf(replica, 3)).toEqual([5, 5, 5]);
+});
