@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-import { DecodeError } from '@shortlink/common/byte-reader.ts';
+import type { ClusterId } from '@shortlink/common/ids.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
-import { ObjectMissingError } from '../object-store/object-source.ts';
-import { damageOfPart } from './damage.ts';
-import { getDocument } from './documents.ts';
+import { damageOfPart, documentOrDamage } from './damage.ts';
 import { Recurrence } from './recurrence.ts';
 import type { Published, ShardCheckpoints } from './shard-checkpoints.ts';
+import type { ShardManifests } from './shard-manifests.ts';
 
 interface Check {
   readonly name: string;
@@ -16,23 +15,25 @@ interface Check {
 }
 
 const everyMs = 24 * 60 * 60_000;
-/** After this many, an object is replaced like a damaged one: a rebuild could not read it either. */
+/** After this many, an object of a checkpoint is replaced like a damaged one: a rebuild could not read it either. */
 const failuresMax = 3;
 
 /**
- * Reads the objects of a shard's newest checkpoint once a day, and has damaged ones replaced. Checkpoints take over parts
- * without reading them, so one such part would spoil them all.
+ * Reads the newest manifest of a shard and the objects of its newest checkpoint once a day, and has damaged ones replaced.
+ * Checkpoints rely on the manifest and take over parts without reading them, so one such object would spoil them all.
  */
 export class CheckpointChecks {
   readonly #context: ChunkContext;
   readonly #checkpoints: ShardCheckpoints;
+  readonly #manifests: ShardManifests;
   readonly #recurrence: Recurrence;
   /** What is left of the checks of this day. */
   #waiting: Check[] = [];
 
-  constructor(context: ChunkContext, checkpoints: ShardCheckpoints) {
+  constructor(context: ChunkContext, checkpoints: ShardCheckpoints, manifests: ShardManifests) {
     this.#context = context;
     this.#checkpoints = checkpoints;
+    this.#manifests = manifests;
     this.#recurrence = new Recurrence(context.clock, everyMs);
   }
 
@@ -50,7 +51,7 @@ export class CheckpointChecks {
     if (this.#waiting.length === 0) this.#waiting = this.#checksOf(newest);
     const waiting = this.#waiting;
     const check = waiting.shift();
-    if (check !== undefined && this.#checkpoints.needs(check.name)) await this.#run(check, waiting);
+    if (check !== undefined && this.#needs(check.name)) await this.#run(check, waiting);
     if (waiting === this.#waiting && waiting.length === 0) this.#recurrence.done();
   }
 
@@ -70,27 +71,31 @@ export class CheckpointChecks {
       throw error;
     });
     // The object may have been replaced and deleted meanwhile.
-    if (damage === undefined || !this.#checkpoints.needs(check.name)) return;
+    if (damage === undefined || !this.#needs(check.name)) return;
+    if (check.name === this.#manifests.newestName) return this.#manifests.damaged(check.name, damage);
     this.#context.observer.count('corrupt');
     this.#context.observer.failed(`reading ${check.name}`, damage);
     this.#checkpoints.replace(check.name);
   }
 
-  #checksOf(newest: Published): Check[] {
-    const parts = newest.manifest.parts.map(({ object }) => ({
-      name: object.name,
-      damage: async () => damageOfPart(this.#context, object),
-    }));
-    return [{ name: newest.name, damage: async () => this.#damageOfDocument(newest) }, ...parts];
+  #needs(name: string): boolean {
+    return name === this.#manifests.newestName || this.#checkpoints.needs(name);
   }
 
-  async #damageOfDocument({ name, manifest: { clusterId } }: Published): Promise<Error | undefined> {
-    try {
-      const found = await getDocument(this.#context, { kind: 'checkpoint', clusterId, name });
-      return found === undefined ? new ObjectMissingError(`${name} is not in the object store`) : undefined;
-    } catch (error) {
-      if (error instanceof DecodeError) return error;
-      throw error;
-    }
+  #checksOf({ name, manifest: { clusterId, parts } }: Published): Check[] {
+    const { newestName } = this.#manifests;
+    return [
+      ...(newestName === undefined ? [] : [this.#checkOfDocument('shard', clusterId, newestName)]),
+      this.#checkOfDocument('checkpoint', clusterId, name),
+      ...parts.map(({ object }) => ({ name: object.name, damage: async () => damageOfPart(this.#context, object) })),
+    ];
+  }
+
+  #checkOfDocument(kind: 'shard' | 'checkpoint', clusterId: ClusterId, name: string): Check {
+    const damage = async (): Promise<Error | undefined> => {
+      const found = await documentOrDamage(this.#context, { kind, clusterId, name });
+      return found instanceof Error ? found : undefined;
+    };
+    return { name, damage };
   }
 }

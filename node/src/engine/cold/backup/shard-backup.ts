@@ -33,9 +33,9 @@ export class ShardBackup {
   constructor(context: ChunkContext, led: LedShard, ages: BackupAges) {
     this.#context = context;
     this.#led = led;
-    this.#manifests = new ShardManifests(context);
+    this.#manifests = new ShardManifests(context, async () => this.#mayDelete(0));
     this.#checkpoints = new ShardCheckpoints(context, led, ages);
-    this.checks = new CheckpointChecks(context, this.#checkpoints);
+    this.checks = new CheckpointChecks(context, this.#checkpoints, this.#manifests);
     const orphanTimes = { minAgeMs: ages.orphanMinAgeMs, everyMs: ages.outlivedAfterMs };
     this.orphans = new CheckpointOrphans(context, this.#checkpoints, orphanTimes);
     this.#thinning = new ManifestThinning(context, shardManifestPrefix(led.clusterId, led.scope.shard));

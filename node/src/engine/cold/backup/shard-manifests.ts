@@ -5,7 +5,8 @@ import { documentVersion } from '../../../core/backup/manifests.ts';
 import type { ShardManifest } from '../../../core/backup/manifests.ts';
 import { readLifecycle } from '../../../core/statemachine/reads/read-lifecycle.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
-import { getDocument, putDocument } from './documents.ts';
+import { documentOrDamage } from './damage.ts';
+import { putDocument } from './documents.ts';
 import { placeOf } from './led-shard.ts';
 import type { LedShard } from './led-shard.ts';
 import type { ShardSnapshot } from './shard-snapshot.ts';
@@ -38,49 +39,84 @@ function shardManifest({ clusterId, info, policy }: LedShard, snapshot: ShardSna
 
 /** A version that no lifecycle has, so that all records are read. */
 const noVersion = -1;
+const deleteTimeoutMs = 20_000;
 
 /** Backs up the list of a shard's chunks to the object store, one manifest for each version that its leader sees. */
 export class ShardManifests {
   readonly #context: ChunkContext;
-  #published = -1;
+  readonly #mayDelete: () => Promise<boolean>;
+  #newest: { readonly name: string; readonly version: number } | undefined;
+  /** The manifest whose damage was reported and is not mended yet. */
+  #damagedName: string | undefined;
 
-  constructor(context: ChunkContext) {
+  constructor(context: ChunkContext, mayDelete: () => Promise<boolean>) {
     this.#context = context;
+    this.#mayDelete = mayDelete;
   }
 
-  /** The highest version in the object store; -1 when there is none. The garbage collector relies on it. */
+  /** The highest version in the object store; -1 when there is none or it is damaged. The garbage collector relies on it. */
   get published(): number {
-    return this.#published;
+    return this.#newest?.version ?? -1;
+  }
+
+  /** The name of that version. */
+  get newestName(): string | undefined {
+    return this.#newest?.name;
+  }
+
+  /** Reports a manifest that is damaged or missing. Nothing counts as published until the next one is. */
+  damaged(name: string, damage: Error): void {
+    this.#newest = undefined;
+    if (this.#damagedName === name) return;
+    this.#damagedName = name;
+    this.#context.observer.count('corrupt');
+    this.#context.observer.failed(`reading ${name}`, damage);
   }
 
   /**
    * Makes sure that the manifest of the snapshot's chunk set is in the object store.
-   * @throws SupersededError, ObjectStoreError, DecodeError, and an error when a copy of this cluster has published
-   * another chunk set there.
+   * @throws SupersededError, ObjectStoreError, and an error when a copy of this cluster has published another chunk set
+   * there.
    */
   async publish(led: LedShard, snapshot: ShardSnapshot): Promise<void> {
     const { chunkSetVersion } = snapshot.state;
-    if (chunkSetVersion <= this.#published) return;
+    if (chunkSetVersion <= this.published) return;
     const { clusterId, scope } = led;
     const manifest = shardManifest(led, snapshot);
     const name = shardManifestName(clusterId, scope.shard, chunkSetVersion);
     await this.#context.supersession.assertNot(clusterId);
-    const outcome = await putDocument(this.#context, name, manifest);
-    if (outcome === 'exists') await this.#compare(manifest, name);
-    else this.#context.observer.count('manifestPublished');
-    this.#published = chunkSetVersion;
+    await this.#store(manifest, name);
+    this.#newest = { name, version: chunkSetVersion };
+    this.#damagedName = undefined;
   }
 
-  /**
-   * Compares a manifest with the one that exists already. An earlier leader of the same cluster would have written the
-   * same chunk set.
-   */
-  async #compare(manifest: ShardManifest, name: string): Promise<void> {
-    const there = await getDocument(this.#context, { kind: 'shard', clusterId: manifest.clusterId, name });
-    if (there === undefined || setOf(there) === setOf(manifest)) return;
-    throw new Error(
-      `${name} names other chunks than this cluster has: it was published by a copy of this cluster that went on by itself; shut one of the two down`,
-    );
+  /** A manifest may exist already. An earlier leader of the same cluster would have written the same chunk set. */
+  async #store(manifest: ShardManifest, name: string): Promise<void> {
+    if (await this.#create(manifest, name)) return;
+    const there = await documentOrDamage(this.#context, { kind: 'shard', clusterId: manifest.clusterId, name });
+    if (there instanceof Error) {
+      this.damaged(name, there);
+      await this.#replace(manifest, name);
+    } else if (setOf(there) !== setOf(manifest)) {
+      throw new Error(
+        `${name} names other chunks than this cluster has: it was published by a copy of this cluster that went on by itself; shut one of the two down`,
+      );
+    }
+  }
+
+  /** A version has one name only, and an idle shard gets no other version, so the damaged object must make room. */
+  async #replace(manifest: ShardManifest, name: string): Promise<void> {
+    if (await this.#mayDelete()) {
+      await this.#context.objects.delete(name, { timeoutMs: deleteTimeoutMs });
+      if (await this.#create(manifest, name)) return;
+    }
+    throw new Error(`${name} was not replaced: another node has led the shard meanwhile`);
+  }
+
+  async #create(manifest: ShardManifest, name: string): Promise<boolean> {
+    if ((await putDocument(this.#context, name, manifest)) === 'exists') return false;
+    this.#context.observer.count('manifestPublished');
+    return true;
   }
 }
 
