@@ -14,6 +14,6 @@ export const rebuildFlags = {
   'skip-damaged': {
     kind: 'bool',
     default: false,
-    help: 'Leave out chunks that are missing or damaged, and lose their links. Without this, the command fails.',
+    help: 'Leave out chunks and manifests that are missing or damaged, and lose their links. Without this, the command fails.',
   },
 } as const satisfies OptionTable;

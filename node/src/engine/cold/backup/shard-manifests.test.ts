@@ -2,6 +2,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { describe, expect, it, vi } from 'vitest';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
+import { rebuildContext, rebuildInMemory } from '../rebuild/testing/rebuild-in-memory.ts';
 import { ChunkCluster } from '../testing/chunk-cluster.ts';
 import { checkpointWith, idleFor, rebuiltRows, retire } from './testing/checkpoints.ts';
 
@@ -25,6 +26,15 @@ describe.each(['changed', 'missing'] as const)('a manifest that is %s', (kind) =
     expect(await rebuiltRows(chunks)).toEqual({ rows: 1, problems: [] });
   });
 
+  it('stops a rebuild before the cluster is marked, unless damage is to be skipped', async () => {
+    const { chunks, name } = await withManifest(kind);
+    const context = rebuildContext(chunks.bucket, chunks.cluster.nowMs);
+    await expect(rebuildInMemory(context, 1)).rejects.toThrow(name);
+    expect(chunks.objects('superseded-by')).toEqual([]);
+    const { report } = await rebuildInMemory(context, 1, { skipDamaged: true });
+    expect(report).toMatchObject({ problems: [expect.stringContaining(name)], shards: [{ chunkSetVersion: 0 }] });
+  });
+
   it('does not keep a new leader from taking checkpoints', async () => {
     const { chunks } = await withManifest(kind);
     chunks.restarted(0);
@@ -46,4 +56,21 @@ it('a damaged manifest does not count as published while it cannot be replaced',
   expect(collector.findings(1, { timeMs: Infinity }, { generations: [], chunks: [], garbage })).toMatchObject([
     { wait: 'manifest' },
   ]);
+});
+
+it('a rebuild finds the manifest of a checkpoint that the listing lacks', async () => {
+  const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9 });
+  await checkpointWith(chunks, 'a');
+  await retire(chunks);
+  await checkpointWith(chunks, 'b');
+  const newest = chunks.objects('/manifests/00000001/').at(-1);
+  const context = rebuildContext(chunks.bucket, chunks.cluster.nowMs);
+  const { objects } = context.from;
+  const list = objects.list.bind(objects);
+  vi.spyOn(objects, 'list').mockImplementation(async (...query) => {
+    const page = await list(...query);
+    return { ...page, objects: page.objects.filter(({ name }) => name !== newest) };
+  });
+  const { report } = await rebuildInMemory(context, 1);
+  expect(report).toMatchObject({ problems: [], shards: [{ chunkSetVersion: 1, checkpointRows: 1 }] });
 });

@@ -2,7 +2,12 @@
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
 import { levelRefusal, newestLevel } from '@shortlink/common/levels.ts';
-import { checkpointPrefix, clusterManifestPrefix, shardManifestPrefix } from '../../../core/backup/backup-names.ts';
+import {
+  checkpointPrefix,
+  clusterManifestPrefix,
+  shardManifestName,
+  shardManifestPrefix,
+} from '../../../core/backup/backup-names.ts';
 import type { BackupDocument, CheckpointManifest, ShardManifest } from '../../../core/backup/manifests.ts';
 import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { ClusterMap, ShardInfo } from '../../../core/cluster/cluster-map.ts';
@@ -25,6 +30,8 @@ export interface StoredCluster {
   readonly shards: readonly StoredShard[];
   /** Descriptions of everything that was damaged or missing. */
   readonly problems: readonly string[];
+  /** Names of damaged or missing manifests of shards, in whose place older ones are used. */
+  readonly lostManifests: readonly string[];
 }
 
 /**
@@ -33,7 +40,7 @@ export interface StoredCluster {
  */
 export async function readBackup(context: RebuildContext, clusterId: ClusterId): Promise<StoredCluster> {
   const reader = new BackupReader(context, clusterId);
-  const manifest = await reader.newest('cluster', clusterManifestPrefix(clusterId), () => true);
+  const manifest = await reader.newest('cluster', clusterManifestPrefix(clusterId));
   if (manifest === undefined) {
     const damage = reader.problems.map((problem) => `\n${problem}`).join('');
     throw new RebuildError(`the object store holds no undamaged manifest of cluster ${clusterId}${damage}`);
@@ -45,13 +52,14 @@ export async function readBackup(context: RebuildContext, clusterId: ClusterId):
     context.onProgress('shards read', shards.length, manifest.map.shards.length);
     shards.push(await reader.shard(info));
   }
-  return { map: manifest.map, shards, problems: reader.problems };
+  return { map: manifest.map, shards, problems: reader.problems, lostManifests: [...reader.lostManifests] };
 }
 
 type DocumentOf<K> = Extract<BackupDocument, { readonly kind: K }>;
 
 class BackupReader {
   readonly problems: string[] = [];
+  readonly lostManifests = new Set<string>();
   readonly #context: RebuildContext;
   readonly #clusterId: ClusterId;
 
@@ -62,13 +70,17 @@ class BackupReader {
 
   async shard(info: ShardInfo): Promise<StoredShard> {
     const { id } = info;
-    const manifest = await this.newest('shard', shardManifestPrefix(this.#clusterId, id), () => true);
+    let manifest = await this.newest('shard', shardManifestPrefix(this.#clusterId, id));
+    const checkpoint = await this.newest('checkpoint', checkpointPrefix(this.#clusterId, id), async (one) => {
+      // The rows that a checkpoint leaves out are in the chunks of its own version, or of a later one.
+      if (one.chunkSetVersion > (manifest?.chunkSetVersion ?? -1)) {
+        const own = await this.#manifestOf(one);
+        if (own === undefined) return false;
+        manifest = own;
+      }
+      return this.#isWhole(id, one);
+    });
     if (manifest === undefined) this.problems.push(`shard ${id} has no manifest: nothing of it is in the object store`);
-    const version = manifest?.chunkSetVersion ?? -1;
-    // The rows that a checkpoint leaves out are in the chunks of its own version, or of a later one.
-    const fits = (checkpoint: CheckpointManifest): boolean => checkpoint.chunkSetVersion <= version;
-    const prefix = checkpointPrefix(this.#clusterId, id);
-    const checkpoint = await this.newest('checkpoint', prefix, fits, async (one) => this.#isWhole(id, one));
     if (manifest !== undefined && checkpoint === undefined)
       this.problems.push(`shard ${id} has no checkpoint that can be used: rows that were in no chunk are lost`);
     return { info, manifest, checkpoint };
@@ -78,14 +90,22 @@ class BackupReader {
   async newest<K extends BackupDocument['kind']>(
     kind: K,
     prefix: string,
-    fits: (document: DocumentOf<K>) => boolean,
-    isWhole: (document: DocumentOf<K>) => Promise<boolean> = async () => true,
+    isUsable: (document: DocumentOf<K>) => Promise<boolean> = async () => true,
   ): Promise<DocumentOf<K> | undefined> {
     for (const { name } of await listSequence(this.#context.from, prefix)) {
       const document = await this.#read(kind, name);
-      if (document === undefined || !fits(document)) continue;
-      if (await isWhole(document)) return document;
+      if (document !== undefined && (await isUsable(document))) return document;
     }
+    return undefined;
+  }
+
+  /** M-I3: the manifest was stored before the checkpoint. If the old cluster lives, that may have been after the listing. */
+  async #manifestOf({ shard, index, chunkSetVersion }: CheckpointManifest): Promise<ShardManifest | undefined> {
+    const name = shardManifestName(this.#clusterId, shard, chunkSetVersion);
+    const manifest = this.lostManifests.has(name) ? undefined : await this.#read('shard', name);
+    if (manifest !== undefined || this.lostManifests.has(name)) return manifest;
+    this.lostManifests.add(name);
+    this.problems.push(`${name} is missing, and the checkpoint at ${index} needs it; older ones are used`);
     return undefined;
   }
 
@@ -95,6 +115,7 @@ class BackupReader {
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
       this.problems.push(`${error.message}; an older one is used`);
+      if (kind === 'shard') this.lostManifests.add(name);
       return undefined;
     }
   }

@@ -35,7 +35,7 @@ export interface RebuildOptions {
    * are gone: two clusters must not adopt the same chunks.
    */
   readonly resumes: boolean;
-  /** Leave out chunks that are missing or damaged instead of refusing. */
+  /** Leave out chunks and manifests of shards that are missing or damaged instead of refusing. */
   readonly skipDamaged: boolean;
   readonly nodes: readonly NewNode[];
   /** Settings that replace those of the old cluster. */
@@ -79,9 +79,12 @@ export interface RebuildReport {
 export async function rebuildCluster(context: RebuildContext, options: RebuildOptions): Promise<RebuildReport> {
   const { clusterId: from, others } = await chooseCluster(context.from, options.cluster);
   // Checks that the cluster can be read before it is marked as replaced.
-  assertWhole(await readBackup(context, from), from, others);
+  const beforeMark = await readBackup(context, from);
+  assertWhole(beforeMark, from, others);
+  assertManifests(beforeMark, options);
   const clusterId = await takePlace(context, from, options);
   const backup = await readBackup(context, from);
+  assertManifests(backup, options);
   const damaged = await bringChunks(context, backup, options, clusterId);
   const volumes = new NewVolumes(await options.openVolumes(), options.nodes, context.random);
   const state = newState(backup, { clusterId, from, nodes: volumes.nodes, policy: options.policy });
@@ -125,6 +128,14 @@ function assertWhole({ shards }: StoredCluster, clusterId: ClusterId, others: re
   if (incomplete === undefined || others.length === 0) return;
   throw new RebuildError(
     `cluster ${clusterId} has no checkpoint of shard ${incomplete.info.id} that can be used, and the object store also holds ${others.join(', ')}: choose one with --cluster, and add --again for one that was rebuilt before`,
+  );
+}
+
+/** @throws RebuildError when the newest manifest of a shard is lost and `skipDamaged` is not set. */
+function assertManifests({ lostManifests }: StoredCluster, { skipDamaged }: RebuildOptions): void {
+  if (lostManifests.length === 0 || skipDamaged) return;
+  throw new RebuildError(
+    `manifests of shards are missing or damaged; restore them from a copy of the bucket, or use older ones with --skip-damaged; what was written since is lost then, and what was deleted since comes back\n${lostManifests.join('\n')}`,
   );
 }
 
