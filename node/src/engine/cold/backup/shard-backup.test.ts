@@ -1,9 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
-import { expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import { ObjectStoreError } from '../../../ports/object-store.ts';
 import { create, engineAt, write } from '../../testing/engine-client.ts';
 import { ChunkCluster } from '../testing/chunk-cluster.ts';
-import { checkpointWith, idleFor, rebuiltRows } from './testing/checkpoints.ts';
+import type { ChunkNode } from '../testing/chunk-cluster.ts';
+import {
+  checkpointWith,
+  checkpointed,
+  idleFor,
+  newestCheckpoint,
+  rebuiltRows,
+  retire,
+  watched,
+} from './testing/checkpoints.ts';
 
 async function addLink({ cluster }: ChunkCluster, code: string): Promise<void> {
   await write(cluster, engineAt(cluster, 0), create(code, `https://example.com/${code}`));
@@ -64,4 +74,44 @@ it('a leader checks a checkpoint that it finds under the name of its own', async
   chunks.bucket.delete(defined(parts[0], 'part').object.name);
   await idleFor(chunks, 60);
   expect(await rebuiltRows(chunks)).toEqual({ rows: 2, problems: [] });
+});
+
+describe('an object store that is full', () => {
+  function refusePuts({ context }: ChunkNode) {
+    return vi.spyOn(context.objects, 'put').mockRejectedValue(new ObjectStoreError('unavailable', 'quota exceeded'));
+  }
+
+  it.each(['the same', 'a new'])(
+    'gets rid of the garbage of chunks and checkpoints under %s leader',
+    async (leader) => {
+      const [merges, collector] = [{ maxCandidates: 2, targetBytes: 1e6 }, { minAgeMs: 60 * 60_000 }];
+      const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9, merges, collector });
+      for (const code of ['a', 'b']) {
+        await checkpointWith(chunks, code);
+        await retire(chunks);
+      }
+      await chunks.until('a merge', () => watched(chunks).records.garbage.length > 0);
+      const { garbage } = await checkpointWith(chunks, 'c');
+      const names = [...garbage, ...watched(chunks).records.garbage].map(({ name }) => name);
+      refusePuts(leader === 'a new' ? chunks.restarted(0) : defined(chunks.nodes[0], 'node'));
+      await addLink(chunks, 'd');
+      await idleFor(chunks, 90);
+      expect(names.filter((name) => chunks.bucket.get(name) !== undefined)).toEqual([]);
+      expect(await rebuiltRows(chunks)).toEqual({ rows: 1, problems: [] });
+    },
+  );
+
+  it('leaves a limited number of names of failed attempts', async () => {
+    const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9 });
+    await checkpointWith(chunks, 'a');
+    const before = (await newestCheckpoint(chunks)).garbage.length;
+    const puts = refusePuts(defined(chunks.nodes[0], 'node'));
+    await addLink(chunks, 'b');
+    while (puts.mock.calls.length < 150) {
+      chunks.cluster.nowMs += 1000;
+      await chunks.round();
+    }
+    puts.mockRestore();
+    expect((await checkpointed(chunks)).garbage.length - before).toBeLessThan(110);
+  });
 });

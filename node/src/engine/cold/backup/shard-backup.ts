@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { shardManifestPrefix } from '../../../core/backup/backup-names.ts';
 import type { CheckpointAges } from '../../../core/backup/checkpoint-plan.ts';
+import { ObjectStoreError } from '../../../ports/object-store.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
 import { CheckpointChecks } from './checkpoint-checks.ts';
 import { CheckpointOrphans } from './checkpoint-orphans.ts';
@@ -17,6 +18,8 @@ export interface BackupAges extends CheckpointAges {
 }
 
 const deleteTimeoutMs = 20_000;
+/** The most objects that are deleted after one checkpoint, so that the next one is not late. */
+const deleteBatchMax = 500;
 
 /** Keeps the backup of one shard up to date while this node leads it in one term. */
 export class ShardBackup {
@@ -92,8 +95,14 @@ export class ShardBackup {
   }
 
   async #take(snapshot: ShardSnapshot): Promise<void> {
-    await this.#manifests.publish(this.#led, snapshot);
-    await this.#checkpoints.take(snapshot);
+    try {
+      await this.#manifests.publish(this.#led, snapshot);
+      await this.#checkpoints.take(snapshot);
+    } catch (error) {
+      // A store that is full takes no checkpoint before something is deleted. The first failure is the one to report.
+      if (error instanceof ObjectStoreError) await this.#deleteGarbage(snapshot).catch(() => undefined);
+      throw error;
+    }
     // Another node has taken the checkpoint of this index, and may have named parts that are gone.
     if (this.#checkpoints.newest === undefined) this.checks.beginAnew();
   }
@@ -120,7 +129,7 @@ export class ShardBackup {
    * from an old checkpoint.
    */
   async #deleteGarbage({ state }: ShardSnapshot): Promise<void> {
-    const names = this.#checkpoints.deletable(state.timeMs);
+    const names = this.#checkpoints.deletable(state).slice(0, deleteBatchMax);
     if (names.length === 0 || !(await this.#mayDelete(state.lifecycleVersion))) return;
     for (const name of names) {
       await this.#context.objects.delete(name, { timeoutMs: deleteTimeoutMs });

@@ -36,6 +36,8 @@ export interface Published {
 /** These objects are replaced often, so a faster compression level costs little space. */
 const parameters = { ...defaultChunkParameters, compressionLevel: 3 };
 const randomBytes = 8;
+/** Objects of further attempts that fail in a row are left to the search for orphans. */
+const abandonedMax = 100;
 
 /**
  * Takes the checkpoints of a shard: uploads the rows that are in no chunk yet, so that they survive the loss of all
@@ -112,9 +114,10 @@ export class ShardCheckpoints {
   }
 
   /** Names that the newest checkpoint calls garbage and that may be deleted now. */
-  deletable(timeMs: number): readonly string[] {
+  deletable({ appliedIndex, timeMs }: ShardSnapshot['state']): readonly string[] {
     const { newest } = this;
-    if (newest === undefined) return [];
+    // A checkpoint that is ahead may be that of a copy of this cluster.
+    if (newest === undefined || newest.manifest.index > appliedIndex) return [];
     const rule = this.#ageRule(this.#listedSinceMs, this.#ages.garbageMinAgeMs);
     const due = deletableGarbage(newest.manifest.garbage, timeMs, rule);
     // A checkpoint of release 0.1 may list itself.
@@ -139,6 +142,11 @@ export class ShardCheckpoints {
   /** Makes the next checkpoint list these objects as garbage, unless it needs them. */
   abandon(names: readonly string[]): void {
     this.#abandoned = [...new Set([...this.#abandoned, ...names])];
+  }
+
+  /** Call it before an object is created, since the outcome may stay unknown. */
+  #attempt(name: string): void {
+    if (this.#abandoned.length < abandonedMax) this.#abandoned.push(name);
   }
 
   #ageRule(sinceMs: ReadonlyMap<string, number>, minAgeMs: number): AgeRule {
@@ -222,7 +230,7 @@ export class ShardCheckpoints {
     const name = checkpointRowsName(clusterId, scope.shard, { generation: part.generation, index, random });
     const hot = part.kind === 'all' ? [part.generation] : generations.map(({ id }) => id).reverse();
     await context.supersession.assertNot(clusterId);
-    this.#abandoned.push(name);
+    this.#attempt(name);
     const object = await uploadRows(context, {
       name,
       origin: { clusterId, shard: scope.shard, generations: hot, inputs: [], node, term },
@@ -256,7 +264,7 @@ export class ShardCheckpoints {
     };
     await context.supersession.assertNot(clusterId);
     // If the outcome stays unknown, the next checkpoint lists this one as garbage.
-    this.#abandoned.push(name);
+    this.#attempt(name);
     const outcome = await putDocument(context, name, manifest);
     if (outcome === 'exists') {
       // Another node has taken the checkpoint of this index. The next checkpoint continues from that one.

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
-import { shardManifestName } from '../../../core/backup/backup-names.ts';
+import { shardManifestName, shardManifestPrefix } from '../../../core/backup/backup-names.ts';
 import { documentVersion } from '../../../core/backup/manifests.ts';
 import type { ShardManifest } from '../../../core/backup/manifests.ts';
 import { readLifecycle } from '../../../core/statemachine/reads/read-lifecycle.ts';
+import { ObjectStoreError } from '../../../ports/object-store.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
 import { documentOrDamage } from './damage.ts';
-import { putDocument } from './documents.ts';
+import { listSequence, putDocument } from './documents.ts';
 import { placeOf } from './led-shard.ts';
 import type { LedShard } from './led-shard.ts';
 import type { ShardSnapshot } from './shard-snapshot.ts';
@@ -85,9 +86,26 @@ export class ShardManifests {
     const manifest = shardManifest(led, snapshot);
     const name = shardManifestName(clusterId, scope.shard, chunkSetVersion);
     await this.#context.supersession.assertNot(clusterId);
-    await this.#store(manifest, name);
+    try {
+      await this.#store(manifest, name);
+    } catch (error) {
+      // The first failure is the one to report.
+      if (error instanceof ObjectStoreError) await this.#learn(manifest).catch(() => undefined);
+      throw error;
+    }
     this.#newest = { name, version: chunkSetVersion };
     this.#damagedName = undefined;
+  }
+
+  /** Finds out what earlier leaders have published, so that garbage can leave a store that is too full for a manifest. */
+  async #learn(manifest: ShardManifest): Promise<void> {
+    if (this.#newest !== undefined) return;
+    const { clusterId, shard, chunkSetVersion } = manifest;
+    const [listed] = await listSequence(this.#context, shardManifestPrefix(clusterId, shard));
+    if (listed === undefined || listed.sequence > chunkSetVersion) return;
+    const { name, sequence: version } = listed;
+    const there = await documentOrDamage(this.#context, { kind: 'shard', clusterId, name });
+    if (!(there instanceof Error) && leadsTo(there, manifest)) this.#newest = { name, version };
   }
 
   /** A manifest may exist already. An earlier leader of the same cluster would have written the same chunk set. */
@@ -125,4 +143,11 @@ function setOf({ chunks }: ShardManifest): string {
     .map(({ object }) => object.name)
     .toSorted()
     .join();
+}
+
+/** Returns whether each chunk of `earlier` is still in the set, or has left it since. That of a copy of the cluster has others. */
+function leadsTo(earlier: ShardManifest, { chunks, garbage }: ShardManifest): boolean {
+  const left = garbage.filter(({ unlinkedVersion }) => unlinkedVersion > earlier.chunkSetVersion);
+  const known = new Set([...chunks.map(({ object }) => object.name), ...left.map(({ name }) => name)]);
+  return earlier.chunks.every(({ object }) => known.has(object.name));
 }
