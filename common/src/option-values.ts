@@ -182,9 +182,15 @@ function scalarText(raw: unknown): string | undefined {
 }
 
 function show(raw: unknown): string {
-  // The user name of a URL may stand before a password.
-  const text = (JSON.stringify(raw) ?? String(raw)).replaceAll(/\/\/[^/\s"]*@/g, '//…@');
+  const text = withoutPassword(JSON.stringify(raw) ?? String(raw));
   return text.length > 80 ? `${text.slice(0, 77)}…` : text;
+}
+
+/** Hides the user name and the password of a URL. People paste them without escapes, so they may hold any character. */
+function withoutPassword(text: string): string {
+  const start = text.indexOf('//');
+  const end = text.lastIndexOf('@');
+  return start === -1 || end < start ? text : `${text.slice(0, start)}//…${text.slice(end)}`;
 }
 
 /** Formats a value as a person would write it: 8MiB, 10s, a,b. */

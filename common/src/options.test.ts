@@ -54,6 +54,15 @@ describe('values', () => {
     expect(problemOf({ ...names, check: () => 'wrong' }, 'http://me:hunter2@x')).toBe('"http://…@x" is wrong');
   });
 
+  test.each(['wJalr/K7M/bPx', 'a b', 'a"b', 'a@b/c', 'a//b'])(
+    'no message shows the password %s in a URL',
+    (password) => {
+      expect(problemOf({ ...text, check: () => 'wrong' }, `s3://KEY:${password}@bucket`)).toBe(
+        '"s3://…@bucket" is wrong',
+      );
+    },
+  );
+
   test('limits are named in the unit of the option', () => {
     expect(problemOf(wait, '2d')).toBe('"2d" is above 1d');
   });
