@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, unlinkSync, writeFileSync } from 'node:fs';
+import fs, { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, unlinkSync, writeFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
@@ -72,6 +73,27 @@ test('what cannot be used leaves the old value and is told once, until it is cha
   await vi.waitUntil(() => seen.length > 0, { timeout: 15_000 });
   expect(troubles).toEqual(['cannot use bad', 'cannot use undefined']);
   expect([files.value, seen]).toEqual(['three', ['three']]);
+});
+
+test('a change that cannot be read is told once, and counts as soon as it can be read', async () => {
+  const path = join(folder, 'f');
+  writeFileSync(path, 'one');
+  const { files, seen, troubles } = follow(['f'], ([text]) => text ?? '');
+  writeFileSync(path, 'three');
+  const read = vi.spyOn(fs, 'readFileSync');
+  for (let i = 0; i < 3; i++) {
+    read.mockImplementationOnce(() => {
+      throw new Error('EMFILE');
+    });
+  }
+  syncBuiltinESMExports();
+  try {
+    await vi.waitUntil(() => seen.length > 0, { timeout: 15_000 });
+  } finally {
+    read.mockRestore();
+    syncBuiltinESMExports();
+  }
+  expect([files.value, troubles]).toEqual(['three', [`the file ${path} cannot be read: EMFILE`]]);
 });
 
 test('a beginning that cannot be used is thrown', () => {

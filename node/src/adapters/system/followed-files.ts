@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Follows files such as certificates and tokens, so that a change takes effect without a restart.
 import { readTogether, versionOf } from './steady-files.ts';
+import type { SteadyFiles } from './steady-files.ts';
 
 export interface FollowEvents<T> {
   /** Called with the new value when the files have changed. */
@@ -22,6 +23,8 @@ export class FollowedFiles<T> {
   readonly #events: FollowEvents<T>;
   readonly #timer: NodeJS.Timeout;
   #version: string;
+  /** The version that was reported as unreadable; '' when not even the version could be read. */
+  #unreadVersion: string | undefined;
   #value: T;
 
   /** @throws what `parse` throws, or an Error when a file exists and cannot be read: at the start that is a mistake of the user */
@@ -49,20 +52,30 @@ export class FollowedFiles<T> {
   }
 
   #poll(): void {
+    const read = this.#readIfChanged();
+    if (read === undefined) return;
+    this.#version = read.version;
+    try {
+      this.#value = this.#parse(read.contents);
+    } catch (error) {
+      this.#events.onTrouble(error);
+      return;
+    }
+    this.#events.onChange?.(this.#value);
+  }
+
+  /** Files that cannot be read are tried again at each poll: neither a chmod nor the end of a shortage changes their version. */
+  #readIfChanged(): SteadyFiles | undefined {
     let version = '';
     try {
       version = versionOf(this.#paths);
-      if (version === this.#version) return;
-      const read = readTogether(this.#paths);
-      version = read.version;
-      this.#value = this.#parse(read.contents);
+      const read = version === this.#version ? undefined : readTogether(this.#paths);
+      this.#unreadVersion = undefined;
+      return read;
     } catch (error) {
-      // Files that cannot be read have the version '', so that their error is reported once as well.
-      if (version !== this.#version) this.#events.onTrouble(error);
-      this.#version = version;
-      return;
+      if (version !== this.#unreadVersion) this.#events.onTrouble(error);
+      this.#unreadVersion = version;
+      return undefined;
     }
-    this.#version = version;
-    this.#events.onChange?.(this.#value);
   }
 }
