@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+
+test.skipIf(!existsSync('/dev/full'))('lines that a full disk refuses are dropped, and later ones are written', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'logger-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, 'log');
+  // A file that is opened gets the lowest free number, which is that of the standard output here.
+  const program = `
+    import { closeSync, openSync } from 'node:fs';
+    import { newLogger } from ${JSON.stringify(new URL('logger.ts', import.meta.url).href)};
+    const logger = newLogger({ level: 'info', node: 'a', thread: 'main' });
+    closeSync(1);
+    openSync('/dev/full', 'w');
+    logger.info({}, 'dropped');
+    logger.fatal({}, 'dropped, too');
+    closeSync(1);
+    openSync(${JSON.stringify(file)}, 'w');
+    logger.info({}, 'written');`;
+  const ran = spawnSync(process.execPath, ['--input-type=module', '--eval', program], { encoding: 'utf8' });
+  expect(ran).toMatchObject({ status: 0 });
+  expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({ msg: 'written' });
+});
