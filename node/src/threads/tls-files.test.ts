@@ -1,9 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { X509Certificate, generateKeyPairSync } from 'node:crypto';
+import { once } from 'node:events';
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { connect, createServer } from 'node:tls';
 import { hasOpenssl, makePair } from '@shortlink/common/testing/certificates.ts';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { boundAddress } from '../servers/shared/listen.ts';
 import { followTls } from './tls-files.ts';
 
 describe.skipIf(!hasOpenssl())('certificates that are replaced (needs the openssl program to make some)', () => {
@@ -37,5 +42,60 @@ describe.skipIf(!hasOpenssl())('certificates that are replaced (needs the openss
     } finally {
       followed.stop();
     }
+  });
+
+  type Contents = Partial<Record<'ca' | 'cert' | 'key', string | Buffer>>;
+  const text = (name: string): string => readFileSync(at(name), 'utf8');
+
+  /** Reads the files of `new`, with `contents` in the place of some. */
+  function read(contents: Contents) {
+    const all = { ca: text('new.pem'), cert: text('new.pem'), key: text('new.key'), ...contents };
+    for (const [name, content] of Object.entries(all)) writeFileSync(at(name), content);
+    const followed = followTls({ ca: at('ca'), cert: at('cert'), key: at('key') }, { onTrouble: () => {} });
+    followed.stop();
+    return followed.value;
+  }
+
+  const rsaKey = () =>
+    generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs8', format: 'pem' });
+
+  it.each<[string, () => Contents]>([
+    ['an empty CA', () => ({ ca: '' })],
+    ['text for a CA', () => ({ ca: 'hello\n' })],
+    ['a CA that is cut', () => ({ ca: text('new.pem').slice(0, 300) })],
+    ['a second CA that is cut', () => ({ ca: text('old.pem') + text('new.pem').slice(0, 300) })],
+    ['a CA in DER', () => ({ ca: new X509Certificate(text('new.pem')).raw })],
+    ['a CA in UTF-16', () => ({ ca: Buffer.from(`\uFEFF${text('new.pem')}`, 'utf16le') })],
+    ['an indented CA', () => ({ ca: text('new.pem').replaceAll(/^/gm, '  ') })],
+    ['a key of another kind', () => ({ key: rsaKey() })],
+  ])('are refused with %s', (_mistake, contents) => {
+    expect(() => read(contents())).toThrow('are not a CA, a certificate and its key in PEM');
+  });
+
+  it.each<[string, () => Contents]>([
+    ['two CAs without a line end between them', () => ({ ca: text('old.pem').trim() + text('new.pem') })],
+    ['a comment right behind a CA', () => ({ ca: `${text('old.pem').trim()}# new\n${text('new.pem')}` })],
+    ['comments', () => ({ ca: `${text('old.pem').replaceAll(/^/gm, '# ')}\n${text('new.pem')}the end` })],
+    ['byte-order marks', () => ({ ca: `\uFEFF${text('old.pem')}\n\uFEFF${text('new.pem')}` })],
+    ['CRLF', () => ({ ca: (text('old.pem') + text('new.pem')).replaceAll('\n', '\r\n') })],
+    [
+      'a trusted certificate',
+      () => ({ ca: execFileSync('openssl', ['x509', '-in', at('new.pem'), '-addtrust', 'serverAuth']) }),
+    ],
+    ['a chain', () => ({ cert: text('new.pem') + text('old.pem') })],
+    [
+      'all in one file',
+      () => {
+        const [keyFirst, keyLast] = [text('new.key') + text('new.pem'), text('new.pem') + text('new.key')];
+        return { ca: keyFirst, cert: keyFirst, key: keyLast };
+      },
+    ],
+  ])('make a connection with %s', async (_form, contents) => {
+    const tls = read(contents());
+    await using server = createServer(tls, (socket) => socket.on('error', () => {}).end()).listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    const client = connect({ ...boundAddress(server), ca: tls.ca }).resume();
+    await once(client, 'secureConnect');
+    expect(client.authorized).toBe(true);
   });
 });
