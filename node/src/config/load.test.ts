@@ -319,3 +319,21 @@ test('no variable of an option looks like one that Kubernetes makes from a Servi
       .filter((name) => link.test(name)),
   ).toEqual([]);
 });
+
+describe('a file that may mean something else than it does', () => {
+  test('warns of a text that YAML reads as another number, and keeps the value', () => {
+    expect(load({ yaml: 'node: { zone: 1.10 }' })).toMatchObject({
+      config: { node: { zone: '1.1' } },
+      warnings: ['config.yaml: node.zone: 1.10 is read as 1.1; write "1.1" to keep that, or "1.10"'],
+    });
+    for (const yaml of ['node: { zone: 1.1 }', 'node: { zone: "1.10" }', 'redirect: { threads: 02 }'])
+      expect(load({ yaml })).toMatchObject({ warnings: [] });
+  });
+
+  test('warns of an option that is given twice, and takes the last value', () => {
+    expect(load({ yaml: 'redirect.status: 301\nredirect: { status: 307 }' })).toMatchObject({
+      config: { redirect: { status: 307 } },
+      warnings: ['config.yaml: redirect.status: is given twice; the last value counts'],
+    });
+  });
+});

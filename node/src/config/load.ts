@@ -37,16 +37,18 @@ export type Loaded =
  */
 export function loadConfig(sources: ConfigSources): Loaded {
   const problems: OptionProblem[] = [];
-  const layers = [flagLayer(sources.argv, problems), environmentLayer(sources.env), fileLayer(sources.file, problems)];
+  const warnings = strayVariables(sources.env);
+  const layers = [
+    flagLayer(sources.argv, problems),
+    environmentLayer(sources.env),
+    fileLayer(sources.file, problems, warnings),
+  ];
   const resolved = resolveOptions(options, layers);
   problems.push(...resolved.problems);
   const normalized = normalize(resolved.values, new Set(problems.map((problem) => problem.option)));
   problems.push(...normalized.problems);
   if (problems.length > 0) return { problems };
-  return {
-    config: freezeDeep(nestValues(normalized.values)),
-    warnings: strayVariables(sources.env),
-  };
+  return { config: freezeDeep(nestValues(normalized.values)), warnings };
 }
 
 function flagLayer(argv: readonly string[], problems: OptionProblem[]): OptionLayer {
@@ -88,25 +90,40 @@ function strayVariables(env: ConfigSources['env']): string[] {
     .map((name) => `the variable ${name} is not an option and is ignored`);
 }
 
-function fileLayer(file: ConfigSources['file'], problems: OptionProblem[]): OptionLayer {
+function fileLayer(file: ConfigSources['file'], problems: OptionProblem[], warnings: string[]): OptionLayer {
   const raw = new Map<string, unknown>();
   const source = (name: string): string => `${file?.name ?? 'file'}: ${name}`;
   if (file === undefined) return { raw, source };
   const read = treeOf(file.text);
   for (const message of read.problems) problems.push({ option: file.name, source: undefined, message });
   if (read.problems.length > 0 || read.tree === null || read.tree === undefined) return { raw, source };
-  if (isMap(read.tree)) flatten(read.tree, '', raw);
-  else problems.push({ option: file.name, source: undefined, message: 'is not a map of options' });
+  if (!isMap(read.tree)) problems.push({ option: file.name, source: undefined, message: 'is not a map of options' });
+  for (const [name, value] of flatten(read.tree)) {
+    if (raw.has(name)) warnings.push(`${source(name)}: is given twice; the last value counts`);
+    raw.set(name, value);
+  }
   for (const [name, value] of raw) {
     const spec = Object.entries<OptionSpec>(options).find(([option]) => option === name)?.[1];
-    if (spec?.kind === 'string' && typeof value === 'string') raw.set(name, resolveInFile(spec, value, file.folder));
+    if (spec?.kind !== 'string') continue;
+    if (typeof value === 'string') raw.set(name, resolveInFile(spec, value, file.folder));
+    const change = changeByYaml(file, name, value);
+    if (change !== undefined) warnings.push(`${source(name)}: ${change}`);
   }
   return { raw, source };
 }
 
-function treeOf(text: string): { readonly tree?: unknown; readonly problems: readonly string[] } {
+/** YAML reads the name 01 as the number 1. That is a warning only, since a node must keep the name and the folder that it has. */
+function changeByYaml(file: ConfigFile, name: string, value: unknown): string | undefined {
+  if (typeof value !== 'number' && typeof value !== 'boolean') return undefined;
+  // In the failsafe schema every scalar is text.
+  const written = new Map(flatten(treeOf(file.text, 'failsafe').tree)).get(name);
+  if (typeof written !== 'string' || written === String(value)) return undefined;
+  return `${written} is read as ${value}; write "${value}" to keep that, or "${written}"`;
+}
+
+function treeOf(text: string, schema?: 'failsafe'): { readonly tree?: unknown; readonly problems: readonly string[] } {
   try {
-    const document = parseDocument(text, { prettyErrors: true });
+    const document = parseDocument(text, { prettyErrors: true, ...(schema && { schema }) });
     const problems = document.errors.map((error) => error.message.split('\n')[0] ?? error.code);
     return problems.length > 0 ? { problems } : { tree: document.toJS({ maxAliasCount: 0 }), problems };
   } catch (error) {
@@ -126,13 +143,14 @@ function isMap(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-function flatten(tree: Record<string, unknown>, prefix: string, into: Map<string, unknown>): void {
-  for (const [key, value] of Object.entries(tree)) {
+function flatten(tree: unknown, prefix = '', into: [string, unknown][] = []): readonly [string, unknown][] {
+  for (const [key, value] of Object.entries(isMap(tree) ? tree : {})) {
     const name = prefix === '' ? key : `${prefix}.${key}`;
     if (isMap(value) && !Object.hasOwn(options, name)) flatten(value, name, into);
     // A key without a value is a section whose options are all commented out.
-    else if (value !== null) into.set(name, value);
+    else if (value !== null) into.push([name, value]);
   }
+  return into;
 }
 
 function freezeDeep<T>(value: T): T {
