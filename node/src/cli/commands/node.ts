@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Command } from '@shortlink/common/cli/command.ts';
+import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { options } from '../../config/options.ts';
 import { withDevLive } from '../dev/live-address.ts';
 import { endWithLauncher } from '../node-process/end-with-launcher.ts';
@@ -22,6 +23,10 @@ export const nodeCommand: Command = {
   invoke: async (argv, io) => {
     const { flags, config } = readNodeFlags(ownFlags, argv, io);
     if (flags.check) {
+      const { checkFiles } = await import('../../check-files.ts');
+      const { problems, warnings } = checkFiles(config);
+      for (const warning of warnings) io.err(`shortlink: ${warning}`);
+      if (problems.length > 0) throw new CliError('usage', problems.join('\n'));
       io.out('the configuration is valid');
       return;
     }

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+// Checks the certificates and tokens that a configuration names, for `shortlink node --check`.
+import { decodeText } from '@shortlink/common/decode-text.ts';
+import { readTogether } from './adapters/system/steady-files.ts';
+import type { Config } from './config/options.ts';
+import { parseAdminToken, parseTokens } from './servers/shared/auth.ts';
+import { parseTls } from './threads/tls-files.ts';
+import type { TlsPart } from './threads/tls-files.ts';
+
+export interface FileFindings {
+  readonly problems: readonly string[];
+  /** Files that are missing or forbidden: the node may run on another machine, or as another user. */
+  readonly warnings: readonly string[];
+}
+
+/** Reads the files as a node does at its start, and changes nothing. */
+export function checkFiles({ auth, tls }: Config): FileFindings {
+  const problems: string[] = [];
+  const warnings: string[] = [];
+  const attempt = <T>(option: string, work: () => T): T | undefined => {
+    try {
+      return work();
+    } catch (error) {
+      const message = `${option}: ${error instanceof Error ? error.message : String(error)}`;
+      (isForbidden(error) ? warnings : problems).push(message);
+      return undefined;
+    }
+  };
+  const read = (option: string, path: string): Buffer | undefined => {
+    if (path === '') return undefined;
+    return attempt(option, () => {
+      const [bytes] = readTogether([path]).contents;
+      if (bytes === undefined) warnings.push(`${option}: the file ${path} is missing, and was not checked`);
+      return bytes;
+    });
+  };
+  const checkTokens = (option: string, path: string, parse: (text: string) => unknown): void => {
+    const bytes = read(option, path);
+    if (bytes !== undefined) attempt(option, () => parse(decodeText(bytes)));
+  };
+  const checkTls = (option: string, paths: Readonly<Partial<Record<TlsPart, string>>>): void => {
+    const present = (['ca', 'cert', 'key'] as const).flatMap((part) => {
+      const path = paths[part] ?? '';
+      const bytes = read(option, path);
+      return bytes === undefined ? [] : [{ part, path, bytes }];
+    });
+    attempt(option, () => parseTls(present));
+  };
+
+  checkTokens('auth.tokensFile', auth.tokensFile, parseTokens);
+  checkTokens('auth.adminTokenFile', auth.adminTokenFile, parseAdminToken);
+  checkTls('auth.clientCaFile', { ca: auth.clientCaFile });
+  checkTls('tls.peer', { ca: tls.peer.caFile, cert: tls.peer.certFile, key: tls.peer.keyFile });
+  checkTls('tls.api', { cert: tls.api.certFile, key: tls.api.keyFile });
+  return { problems, warnings };
+}
+
+function isForbidden(error: unknown): boolean {
+  const cause = error instanceof Error ? error.cause : undefined;
+  return cause instanceof Error && 'code' in cause && cause.code === 'EACCES';
+}
