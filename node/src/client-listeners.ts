@@ -30,6 +30,8 @@ export interface ListenerDependencies {
   readonly hub: MetricsHub;
   /** Files that the process may have open. */
   readonly openFiles: number;
+  /** What /readyz says. */
+  readonly isReady: () => boolean;
   readonly onFatal: (message: string) => void;
   readonly onError: (error: unknown) => void;
 }
@@ -44,7 +46,7 @@ export class ClientListeners {
   #janitor: StreamJanitor | undefined;
 
   constructor(config: Config, dependencies: ListenerDependencies) {
-    const { access, engine, shares, chunks, metrics, onError } = dependencies;
+    const { access, engine, shares, chunks, metrics, isReady, onError } = dependencies;
     const services = newServices(config, shares, {
       engine: engine.connect(),
       coldTier: chunks?.connect(),
@@ -62,7 +64,7 @@ export class ClientListeners {
       timeoutMs: config.request.timeoutMs,
       idleTimeoutMs: config.connections.idleTimeoutMs,
       clock: systemClock,
-      isReady: () => engine.health.ready,
+      isReady,
       onError,
     });
   }

@@ -53,6 +53,7 @@ test('a fenced node waits, is alive and not ready, and goes on when it may', asy
   expect((await vi.waitUntil(async () => ask('/livez').catch(() => undefined), { timeout: 15_000 })).status).toBe(200);
   const ready = await ask('/readyz');
   expect([ready.status, await ready.text()]).toEqual([503, expect.stringContaining('fence')]);
+  expect(await (await ask('/metrics')).text()).toContain('\nshortlink_node_ready 0\n');
   writeFileSync(path, '');
   expect(await waiting).toBe(true);
   await expect(ask('/livez')).rejects.toThrow('fetch failed');

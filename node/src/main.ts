@@ -120,7 +120,7 @@ async function runUnfenced(config: Config, shared: ProcessParts, reasons: StopRe
   parts.defer(async () => chunks?.stop());
 
   const given = { access, engine, shares, chunks, metrics, hub, openFiles, onFatal, onError };
-  const listeners = new ClientListeners(config, given);
+  const listeners = new ClientListeners(config, { ...given, isReady: () => ops.readiness.ready });
   await listeners.listen();
   parts.defer(async () => listeners.close());
 

@@ -93,6 +93,13 @@ test('a drain takes the readiness away and leaves the pages', async () => {
   expect((await get('/livez')).status).toBe(200);
 });
 
+test('the gauges say what /readyz says', async () => {
+  const gauges = async () => (await get('/metrics')).text.match(/^shortlink_node_(?:ready|writable) .*/gm);
+  expect(await gauges()).toEqual(['shortlink_node_ready 1', 'shortlink_node_writable 1']);
+  await server.drain();
+  expect(await gauges()).toEqual(['shortlink_node_ready 0', 'shortlink_node_writable 0']);
+});
+
 test('life is told apart from readiness', async () => {
   readiness = { ready: false, waitingFor: 'x', writable: false };
   expect((await get('/livez')).status).toBe(200);

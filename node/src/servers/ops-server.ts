@@ -26,7 +26,7 @@ export interface OpsServerOptions {
   readonly isStarted: () => boolean;
   /** False: the process hangs and should be restarted. */
   readonly isLive: () => boolean;
-  readonly metrics: { render(): Promise<string>; readonly contentType: string };
+  readonly metrics: { render(readiness: Readiness): Promise<string>; readonly contentType: string };
   readonly onError: (error: unknown) => void;
 }
 
@@ -69,6 +69,14 @@ export class OpsServer {
     this.#draining = true;
   }
 
+  /** The one verdict for /readyz, gRPC health and the gauges. */
+  get readiness(): Readiness {
+    const { ready, waitingFor, writable, notice } = this.#options.readiness();
+    if (ready && this.#open && !this.#draining) return { ready, waitingFor: undefined, writable, notice };
+    const reason = this.#draining ? 'the node is shutting down' : (waitingFor ?? 'its listeners to open');
+    return { ready: false, waitingFor: reason, writable: false, notice };
+  }
+
   async close(): Promise<void> {
     await new Promise<void>((resolve) => {
       this.#server.close(() => resolve());
@@ -103,18 +111,20 @@ export class OpsServer {
       case '/readyz':
         return this.#readyPage();
       case '/metrics':
-        return { status: 200, type: this.#options.metrics.contentType, text: await this.#options.metrics.render() };
+        return {
+          status: 200,
+          type: this.#options.metrics.contentType,
+          text: await this.#options.metrics.render(this.readiness),
+        };
       default:
         return { status: 404, type: plain, text: 'not found; there are /startupz, /livez, /readyz and /metrics\n' };
     }
   }
 
   #readyPage(): Page {
-    const { ready, waitingFor, writable, notice } = this.#options.readiness();
-    const isReady = ready && this.#open && !this.#draining;
-    const reason = this.#draining ? 'the node is shutting down' : (waitingFor ?? 'its listeners to open');
-    const body = { ready: isReady, waitingFor: isReady ? null : reason, writable: isReady && writable, notice };
-    return { status: isReady ? 200 : 503, type: json, text: `${JSON.stringify(body)}\n` };
+    const { ready, waitingFor = null, writable, notice } = this.readiness;
+    const text = `${JSON.stringify({ ready, waitingFor, writable, notice })}\n`;
+    return { status: ready ? 200 : 503, type: json, text };
   }
 }
 

@@ -32,8 +32,12 @@ export class MetricsHub {
     this.#latest.delete(thread);
   }
 
-  /** Returns all metrics in the text format of Prometheus. */
-  async render(): Promise<string> {
+  /** Returns all metrics in the text format of Prometheus. `readiness` is what /readyz says at this moment. */
+  async render(readiness?: { readonly ready: boolean; readonly writable: boolean }): Promise<string> {
+    if (readiness !== undefined) {
+      this.#local.set('shortlink_node_ready', readiness.ready ? 1 : 0);
+      this.#local.set('shortlink_node_writable', readiness.writable ? 1 : 0);
+    }
     const ofWorkers = [...this.#latest.values(), ...this.#ended].map(snapshotOfReport);
     const snapshots = [this.#atZero, this.#local.snapshot(), ...ofWorkers];
     const ofThreads = await AggregatorRegistry.aggregate(snapshots).metrics();

@@ -106,9 +106,6 @@ export class EngineGauges {
     this.#metrics.set('shortlink_node_queue_length', proposals, { queue: 'proposals' });
     this.#metrics.set('shortlink_node_queue_length', reads, { queue: 'reads' });
     this.#metrics.set('shortlink_node_queue_length', this.#engine.forwardsWaiting, { queue: 'forwards' });
-    const { ready, writable } = this.#engine.health();
-    this.#metrics.set('shortlink_node_ready', ready ? 1 : 0);
-    this.#metrics.set('shortlink_node_writable', writable ? 1 : 0);
   }
 
   #publishMachine(): void {
