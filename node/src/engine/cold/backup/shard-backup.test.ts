@@ -107,7 +107,7 @@ describe('an object store that is full', () => {
     const before = (await newestCheckpoint(chunks)).garbage.length;
     const puts = refusePuts(defined(chunks.nodes[0], 'node'));
     await addLink(chunks, 'b');
-    while (puts.mock.calls.length < 150) {
+    while (puts.mock.calls.filter(([name]) => name.includes('/checkpoint-rows/')).length < 150) {
       chunks.cluster.nowMs += 1000;
       await chunks.round();
     }
