@@ -28,7 +28,7 @@ import { measureLimits } from './threads/measure-limits.ts';
 import type { EngineStart } from './threads/messages.ts';
 import { startFailure } from './threads/start-failure.ts';
 
-const publishIntervalMs = 1000;
+const secondMs = 1000;
 
 /** Runs one storage node until a signal or its fence ends it. A fatal error ends the process with exit code 1. */
 export async function runNode(given: Config): Promise<void> {
@@ -124,7 +124,7 @@ async function runUnfenced(config: Config, shared: ProcessParts, reasons: StopRe
   await listeners.listen();
   parts.defer(async () => listeners.close());
 
-  parts.defer(lookAfterThread(metrics));
+  parts.defer(lookAfterThreads(metrics, engine));
   ops.open();
   metrics.set('shortlink_node_info', 1);
   metrics.set('shortlink_node_build_info', 1, { version });
@@ -176,15 +176,19 @@ async function startChunks(
   return chunks;
 }
 
-/** Publishes the delays of this thread's event loop, and keeps its heap small. @returns a function that stops it */
-function lookAfterThread(metrics: LocalMetrics): () => void {
+/**
+ * Publishes the delays of this thread's event loop, keeps its heap small, and counts the silence of the engine.
+ * @returns a function that stops it
+ */
+function lookAfterThreads(metrics: LocalMetrics, engine: EngineWorker): () => void {
   const loop = watchEventLoop('main', metrics);
   const heap = new IdleHeap();
   const timer = setInterval(() => {
+    engine.countSecond();
     loop.publish();
     heap.look();
     metrics.set('shortlink_node_heap_bytes', heap.bytes, { thread: 'main' });
-  }, publishIntervalMs);
+  }, secondMs);
   return () => {
     clearInterval(timer);
     loop.stop();

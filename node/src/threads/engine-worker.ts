@@ -11,6 +11,13 @@ import type { WorkerEvents } from './worker-thread.ts';
 
 /** Longer than it takes to open a large database. A disk that hangs for longer justifies a restart on another machine. */
 const liveLimitMs = 60_000;
+/** The engine reports every second. No turn takes this long on a disk that works, not even one that installs a snapshot. */
+const readyLimitSeconds = 10;
+const hanging: EngineHealth = {
+  ready: false,
+  writable: false,
+  waitingFor: 'its engine, which hangs in a write or in a loop',
+};
 /** About two seconds of requests, entries and rows at full load. */
 const heapRoomMib = 128;
 
@@ -23,11 +30,12 @@ export class EngineWorker {
   #hasStarted = false;
   #health: EngineHealth = { ready: false, writable: false, waitingFor: 'the store to open' };
   #heardAtMs = performance.now();
+  #silentSeconds = 0;
 
   /** `openFiles`: how many files the process may have open. */
   constructor(config: Config, openFiles: number, events: WorkerEvents) {
     const onMetrics: WorkerEvents['onMetrics'] = (metrics) => {
-      this.#heardAtMs = performance.now();
+      this.#heard();
       events.onMetrics(metrics);
     };
     this.#keeper = new RocksKeeper(dataDirPaths(config.data.dir).store);
@@ -54,7 +62,12 @@ export class EngineWorker {
   }
 
   get health(): EngineHealth {
-    return this.#health;
+    return this.#silentSeconds > readyLimitSeconds ? hanging : this.#health;
+  }
+
+  /** To be called every second once the engine has started. Unlike the clock, this counts a stall of the whole process as one. */
+  countSecond(): void {
+    this.#silentSeconds++;
   }
 
   /** Resolves once RocksDB is open and the node listens to its peers. */
@@ -83,8 +96,13 @@ export class EngineWorker {
     return this.#thread.stop();
   }
 
-  #onReport(report: EngineReport): void {
+  #heard(): void {
     this.#heardAtMs = performance.now();
+    this.#silentSeconds = 0;
+  }
+
+  #onReport(report: EngineReport): void {
+    this.#heard();
     switch (report.type) {
       case 'opened':
         this.#hasStarted = true;

@@ -43,7 +43,7 @@ root.run(async () => {
   const known = cache && new LeasedLinks({ leases, versions, cache, clock: systemClock, reader });
   const stalePolicy = { afterMs: config.redirect.staleAfterMs, maxMs: config.redirect.staleMaxMs };
   const shards = new ShardsClient({
-    engine: new RemoteEngine(portChannel(enginePort), atOnce),
+    engine: new RemoteEngine(portChannel(enginePort), atOnce, systemTimers),
     clock: systemClock,
     timers: systemTimers,
     random: new SystemRandom(),

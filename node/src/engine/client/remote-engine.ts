@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+import { utf8 } from '@shortlink/common/bytes.ts';
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { AdminRequest, AdminResponse } from '../../ports/admin.ts';
+import type { Timers } from '../../ports/clock.ts';
 import type { NodeFacts } from '../../ports/peers.ts';
 import type { ChunkCounts } from '../../ports/ring-report.ts';
 import type { BarrierOutcome, ClientRequest, ChunkCopyQuestion, EngineApi } from '../contract/engine-api.ts';
@@ -11,8 +13,17 @@ import type { Channel, FromEngine, ToEngine } from './channel.ts';
 import { compact } from './engine-server.ts';
 
 /**
- * Sends the requests of another thread to the engine's thread, and hands back the answers. It needs no timeouts,
- * because the engine answers every request by its deadline.
+ * Deadlines are waited for in steps, so that a stall of this thread or of the process counts as one step. By the clock they would
+ * pass during the stall, before the engine had a chance to answer.
+ */
+const stepMs = 250;
+/** Time after the deadline in which a busy engine may still answer. */
+const graceMs = 1000;
+const hangMessage = 'the engine of this node does not answer';
+
+/**
+ * Sends the requests of another thread to the engine's thread, and hands back the answers. The engine answers every request
+ * by its deadline, unless its thread hangs.
  */
 export class RemoteEngine implements EngineApi {
   readonly #poster: BatchingPoster<ToEngine>;
@@ -21,12 +32,20 @@ export class RemoteEngine implements EngineApi {
   readonly #releasesById = new Map<number, (isReleased: boolean) => void>();
   readonly #adminById = new Map<number, (response: AdminResponse) => void>();
   readonly #mapListeners: ((map: ClusterMap) => void)[] = [];
+  readonly #timers: Timers | undefined;
+  readonly #leftMsById = new Map<number, number>();
+  #isStepping = false;
+  /** A request was given up, and the engine has said nothing since. */
+  #hangs = false;
   #map: ClusterMap | undefined;
   #nextId = 1;
 
-  constructor(channel: Channel<ToEngine, FromEngine>, soon: (run: () => void) => void) {
+  /** With `timers`, requests to shards also end when the engine hangs: for threads whose servers keep no deadline. */
+  constructor(channel: Channel<ToEngine, FromEngine>, soon: (run: () => void) => void, timers?: Timers) {
     this.#poster = new BatchingPoster(channel, soon);
+    this.#timers = timers;
     channel.onBatch((batch) => {
+      this.#hangs = false;
       for (const message of batch) this.#handle(message);
     });
   }
@@ -34,19 +53,19 @@ export class RemoteEngine implements EngineApi {
   submit(request: ClientRequest, answer: Answer): void {
     const id = this.#nextId++;
     this.#answersById.set(id, answer);
-    this.#poster.post({ type: 'submit', id, request: { ...request, payload: compact(request.payload) } });
+    this.#ask({ type: 'submit', id, request: { ...request, payload: compact(request.payload) } }, request.timeoutMs);
   }
 
   barrier(shard: ShardId, timeoutMs: number, answer: (outcome: BarrierOutcome) => void): void {
     const id = this.#nextId++;
     this.#barriersById.set(id, answer);
-    this.#poster.post({ type: 'barrier', id, shard, timeoutMs });
+    this.#ask({ type: 'barrier', id, shard, timeoutMs }, timeoutMs);
   }
 
   released(shard: ShardId, timeoutMs: number, answer: (isReleased: boolean) => void): void {
     const id = this.#nextId++;
     this.#releasesById.set(id, answer);
-    this.#poster.post({ type: 'released', id, shard, timeoutMs });
+    this.#ask({ type: 'released', id, shard, timeoutMs }, timeoutMs);
   }
 
   askForChunkCopy(node: NodeId, question: ChunkCopyQuestion, answer: Answer): void {
@@ -70,7 +89,47 @@ export class RemoteEngine implements EngineApi {
     if (this.#map !== undefined) listener(this.#map);
   }
 
+  #ask(message: ToEngine, timeoutMs: number): void {
+    // Messages to a thread that hangs pile up, so it is asked only one thing at a time.
+    if (this.#hangs && this.#leftMsById.size > 0) {
+      this.#giveUp(message.id);
+      return;
+    }
+    this.#poster.post(message);
+    if (this.#timers === undefined) return;
+    this.#leftMsById.set(message.id, timeoutMs + graceMs);
+    this.#stepLater();
+  }
+
+  /** Keeps one timer for all requests, and none while no request waits. */
+  #stepLater(): void {
+    if (this.#isStepping || this.#leftMsById.size === 0) return;
+    this.#isStepping = true;
+    this.#timers?.after(stepMs, () => this.#step());
+  }
+
+  #step(): void {
+    for (const [id, leftMs] of this.#leftMsById) {
+      if (leftMs > stepMs) {
+        this.#leftMsById.set(id, leftMs - stepMs);
+      } else {
+        this.#hangs = true;
+        this.#giveUp(id);
+      }
+    }
+    this.#isStepping = false;
+    this.#stepLater();
+  }
+
+  #giveUp(id: number): void {
+    this.#leftMsById.delete(id);
+    take(this.#answersById, id)?.('timeout', utf8(hangMessage));
+    take(this.#barriersById, id)?.({ kind: 'failed', message: hangMessage });
+    take(this.#releasesById, id)?.(false);
+  }
+
   #handle(message: FromEngine): void {
+    if (message.type !== 'map') this.#leftMsById.delete(message.id);
     switch (message.type) {
       case 'answer':
         return take(this.#answersById, message.id)?.(message.status, message.payload, message.notes);

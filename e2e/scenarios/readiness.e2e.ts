@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+import { execFileSync } from 'node:child_process';
+import { renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { create } from '@bufbuild/protobuf';
+import { Client, credentials } from '@grpc/grpc-js';
+import { serviceClient } from '@shortlink/proto/grpc-service.ts';
+import { Health, HealthCheckRequestSchema, HealthCheckResponse_ServingStatus } from '@shortlink/proto/health.ts';
+import { expect, it } from 'vitest';
+import { createLink, visit, visitPatiently } from '../harness/links-api.ts';
+import { TestCluster } from '../harness/test-cluster.ts';
+import type { TestNode } from '../harness/test-node.ts';
+import { eventually } from '../harness/wait.ts';
+
+/** Returns whether the node is ready according to /readyz, gRPC health and its gauge. */
+async function verdicts(node: TestNode): Promise<readonly boolean[]> {
+  const client = new Client(node.grpc, credentials.createInsecure(), { 'grpc.enable_http_proxy': 0 });
+  try {
+    const { status } = await serviceClient(Health, client).check(create(HealthCheckRequestSchema));
+    const metrics = await (await fetch(`${node.ops}/metrics`)).text();
+    const isServing = status === HealthCheckResponse_ServingStatus.SERVING;
+    return [await node.isReady(), isServing, !metrics.includes('\nshortlink_node_ready 0\n')];
+  } finally {
+    client.close();
+  }
+}
+
+it('says everywhere that it is not ready from the moment it is told to stop', async () => {
+  await using cluster = await TestCluster.start({ nodes: 1, set: ['shutdown.lameDuckMs=5m'] });
+  const node = cluster.node(0);
+  node.signal('SIGTERM');
+  await eventually('the node not to be ready', async () => !(await node.isReady()));
+  expect(await verdicts(node)).toEqual([false, false, false]);
+});
+
+it('answers redirects and is not ready while its engine hangs, and recovers', async () => {
+  const set = ['node.zone=z', 'node.zoneFile=zone', 'request.timeoutMs=1s'];
+  await using cluster = await TestCluster.start({ nodes: 1, set });
+  const node = cluster.node(0);
+  await (await createLink(node, { url: 'https://example.com/', code: 'hello' })).arrayBuffer();
+
+  // The engine reads the file of its zone synchronously, so a pipe in its place stands for a disk that hangs.
+  const [zone, pipe] = [join(node.folder, 'zone'), join(node.folder, 'pipe')];
+  execFileSync('mkfifo', [zone]);
+  await eventually(
+    'the node to notice',
+    async () => (await node.health())?.waitingFor?.includes('hangs') === true,
+    60_000,
+  );
+  expect(await verdicts(node)).toEqual([false, false, false]);
+  for (const code of ['hello', 'unknown']) expect(await visit(node, code)).toMatchObject({ status: 503 });
+
+  renameSync(zone, pipe);
+  writeFileSync(pipe, '');
+  await cluster.ready();
+  expect(await visitPatiently(node, 'hello')).toMatchObject({ status: 302 });
+  expect(await verdicts(node)).toEqual([true, true, true]);
+});
