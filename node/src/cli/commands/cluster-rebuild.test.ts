@@ -106,6 +106,20 @@ describe('cluster rebuild', () => {
     expect(again.err).toContain('holds nodes already');
   });
 
+  it('refuses a second rebuild, into another object store, and names the first one', async () => {
+    const base = join(folder, 'moved');
+    cpSync(untouched, join(base, 'old'), { recursive: true });
+    const urlOf = (name: string): string => pathToFileURL(join(base, name)).href;
+    const into = async (name: string) => {
+      const target = ['--data', join(base, `${name}-nodes`), '--set', `objectStore.url=${urlOf(name)}`];
+      return runCli(['cluster', 'rebuild', '--from', urlOf('old'), '--nodes', '1', ...target]);
+    };
+    expect(await into('first')).toMatchObject({ exitCode: 0 });
+    const second = await into('second');
+    expect(second.exitCode).toBe(1);
+    expect(second.err).toContain(`in ${urlOf('first')} already`);
+  });
+
   it('makes the volume of one node that others will join, once', async () => {
     const dataDir = join(folder, 'pod', 'data');
     const self = ['--node.name=links-0', `--data.dir=${dataDir}`, '--peer.advertise=links-0.example:8083'];
