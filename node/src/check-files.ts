@@ -5,7 +5,7 @@ import { readTogether } from './adapters/system/steady-files.ts';
 import type { Config } from './config/options.ts';
 import { parseAdminToken, parseTokens } from './servers/shared/auth.ts';
 import { parseTls } from './threads/tls-files.ts';
-import type { TlsPart } from './threads/tls-files.ts';
+import type { TlsPart, TlsRules } from './threads/tls-files.ts';
 
 export interface FileFindings {
   readonly problems: readonly string[];
@@ -38,18 +38,19 @@ export function checkFiles({ auth, tls }: Config): FileFindings {
     const bytes = read(option, path);
     if (bytes !== undefined) attempt(option, () => parse(decodeText(bytes)));
   };
-  const checkTls = (option: string, paths: Readonly<Partial<Record<TlsPart, string>>>): void => {
+  const checkTls = (option: string, paths: Readonly<Partial<Record<TlsPart, string>>>, rules: TlsRules = {}): void => {
     const present = (['ca', 'cert', 'key'] as const).flatMap((part) => {
       const path = paths[part] ?? '';
       const bytes = read(option, path);
       return bytes === undefined ? [] : [{ part, path, bytes }];
     });
-    attempt(option, () => parseTls(present));
+    const flaw = attempt(option, () => parseTls(present, rules))?.flaw;
+    if (flaw !== undefined) problems.push(`${option}: ${flaw.message}`);
   };
 
   checkTokens('auth.tokensFile', auth.tokensFile, parseTokens);
   checkTokens('auth.adminTokenFile', auth.adminTokenFile, parseAdminToken);
-  checkTls('auth.clientCaFile', { ca: auth.clientCaFile });
+  checkTls('auth.clientCaFile', { ca: auth.clientCaFile }, { mayTrustNobody: true });
   checkTls('tls.peer', { ca: tls.peer.caFile, cert: tls.peer.certFile, key: tls.peer.keyFile });
   checkTls('tls.api', { cert: tls.api.certFile, key: tls.api.keyFile });
   return { problems, warnings };

@@ -83,6 +83,8 @@ function showCertificate<P extends 'ca' | 'cert' | 'key'>(
     },
     onTrouble: (error) =>
       logger.error({ err: error }, 'the certificates of the APIs were changed and cannot be used: the old ones stay'),
+    onFlaw: (flaw) => logger.error({ err: flaw }, 'connections to the APIs may fail because of their certificates'),
+    mayTrustNobody: true,
   });
   // A client may send a token instead of a certificate, so the server asks for one and does not insist on it.
   const asks = 'ca' in files ? { requestCert: true, rejectUnauthorized: false } : {};

@@ -68,6 +68,7 @@ function peerCertificates(): PeerCertificates | undefined {
     },
     onTrouble: (error) =>
       logger.error({ err: error }, 'the certificates between nodes were changed and cannot be used: the old ones stay'),
+    onFlaw: (flaw) => logger.error({ err: flaw }, 'connections between nodes may fail because of their certificates'),
   });
   const certificates = new PeerCertificates(files.value);
   showExpiry(files.value.cert);

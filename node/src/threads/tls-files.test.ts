@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect, createServer } from 'node:tls';
 import { hasOpenssl, makePair } from '@shortlink/common/testing/certificates.ts';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { boundAddress } from '../servers/shared/listen.ts';
 import { followTls } from './tls-files.ts';
 
@@ -24,7 +24,7 @@ describe.skipIf(!hasOpenssl())('certificates that are replaced (needs the openss
   it('are taken together or not at all', async () => {
     const files = { ca: at('ca'), cert: at('cert'), key: at('key') };
     const troubles: unknown[] = [];
-    const events = { onTrouble: (error: unknown) => void troubles.push(error) };
+    const events = { onTrouble: (error: unknown) => void troubles.push(error), onFlaw: expect.unreachable };
     expect(() => followTls(files, events)).toThrow(`certificates are missing: ${files.ca}`);
     const put = (version: string, ...names: readonly string[]): void => {
       for (const name of names) copyFileSync(at(`${version}.${name === 'key' ? 'key' : 'pem'}`), at(name));
@@ -47,13 +47,18 @@ describe.skipIf(!hasOpenssl())('certificates that are replaced (needs the openss
   type Contents = Partial<Record<'ca' | 'cert' | 'key', string | Buffer>>;
   const text = (name: string): string => readFileSync(at(name), 'utf8');
 
-  /** Reads the files of `new`, with `contents` in the place of some. */
-  function read(contents: Contents) {
+  /** Writes the files of `new`, with `contents` in the place of some. */
+  function write(contents: Contents): void {
     const all = { ca: text('new.pem'), cert: text('new.pem'), key: text('new.key'), ...contents };
     for (const [name, content] of Object.entries(all)) writeFileSync(at(name), content);
-    const followed = followTls({ ca: at('ca'), cert: at('cert'), key: at('key') }, { onTrouble: () => {} });
-    followed.stop();
-    return followed.value;
+  }
+
+  function follow(contents: Contents, rules = {}) {
+    write(contents);
+    const events = { onTrouble: vi.fn(), onFlaw: vi.fn() };
+    const followed = followTls({ ca: at('ca'), cert: at('cert'), key: at('key') }, { ...events, ...rules }, 1);
+    onTestFinished(() => followed.stop());
+    return { followed, ...events };
   }
 
   const rsaKey = () =>
@@ -68,8 +73,21 @@ describe.skipIf(!hasOpenssl())('certificates that are replaced (needs the openss
     ['a CA in UTF-16', () => ({ ca: Buffer.from(`\uFEFF${text('new.pem')}`, 'utf16le') })],
     ['an indented CA', () => ({ ca: text('new.pem').replaceAll(/^/gm, '  ') })],
     ['a key of another kind', () => ({ key: rsaKey() })],
-  ])('are refused with %s', (_mistake, contents) => {
-    expect(() => read(contents())).toThrow('are not a CA, a certificate and its key in PEM');
+  ])('with %s replace no others, and are reported at a start', async (_mistake, contents) => {
+    const flaw = expect.objectContaining({
+      message: expect.stringContaining('are not a CA, a certificate and its key'),
+    });
+    const { followed, onTrouble } = follow({});
+    const before = followed.value;
+    expect(follow(contents()).onFlaw).toHaveBeenCalledWith(flaw);
+    await vi.waitFor(() => expect(onTrouble).toHaveBeenCalledWith(flaw), { timeout: 15_000 });
+    expect(followed.value).toBe(before);
+  });
+
+  it('shut out all clients with a certificate when their CA is emptied', async () => {
+    const { followed } = follow({}, { mayTrustNobody: true });
+    write({ ca: '' });
+    await vi.waitFor(() => expect(followed.value.ca).toHaveLength(0), { timeout: 15_000 });
   });
 
   it.each<[string, () => Contents]>([
@@ -91,7 +109,9 @@ describe.skipIf(!hasOpenssl())('certificates that are replaced (needs the openss
       },
     ],
   ])('make a connection with %s', async (_form, contents) => {
-    const tls = read(contents());
+    const { followed, onFlaw } = follow(contents());
+    const tls = followed.value;
+    expect(onFlaw).not.toHaveBeenCalled();
     await using server = createServer(tls, (socket) => socket.on('error', () => {}).end()).listen(0, '127.0.0.1');
     await once(server, 'listening');
     const client = connect({ ...boundAddress(server), ca: tls.ca }).resume();

@@ -10,43 +10,71 @@ export type TlsPart = 'ca' | 'cert' | 'key';
 const words: Readonly<Record<TlsPart, string>> = { ca: 'a CA', cert: 'a certificate', key: 'its key' };
 const certificateStart = /^(?=-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----)/m;
 
+export interface TlsRules {
+  /** A file of CAs without any is no flaw: it shuts out all clients that come with a certificate. */
+  readonly mayTrustNobody?: boolean;
+}
+
+export interface TlsEvents<T> extends FollowEvents<T> {
+  /** The files have a flaw at the start. They are used, since there are no better ones, and a part of them may work. */
+  readonly onFlaw: (flaw: Error) => void;
+}
+
+export interface ParsedTls<P extends TlsPart> {
+  readonly tls: Readonly<Record<P, Buffer>>;
+  /** What Node.js accepts silently, and makes connections fail later. */
+  readonly flaw: Error | undefined;
+}
+
 /**
- * Reads a certificate and its key, and a CA where one is named, and reads them again when they change.
+ * Reads a certificate and its key, and a CA where one is named, and reads them again when they change. Files with a flaw
+ * replace no others.
  * @throws Error when they cannot be read or do not belong together
  */
 export function followTls<P extends TlsPart>(
   files: Readonly<Record<P, string>>,
-  events: FollowEvents<Readonly<Record<P, Buffer>>>,
+  options: TlsEvents<Readonly<Record<P, Buffer>>> & TlsRules,
   intervalMs?: number,
 ): FollowedFiles<Readonly<Record<P, Buffer>>> {
   const parts = Object.keys(files) as P[];
   const paths = parts.map((part) => files[part]);
+  let hasValue = false;
   const parse = (contents: readonly (Buffer | undefined)[]): Readonly<Record<P, Buffer>> => {
     const missing = paths.filter((_, i) => contents[i] === undefined);
     if (missing.length > 0) throw new Error(`certificates are missing: ${missing.join(', ')}`);
     const read = parts.map((part, i) => ({ part, path: files[part], bytes: defined(contents[i], 'a file') }));
-    return parseTls(read);
+    const { tls, flaw } = parseTls(read, options);
+    if (flaw !== undefined && hasValue) throw flaw;
+    if (flaw !== undefined) options.onFlaw(flaw);
+    hasValue = true;
+    return tls;
   };
-  return new FollowedFiles(paths, parse, events, intervalMs);
+  return new FollowedFiles(paths, parse, options, intervalMs);
 }
 
-/** Returns the contents of the files as TLS takes them. @throws Error when they cannot be used, or do not belong together */
+/** Returns the contents of the files as TLS takes them. @throws Error when Node.js refuses them */
 export function parseTls<P extends TlsPart>(
   files: readonly { readonly part: P; readonly path: string; readonly bytes: Buffer }[],
-): Readonly<Record<P, Buffer>> {
-  const read = Object.fromEntries(files.map(({ part, bytes }) => [part, withoutSeams(bytes)]));
-  try {
-    checkTls(read);
-  } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
-    const paths = files.map(({ path }) => path).join(', ');
-    const expected = files
-      .map(({ part }) => words[part])
-      .join(', ')
-      .replace(/, ([^,]*)$/, ' and $1');
-    throw new Error(`${paths} ${files.length === 1 ? 'is' : 'are'} not ${expected} in PEM: ${reason}`, { cause });
-  }
-  return read as Record<P, Buffer>;
+  rules: TlsRules,
+): ParsedTls<P> {
+  const tls = Object.fromEntries(files.map(({ part, bytes }) => [part, withoutSeams(bytes)])) as Record<P, Buffer>;
+  const errorOf = (check: () => unknown): Error | undefined => {
+    try {
+      check();
+      return undefined;
+    } catch (cause) {
+      const reason = cause instanceof Error ? cause.message : String(cause);
+      const paths = files.map(({ path }) => path).join(', ');
+      const expected = files
+        .map(({ part }) => words[part])
+        .join(', ')
+        .replace(/, ([^,]*)$/, ' and $1');
+      return new Error(`${paths} ${files.length === 1 ? 'is' : 'are'} not ${expected} in PEM: ${reason}`, { cause });
+    }
+  };
+  const refusal = errorOf(() => createSecureContext(tls));
+  if (refusal !== undefined) throw refusal;
+  return { tls, flaw: errorOf(() => checkTls(tls, rules)) };
 }
 
 /** Mends what `cat` leaves between two files, and OpenSSL does not get past: a missing line end, or a byte-order mark. */
@@ -59,11 +87,10 @@ function withoutSeams(pem: Buffer): Buffer {
 }
 
 /** Finds errors now that would otherwise appear with the first connection. @throws Error */
-function checkTls(tls: Readonly<Partial<Record<TlsPart, Buffer>>>): void {
-  const { ca, cert, key } = tls;
-  createSecureContext(tls);
+function checkTls({ ca, cert, key }: Readonly<Partial<Record<TlsPart, Buffer>>>, rules: TlsRules): void {
   // Node.js takes the CAs up to the first one that it cannot read, and says nothing of the rest.
-  if (ca !== undefined && certificatesIn(ca).length === 0) throw new Error('the file of the CA holds no certificate');
+  if (ca !== undefined && certificatesIn(ca).length === 0 && rules.mayTrustNobody !== true)
+    throw new Error('the file of the CA holds no certificate');
   // OpenSSL compares a key only with a certificate of the same algorithm.
   if (cert !== undefined && key !== undefined && !new X509Certificate(cert).checkPrivateKey(createPrivateKey(key)))
     throw new Error('the key is not that of the certificate');
