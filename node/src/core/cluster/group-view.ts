@@ -12,6 +12,7 @@ export interface GroupObservation {
   readonly commit: number;
   /** The generations in the hot tier, newest first; the first one is active. The meta group has none. */
   readonly generations: readonly { readonly id: number; readonly rows: number }[];
+  /** `match` is 0 for a replica that waits for a snapshot: it can acknowledge no entry before it has that. */
   readonly progress: readonly { readonly id: ReplicaId; readonly match: number; readonly recentActive: boolean }[];
 }
 
@@ -28,9 +29,11 @@ export interface GroupView {
  */
 const caughtUpEntries = 500;
 
+/** A replica that has acknowledged nothing may be waiting for a snapshot, however few entries the group has. */
 export function isCaughtUp({ observed }: GroupView, id: ReplicaId): boolean {
   const progress = observed.progress.find((p) => p.id === id);
-  return progress !== undefined && progress.recentActive && progress.match + caughtUpEntries >= observed.commit;
+  if (progress === undefined || progress.match === 0) return false;
+  return progress.recentActive && progress.match + caughtUpEntries >= observed.commit;
 }
 
 export function isVoter({ observed }: GroupView, id: ReplicaId): boolean {

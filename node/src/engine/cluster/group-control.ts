@@ -121,6 +121,10 @@ export function observe(replica: Replica): GroupObservation {
     confState: status.confState,
     commit: status.hardState.commit,
     generations: replica.machine.status().generations,
-    progress: status.progress.map(({ id, match, recentActive }) => ({ id, match, recentActive })),
+    progress: status.progress.map(({ id, match, state, recentActive }) => ({
+      id,
+      match: state === 'snapshot' ? 0 : match,
+      recentActive,
+    })),
   };
 }

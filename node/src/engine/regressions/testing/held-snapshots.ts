@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { SnapshotSink, SnapshotSource } from '../../../ports/peers.ts';
+import { decodeSnapshotHeader } from '../../snapshots/snapshot-codec.ts';
+import type { TestCluster } from '../../testing/test-cluster.ts';
+
+interface Stream {
+  readonly source: SnapshotSource;
+  readonly sink: SnapshotSink;
+}
+
+/** Takes over the snapshots of shard 1 that the running nodes send: their parts travel only when the test says so. */
+export class HeldSnapshots {
+  /** Streams that a receiver has opened. */
+  opened = 0;
+  /** Parts that have arrived. */
+  parts = 0;
+  /** Why receivers have refused a stream or a part. */
+  readonly refusals: string[] = [];
+  readonly #streams: Stream[] = [];
+
+  constructor(cluster: TestCluster) {
+    for (const { deps, nodeId } of cluster.engines) {
+      const send = deps.peers.sendSnapshot.bind(deps.peers);
+      deps.peers.sendSnapshot = (to, source) => {
+        if (decodeSnapshotHeader(source.header).shard !== 1) return send(to, source);
+        const receiver = cluster.engines.find((engine) => engine.nodeId === to);
+        void Promise.resolve().then(() => this.#open(source, () => receiver?.onSnapshot(nodeId, source.header)));
+      };
+    }
+  }
+
+  /** Lets the open streams run to their ends. */
+  finish(): void {
+    for (const { source, sink } of this.#streams.splice(0)) {
+      try {
+        for (let part = source.next(); part !== undefined; part = source.next()) {
+          sink.part(part);
+          this.parts++;
+        }
+        sink.end();
+        source.close('finished');
+      } catch (error) {
+        sink.abort();
+        this.#refused(source, error);
+      }
+    }
+  }
+
+  #open(source: SnapshotSource, receive: () => SnapshotSink | undefined): void {
+    try {
+      const sink = receive();
+      if (sink === undefined) throw new Error('no such node');
+      this.#streams.push({ source, sink });
+      this.opened++;
+    } catch (error) {
+      this.#refused(source, error);
+    }
+  }
+
+  #refused(source: SnapshotSource, error: unknown): void {
+    this.refusals.push(String(error));
+    source.close('failed');
+  }
+}
