@@ -23,7 +23,7 @@ import {
   readStaging,
 } from '../storage/directory.ts';
 import type { ReplicaRecord } from '../storage/directory.ts';
-import { entryRange, hardStateKey, releasedKey, truncationKey } from '../storage/engine-keys.ts';
+import { entryKey, hardStateKey, releasedKey, truncationKey } from '../storage/engine-keys.ts';
 import { foundingEntry, putFoundingLog } from '../storage/founding.ts';
 import type { LeaseTools } from './replica-leases.ts';
 import { Replica } from './replica.ts';
@@ -59,6 +59,7 @@ export class ReplicaLifecycle {
     for (const { shard, slot } of readStaging(this.#options.kv)) this.#options.transfers.sweepSlot(shard, slot);
     for (const record of readReplicaRecords(this.#options.kv)) {
       this.#recordsByShard.set(record.shard, record);
+      this.#sweepOldLogs(record);
       if (record.replicaId === undefined) continue;
       const replica = this.#open(record.shard, record.replicaId, record.slot);
       replica.healthy = record.diverged !== true;
@@ -141,9 +142,20 @@ export class ReplicaLifecycle {
     batch.delete('raft', releasedKey(replica.key));
     kv.write(batch, { sync: true });
     this.#recordsByShard.set(shard, record);
-    kv.deleteRange('raft', entryRange(replica.key, 0, Number.MAX_SAFE_INTEGER));
+    this.#sweepOldLogs(record);
     transfers.sweepSlot(shard, slot);
     observer.log('info', 'replica destroyed', { shard, replicaId: replica.key.replicaId });
+  }
+
+  /** Deletes the entries of all replicas of the shard that were destroyed here. A restart repeats it, in case of a crash. */
+  #sweepOldLogs({ shard, replicaId, highestReplicaId }: ReplicaRecord): void {
+    const { kv } = this.#options;
+    const range = {
+      gte: entryKey({ shard, replicaId: 0 }, 0),
+      lt: entryKey({ shard, replicaId: replicaId ?? highestReplicaId + 1 }, 0),
+    };
+    // Each deletion leaves a range tombstone in RocksDB.
+    if (kv.scan('raft', range, { limit: 1 }).length > 0) kv.deleteRange('raft', range);
   }
 
   #open(shard: ShardId, replicaId: ReplicaId, slot: number): Replica {
