@@ -15,6 +15,7 @@ import type { ReplicaKey } from '../storage/engine-keys.ts';
 import { GroupLog } from '../storage/group-log.ts';
 import type { WriteRequest } from '../wire/answer.ts';
 import { Acknowledgements } from './acknowledgements.ts';
+import { FollowerSilence } from './follower-silence.ts';
 import { ProposalPace } from './proposal-pace.ts';
 import { ProposalQueue } from './proposal-queue.ts';
 import { ReadTracker } from './read-tracker.ts';
@@ -30,6 +31,15 @@ export interface ReplicaOptions {
   readonly random: (bound: number) => number;
   readonly onRaftLog: (text: string) => void;
   readonly leases: LeaseTools;
+}
+
+/** A snapshot that has arrived at a follower. */
+export interface CatchUp {
+  /** The term in which it was sent. */
+  readonly term: number;
+  readonly index: number;
+  /** The part of the log that followed it when it arrived. */
+  readonly lag: { readonly entries: number; readonly bytes: number };
 }
 
 /**
@@ -50,6 +60,7 @@ export class Replica {
   readonly proposals: ProposalQueue;
   readonly leases: ReplicaLeases;
   readonly spares: SpareFollowers;
+  readonly silence: FollowerSilence;
   readonly pace = new ProposalPace();
   /** True while writes wait for group commit; a timer activates the replica when the next bundle is due. */
   isPaced = false;
@@ -69,6 +80,8 @@ export class Replica {
   askedSuccessors: readonly ReplicaId[] = [];
   /** Index of the snapshot that is being sent to each replica. The log after it must be kept. */
   readonly snapshotsInFlight = new Map<ReplicaId, number>();
+  /** The followers that have got a snapshot, and fetch the entries after it. */
+  readonly catchUps = new Map<ReplicaId, CatchUp>();
   readonly #options: ReplicaOptions;
   #campaignInTicks = 0;
   #offered: { readonly index: number; readonly reader: SnapshotReader; ticks: number } | undefined;
@@ -102,6 +115,7 @@ export class Replica {
       ...options.settings,
     });
     this.spares = new SpareFollowers(options.key.replicaId, this.raw);
+    this.silence = new FollowerSilence(options.settings.electionTicks);
     this.leases = new ReplicaLeases(this, options.leases, this.log.knownChanges(), salt);
   }
 
@@ -162,6 +176,7 @@ export class Replica {
 
   tick(nowMs: number, ticks: number): void {
     this.acknowledgements.tick();
+    this.silence.tick(ticks);
     // A diverged replica must not lead. Without ticks it starts no election, and if it leads, it sends no more heartbeats.
     if (this.healthy) this.raw.tick(ticks);
     if (this.#campaignInTicks > 0 && --this.#campaignInTicks === 0 && this.lead === 0) this.raw.campaign();

@@ -13,6 +13,7 @@ import { decodeSnapshotHeader } from '../snapshots/snapshot-codec.ts';
 import type { SnapshotHeader } from '../snapshots/snapshot-codec.ts';
 import { SnapshotWriter } from '../snapshots/snapshot-writer.ts';
 import { allocateSlot, clearStaging, markStaging, putReplicaRecord } from '../storage/directory.ts';
+import { keepLogAfter } from './compaction.ts';
 import type { Replica } from './replica.ts';
 import type { Replicas } from './replicas.ts';
 
@@ -69,6 +70,7 @@ export class SnapshotTransfers {
     observer.log('info', 'sending a snapshot', { shard: replica.shard, to: node, index: snapshot.metadata.index });
     const source = reader.toSource(encodeJson(header), (outcome) => {
       replica.snapshotsInFlight.delete(to);
+      if (outcome === 'finished') keepLogAfter(replica, to, { term: message.term, index: snapshot.metadata.index });
       observer.count(outcome === 'finished' ? 'snapshotSent' : 'snapshotSendFailed');
       this.#report(replica, to, outcome);
     });

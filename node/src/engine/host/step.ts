@@ -25,6 +25,7 @@ export function stepReplica(replica: Replica, context: StepContext): void {
   const { raw } = replica;
   const inbox = replica.inbox;
   replica.inbox = [];
+  for (const message of inbox) replica.silence.heard(message);
   // A diverged replica must not lead, so it starts no election when its leader asks it to (P-I17).
   for (const message of inbox) if (replica.healthy || message.type !== 'MsgTimeoutNow') raw.step(message);
   if (replica.ticksPending > 0) {
