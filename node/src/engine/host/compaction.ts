@@ -4,7 +4,7 @@
 import type { ReplicaId } from '@shortlink/common/ids.ts';
 import type { Status } from '../../core/raft/status.ts';
 import type { KvEngine } from '../../ports/kv-engine.ts';
-import type { CatchUp, Replica } from './replica.ts';
+import type { Replica, SentSnapshot } from './replica.ts';
 
 /** The part of the applied log that is kept. The first limit that is reached counts. */
 export interface LogLimits {
@@ -39,14 +39,14 @@ export function compactLog(replica: Replica, kv: KvEngine, keep: LogLimits): voi
 }
 
 /** Keeps the log after a snapshot that has arrived, while the follower fetches it. */
-export function keepLogAfter(replica: Replica, follower: ReplicaId, { term, index }: Omit<CatchUp, 'lag'>): void {
+export function keepLogAfter(replica: Replica, follower: ReplicaId, { term, index }: SentSnapshot): void {
   const { log, machine } = replica;
   const lag = { entries: machine.appliedIndex - index, bytes: log.sizeBytes - log.bytesUpTo(index) };
   replica.catchUps.set(follower, { term, index, lag });
 }
 
 function neededBySnapshots(replica: Replica): number {
-  return Math.min(Number.POSITIVE_INFINITY, ...replica.snapshotsInFlight.values());
+  return Math.min(Number.POSITIVE_INFINITY, ...Array.from(replica.snapshotsInFlight.values(), ({ index }) => index));
 }
 
 function neededByFollowers(replica: Replica, keep: LogLimits): number {

@@ -21,6 +21,7 @@ import { ProposalQueue } from './proposal-queue.ts';
 import { ReadTracker } from './read-tracker.ts';
 import { ReplicaLeases } from './replica-leases.ts';
 import type { LeaseTools } from './replica-leases.ts';
+import { SnapshotPauses } from './snapshot-pauses.ts';
 import { SpareFollowers } from './spare-followers.ts';
 
 export interface ReplicaOptions {
@@ -33,11 +34,14 @@ export interface ReplicaOptions {
   readonly leases: LeaseTools;
 }
 
-/** A snapshot that has arrived at a follower. */
-export interface CatchUp {
+export interface SentSnapshot {
   /** The term in which it was sent. */
   readonly term: number;
   readonly index: number;
+}
+
+/** A snapshot that has arrived at a follower. */
+export interface CatchUp extends SentSnapshot {
   /** The part of the log that followed it when it arrived. */
   readonly lag: { readonly entries: number; readonly bytes: number };
 }
@@ -61,6 +65,7 @@ export class Replica {
   readonly leases: ReplicaLeases;
   readonly spares: SpareFollowers;
   readonly silence: FollowerSilence;
+  readonly snapshotPauses: SnapshotPauses;
   readonly pace = new ProposalPace();
   /** True while writes wait for group commit; a timer activates the replica when the next bundle is due. */
   isPaced = false;
@@ -78,8 +83,8 @@ export class Replica {
   healthy = true;
   /** The followers that this replica has asked to take over its leadership, the latest one last. */
   askedSuccessors: readonly ReplicaId[] = [];
-  /** Index of the snapshot that is being sent to each replica. The log after it must be kept. */
-  readonly snapshotsInFlight = new Map<ReplicaId, number>();
+  /** The latest snapshot that is being sent to each replica. The log after it must be kept. */
+  readonly snapshotsInFlight = new Map<ReplicaId, SentSnapshot>();
   /** The followers that have got a snapshot, and fetch the entries after it. */
   readonly catchUps = new Map<ReplicaId, CatchUp>();
   readonly #options: ReplicaOptions;
@@ -116,6 +121,7 @@ export class Replica {
     });
     this.spares = new SpareFollowers(options.key.replicaId, this.raw);
     this.silence = new FollowerSilence(options.settings.electionTicks);
+    this.snapshotPauses = new SnapshotPauses(options.settings.electionTicks);
     this.leases = new ReplicaLeases(this, options.leases, this.log.knownChanges(), salt);
   }
 
@@ -177,6 +183,7 @@ export class Replica {
   tick(nowMs: number, ticks: number): void {
     this.acknowledgements.tick();
     this.silence.tick(ticks);
+    for (const follower of this.snapshotPauses.tick(ticks)) this.raw.reportSnapshot(follower, 'failed');
     // A diverged replica must not lead. Without ticks it starts no election, and if it leads, it sends no more heartbeats.
     if (this.healthy) this.raw.tick(ticks);
     if (this.#campaignInTicks > 0 && --this.#campaignInTicks === 0 && this.lead === 0) this.raw.campaign();

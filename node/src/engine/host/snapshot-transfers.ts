@@ -6,11 +6,12 @@ import { newMessage } from '../../core/raft/model/message.ts';
 import type { Message, Snapshot } from '../../core/raft/model/types.ts';
 import { shardPrefixRanges } from '../../core/statemachine/rows/keys.ts';
 import type { KvEngine, WriteBatch } from '../../ports/kv-engine.ts';
-import type { Peers, SnapshotSink } from '../../ports/peers.ts';
+import type { Peers, SnapshotSink, SnapshotSource } from '../../ports/peers.ts';
 import type { EngineObserver } from '../contract/engine-observer.ts';
 import type { OpenMachine } from '../machines/open-machine.ts';
 import { decodeSnapshotHeader } from '../snapshots/snapshot-codec.ts';
 import type { SnapshotHeader } from '../snapshots/snapshot-codec.ts';
+import type { SnapshotReader } from '../snapshots/snapshot-reader.ts';
 import { SnapshotWriter } from '../snapshots/snapshot-writer.ts';
 import { allocateSlot, clearStaging, markStaging, putReplicaRecord } from '../storage/directory.ts';
 import { keepLogAfter } from './compaction.ts';
@@ -58,7 +59,6 @@ export class SnapshotTransfers {
       this.#report(replica, to, 'failed');
       return;
     }
-    replica.snapshotsInFlight.set(to, snapshot.metadata.index);
     const header: SnapshotHeader = {
       clusterId,
       shard: replica.shard,
@@ -68,13 +68,7 @@ export class SnapshotTransfers {
       metadata: snapshot.metadata,
     };
     observer.log('info', 'sending a snapshot', { shard: replica.shard, to: node, index: snapshot.metadata.index });
-    const source = reader.toSource(encodeJson(header), (outcome) => {
-      replica.snapshotsInFlight.delete(to);
-      if (outcome === 'finished') keepLogAfter(replica, to, { term: message.term, index: snapshot.metadata.index });
-      observer.count(outcome === 'finished' ? 'snapshotSent' : 'snapshotSendFailed');
-      this.#report(replica, to, outcome);
-    });
-    peers.sendSnapshot(node, source);
+    peers.sendSnapshot(node, this.#sourceOf(replica, header, reader));
   }
 
   /**
@@ -180,6 +174,37 @@ export class SnapshotTransfers {
     if (staged === undefined) return;
     this.#stagedByShard.delete(shard);
     this.sweepSlot(shard, staged.slot);
+  }
+
+  /** Gives the rows to the transport for as long as they are of use: the follower takes no other snapshot meanwhile. */
+  #sourceOf(replica: Replica, header: SnapshotHeader, reader: SnapshotReader): SnapshotSource {
+    const { replicas, observer } = this.#options;
+    const { to, term } = header;
+    const sent = { term, index: header.metadata.index };
+    replica.snapshotsInFlight.set(to, sent);
+    replica.snapshotPauses.started(to);
+    const isLatest = (): boolean => replica.snapshotsInFlight.get(to) === sent;
+    const isWanted = (): boolean => {
+      const { role, hardState } = replica.status();
+      return replicas.has(replica) && isLatest() && role === 'leader' && hardState.term === term;
+    };
+    return {
+      header: encodeJson(header),
+      // The receiver deletes the rows of a stream that ends without its last part.
+      next: () => (isWanted() ? reader.next() : undefined),
+      close: (outcome) => {
+        reader.close();
+        const wasWanted = isWanted();
+        if (isLatest()) replica.snapshotsInFlight.delete(to);
+        observer.count(wasWanted && outcome === 'finished' ? 'snapshotSent' : 'snapshotSendFailed');
+        // Raft would take the report for that of a later snapshot.
+        if (!wasWanted) return;
+        if (outcome === 'failed') return replica.snapshotPauses.failed(to);
+        replica.snapshotPauses.finished(to);
+        keepLogAfter(replica, to, sent);
+        this.#report(replica, to, outcome);
+      },
+    };
   }
 
   #deliver(replica: Replica, header: SnapshotHeader): void {

@@ -5,7 +5,7 @@ import { CrashCluster } from './testing/crash-cluster.ts';
 /** Returns the first index of the log after many writes, while a snapshot at `travelling` is being sent (or none). */
 async function firstIndexAfter(travelling: number | undefined): Promise<number> {
   const cluster = await new CrashCluster({ config: { compactEntries: 10 } }).form();
-  if (travelling !== undefined) cluster.replica(0).snapshotsInFlight.set(2, travelling);
+  if (travelling !== undefined) cluster.replica(0).snapshotsInFlight.set(2, { term: 1, index: travelling });
   for (let i = 0; i < 80; i++) await cluster.created(0, `l${i}`);
   return cluster.replica(0).log.firstIndex();
 }

@@ -2,7 +2,6 @@
 import { shardPrefixRanges } from '../../core/statemachine/rows/keys.ts';
 import type { ShardScope } from '../../core/statemachine/rows/keys.ts';
 import type { Cursor, KvReader, Row } from '../../ports/kv-engine.ts';
-import type { SnapshotSource } from '../../ports/peers.ts';
 import { encodeEndPart, encodeRowsPart } from './snapshot-codec.ts';
 
 /** Bytes of the rows in one part; a larger row has a part of its own. */
@@ -43,18 +42,6 @@ export class SnapshotReader {
 
   close(): void {
     for (const cursor of this.#cursors.splice(0)) cursor.close();
-  }
-
-  /** Returns the same rows, behind a header, for the transport. */
-  toSource(header: Uint8Array, done: (outcome: 'finished' | 'failed') => void): SnapshotSource {
-    return {
-      header,
-      next: () => this.next(),
-      close: (outcome) => {
-        this.close();
-        done(outcome);
-      },
-    };
   }
 
   #peek(): Row | undefined {
