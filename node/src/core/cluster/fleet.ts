@@ -4,6 +4,14 @@ import { takesData } from './cluster-map.ts';
 import type { ClusterMap, NodeInfo, ReplicaInfo } from './cluster-map.ts';
 import type { ClusterLiveness } from './liveness.ts';
 
+/** What the leader of the meta group knows beside the map and the liveness of the nodes. */
+export interface Restraints {
+  /** Replicas that are offered no leadership at the moment (P-I17). */
+  readonly paused: ReadonlySet<ReplicaId>;
+  /** Nodes that have no room for rows on their disks (P-I18). */
+  readonly full: ReadonlySet<NodeId>;
+}
+
 /** Tells which nodes may keep or get replicas, from the cluster map and the liveness of the nodes. */
 export class Fleet {
   readonly map: ClusterMap;
@@ -11,10 +19,12 @@ export class Fleet {
   readonly #alive: ReadonlySet<NodeId>;
   readonly #silent: ReadonlySet<NodeId>;
   readonly #paused: ReadonlySet<ReplicaId>;
+  readonly #full: ReadonlySet<NodeId>;
 
-  constructor(map: ClusterMap, liveness: ClusterLiveness, paused: ReadonlySet<ReplicaId>) {
+  constructor(map: ClusterMap, liveness: ClusterLiveness, { paused, full }: Restraints) {
     this.map = map;
     this.#paused = paused;
+    this.#full = full;
     this.#nodes = new Map(map.nodes.map((node) => [node.id, node]));
     this.#alive = new Set(
       liveness.nodes.filter(({ state, isHeard }) => state === 'ALIVE' && isHeard).map(({ id }) => id),
@@ -28,14 +38,23 @@ export class Fleet {
     return node !== undefined && takesData(node);
   }
 
+  /** Returns true if the node is ALIVE, and its replicas may stay. */
+  isFit(id: NodeId): boolean {
+    return this.keeps(id) && this.isAlive(id);
+  }
+
   /** Returns true if the node may get new replicas. */
   canTake(id: NodeId): boolean {
-    return this.keeps(id) && this.isAlive(id);
+    return this.isFit(id) && !this.isFull(id);
+  }
+
+  isFull(id: NodeId): boolean {
+    return this.#full.has(id);
   }
 
   /** Returns true if the replica may be offered a leadership. */
   canLead({ id, nodeId }: ReplicaInfo): boolean {
-    return this.canTake(nodeId) && !this.#paused.has(id);
+    return this.isFit(nodeId) && !this.#paused.has(id);
   }
 
   /** Returns true if the node is ALIVE, and this leader of the meta group has heard it. It may be draining. */

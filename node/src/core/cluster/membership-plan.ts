@@ -6,6 +6,7 @@ import type { ConfState } from '../raft/model/types.ts';
 import { balanceLeaders, balanceReplicas, spreadReplicas } from './balance-plan.ts';
 import type { ClusterMap, ReplicaInfo } from './cluster-map.ts';
 import { Fleet } from './fleet.ts';
+import type { Restraints } from './fleet.ts';
 import { isCaughtUp, isReadyVoter, isVoter } from './group-view.ts';
 import type { GroupObservation, GroupView } from './group-view.ts';
 import type { ClusterLiveness } from './liveness.ts';
@@ -34,15 +35,14 @@ export interface PlannedAction {
  * replica starts as a learner. A voter is removed only in the joint change that promotes its successor, or if the group
  * has more voters than wanted. While the brake is on, the map only follows the groups, and leaderships leave silent
  * nodes (P-I7).
- * @param paused replicas that are offered no leadership at the moment (P-I17).
  */
 export function planMembership(
   map: ClusterMap,
   observations: readonly GroupObservation[],
   liveness: ClusterLiveness,
-  paused: ReadonlySet<ReplicaId> = new Set(),
+  restraints: Restraints = { paused: new Set(), full: new Set() },
 ): readonly PlannedAction[] {
-  const fleet = new Fleet(map, liveness, paused);
+  const fleet = new Fleet(map, liveness, restraints);
   const groups = observations.flatMap((observed): GroupView[] => {
     const planned = replicasOf(map, observed.shard);
     return planned === undefined ? [] : [{ shard: observed.shard, planned, observed }];
@@ -101,8 +101,8 @@ function growLearner(fleet: Fleet, group: GroupView): PlannedAction | undefined 
     // The role in the map does not count: a late order of release 0.1 may have made a voter a learner again.
     if (isVoter(group, replica.id)) continue;
     const isLearning = observed.confState.learners.includes(replica.id);
-    // The group would wait for a learner on a silent node, so another node takes its place.
-    if (!fleet.keeps(replica.nodeId) || fleet.isSilent(replica.nodeId)) {
+    // The group would wait for a learner on a silent or full node, so another node takes its place.
+    if (!fleet.keeps(replica.nodeId) || fleet.isSilent(replica.nodeId) || fleet.isFull(replica.nodeId)) {
       const reason = `node ${replica.nodeId} ${absenceOf(fleet, replica)}`;
       return isLearning
         ? change(group, [{ type: 'removeNode', nodeId: replica.id }], reason)
@@ -199,7 +199,7 @@ function isComplete(fleet: Fleet, group: GroupView): boolean {
   const { planned } = group;
   return (
     planned.length === fleet.wantedReplicas &&
-    planned.every(({ id, nodeId, role }) => role === 'voter' && isVoter(group, id) && fleet.canTake(nodeId))
+    planned.every(({ id, nodeId, role }) => role === 'voter' && isVoter(group, id) && fleet.isFit(nodeId))
   );
 }
 
@@ -207,7 +207,8 @@ function absenceOf(fleet: Fleet, replica: ReplicaInfo): string {
   const node = fleet.map.nodes.find(({ id }) => id === replica.nodeId);
   if (node?.state === 'draining') return 'is draining';
   if (node?.isOut === true) return 'is OUT';
-  return fleet.isSilent(replica.nodeId) ? 'is DOWN' : 'is no member';
+  if (fleet.isSilent(replica.nodeId)) return 'is DOWN';
+  return fleet.isFull(replica.nodeId) ? 'has a full disk' : 'is no member';
 }
 
 function meta(command: MetaCommand, reason: string): PlannedAction {

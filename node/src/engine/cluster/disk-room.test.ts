@@ -20,6 +20,7 @@ it('a node that has died while it was full stays full, until it is there and doe
     clock: { nowMs: () => nowMs, monotonicMs: () => nowMs },
     map: () => map,
     diskShortage: () => 'rows',
+    diskFreeBytes: () => undefined,
     config: { ring: { downAfterMs } },
     ring: { isSilent: () => false },
   });

@@ -12,11 +12,14 @@ export interface DiskRoomOptions {
   readonly map: () => ClusterMap | undefined;
   /** Measures the disk of this node; undefined where nobody can. */
   readonly diskShortage?: (() => Shortage | undefined) | undefined;
+  readonly diskFreeBytes: () => number | undefined;
   readonly config: { readonly ring: Pick<RingSettings, 'downAfterMs'> };
   readonly ring: Pick<RingWatch, 'isSilent'>;
 }
 
 const measureEveryMs = 1000;
+/** What not even the snapshot of a voter may use: RocksDB needs room to flush and to compact. */
+const lastReserveBytes = 128 * 2 ** 20;
 
 /**
  * Knows which nodes are short of room on their disks, from their heartbeats, so that a leader refuses writes before the disk of a
@@ -27,6 +30,8 @@ export class DiskRoom {
   /** What other nodes have said last. One that has died since may have died of it, so this stays until it is there again. */
   readonly #others = new Map<NodeId, { readonly shortage: Shortage; readonly atMs: number }>();
   #own: Shortage | undefined;
+  /** The last reserve of this disk while it is full. On a small one, it is half of what was free when it became so. */
+  #floorBytes = 0;
   #measuredAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: DiskRoomOptions) {
@@ -35,12 +40,26 @@ export class DiskRoom {
 
   /** What this node has no room for. */
   get own(): Shortage | undefined {
-    const nowMs = this.#options.clock.monotonicMs();
-    if (nowMs - this.#measuredAtMs >= measureEveryMs) {
-      this.#own = this.#options.diskShortage?.();
-      this.#measuredAtMs = nowMs;
-    }
+    if (this.#options.clock.monotonicMs() - this.#measuredAtMs >= measureEveryMs) this.#measure();
     return this.#own;
+  }
+
+  /** Returns true if the node has no room for rows, as far as this one has heard. */
+  isFull(node: NodeId): boolean {
+    return this.#shortageOf(node) === 'rows';
+  }
+
+  /**
+   * Returns why this node has no room for more of a snapshot; undefined while it has (H-I15). A voter may use the reserve: its shard may
+   * need it for a majority, and only with the snapshot does it learn which of its rows can go.
+   */
+  snapshotRefusal(isForVoter: boolean): string | undefined {
+    // Snapshots can fill the reserve between two regular measurements.
+    this.#measure();
+    if (this.#own !== 'rows') return undefined;
+    if (!isForVoter) return 'less than data.minFreeBytes is free on its disk';
+    const freeBytes = this.#options.diskFreeBytes() ?? Number.POSITIVE_INFINITY;
+    return freeBytes < this.#floorBytes ? `only ${freeBytes} bytes are free on its disk` : undefined;
   }
 
   /** Takes note of what a heartbeat says. */
@@ -63,11 +82,20 @@ export class DiskRoom {
     if (this.own === undefined && this.#others.size === 0) return undefined;
     const replicas = this.#options.map()?.shards.find(({ id }) => id === shard)?.replicas ?? [];
     const voters = replicas.filter(({ role }) => role === 'voter');
-    const withRoom = voters.filter(({ nodeId }) => this.#shortageOf(nodeId) !== 'rows');
+    const withRoom = voters.filter(({ nodeId }) => !this.isFull(nodeId));
     const able = withRoom.filter(({ nodeId }) => !this.#options.ring.isSilent(nodeId));
     if (withRoom.length < voters.length && able.length <= voters.length / 2) return 'rows';
     const isShort = (node: NodeId): boolean => this.#shortageOf(node) !== undefined && this.#isRecent(node);
     return replicas.some(({ nodeId }) => isShort(nodeId)) ? 'streams' : undefined;
+  }
+
+  #measure(): void {
+    const { clock, diskShortage, diskFreeBytes } = this.#options;
+    const shortage = diskShortage?.();
+    if (shortage === 'rows' && this.#own !== 'rows')
+      this.#floorBytes = Math.min(lastReserveBytes, (diskFreeBytes() ?? 0) / 2);
+    this.#own = shortage;
+    this.#measuredAtMs = clock.monotonicMs();
   }
 
   #shortageOf(node: NodeId): Shortage | undefined {

@@ -15,6 +15,7 @@ import type { EngineObserver } from '../contract/engine-observer.ts';
 import type { Router } from '../host/router.ts';
 import { encodeList } from '../wire/shard-payload.ts';
 import { isMetaResults, isObservation } from './answer-shapes.ts';
+import type { DiskRoom } from './disk-room.ts';
 import { DrainUploads } from './drain-uploads.ts';
 import type { DrainSituation } from './drain-uploads.ts';
 import { encodeOrder } from './group-control.ts';
@@ -33,6 +34,7 @@ export interface DriverOptions {
   /** Returns true while the log of the meta group here has entries that are not applied. */
   readonly hasUnapplied: () => boolean;
   readonly router: Pick<Router, 'call'>;
+  readonly room: Pick<DiskRoom, 'isFull'>;
   readonly clock: Clock;
   /** See DrainUploads. */
   readonly drainUploadMs: number;
@@ -61,7 +63,7 @@ export class MembershipDriver {
   }
 
   async attempt(): Promise<void> {
-    const { map, leadership, hasUnapplied } = this.#options;
+    const { map, leadership, hasUnapplied, room } = this.#options;
     const current = map();
     const term = leadership()?.term;
     if (this.#busy || current === undefined || term === undefined) return;
@@ -81,7 +83,8 @@ export class MembershipDriver {
       const nowMs = this.#options.clock.monotonicMs();
       const staying = this.#notices.stayingNodes(current, heard, nowMs);
       const paused = this.#pauses.pausedReplicas(current, known, nowMs);
-      for (const planned of planMembership(current, free, heard, paused)) {
+      const full = new Set(current.nodes.map(({ id }) => id).filter((id) => room.isFull(id)));
+      for (const planned of planMembership(current, free, heard, { paused, full })) {
         if (await this.#mayRemoveMember(planned)) continue;
         // The router would forward a command to the successor. In this node's own log, Raft drops it or puts it before
         // all that the successor does (P-I12).

@@ -25,6 +25,7 @@ export interface SnapshotTransfersOptions {
   readonly observer: EngineObserver;
   readonly volume: { readonly clusterId: string | undefined };
   readonly openMachine: OpenMachine;
+  readonly room: { snapshotRefusal(isForVoter: boolean): string | undefined };
 }
 
 interface Staged {
@@ -73,8 +74,8 @@ export class SnapshotTransfers {
 
   /**
    * Receives a snapshot.
-   * @throws DecodeError for a malformed header, and InvariantError when the snapshot is not for a replica on this node;
-   * the sender tries again later.
+   * @throws DecodeError for a malformed header, and InvariantError when the snapshot is not for a replica on this node
+   * or the disk has no room; the sender tries again later.
    */
   receive(from: NodeId, headerBytes: Uint8Array): SnapshotSink {
     const { replicas, kv, observer, volume } = this.#options;
@@ -89,6 +90,7 @@ export class SnapshotTransfers {
       !this.#arriving.has(header.shard) && !this.#stagedByShard.has(header.shard),
       `shard ${header.shard} receives a snapshot already`,
     );
+    this.#checkRoom(header);
     replicas.places.heard(header.shard, header.from, from);
     this.#arriving.add(header.shard);
     const batch = kv.batch();
@@ -99,6 +101,7 @@ export class SnapshotTransfers {
       kv,
       header,
       slot,
+      checkRoom: () => this.#checkRoom(header),
       complete: (bytes) => {
         this.#arriving.delete(header.shard);
         // The replica may have been destroyed in the meantime.
@@ -205,6 +208,12 @@ export class SnapshotTransfers {
         this.#report(replica, to, outcome);
       },
     };
+  }
+
+  /** Throws the reason, which the transport logs on both nodes. */
+  #checkRoom({ shard, to, metadata: { confState } }: SnapshotHeader): void {
+    const refusal = this.#options.room.snapshotRefusal([...confState.voters, ...confState.votersOutgoing].includes(to));
+    assert(refusal === undefined, `the node has no room for a snapshot of shard ${shard}: ${refusal ?? ''}`);
   }
 
   #deliver(replica: Replica, header: SnapshotHeader): void {

@@ -16,6 +16,8 @@ export interface SnapshotWriterOptions {
   readonly header: SnapshotHeader;
   /** A staging slot: its rows are garbage until the replica's record points to it. */
   readonly slot: number;
+  /** Throws when the disk has no room for more rows. */
+  readonly checkRoom: () => void;
   /** All parts have arrived; `bytes` is their size. */
   readonly complete: (bytes: number) => void;
   /** The stream ended before the last part. */
@@ -48,6 +50,7 @@ export class SnapshotWriter implements SnapshotSink {
       this.#complete = true;
       return;
     }
+    this.#options.checkRoom();
     const batch = this.#options.kv.batch();
     for (const row of part.rows) batch.put('state', rebaseKey(row.key, this.#options.slot), row.value);
     // Not synchronous: the synchronous batch that moves the pointer makes everything before it durable, too.

@@ -80,6 +80,7 @@ export class TestCluster {
   readonly copiesByNode = new Map<number, ChunkCopies>();
   /** What the disks of nodes have no room for. */
   readonly shortagesByNode = new Map<number, Shortage>();
+  readonly freeBytesByNode = new Map<number, number>();
   /** How far the wall clocks of nodes are ahead. */
   readonly aheadMsByNode = new Map<number, number>();
   /** Why the object store forbids a new cluster; undefined when it does not. */
@@ -138,7 +139,7 @@ export class TestCluster {
         random: this.#random(),
         formationGuard: { refusal: async () => this.refusal },
         observer: silentObserver,
-        diskFreeBytes: () => undefined,
+        diskFreeBytes: () => this.freeBytesByNode.get(i),
         diskShortage: () => this.shortagesByNode.get(i),
         linkVersions: new LinkVersions(),
         pulse: new ShardPulse(),
