@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
+import { once } from 'node:events';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { kubeApiWith } from '../../../testing/kube-api-with.ts';
 import { KubeError } from '../../ports/kube-api.ts';
 import type { KubeApi } from '../../ports/kube-api.ts';
+import type { PodAccess } from '../../ports/pod-access.ts';
 import { clusters } from '../../reconcile/kube/watched.ts';
 import { Scene } from '../../reconcile/testing/scene.ts';
 import { uploadAnnotation } from '../../reconcile/uploads/uploads.ts';
@@ -216,6 +218,44 @@ describe('logs', () => {
     expect((await rig.run('logs --node 1 -o json -f')).out).toBe(line(2, 'second'));
     rig.readerLines = 1;
     expect((await rig.run('logs --node 0 -o json -f')).out).toBe(line(1, 'first'));
+  });
+
+  /** Lets the logs of some pods end with an error; the others have one line. */
+  const failLogs = (pods: RegExp, failure: (signal: AbortSignal) => Promise<unknown>): void => {
+    const access: PodAccess = rig.pods;
+    access.logs = async function* ({ name }, _options, signal) {
+      if (pods.test(name)) throw await failure(signal);
+      yield 'hello';
+    };
+  };
+  const answer = (status: number) => () => Promise.resolve(new KubeError('no log', { status, reason: 'NoLog' }));
+
+  describe.each(['logs', 'logs -f'])('of %s', (line) => {
+    it.each([0, 400, 404, 500])('come from the other pods when one fails with status %d', async (status) => {
+      failLogs(/links-1/, answer(status));
+      const ran = await rig.run(line);
+      expect(ran).toMatchObject({ exitCode: 0, err: 'links-1: no log' });
+      expect(ran.out.split('\n')).toEqual(expect.arrayContaining(['links-0 hello', 'links-2 hello']));
+    });
+
+    it.each([401, 403])('are a failure when the user is refused with status %d', async (status) => {
+      failLogs(/links-1/, answer(status));
+      expect(await rig.run(line)).toMatchObject({ exitCode: 1 });
+    });
+
+    it('are a failure when no pod can be read', async () => {
+      failLogs(/links/, answer(500));
+      expect(await rig.run(line)).toMatchObject({ exitCode: 5, err: expect.stringContaining('links-2: no log') });
+    });
+  });
+
+  it('come from the other pods when one does not answer in time', async () => {
+    failLogs(/links-1/, async (signal) => once(signal, 'abort').then((): unknown => signal.reason));
+    expect(await rig.run('logs --timeout 1s')).toMatchObject({
+      exitCode: 0,
+      out: expect.stringContaining('links-2 hello'),
+      err: expect.stringContaining('links-1: the command did not finish'),
+    });
   });
 });
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import type { Io } from '@shortlink/common/cli/io.ts';
 import { nodeContainer } from '../../desired/names.ts';
 import { KubeError } from '../../ports/kube-api.ts';
 import type { LogOptions } from '../../ports/pod-access.ts';
@@ -58,20 +59,26 @@ export const logsCommand = (connect: Connect) =>
           throw new CliError('notFound', `there is no pod ${only ?? `of ${cluster.metadata.name}`}`);
         const namespace = cluster.metadata.namespace ?? session.namespace;
         const open = (name: string) => session.pods.logs({ namespace, name }, options, signal);
-        if (follow) await followLogs(names, open, print, io.isOutputGone);
-        else for (const line of await readLogs(names, open, (text) => io.err(text))) print(line);
+        const logs: Logs = { names, open, print, io, signal };
+        const isRead = follow ? await followLogs(logs) : await showLogs(logs);
+        if (!isRead) throw new CliError('unavailable', 'the log of no pod could be read');
       });
     },
   });
 
-type OpenLog = (pod: string) => AsyncIterable<string>;
+interface Logs {
+  readonly names: readonly string[];
+  readonly open: (pod: string) => AsyncIterable<string>;
+  readonly print: (line: LogLine) => void;
+  readonly io: Io;
+  readonly signal: AbortSignal;
+}
 
-/** Reads the logs of all pods and sorts their lines by time. A line without a time stays behind the line before it. */
-async function readLogs(
-  names: readonly string[],
-  open: OpenLog,
-  complain: (text: string) => void,
-): Promise<readonly LogLine[]> {
+/**
+ * Shows the logs of all pods, sorted by time. A line without a time stays behind the line before it.
+ * @returns whether the log of any pod was read to its end.
+ */
+async function showLogs({ names, open, print, io }: Logs): Promise<boolean> {
   const all = await Promise.all(
     names.map(async (pod) => {
       const lines: { readonly line: LogLine; readonly time: string }[] = [];
@@ -81,33 +88,46 @@ async function readLogs(
           const time = timeOf(line);
           lines.push({ line, time: time === '' ? (lines.at(-1)?.time ?? '') : time });
         }
+        return { lines, complaint: undefined };
       } catch (error) {
-        // The container has not started yet, or was never restarted.
-        if (!(error instanceof KubeError) || error.status !== 400) throw error;
-        complain(`${pod}: ${error.message}`);
+        return { lines, complaint: complaintOf(pod, error) };
       }
-      return lines;
     }),
   );
-  return all
-    .flat()
-    .toSorted((a, b) => (a.time < b.time ? -1 : Number(a.time > b.time)))
-    .map(({ line }) => line);
+  const sorted = all.flatMap(({ lines }) => lines).toSorted((a, b) => (a.time < b.time ? -1 : Number(a.time > b.time)));
+  for (const { line } of sorted) print(line);
+  for (const { complaint } of all) if (complaint !== undefined) io.err(complaint);
+  return all.some(({ complaint }) => complaint === undefined);
 }
 
-/** Shows new lines until the logs end, or the reader of the lines has gone. */
-async function followLogs(
-  names: readonly string[],
-  open: OpenLog,
-  print: (line: LogLine) => void,
-  isOutputGone: () => boolean,
-): Promise<void> {
+/**
+ * Shows new lines until the logs end, or the reader of the lines has gone.
+ * @returns false when the logs of all pods failed.
+ */
+async function followLogs({ names, open, print, io, signal }: Logs): Promise<boolean> {
   const gone = Promise.withResolvers<void>();
+  let failed = 0;
   const ends = names.map(async (pod) => {
-    for await (const text of open(pod)) {
-      if (isOutputGone()) return gone.resolve();
-      print({ pod, text });
+    try {
+      for await (const text of open(pod)) {
+        if (io.isOutputGone()) return gone.resolve();
+        print({ pod, text });
+      }
+    } catch (error) {
+      signal.throwIfAborted();
+      io.err(complaintOf(pod, error));
+      failed++;
     }
   });
   await Promise.race([gone.promise, Promise.all(ends)]);
+  return failed < names.length;
+}
+
+/**
+ * Describes a failure of one pod: its container has not started, or its kubelet is away, hangs or breaks off.
+ * @throws the error when it is the user who is refused.
+ */
+function complaintOf(pod: string, error: unknown): string {
+  if (error instanceof KubeError && (error.status === 401 || error.status === 403)) throw error;
+  return `${pod}: ${error instanceof Error ? error.message : String(error)}`;
 }
