@@ -363,8 +363,18 @@ groups:
           summary: Chunks of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} have too few copies on nodes.
           description: '{{ $value }} chunks have fewer copies than chunks.redundancy. Each is in the object store all the same.'
           runbook_url: RUNBOOKS/ShortLinkChunksUnderReplicated.md
+      # Each scrub reads all shards, so a later one on any pod replaces the findings, provided that it could read every object.
       - alert: ShortLinkScrubFoundDamage
-        expr: max by (namespace, shortlink_cluster, result) (shortlink_node_chunk_scrub_objects{result=~"missing|corrupt"}) > 0
+        expr: |-
+          max by (namespace, shortlink_cluster, result) (
+            shortlink_node_chunk_scrub_objects{result=~"missing|corrupt"} > 0
+            unless on (namespace, pod)
+            shortlink_node_chunk_scrub_seconds < on (namespace, shortlink_cluster) group_left ()
+            max by (namespace, shortlink_cluster) (
+              shortlink_node_chunk_scrub_seconds
+              unless on (namespace, pod) shortlink_node_chunk_scrub_objects{result="unreadable"} > 0
+            )
+          )
         labels:
           severity: critical
         annotations:

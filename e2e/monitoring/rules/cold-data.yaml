@@ -187,6 +187,75 @@ tests:
       - eval_time: 5m
         alertname: ShortLinkScrubFoundDamage
         exp_alerts: []
+  - name: 'ShortLinkScrubFoundDamage is quiet: a later scrub on another pod found nothing'
+    interval: 1m
+    input_series:
+      - series: 'shortlink_node_chunk_scrub_objects{namespace="web", shortlink_cluster="links", pod="links-0", result="missing"}'
+        values: '2x10'
+      - series: 'shortlink_node_chunk_scrub_seconds{namespace="web", shortlink_cluster="links", pod="links-0"}'
+        values: '10x10'
+      - series: 'shortlink_node_chunk_scrub_objects{namespace="web", shortlink_cluster="links", pod="links-1", result="missing"}'
+        values: '0x10'
+      - series: 'shortlink_node_chunk_scrub_objects{namespace="web", shortlink_cluster="links", pod="links-1", result="unreadable"}'
+        values: '0x10'
+      - series: 'shortlink_node_chunk_scrub_seconds{namespace="web", shortlink_cluster="links", pod="links-1"}'
+        values: '20x10'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: ShortLinkScrubFoundDamage
+        exp_alerts: []
+  - name: 'ShortLinkScrubFoundDamage fires: the scrub that found nothing was earlier'
+    interval: 1m
+    input_series:
+      - series: 'shortlink_node_chunk_scrub_objects{namespace="web", shortlink_cluster="links", pod="links-0", result="missing"}'
+        values: '2x10'
+      - series: 'shortlink_node_chunk_scrub_seconds{namespace="web", shortlink_cluster="links", pod="links-0"}'
+        values: '20x10'
+      - series: 'shortlink_node_chunk_scrub_objects{namespace="web", shortlink_cluster="links", pod="links-1", result="missing"}'
+        values: '0x10'
+      - series: 'shortlink_node_chunk_scrub_objects{namespace="web", shortlink_cluster="links", pod="links-1", result="unreadable"}'
+        values: '0x10'
+      - series: 'shortlink_node_chunk_scrub_seconds{namespace="web", shortlink_cluster="links", pod="links-1"}'
+        values: '10x10'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: ShortLinkScrubFoundDamage
+        exp_alerts:
+          - exp_labels:
+              namespace: web
+              result: missing
+              severity: critical
+              shortlink_cluster: links
+            exp_annotations:
+              summary: 'A scrub of web/links found objects that are missing.'
+              description: '2 objects of chunks in the object store are missing.'
+              runbook_url: 'RUNBOOKS/ShortLinkScrubFoundDamage.md'
+  - name: 'ShortLinkScrubFoundDamage fires: the later scrub could not read everything'
+    interval: 1m
+    input_series:
+      - series: 'shortlink_node_chunk_scrub_objects{namespace="web", shortlink_cluster="links", pod="links-0", result="missing"}'
+        values: '2x10'
+      - series: 'shortlink_node_chunk_scrub_seconds{namespace="web", shortlink_cluster="links", pod="links-0"}'
+        values: '10x10'
+      - series: 'shortlink_node_chunk_scrub_objects{namespace="web", shortlink_cluster="links", pod="links-1", result="missing"}'
+        values: '0x10'
+      - series: 'shortlink_node_chunk_scrub_objects{namespace="web", shortlink_cluster="links", pod="links-1", result="unreadable"}'
+        values: '4x10'
+      - series: 'shortlink_node_chunk_scrub_seconds{namespace="web", shortlink_cluster="links", pod="links-1"}'
+        values: '20x10'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: ShortLinkScrubFoundDamage
+        exp_alerts:
+          - exp_labels:
+              namespace: web
+              result: missing
+              severity: critical
+              shortlink_cluster: links
+            exp_annotations:
+              summary: 'A scrub of web/links found objects that are missing.'
+              description: '2 objects of chunks in the object store are missing.'
+              runbook_url: 'RUNBOOKS/ShortLinkScrubFoundDamage.md'
   - name: 'ShortLinkChunkCorrupt fires: one was read'
     interval: 1m
     input_series:

@@ -117,7 +117,7 @@ export const nodeMetrics = {
   shortlink_node_chunk_scrub_objects: {
     type: 'gauge',
     merge: 'max',
-    labels: { result: ['right', 'missing', 'corrupt', 'extra', 'unreadable'] },
+    labels: { result: ['right', 'repaired', 'missing', 'corrupt', 'extra', 'unreadable'] },
     help: 'Objects by result of the last scrub on this node. Absent until a scrub has run.',
   },
   shortlink_node_chunk_scrub_seconds: {

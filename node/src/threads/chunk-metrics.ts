@@ -110,8 +110,9 @@ function publishShard(metrics: MetricsSink, { shard, view, records }: WatchedSha
 
 function publishScrub(metrics: MetricsSink, shards: readonly ShardScrub[]): void {
   const findings = shards.flatMap((one) => one.findings);
-  for (const result of ['missing', 'corrupt', 'extra', 'unreadable'] as const) {
-    const found = findings.filter(({ problem }) => problem === result).length;
+  const results = findings.map(({ problem, repair }) => (repair === 'repaired' ? repair : problem));
+  for (const result of ['repaired', 'missing', 'corrupt', 'extra', 'unreadable'] as const) {
+    const found = results.filter((one) => one === result).length;
     metrics.set('shortlink_node_chunk_scrub_objects', found, { result });
   }
   const checked = shards.reduce((sum, { checkedObjects }) => sum + checkedObjects, 0);

@@ -36,9 +36,9 @@ export async function scrubShard(context: ChunkContext, job: ScrubJob): Promise<
     if (flaw === undefined) continue;
     const current = await stillReferenced(context, shard, referenced);
     if (current === undefined) continue;
-    context.observer.count('corrupt', referenced.object.sizeBytes);
-    const repair =
-      job.repair && flaw.problem !== 'unreadable' ? await repairObject(context, shard, current) : undefined;
+    const isDamaged = flaw.problem !== 'unreadable';
+    if (isDamaged) context.observer.count('corrupt', referenced.object.sizeBytes);
+    const repair = job.repair && isDamaged ? await repairObject(context, shard, current) : undefined;
     findings.push({ name: referenced.object.name, ...flaw, repair });
   }
   const extra = orphans.due.map(({ name, size }): ScrubFinding => {

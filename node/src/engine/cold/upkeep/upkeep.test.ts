@@ -189,6 +189,7 @@ describe('a scrub', () => {
     expect(new Set(findings.map(({ problem, repair }) => `${problem} ${String(repair)}`))).toEqual(
       new Set(['unreadable undefined']),
     );
+    expect(nodeOf(chunks).events).not.toContain('corrupt');
   });
 });
 
