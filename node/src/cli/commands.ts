@@ -20,6 +20,7 @@ import { nodeCommand } from './commands/node.ts';
 import { objectStoreCheckCommand } from './commands/object-store.ts';
 import { removeNodeCommand } from './commands/remove-node.ts';
 import { ringHasten, ringHold, ringRelease, ringStatus } from './commands/ring.ts';
+import { shardTrustCommand } from './commands/shard-trust.ts';
 import { shardUploadCommand } from './commands/shard-upload.ts';
 import { streamFollow } from './commands/stream-follow.ts';
 import { streamRead } from './commands/stream-read.ts';
@@ -61,6 +62,7 @@ export const shortlink: Program = {
     addNodeCommand,
     removeNodeCommand,
     shardUploadCommand,
+    shardTrustCommand,
     chunkListCommand,
     chunkGcCommand,
     chunkScrubCommand,

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
 import { describe, expect, it } from 'vitest';
 import { FakeDisk } from '../../sim/disk/disk.ts';
 import { shardStateKey } from '../core/statemachine/rows/keys.ts';
 import { decodeShardState, encodeShardState } from '../core/statemachine/state/shard-state.ts';
+import { clearDiverged } from './host/mark-diverged.ts';
+import { replicaAt, rolesIn, writeLinks } from './regressions/testing/first-shard.ts';
 import { readReplicaRecords } from './storage/directory.ts';
 import { create, engineAt, formedCluster, read, write } from './testing/engine-client.ts';
 import type { TestCluster } from './testing/test-cluster.ts';
@@ -47,6 +50,44 @@ describe('the state hash (H-I8)', () => {
     await cluster.run(100);
     expect(engineAt(cluster, victim).host.replicasByShard.get(1)?.isLeader).toBe(false);
     expect((await read(cluster, engineAt(cluster, victim), 's199')).kind).toBe('link');
+  });
+
+  it('stops the followers of a damaged leader, which lead again once their marks are cleared', async () => {
+    const cluster = await formedCluster(3);
+    const { leader, follower: damaged, other } = await rolesIn(cluster);
+    const correct = [leader, other];
+    await cluster.stop(damaged);
+    await falsify(cluster, damaged);
+    cluster.start(damaged);
+    await cluster.run(5);
+    replicaAt(cluster, leader).raw.transferLeader(replicaAt(cluster, damaged).replicaId);
+    await cluster.until('the transfer', () => replicaAt(cluster, damaged).isLeader);
+    await writeLinks(cluster, damaged, 80);
+    await cluster.run(10);
+    const healthy = (): boolean[] => [...correct, damaged].map((i) => replicaAt(cluster, i).healthy);
+    const hashOf = (i: number) => replicaAt(cluster, i).machine.status().stateHash;
+    expect(healthy()).toEqual([false, false, true]);
+    const hash = hashOf(leader);
+    expect(hashOf(damaged)).not.toBe(hash);
+
+    await cluster.stop(damaged);
+    await cluster.run(60);
+    const hasLeader = (): boolean => correct.some((i) => replicaAt(cluster, i).isLeader);
+    expect(hasLeader()).toBe(false);
+    for (const i of correct) {
+      await cluster.stop(i);
+      const disk = new FakeDisk(defined(cluster.platters[i], 'platter'));
+      expect(clearDiverged(disk, 1)).toBe('cleared');
+      await disk.close();
+      cluster.start(i);
+    }
+    await cluster.until('a leader', hasLeader);
+    expect(correct.map(hashOf)).toEqual([hash, hash]);
+    await writeLinks(cluster, leader, 10);
+
+    cluster.start(damaged);
+    await cluster.until('the mismatch to be noticed', () => !replicaAt(cluster, damaged).healthy);
+    expect(healthy()).toEqual([true, true, false]);
   });
 
   it('finds nothing to complain about while all replicas agree', async () => {
