@@ -406,14 +406,23 @@ groups:
           summary: Chunks of shard {{ $labels.shard }} of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} are not merged fast enough.
           description: A lookup may have to ask {{ $value }} chunks; merging should keep it at chunks.maxCandidates (4).
           runbook_url: RUNBOOKS/ShortLinkMergesFallBehind.md
+      # Nodes of release 0.1 do not say what is overdue; for them it is enough that there was garbage all the time.
       - alert: ShortLinkGarbageStays
-        expr: max by (namespace, shortlink_cluster) (min_over_time(shortlink_node_chunk_garbage_bytes[6h])) > 0
+        expr: |-
+          max by (namespace, shortlink_cluster) (
+            shortlink_node_chunk_garbage_bytes and shortlink_node_chunk_garbage_overdue_seconds > 5 * 3600
+            or (
+              min_over_time(shortlink_node_chunk_garbage_bytes[6h]) > 0
+              and shortlink_node_chunk_garbage_bytes offset 6h
+              unless on (namespace, shortlink_cluster) shortlink_node_chunk_garbage_overdue_seconds
+            )
+          )
         for: 1h
         labels:
           severity: warning
         annotations:
           summary: Objects of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} that nothing refers to are not deleted.
-          description: At least {{ $value | humanize1024 }}B of garbage have been in the object store for six hours.
+          description: Of {{ $value | humanize1024 }}B of garbage, some should have been deleted hours ago.
           runbook_url: RUNBOOKS/ShortLinkGarbageStays.md
       - alert: ShortLinkNoRoomForCopies
         expr: sum by (namespace, shortlink_cluster, pod) (increase(shortlink_node_chunk_events_total{event="diskFull"}[1h])) > 0

@@ -355,7 +355,7 @@ tests:
               shortlink_cluster: links
             exp_annotations:
               summary: 'Objects of web/links that nothing refers to are not deleted.'
-              description: 'At least 1GiB of garbage have been in the object store for six hours.'
+              description: 'Of 1GiB of garbage, some should have been deleted hours ago.'
               runbook_url: 'RUNBOOKS/ShortLinkGarbageStays.md'
   - name: 'ShortLinkGarbageStays is quiet: it comes and goes'
     interval: 1m
@@ -364,6 +364,45 @@ tests:
         values: '1073741824x100 0x100 1073741824x300'
     alert_rule_test:
       - eval_time: 8h
+        alertname: ShortLinkGarbageStays
+        exp_alerts: []
+  - name: 'ShortLinkGarbageStays fires: an object is overdue'
+    interval: 1m
+    input_series:
+      - series: 'shortlink_node_chunk_garbage_bytes{namespace="web", shortlink_cluster="links", pod="links-0"}'
+        values: '1073741824x500'
+      - series: 'shortlink_node_chunk_garbage_overdue_seconds{namespace="web", shortlink_cluster="links", pod="links-0"}'
+        values: '0+60x500'
+    alert_rule_test:
+      - eval_time: 8h
+        alertname: ShortLinkGarbageStays
+        exp_alerts:
+          - exp_labels:
+              namespace: web
+              severity: warning
+              shortlink_cluster: links
+            exp_annotations:
+              summary: 'Objects of web/links that nothing refers to are not deleted.'
+              description: 'Of 1GiB of garbage, some should have been deleted hours ago.'
+              runbook_url: 'RUNBOOKS/ShortLinkGarbageStays.md'
+  - name: 'ShortLinkGarbageStays is quiet: there is always some, and none is overdue'
+    interval: 1m
+    input_series:
+      - series: 'shortlink_node_chunk_garbage_bytes{namespace="web", shortlink_cluster="links", pod="links-0"}'
+        values: '1073741824x500'
+      - series: 'shortlink_node_chunk_garbage_overdue_seconds{namespace="web", shortlink_cluster="links", pod="links-0"}'
+        values: '0x500'
+    alert_rule_test:
+      - eval_time: 8h
+        alertname: ShortLinkGarbageStays
+        exp_alerts: []
+  - name: 'ShortLinkGarbageStays is quiet: a node of release 0.1 has had it for two hours'
+    interval: 1m
+    input_series:
+      - series: 'shortlink_node_chunk_garbage_bytes{namespace="web", shortlink_cluster="links", pod="links-0"}'
+        values: '1073741824x500'
+    alert_rule_test:
+      - eval_time: 2h
         alertname: ShortLinkGarbageStays
         exp_alerts: []
   - name: 'ShortLinkNoRoomForCopies fires: one was not kept'

@@ -201,6 +201,7 @@ export class SimChunks {
       done: () => {},
       checkpointAges: () => {},
       deadMessageAges: () => {},
+      garbageOverdue: () => {},
       scrubbed: () => {},
       round: () => {},
     };

@@ -114,6 +114,11 @@ export const nodeMetrics = {
     merge: 'max',
     help: 'Size of objects that are no longer in use and wait to be deleted, of all shards, as this node knows them.',
   },
+  shortlink_node_chunk_garbage_overdue_seconds: {
+    type: 'gauge',
+    merge: 'max',
+    help: 'Time beyond chunks.gcMinAgeMs for which this process has seen the oldest object that waits to be deleted; 0: none is overdue.',
+  },
   shortlink_node_chunk_scrub_objects: {
     type: 'gauge',
     merge: 'max',

@@ -65,6 +65,7 @@ export function meteredChunks(
           if (led.has(shard))
             metrics.set('shortlink_node_dead_messages_age_seconds', ageMs / 1000, { shard: String(shard) });
       },
+      garbageOverdue: (overdueMs) => metrics.set('shortlink_node_chunk_garbage_overdue_seconds', overdueMs / 1000),
       scrubbed: (scrubs) => publishScrub(metrics, scrubs),
       round: ({ shards: watched, ring, placement }) => {
         const present = new Set(watched.map(({ shard }) => String(shard)));

@@ -42,6 +42,8 @@ export interface ChunkObserver extends WorkObserver {
   checkpointAges(agesMs: ReadonlyMap<ShardId, number>): void;
   /** Ages of the chunks in which deleted messages wait for a merge, of the shards that this node leads; 0: there are none. */
   deadMessageAges(agesMs: ReadonlyMap<ShardId, number>): void;
+  /** For how long the oldest garbage of all shards has been old enough to be deleted; 0: none is. */
+  garbageOverdue(overdueMs: number): void;
   /** A scrub has read every object again. */
   scrubbed(shards: readonly ShardScrub[]): void;
   /** The state of all shards that a round has read. */

@@ -241,6 +241,7 @@ export class ChunkCluster {
         done: () => {},
         checkpointAges: () => {},
         deadMessageAges: () => {},
+        garbageOverdue: () => {},
         scrubbed: () => {},
         round: () => {},
       },

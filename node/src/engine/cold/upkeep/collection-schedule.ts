@@ -47,6 +47,7 @@ export class CollectionSchedule {
         await this.#collector.deleteOrphans(clusterId, await this.#collector.findOrphans(clusterId, shard));
       });
     }
+    this.#context.observer.garbageOverdue(Math.max(0, ...shards.map(({ shard }) => this.#collector.overdueMs(shard))));
   }
 
   #areOrphansDue(shard: ShardId, nowMs: number): boolean {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { SeededFaults } from '../../../../sim/object-store/object-faults.ts';
 import { SimRandom } from '../../../../sim/world/sim-random.ts';
 import { supersededName } from '../../../core/backup/backup-names.ts';
@@ -85,6 +85,23 @@ describe('objects that nothing refers to any more', () => {
     expect(namesIn(chunks)).toEqual(expect.arrayContaining(garbage.map(({ name }) => name)));
     isRefused = false;
     await chunks.until('nothing left to do', () => isClean(chunks, 4), 600);
+  });
+
+  it('are overdue from the time at which they are old enough until they are deleted', async () => {
+    const minAgeMs = 500_000;
+    const chunks = await ChunkCluster.start({ nodes: 3, merges, collector: { ...collector, minAgeMs } });
+    const { observer } = chunks.nodes[0]?.context ?? expect.fail('no node');
+    const overdue = vi.spyOn(observer, 'garbageOverdue');
+    await load(chunks, 0, 120);
+    await chunks.until('garbage', () => recordsOf(chunks).garbage.length > 0);
+    await chunks.round();
+    expect(overdue).toHaveBeenLastCalledWith(0);
+    const refusals = chunks.nodes.map(({ driver }) => vi.spyOn(driver.collector, 'collect').mockResolvedValue([]));
+    chunks.cluster.nowMs += minAgeMs + 60_000;
+    await chunks.until('overdue garbage', () => (overdue.mock.lastCall?.[0] ?? 0) >= 60_000);
+    expect(overdue.mock.lastCall?.[0]).toBeLessThan(minAgeMs);
+    for (const refusal of refusals) refusal.mockRestore();
+    await chunks.until('its deletion', () => overdue.mock.lastCall?.[0] === 0);
   });
 
   it('stay where they are once another cluster was made from them', async () => {

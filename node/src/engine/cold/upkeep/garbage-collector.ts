@@ -86,6 +86,14 @@ export class GarbageCollector {
     return records.garbage.map((record) => ({ record, wait: garbageWait(record, view, rule) }));
   }
 
+  /** For how long the oldest garbage of a shard, as of its last `findings`, has at least been old enough to be deleted. */
+  overdueMs(shard: ShardId): number {
+    const nowMs = this.#context.clock.monotonicMs();
+    const seenMs = [...(this.#seenMs.get(shard)?.values() ?? [])];
+    const firstSeenMs = seenMs.reduce((first, one) => Math.min(first, one), nowMs);
+    return Math.max(0, nowMs - firstSeenMs - this.#settings.minAgeMs);
+  }
+
   /** Checks whether another node has published the manifest of this chunk set. */
   async learnPublished(clusterId: ClusterId, shard: ShardId, chunkSetVersion: number): Promise<void> {
     if ((this.#foundVersions.get(shard) ?? -1) >= chunkSetVersion) return;
