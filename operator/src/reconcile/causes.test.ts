@@ -108,7 +108,7 @@ describe('the status names the cause', () => {
     await scene.kubectl.create(storageClasses, driver, never);
     await scene.want({ storage: { size: '1Gi', storageClassName: 'ebs' } });
     await rounds(30);
-    expect((await told()).degraded).toMatchObject({ status: 'False' });
+    expect((await told()).degraded).toMatchObject({ status: 'Unknown', reason: 'NoAnswer' });
     await rounds(50);
     const cause = `volume claim data-links-0 of storage class ebs: ExternalProvisioning: Waiting for a volume to be created`;
     expect((await told()).degraded?.message).toContain(cause);
