@@ -298,8 +298,13 @@ groups:
           summary: The volume of pod {{ $labels.namespace }}/{{ $labels.pod }} is almost full.
           description: '{{ $value | humanizePercentage }} of it are free. A node whose disk is full ends, and does not start again until there is room.'
           runbook_url: RUNBOOKS/ShortLinkDiskAlmostFull.md
+      # A short-lived certificate always ends soon, so it must also be near the end of its lifetime, if the node reports that.
       - alert: ShortLinkCertificateExpiresSoon
-        expr: min by (namespace, shortlink_cluster, pod) (shortlink_node_tls_certificate_expiry_timestamp_seconds) - time() < 7 * 86400
+        expr: |-
+          min by (namespace, shortlink_cluster, pod) (shortlink_node_tls_certificate_expiry_timestamp_seconds) - time() < 7 * 86400
+          unless on (namespace, pod)
+          shortlink_node_tls_certificate_expiry_timestamp_seconds - time()
+          > 0.1 * (shortlink_node_tls_certificate_expiry_timestamp_seconds - shortlink_node_tls_certificate_start_timestamp_seconds)
         for: 1h
         labels:
           severity: warning
@@ -308,7 +313,11 @@ groups:
           description: It ends in {{ $value | humanizeDuration }}. Whoever issues it should have replaced it by now.
           runbook_url: RUNBOOKS/ShortLinkCertificateExpiresSoon.md
       - alert: ShortLinkCertificateExpires
-        expr: min by (namespace, shortlink_cluster, pod) (shortlink_node_tls_certificate_expiry_timestamp_seconds) - time() < 86400
+        expr: |-
+          min by (namespace, shortlink_cluster, pod) (shortlink_node_tls_certificate_expiry_timestamp_seconds) - time() < 86400
+          unless on (namespace, pod)
+          shortlink_node_tls_certificate_expiry_timestamp_seconds - time()
+          > 0.05 * (shortlink_node_tls_certificate_expiry_timestamp_seconds - shortlink_node_tls_certificate_start_timestamp_seconds)
         labels:
           severity: critical
         annotations:

@@ -457,6 +457,37 @@ tests:
       - eval_time: 1h30m
         alertname: ShortLinkCertificateExpiresSoon
         exp_alerts: []
+  - name: 'ShortLinkCertificateExpiresSoon is quiet: a third of a week is left'
+    interval: 1m
+    input_series:
+      - series: 'shortlink_node_tls_certificate_start_timestamp_seconds{namespace="web", shortlink_cluster="links", pod="links-0"}'
+        values: '-403200x120'
+      - series: 'shortlink_node_tls_certificate_expiry_timestamp_seconds{namespace="web", shortlink_cluster="links", pod="links-0"}'
+        values: '201600x120'
+    alert_rule_test:
+      - eval_time: 1h30m
+        alertname: ShortLinkCertificateExpiresSoon
+        exp_alerts: []
+  - name: 'ShortLinkCertificateExpiresSoon fires: ten hours of a week are left'
+    interval: 1m
+    input_series:
+      - series: 'shortlink_node_tls_certificate_start_timestamp_seconds{namespace="web", shortlink_cluster="links", pod="links-0"}'
+        values: '-563400x120'
+      - series: 'shortlink_node_tls_certificate_expiry_timestamp_seconds{namespace="web", shortlink_cluster="links", pod="links-0"}'
+        values: '41400x120'
+    alert_rule_test:
+      - eval_time: 1h30m
+        alertname: ShortLinkCertificateExpiresSoon
+        exp_alerts:
+          - exp_labels:
+              namespace: web
+              pod: links-0
+              severity: warning
+              shortlink_cluster: links
+            exp_annotations:
+              summary: 'The certificate of pod web/links-0 has not been renewed.'
+              description: 'It ends in 10h 0m 0s. Whoever issues it should have replaced it by now.'
+              runbook_url: 'RUNBOOKS/ShortLinkCertificateExpiresSoon.md'
   - name: 'ShortLinkCertificateExpires fires: in ten hours'
     interval: 1m
     input_series:
@@ -474,6 +505,37 @@ tests:
             exp_annotations:
               summary: 'The certificate of pod web/links-0 ends within a day.'
               description: 'It ends in 10h 0m 0s. From then on the node finds no other one.'
+              runbook_url: 'RUNBOOKS/ShortLinkCertificateExpires.md'
+  - name: 'ShortLinkCertificateExpires is quiet: a third of a day is left'
+    interval: 1m
+    input_series:
+      - series: 'shortlink_node_tls_certificate_start_timestamp_seconds{namespace="web", shortlink_cluster="links", pod="links-0"}'
+        values: '-57600x120'
+      - series: 'shortlink_node_tls_certificate_expiry_timestamp_seconds{namespace="web", shortlink_cluster="links", pod="links-0"}'
+        values: '28800x120'
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: ShortLinkCertificateExpires
+        exp_alerts: []
+  - name: 'ShortLinkCertificateExpires fires: an hour of a day is left'
+    interval: 1m
+    input_series:
+      - series: 'shortlink_node_tls_certificate_start_timestamp_seconds{namespace="web", shortlink_cluster="links", pod="links-0"}'
+        values: '-82200x120'
+      - series: 'shortlink_node_tls_certificate_expiry_timestamp_seconds{namespace="web", shortlink_cluster="links", pod="links-0"}'
+        values: '4200x120'
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: ShortLinkCertificateExpires
+        exp_alerts:
+          - exp_labels:
+              namespace: web
+              pod: links-0
+              severity: critical
+              shortlink_cluster: links
+            exp_annotations:
+              summary: 'The certificate of pod web/links-0 ends within a day.'
+              description: 'It ends in 1h 0m 0s. From then on the node finds no other one.'
               runbook_url: 'RUNBOOKS/ShortLinkCertificateExpires.md'
   - name: 'ShortLinkCertificateExpires is quiet: in two days'
     interval: 1m

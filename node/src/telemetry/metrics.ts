@@ -38,6 +38,11 @@ export const nodeMetrics = {
     labels: { version: 'fixed' },
     help: '1; the label is the version of the program, which names the commit of a build that is no release.',
   },
+  shortlink_node_tls_certificate_start_timestamp_seconds: {
+    type: 'gauge',
+    merge: 'max',
+    help: 'Start of validity of this node’s certificate for other nodes, in seconds since 1970. Absent without mutual TLS.',
+  },
   shortlink_node_tls_certificate_expiry_timestamp_seconds: {
     type: 'gauge',
     merge: 'max',

@@ -55,8 +55,9 @@ const healthIntervalMs = 500;
 function peerCertificates(): PeerCertificates | undefined {
   const { caFile, certFile, keyFile } = config.tls.peer;
   if (caFile === '') return undefined;
-  const showExpiry = (certificate: Buffer): void => {
-    const { validToDate } = new X509Certificate(certificate);
+  const showValidity = (certificate: Buffer): void => {
+    const { validFromDate, validToDate } = new X509Certificate(certificate);
+    metrics.set('shortlink_node_tls_certificate_start_timestamp_seconds', validFromDate.getTime() / 1000);
     metrics.set('shortlink_node_tls_certificate_expiry_timestamp_seconds', validToDate.getTime() / 1000);
   };
   const paths = { ca: caFile, cert: certFile, key: keyFile };
@@ -64,14 +65,14 @@ function peerCertificates(): PeerCertificates | undefined {
     onChange: (tls) => {
       logger.info({}, 'new connections between nodes use a new certificate');
       certificates.replace(tls);
-      showExpiry(tls.cert);
+      showValidity(tls.cert);
     },
     onTrouble: (error) =>
       logger.error({ err: error }, 'the certificates between nodes were changed and cannot be used: the old ones stay'),
     onFlaw: (flaw) => logger.error({ err: flaw }, 'connections between nodes may fail because of their certificates'),
   });
   const certificates = new PeerCertificates(files.value);
-  showExpiry(files.value.cert);
+  showValidity(files.value.cert);
   return certificates;
 }
 
