@@ -21,7 +21,7 @@ function rules(name: string, rights: readonly Right[]): string {
     `# ${reason}`,
     `- apiGroups: [${groupOf(resource.apiVersion)}]`,
     `  resources: [${resource.plural}${subresource === undefined ? '' : `/${subresource}`}]`,
-    ...(ofLease === true ? ['  resourceNames: [{{ include "shortlink-operator.fullname" . }}]'] : []),
+    ...(ofLease === true ? ['  resourceNames: [{{ include "shortlink-operator.fullname" . | quote }}]'] : []),
     `  verbs: [${verbs.join(', ')}]`,
   ]);
   return [`{{- define "shortlink-operator.${name}" -}}`, ...lines, '{{- end }}'].join('\n');

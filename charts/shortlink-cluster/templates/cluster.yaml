@@ -1,8 +1,8 @@
 apiVersion: shortlink.dev/v1alpha1
 kind: ShortLinkCluster
 metadata:
-  name: {{ include "shortlink-cluster.name" . }}
-  namespace: {{ .Release.Namespace }}
+  name: {{ include "shortlink-cluster.name" . | quote }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "shortlink-cluster.labels" . | nindent 4 }}
   {{- if or .Values.annotations .Values.keep }}

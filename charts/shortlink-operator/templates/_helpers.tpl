@@ -18,8 +18,8 @@
 
 {{/* Chooses the pods. A Deployment cannot change it, so it never changes. */}}
 {{- define "shortlink-operator.selector" -}}
-app.kubernetes.io/name: {{ include "shortlink-operator.name" . }}
-app.kubernetes.io/instance: {{ .Release.Name }}
+app.kubernetes.io/name: {{ include "shortlink-operator.name" . | quote }}
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
 {{- define "shortlink-operator.labels" -}}

@@ -86,6 +86,6 @@
 # Renew the Lease of leader election.
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
-  resourceNames: [{{ include "shortlink-operator.fullname" . }}]
+  resourceNames: [{{ include "shortlink-operator.fullname" . | quote }}]
   verbs: [get, update]
 {{- end }}

@@ -5,7 +5,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ printf "%s-dashboard-%s" (include "shortlink-operator.fullname" $) (base $path | trimSuffix ".json" | trimPrefix "shortlink-") }}
-  namespace: {{ $.Release.Namespace }}
+  namespace: {{ $.Release.Namespace | quote }}
   labels:
     grafana_dashboard: "1"
     {{- with $.Values.monitoring.dashboards.labels }}

@@ -1,8 +1,8 @@
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  name: {{ include "shortlink-operator.fullname" . }}
-  namespace: {{ .Release.Namespace }}
+  name: {{ include "shortlink-operator.fullname" . | quote }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "shortlink-operator.labels" . | nindent 4 }}
 spec:
@@ -25,7 +25,7 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
-      serviceAccountName: {{ include "shortlink-operator.serviceAccount" . }}
+      serviceAccountName: {{ include "shortlink-operator.serviceAccount" . | quote }}
       automountServiceAccountToken: true
       enableServiceLinks: false
       {{- with .Values.imagePullSecrets }}
@@ -37,7 +37,7 @@ spec:
         {{- toYaml . | nindent 8 }}
       {{- end }}
       {{- with .Values.priorityClassName }}
-      priorityClassName: {{ . }}
+      priorityClassName: {{ . | quote }}
       {{- end }}
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
       {{- with .Values.nodeSelector }}
@@ -65,7 +65,7 @@ spec:
         {{- end }}
       containers:
         - name: operator
-          image: {{ include "shortlink-operator.image" . }}
+          image: {{ include "shortlink-operator.image" . | quote }}
           imagePullPolicy: {{ include "shortlink-operator.pullPolicy" . }}
           args:
             - --node.image={{ include "shortlink-operator.nodeImage" . }}

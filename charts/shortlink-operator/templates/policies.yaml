@@ -2,8 +2,8 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ include "shortlink-operator.fullname" . }}
-  namespace: {{ .Release.Namespace }}
+  name: {{ include "shortlink-operator.fullname" . | quote }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "shortlink-operator.labels" . | nindent 4 }}
 spec:
@@ -19,8 +19,8 @@ spec:
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: {{ include "shortlink-operator.fullname" . }}
-  namespace: {{ .Release.Namespace }}
+  name: {{ include "shortlink-operator.fullname" . | quote }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "shortlink-operator.labels" . | nindent 4 }}
 spec:

@@ -2,8 +2,8 @@
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  name: {{ include "shortlink-operator.fullname" . }}
-  namespace: {{ .Release.Namespace }}
+  name: {{ include "shortlink-operator.fullname" . | quote }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- with .Values.monitoring.rules.labels }}
     {{- toYaml . | nindent 4 }}

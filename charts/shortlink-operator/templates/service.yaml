@@ -1,8 +1,8 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ include "shortlink-operator.fullname" . }}
-  namespace: {{ .Release.Namespace }}
+  name: {{ include "shortlink-operator.fullname" . | quote }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- with .Values.metrics.serviceLabels }}
     {{- toYaml . | nindent 4 }}
@@ -26,8 +26,8 @@ spec:
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
-  name: {{ include "shortlink-operator.fullname" . }}
-  namespace: {{ .Release.Namespace }}
+  name: {{ include "shortlink-operator.fullname" . | quote }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- with .Values.metrics.serviceMonitor.labels }}
     {{- toYaml . | nindent 4 }}

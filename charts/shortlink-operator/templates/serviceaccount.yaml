@@ -2,8 +2,8 @@
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  name: {{ include "shortlink-operator.serviceAccount" . }}
-  namespace: {{ .Release.Namespace }}
+  name: {{ include "shortlink-operator.serviceAccount" . | quote }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "shortlink-operator.labels" . | nindent 4 }}
   {{- with .Values.serviceAccount.annotations }}

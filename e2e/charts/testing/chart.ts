@@ -91,7 +91,8 @@ export class Chart {
 }
 
 function manifestsOf(text: string): readonly Manifest[] {
-  const documents = parseAllDocuments(text);
+  // Kubernetes reads YAML 1.1, too.
+  const documents = parseAllDocuments(text, { version: '1.1' });
   if (!Array.isArray(documents)) return [];
   return documents.map((one) => one.toJS() as Manifest | null).filter((one) => one !== null);
 }

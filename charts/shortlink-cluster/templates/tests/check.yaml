@@ -7,14 +7,14 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: {{ $name }}-test
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     app.kubernetes.io/name: {{ .Chart.Name }}-test
-    app.kubernetes.io/instance: {{ .Release.Name }}
+    app.kubernetes.io/instance: {{ .Release.Name | quote }}
     {{- if not .Values.test.image }}
     {{- /* By these labels the operator finds the pod, and gives it the image of the nodes. */}}
     app.kubernetes.io/component: test
-    shortlink.dev/cluster: {{ $name }}
+    shortlink.dev/cluster: {{ $name | quote }}
     {{- end }}
   annotations:
     helm.sh/hook: test
@@ -36,7 +36,7 @@ spec:
           labelSelector:
             matchLabels:
               app.kubernetes.io/component: node
-              shortlink.dev/cluster: {{ $name }}
+              shortlink.dev/cluster: {{ $name | quote }}
   {{- with dig "scheduling" "tolerations" list .Values.spec }}
   tolerations:
     {{- toYaml . | nindent 4 }}
@@ -52,7 +52,7 @@ spec:
       type: RuntimeDefault
   containers:
     - name: check
-      image: {{ $image }}
+      image: {{ $image | quote }}
       imagePullPolicy: {{ $policy }}
       command: [node, --input-type=module, -e]
       args:
@@ -70,7 +70,7 @@ spec:
         - name: SHORTLINK_TOKEN
           valueFrom:
             secretKeyRef:
-              name: {{ include "shortlink-cluster.tokenSecret" . }}
+              name: {{ include "shortlink-cluster.tokenSecret" . | quote }}
               key: token
         - name: REDIRECT
           value: http://{{ $name }}-redirect.{{ .Release.Namespace }}.svc
@@ -95,7 +95,7 @@ spec:
   volumes:
     - name: ca
       secret:
-        secretName: {{ dig "tls" "secretRef" "name" (printf "%s-nodes-tls" $name) .Values.spec }}
+        secretName: {{ dig "tls" "secretRef" "name" (printf "%s-nodes-tls" $name) .Values.spec | quote }}
         items:
           - key: ca.crt
             path: ca.crt

@@ -10,15 +10,15 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: {{ include "shortlink-operator.fullname" . }}-test
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     app.kubernetes.io/name: {{ include "shortlink-operator.name" . }}-test
-    app.kubernetes.io/instance: {{ .Release.Name }}
+    app.kubernetes.io/instance: {{ .Release.Name | quote }}
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
-  serviceAccountName: {{ include "shortlink-operator.serviceAccount" . }}
+  serviceAccountName: {{ include "shortlink-operator.serviceAccount" . | quote }}
   automountServiceAccountToken: true
   enableServiceLinks: false
   restartPolicy: Never
@@ -40,7 +40,7 @@ spec:
   {{- end }}
   containers:
     - name: check
-      image: {{ include "shortlink-operator.image" . }}
+      image: {{ include "shortlink-operator.image" . | quote }}
       imagePullPolicy: {{ include "shortlink-operator.pullPolicy" . }}
       command: [node, --input-type=module, -e]
       args:
