@@ -120,6 +120,8 @@ export interface Facts {
   readonly formed: boolean;
   /** Size in the claim template of the existing StatefulSet, which cannot be changed; undefined when there is none. */
   readonly claimSize?: string | undefined;
+  /** Number of pods that stay, unready, although their nodes have left the cluster. */
+  readonly drainedPods?: number | undefined;
   /** Whether Kubernetes knows PodMonitors, which come with the Prometheus operator. */
   readonly servesPodMonitors?: boolean | undefined;
 }

@@ -34,7 +34,7 @@ export function desiredObjects(cluster: ClusterInput, facts: Facts): DesiredObje
     {
       resource: resources.disruptionBudget,
       name: names.disruptionBudget,
-      object: hasBudget ? disruptionBudget(cluster) : undefined,
+      object: hasBudget ? disruptionBudget(cluster, facts) : undefined,
     },
     {
       resource: resources.networkPolicy,

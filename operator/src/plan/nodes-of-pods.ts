@@ -4,6 +4,8 @@ import { podName } from '../desired/names.ts';
 import type { Intent } from './intent.ts';
 import type { ClaimState, Observed, PodState, ClusterNode } from './observed.ts';
 
+type Members = Pick<Observed, 'pods' | 'claims' | 'clusterState'>;
+
 /** The ordinal in the name of a pod; undefined when the pod is not one of this cluster. */
 export function ordinalOf(cluster: string, name: string): number | undefined {
   const digits = name.startsWith(`${cluster}-`) ? name.slice(cluster.length + 1) : '';
@@ -14,7 +16,7 @@ export function podOf({ pods }: Observed, ordinal: number): PodState | undefined
   return pods.find((pod) => pod.ordinal === ordinal);
 }
 
-export function claimOf({ claims }: Observed, ordinal: number): ClaimState | undefined {
+export function claimOf({ claims }: Members, ordinal: number): ClaimState | undefined {
   return claims.find((claim) => claim.ordinal === ordinal);
 }
 
@@ -22,7 +24,7 @@ export function claimOf({ claims }: Observed, ordinal: number): ClaimState | und
  * All nodes of this name. There are two after the loss of a volume: the old node keeps its name until the cluster
  * forgets it.
  */
-export function nodesNamed({ clusterState }: Observed, name: string): readonly ClusterNode[] {
+export function nodesNamed({ clusterState }: Members, name: string): readonly ClusterNode[] {
   return clusterState?.nodes.filter((node) => node.name === name) ?? [];
 }
 
@@ -46,7 +48,7 @@ export function isSuperseded(observed: Observed, node: ClusterNode): boolean {
  * Returns whether the cluster has forgotten the node whose data the pod's volume holds. While it knows any node of that
  * name, the record on the claim may be outdated.
  */
-export function isForgotten(observed: Observed, name: string, ordinal: number): boolean {
+export function isForgotten(observed: Members, name: string, ordinal: number): boolean {
   const nodeId = claimOf(observed, ordinal)?.nodeId;
   const isKnown = nodesNamed(observed, podName(name, ordinal)).length > 0;
   return nodeId !== undefined && !isKnown && observed.clusterState?.nodes.every(({ id }) => id !== nodeId) === true;
@@ -59,6 +61,13 @@ export function isForgotten(observed: Observed, name: string, ordinal: number): 
 export function hasLeft(observed: Observed, { name, replicas, drainedPods }: Intent, ordinal: number): boolean {
   const isToLeave = ordinal >= replicas || drainedPods.includes(podName(name, ordinal));
   return isToLeave && isForgotten(observed, name, ordinal);
+}
+
+/** Counts the pods of `drained` that are not ready because their nodes have left the cluster. */
+export function countDrainedPods(observed: Members, cluster: string, drained: readonly string[]): number {
+  return observed.pods.filter(
+    ({ name, ordinal, isReady }) => drained.includes(name) && !isReady && isForgotten(observed, cluster, ordinal),
+  ).length;
 }
 
 /**

@@ -2,6 +2,7 @@
 import type { Random } from '@shortlink/common/random.ts';
 import type { ShortLinkCluster } from '../crd/shortlink-cluster.gen.ts';
 import { makePlan } from '../plan/make-plan.ts';
+import { countDrainedPods } from '../plan/nodes-of-pods.ts';
 import type { CertificatesState, Observed, ClusterState } from '../plan/observed.ts';
 import type { Plan } from '../plan/step.ts';
 import type { Applier } from '../runtime/writes/applier.ts';
@@ -56,12 +57,9 @@ export function assess(cluster: ShortLinkCluster, input: AssessmentInput): Asses
   const { cached, certificates, clusterState, waits, warnings, defaultImage, nowMs } = input;
   const image = spec.image ?? status?.defaultImage ?? defaultImage;
   const formed = clusterState !== undefined || status?.clusterID !== undefined;
-  const wanted = desire({ ...input, cluster, image, formed });
-  const observed = observe({
+  const found = observe({
     cluster: { name: metadata.name, uid: metadata.uid ?? '' },
     cached,
-    outdatedObjects: wanted.outdated,
-    strayObjects: wanted.stray,
     certificates,
     clusterState,
     waits,
@@ -69,6 +67,9 @@ export function assess(cluster: ShortLinkCluster, input: AssessmentInput): Asses
     zoneLabel: spec.scheduling.zoneLabel,
     nowMs,
   });
+  const drainedPods = countDrainedPods(found, metadata.name, spec.drainedNodes);
+  const wanted = desire({ ...input, cluster, image, formed, drainedPods });
+  const observed = { ...found, outdatedObjects: wanted.outdated, strayObjects: wanted.stray };
   const due = dueUpload(cluster, nowMs);
   const { founders, templateHash } = wanted;
   const settled = { founders, templateHash, uploadReason: due?.because, tls: input.secrets.tls };

@@ -37,13 +37,14 @@ interface DesireInput {
   readonly cluster: ShortLinkCluster;
   readonly image: string;
   readonly formed: boolean;
+  readonly drainedPods: number;
   readonly caches: Caches;
   readonly secrets: SecretsRead;
   readonly applier: Pick<Applier, 'reasonToApply'>;
   readonly random: Random;
 }
 
-export function desire({ cluster, image, formed, caches, secrets, applier, random }: DesireInput): Desire {
+export function desire({ cluster, image, formed, drainedPods, caches, secrets, applier, random }: DesireInput): Desire {
   const input = clusterInputOf(cluster, image);
   const { name, namespace } = input;
   const inCache = ({ resource, object }: DesiredObject) =>
@@ -54,6 +55,7 @@ export function desire({ cluster, image, formed, caches, secrets, applier, rando
     replicas: set?.spec?.replicas ?? cluster.spec.replicas,
     initialReplicas: settledInitialReplicas(config) ?? cluster.spec.replicas,
     formed,
+    drainedPods,
     servesPodMonitors: caches.absence(resources.podMonitor) === undefined,
     claimSize: set?.spec?.volumeClaimTemplates?.[0]?.spec?.resources?.requests?.storage,
   };

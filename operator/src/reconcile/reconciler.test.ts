@@ -309,4 +309,15 @@ describe('a drain', () => {
     expect(effects.length).toBeGreaterThan(0);
     for (const crash of allCrashPoints(effects.length)) await drain(crash);
   }, 300_000);
+
+  it('leaves the eviction of one other pod allowed, and no more', async () => {
+    const scene = new Scene();
+    const evict = async (name: string) => scene.kubectl.evict({ namespace: 'default', name }, {}, never);
+    for (const drainedNodes of [[], ['links-3'], []]) {
+      await scene.want({ replicas: 4, drainedNodes });
+      await scene.settle();
+      await evict('links-0');
+      await expect(evict('links-1')).rejects.toMatchObject({ status: 429 });
+    }
+  });
 });

@@ -28,8 +28,6 @@ const nothing: CachedObjects = { statefulSet: undefined, pods: [], claims: [], m
 
 function seen(cached: Partial<CachedObjects>, waits: ReadonlyMap<string, string> = new Map()) {
   const rest = {
-    outdatedObjects: [],
-    strayObjects: [],
     certificates: undefined,
     clusterState: undefined,
     nowMs: 1,

@@ -35,8 +35,6 @@ export const clusterIdAnnotation = 'shortlink.dev/cluster-id';
 export interface ObserveInput {
   readonly cluster: { readonly name: string; readonly uid: string };
   readonly cached: CachedObjects;
-  readonly outdatedObjects: readonly string[];
-  readonly strayObjects: Observed['strayObjects'];
   readonly certificates: Observed['certificates'];
   readonly clusterState: ClusterState | undefined;
   /** What nodes report to be waiting for, by the names of their pods. */
@@ -56,7 +54,7 @@ export function observe({
   warnings,
   zoneLabel,
   ...rest
-}: ObserveInput): Observed {
+}: ObserveInput): Omit<Observed, 'outdatedObjects' | 'strayObjects'> {
   const { statefulSet, pods, claims, machines, storageClasses } = cached;
   const told = { waits, warnings, claims };
   const exists = (name: string): boolean => [...pods, ...claims].some(({ metadata }) => metadata.name === name);
