@@ -249,6 +249,11 @@ describe('logs', () => {
     });
   });
 
+  it('are no failure when no pod has an earlier one', async () => {
+    failLogs(/links/, answer(400));
+    expect(await rig.run('logs --previous')).toMatchObject({ exitCode: 0, out: '' });
+  });
+
   it('come from the other pods when one does not answer in time', async () => {
     failLogs(/links-1/, async (signal) => once(signal, 'abort').then((): unknown => signal.reason));
     expect(await rig.run('logs --timeout 1s')).toMatchObject({

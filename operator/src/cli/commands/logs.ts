@@ -76,7 +76,7 @@ interface Logs {
 
 /**
  * Shows the logs of all pods, sorted by time. A line without a time stays behind the line before it.
- * @returns whether the log of any pod was read to its end.
+ * @returns whether any pod has answered: with its log, or that it has none.
  */
 async function showLogs({ names, open, print, io }: Logs): Promise<boolean> {
   const all = await Promise.all(
@@ -88,16 +88,18 @@ async function showLogs({ names, open, print, io }: Logs): Promise<boolean> {
           const time = timeOf(line);
           lines.push({ line, time: time === '' ? (lines.at(-1)?.time ?? '') : time });
         }
-        return { lines, complaint: undefined };
+        return { lines, complaint: undefined, hasAnswered: true };
       } catch (error) {
-        return { lines, complaint: complaintOf(pod, error) };
+        // The container has not started yet, or was never restarted.
+        const hasAnswered = error instanceof KubeError && error.status === 400;
+        return { lines, complaint: complaintOf(pod, error), hasAnswered };
       }
     }),
   );
   const sorted = all.flatMap(({ lines }) => lines).toSorted((a, b) => (a.time < b.time ? -1 : Number(a.time > b.time)));
   for (const { line } of sorted) print(line);
   for (const { complaint } of all) if (complaint !== undefined) io.err(complaint);
-  return all.some(({ complaint }) => complaint === undefined);
+  return all.some(({ hasAnswered }) => hasAnswered);
 }
 
 /**
