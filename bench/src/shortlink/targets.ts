@@ -11,7 +11,6 @@ import type { Row } from '../load/rows.ts';
 import type { Session, Target } from '../load/target.ts';
 import { GrpcStream } from '../wire/grpc-stream.ts';
 import { Http2Connection } from '../wire/http2-connection.ts';
-import type { DevCluster } from './dev-cluster.ts';
 import { expectOutcome, PipelinedCalls } from './pipelined-calls.ts';
 
 const common = {
@@ -20,11 +19,16 @@ const common = {
   clients: 'one link or pair a message, a pipelined stream to each node, clients spread over them from the leader on',
 } as const;
 
+interface Servers {
+  readonly nodes: readonly { readonly grpc: string }[];
+  readonly pids: () => readonly number[];
+}
+
 /** Sends one row of one client over an open stream. */
 type Write = (id: bigint, row: Row) => Promise<void>;
 
 /** Creates links with generated codes, one in each message. */
-export function createTarget(cluster: DevCluster, seed: number): Target {
+export function createTarget(cluster: Servers, seed: number): Target {
   return target(cluster, seed, (connection) => {
     const calls = new PipelinedCalls<MutateRequest, MutateResponse>(
       (events) => new GrpcStream(connection, LinksService.method.mutate, events),
@@ -38,7 +42,7 @@ export function createTarget(cluster: DevCluster, seed: number): Target {
 }
 
 /** Gives one link another URL in each message. */
-export function changeTarget(cluster: DevCluster, code: string, seed: number): Target {
+export function changeTarget(cluster: Servers, code: string, seed: number): Target {
   return target(cluster, seed, (connection) => {
     const calls = new PipelinedCalls<MutateRequest, MutateResponse>(
       (events) => new GrpcStream(connection, LinksService.method.mutate, events),
@@ -52,7 +56,7 @@ export function changeTarget(cluster: DevCluster, code: string, seed: number): T
 }
 
 /** Puts new keys, one in each message. */
-export function putTarget(cluster: DevCluster, seed: number): Target {
+export function putTarget(cluster: Servers, seed: number): Target {
   return target(cluster, seed, (connection) => {
     const calls = new PipelinedCalls<KvMutateRequest, KvMutateResponse>(
       (events) => new GrpcStream(connection, KvService.method.mutate, events),
@@ -65,7 +69,7 @@ export function putTarget(cluster: DevCluster, seed: number): Target {
   });
 }
 
-function target(cluster: DevCluster, seed: number, openStream: (connection: Http2Connection) => Write): Target {
+function target(cluster: Servers, seed: number, openStream: (connection: Http2Connection) => Write): Target {
   let runs = 0;
   const open = async (): Promise<Session> => {
     const nextRow = rowSource(seed + runs++);

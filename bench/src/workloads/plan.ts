@@ -23,6 +23,6 @@ export interface BenchPlan {
 }
 
 /** Offsets from the base port. Nodes use the offsets below 600. */
-export const peerPorts = { etcd: 600, nginx: 640, bare: 641, nats: 650 } as const;
+export const peerPorts = { etcd: 600, nginx: 640, bare: 641, bareReplicas: 642, nats: 650 } as const;
 /** Offset of the ports of a second cluster from those of the first one. */
 export const secondPorts = 50;

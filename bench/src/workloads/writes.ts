@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { join } from 'node:path';
+import { startBareReplicas } from '../bare/bare-target.ts';
 import { startEtcd } from '../etcd/etcd-cluster.ts';
 import { etcdPutTarget } from '../etcd/etcd-target.ts';
 import { measure } from '../load/measure.ts';
@@ -14,12 +15,12 @@ import { createTarget, putTarget } from '../shortlink/targets.ts';
 import { peerPorts } from './plan.ts';
 import type { BenchPlan } from './plan.ts';
 
-const seeds = { create: 1_000_000, put: 2_000_000, etcd: 3_000_000 };
+const seeds = { create: 1_000_000, put: 2_000_000, etcd: 3_000_000, bare: 4_000_000 };
 /** The ratios to etcd that the project aims for, by the number of clients. */
 const createAims: Readonly<Record<number, number>> = { 1: 1, 64: 2, 256: 3 };
 const putAims: Readonly<Record<number, number>> = { 256: 3 };
 
-/** Measures durable creates of links and puts of pairs, and compares them with puts to three etcd members. */
+/** Measures durable creates of links and puts of pairs, and compares them with puts to three etcd members. So it does with bare replicas, as a limit. */
 export async function benchWrites(plan: BenchPlan, processes: Processes): Promise<Comparison[]> {
   const started = await startDevCluster(processes, {
     folder: join(plan.folder, 'shortlink'),
@@ -28,10 +29,17 @@ export async function benchWrites(plan: BenchPlan, processes: Processes): Promis
     settings: [],
   });
   const etcd = await startPeer(plan, processes);
+  const port = plan.basePort + peerPorts.bareReplicas;
+  const replicas = await startBareReplicas(processes, { folder: plan.folder, port, seed: seeds.bare });
   // The first clients use the leader, as all clients of etcd do.
   const { leader, followers } = await rolesOf(started);
   const ours = { ...started, nodes: [leader, ...followers] };
-  const targets = [createTarget(ours, seeds.create), putTarget(ours, seeds.put), ...(etcd === undefined ? [] : [etcd])];
+  const targets = [
+    createTarget(ours, seeds.create),
+    putTarget(ours, seeds.put),
+    replicas,
+    ...(etcd === undefined ? [] : [etcd]),
+  ];
   const most = Math.max(...plan.clients);
   for (const target of targets) {
     plan.progress(`${target.name} warms up`);
@@ -47,11 +55,12 @@ export async function benchWrites(plan: BenchPlan, processes: Processes): Promis
       }),
       plan.rounds,
     );
-    const [create, put, peer] = targets.map((target, i) => contender(target, rounds[i] ?? []));
-    if (create === undefined || put === undefined) continue;
+    const [create, put, bare, peer] = targets.map((target, i) => contender(target, rounds[i] ?? []));
+    if (create === undefined || put === undefined || bare === undefined) continue;
     comparisons.push(
       { workload: 'durable create', clients, ours: create, peer, aim: createAims[clients] },
       { workload: 'durable put', clients, ours: put, peer, aim: putAims[clients] },
+      { workload: 'bare put', clients, ours: bare, peer, aim: undefined },
     );
   }
   await processes.stopAll();

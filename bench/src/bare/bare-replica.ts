@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+// Answers puts when they are on its disk and on that of one follower, and does nothing else. It shows what Node.js, grpc-js and
+// RocksDB take for a replicated write: it has one thread, no Raft, no checks, and nothing to apply.
+// Arguments: folder, address, and for the leader the address of the follower.
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { create, toBinary } from '@bufbuild/protobuf';
+import { Client, credentials, Server, ServerCredentials } from '@grpc/grpc-js';
+import type { ServerDuplexStream } from '@grpc/grpc-js';
+import { concatBytes, utf8 } from '@shortlink/common/bytes.ts';
+import { serviceClient, serviceDefinition } from '@shortlink/proto/grpc-service.ts';
+import { KvService, MutateRequestSchema, MutateResponseSchema } from '@shortlink/proto/kv.ts';
+import type { MutateRequest, MutateResponse } from '@shortlink/proto/kv.ts';
+import { RocksKvEngine } from '../../../node/src/adapters/rocksdb/rocks-kv-engine.ts';
+
+type Call = ServerDuplexStream<MutateRequest, MutateResponse>;
+
+const [path = '', address = '', followerAddress] = process.argv.slice(2);
+const store = await RocksKvEngine.open({ path });
+const replicate = followerAddress === undefined ? undefined : connect(followerAddress);
+const arrived: { readonly call: Call; readonly request: MutateRequest }[] = [];
+let entries = 0;
+
+/** Returns a function that sends an entry, and resolves when the follower has it on disk. */
+function connect(follower: string): (key: Uint8Array, value: Uint8Array) => Promise<void> {
+  const stream = serviceClient(KvService, new Client(follower, credentials.createInsecure())).mutate();
+  const waiting: (() => void)[] = [];
+  stream.on('data', () => waiting.shift()?.());
+  return async (key, value) =>
+    new Promise((resolve) => {
+      waiting.push(resolve);
+      stream.write(create(MutateRequestSchema, { mutation: { case: 'put', value: { key, value } } }));
+    });
+}
+
+/** Makes one entry of the puts that have arrived in this turn of the event loop. */
+async function commit(): Promise<void> {
+  await nextTurn();
+  const puts = arrived.splice(0);
+  const key = utf8(String(++entries).padStart(12, '0'));
+  const value = concatBytes(...puts.map(({ request }) => toBinary(MutateRequestSchema, request)));
+  const replicated = replicate?.(key, value);
+  // The entry leaves before the fsync, so that both disks work at once.
+  if (replicated !== undefined) await nextTurn();
+  const batch = store.batch();
+  batch.put('raft', key, value);
+  store.write(batch, { sync: true });
+  await replicated;
+  for (const { call, request } of puts)
+    call.write(create(MutateResponseSchema, { requestId: request.requestId, outcome: { case: 'put', value: {} } }));
+}
+
+const server = new Server();
+server.addService(serviceDefinition(KvService), {
+  mutate: (call: Call): void => {
+    call.on('data', (request: MutateRequest) => {
+      if (arrived.push({ call, request }) === 1) void commit();
+    });
+  },
+});
+server.bindAsync(address, ServerCredentials.createInsecure(), (error) => {
+  if (error !== null) throw error;
+  console.log('ready');
+});

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Target } from '../load/target.ts';
+import { waitUntilReady } from '../machine/processes.ts';
+import type { Processes } from '../machine/processes.ts';
+import { putTarget } from '../shortlink/targets.ts';
+
+export interface BarePlan {
+  readonly folder: string;
+  /** The leader listens here, and the follower on the next port. */
+  readonly port: number;
+  readonly seed: number;
+}
+
+const startLimitMs = 30_000;
+
+/** Starts a bare leader and its follower, which take the same puts as nodes do. */
+export async function startBareReplicas(processes: Processes, { folder, port, seed }: BarePlan): Promise<Target> {
+  const start = async (name: string, addresses: readonly string[]): Promise<number[]> => {
+    const logFile = join(folder, `${name}.log`);
+    const script = join(import.meta.dirname, 'bare-replica.ts');
+    const args = ['--disable-warning=ExperimentalWarning', script, join(folder, name), ...addresses];
+    const program = { command: process.execPath, args, logFile };
+    const child = processes.start(program);
+    const ready = async (): Promise<boolean> => readFileSync(logFile, 'utf8').startsWith('ready');
+    await waitUntilReady(child, program, { limitMs: startLimitMs, ready });
+    return child.pid === undefined ? [] : [child.pid];
+  };
+  const leader = `127.0.0.1:${port}`;
+  const follower = `127.0.0.1:${port + 1}`;
+  const pids = [...(await start('bare-follower', [follower])), ...(await start('bare-leader', [leader, follower]))];
+  return {
+    ...putTarget({ nodes: [{ grpc: leader }], pids: () => pids }, seed),
+    name: 'bare replicas',
+    durable: 'fsync of a log in RocksDB on 2 of 2 processes, which do nothing else',
+    clients: 'one pair a message, a pipelined stream of grpc-js to the leader',
+  };
+}
