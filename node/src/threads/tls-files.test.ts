@@ -24,7 +24,7 @@ describe.skipIf(!hasOpenssl())('certificates that are replaced (needs the openss
   it('are taken together or not at all', async () => {
     const files = { ca: at('ca'), cert: at('cert'), key: at('key') };
     const troubles: unknown[] = [];
-    const events = { onTrouble: (error: unknown) => void troubles.push(error), onFlaw: expect.unreachable };
+    const events = { onTrouble: (error: unknown) => void troubles.push(error), onFlaw: () => expect.unreachable() };
     expect(() => followTls(files, events)).toThrow(`certificates are missing: ${files.ca}`);
     const put = (version: string, ...names: readonly string[]): void => {
       for (const name of names) copyFileSync(at(`${version}.${name === 'key' ? 'key' : 'pem'}`), at(name));
@@ -55,7 +55,7 @@ describe.skipIf(!hasOpenssl())('certificates that are replaced (needs the openss
 
   function follow(contents: Contents, rules = {}) {
     write(contents);
-    const events = { onTrouble: vi.fn(), onFlaw: vi.fn() };
+    const events = { onTrouble: vi.fn<(error: unknown) => void>(), onFlaw: vi.fn<(flaw: Error) => void>() };
     const followed = followTls({ ca: at('ca'), cert: at('cert'), key: at('key') }, { ...events, ...rules }, 1);
     onTestFinished(() => followed.stop());
     return { followed, ...events };

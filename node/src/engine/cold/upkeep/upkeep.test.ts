@@ -149,12 +149,12 @@ describe('a scrub', () => {
     const { objects } = nodeOf(chunks).context;
     const getRange = objects.getRange.bind(objects);
     const isChunk = Promise.withResolvers<void>();
-    vi.spyOn(objects, 'getRange').mockImplementation(async (read, ...rest) => {
-      if (read === name) {
+    vi.spyOn(objects, 'getRange').mockImplementation(async (asked, ...rest) => {
+      if (asked === name) {
         chunks.isHeld = () => false;
         await isChunk.promise;
       }
-      return getRange(read, ...rest);
+      return getRange(asked, ...rest);
     });
     await nodeOf(chunks).upkeep.start({ kind: 'scrub', repair: true });
     await chunks.until('a chunk', () => recordsOf(chunks).chunks.some(({ object }) => object.name === name));
