@@ -227,7 +227,7 @@ spec:
                           default: Copy
                         skipDamaged:
                           type: boolean
-                          description: Whether missing or damaged chunks are left out, so that their links are lost. Otherwise the cluster does not start.
+                          description: Whether missing or damaged chunks and manifests are left out, so that their links are lost. Otherwise the cluster does not start.
                           default: false
                         again:
                           type: boolean

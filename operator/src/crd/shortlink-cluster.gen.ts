@@ -186,7 +186,8 @@ export interface BootstrapFromObjectStoreSpec {
    */
   readonly mode: 'Copy' | 'Adopt';
   /**
-   * Whether missing or damaged chunks are left out, so that their links are lost. Otherwise the cluster does not start.
+   * Whether missing or damaged chunks and manifests are left out, so that their links are lost. Otherwise the cluster
+   * does not start.
    */
   readonly skipDamaged: boolean;
   /** Whether to start even if another cluster has already replaced the lost one. */

@@ -36,7 +36,7 @@ export interface ReplicaRecord {
   readonly highestReplicaId: ReplicaId;
   readonly slot: number;
   /**
-   * Its state differed from its leader's. It neither serves nor votes until it is replaced, also after a restart (H-I8).
+   * Its state differed from its leader's. It neither serves nor leads until it is replaced or trusted, also after a restart (H-I8).
    */
   readonly diverged?: boolean | undefined;
 }
