@@ -29,12 +29,18 @@ export class CheckpointChecks {
   readonly #recurrence: Recurrence;
   /** What is left of the checks of this day. */
   #waiting: Check[] = [];
+  #hasSeenAll = false;
 
   constructor(context: ChunkContext, checkpoints: ShardCheckpoints, manifests: ShardManifests) {
     this.#context = context;
     this.#checkpoints = checkpoints;
     this.#manifests = manifests;
     this.#recurrence = new Recurrence(context.clock, everyMs);
+  }
+
+  /** Whether every object has been checked since the term began, or since `beginAnew`. */
+  get hasSeenAll(): boolean {
+    return this.#hasSeenAll;
   }
 
   get isDue(): boolean {
@@ -52,12 +58,15 @@ export class CheckpointChecks {
     const waiting = this.#waiting;
     const check = waiting.shift();
     if (check !== undefined && this.#needs(check.name)) await this.#run(check, waiting);
-    if (waiting === this.#waiting && waiting.length === 0) this.#recurrence.done();
+    if (waiting !== this.#waiting || waiting.length > 0) return;
+    this.#hasSeenAll = true;
+    this.#recurrence.done();
   }
 
   /** Checks all objects soon, as in a new term. */
   beginAnew(): void {
     this.#waiting = [];
+    this.#hasSeenAll = false;
     this.#recurrence.pause();
   }
 

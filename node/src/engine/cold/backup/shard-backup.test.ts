@@ -101,6 +101,40 @@ describe('an object store that is full', () => {
     },
   );
 
+  it.each([
+    { leader: 'the same', isIdle: true },
+    { leader: 'a new', isIdle: true },
+    { leader: 'a new', isIdle: false },
+  ])('keeps older checkpoints while the newest one is damaged, under $leader leader, idle: $isIdle', async (test) => {
+    const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9 });
+    for (const code of ['a', 'b']) await checkpointWith(chunks, code);
+    const { parts } = await checkpointWith(chunks, 'c');
+    chunks.bucket.delete(defined(parts.at(-1), 'part').object.name);
+    refusePuts(defined(chunks.nodes[0], 'node'));
+    await idleFor(chunks, 90);
+    if (test.leader === 'a new') {
+      // Shard time moves on, so the garbage is due before the new leader has checked anything.
+      await write(chunks.cluster, engineAt(chunks.cluster, 0), { type: 'forget', objects: [] });
+      if (!test.isIdle) await addLink(chunks, 'd');
+      refusePuts(chunks.restarted(0));
+      await idleFor(chunks, 1, 0.25);
+      await idleFor(chunks, 90);
+    }
+    expect((await rebuiltRows(chunks)).rows).toBe(2);
+  });
+
+  it('keeps older checkpoints while the manifest of the newest one is missing', async () => {
+    const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9 });
+    await checkpointWith(chunks, 'a');
+    await retire(chunks);
+    await checkpointWith(chunks, 'b');
+    chunks.bucket.delete(defined(chunks.objects('/manifests/00000001/').at(-1), 'manifest'));
+    const before = chunks.objects('/checkpoint');
+    refusePuts(defined(chunks.nodes[0], 'node'));
+    await idleFor(chunks, 90);
+    expect(chunks.objects('/checkpoint')).toEqual(before);
+  });
+
   it('leaves a limited number of names of failed attempts', async () => {
     const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9 });
     await checkpointWith(chunks, 'a');

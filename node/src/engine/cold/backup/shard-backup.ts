@@ -32,6 +32,8 @@ export class ShardBackup {
   #led: LedShard;
   #freshAsOfMs: number;
   #isLoaded = false;
+  /** The store has failed since this leader last stored a checkpoint, so damage may not be mendable. */
+  #isRefused = false;
 
   constructor(context: ChunkContext, led: LedShard, ages: BackupAges) {
     this.#context = context;
@@ -71,7 +73,7 @@ export class ShardBackup {
    * @throws SupersededError, ObjectStoreError
    */
   async publishManifest(): Promise<void> {
-    await this.#withSnapshot(async (snapshot) => this.#manifests.publish(this.#led, snapshot));
+    await this.#withSnapshot(async (snapshot) => this.#write(async () => this.#manifests.publish(this.#led, snapshot)));
     await this.#thinning.published(async () => this.#mayDelete(0));
   }
 
@@ -95,9 +97,12 @@ export class ShardBackup {
   }
 
   async #take(snapshot: ShardSnapshot): Promise<void> {
+    const before = this.#checkpoints.newest;
     try {
-      await this.#manifests.publish(this.#led, snapshot);
-      await this.#checkpoints.take(snapshot);
+      await this.#write(async () => {
+        await this.#manifests.publish(this.#led, snapshot);
+        await this.#checkpoints.take(snapshot);
+      });
     } catch (error) {
       // A store that is full takes no checkpoint before something is deleted. The first failure is the one to report.
       if (error instanceof ObjectStoreError) await this.#deleteGarbage(snapshot).catch(() => undefined);
@@ -105,6 +110,16 @@ export class ShardBackup {
     }
     // Another node has taken the checkpoint of this index, and may have named parts that are gone.
     if (this.#checkpoints.newest === undefined) this.checks.beginAnew();
+    else if (this.#checkpoints.newest !== before) this.#isRefused = false;
+  }
+
+  async #write(work: () => Promise<void>): Promise<void> {
+    try {
+      await work();
+    } catch (error) {
+      if (error instanceof ObjectStoreError) this.#isRefused = true;
+      throw error;
+    }
   }
 
   async #load(): Promise<void> {
@@ -129,6 +144,7 @@ export class ShardBackup {
    * from an old checkpoint.
    */
   async #deleteGarbage({ state }: ShardSnapshot): Promise<void> {
+    if (this.#mayNeedOlder()) return;
     const names = this.#checkpoints.deletable(state).slice(0, deleteBatchMax);
     if (names.length === 0 || !(await this.#mayDelete(state.lifecycleVersion))) return;
     for (const name of names) {
@@ -136,6 +152,12 @@ export class ShardBackup {
       this.#context.observer.count('garbageDeleted');
       this.#checkpoints.deleted(name);
     }
+  }
+
+  /** Returns whether the newest checkpoint lacks its manifest, or is unchecked while it could not be replaced. */
+  #mayNeedOlder(): boolean {
+    const version = this.#checkpoints.newest?.manifest.chunkSetVersion ?? 0;
+    return this.#manifests.published < version || (this.#isRefused && !this.checks.hasSeenAll);
   }
 
   async #mayDelete(knownVersion: number): Promise<boolean> {

@@ -118,6 +118,8 @@ export class ShardCheckpoints {
     const { newest } = this;
     // A checkpoint that is ahead may be that of a copy of this cluster.
     if (newest === undefined || newest.manifest.index > appliedIndex) return [];
+    // A rebuild would fall back to the older checkpoints.
+    if (this.#damaged.size > 0) return [];
     const rule = this.#ageRule(this.#listedSinceMs, this.#ages.garbageMinAgeMs);
     const due = deletableGarbage(newest.manifest.garbage, timeMs, rule);
     // A checkpoint of release 0.1 may list itself.
