@@ -35,11 +35,19 @@ export async function putDocument(
  * @throws DecodeError, ObjectStoreError
  */
 export async function getDocument<K extends BackupDocument['kind']>(
-  { objects, codec }: BackupStore,
+  store: BackupStore,
   expected: { readonly kind: K; readonly clusterId: ClusterId; readonly name: string },
 ): Promise<Extract<BackupDocument, { readonly kind: K }> | undefined> {
-  const bytes = await objects.get(expected.name, { timeoutMs, maxBytes: documentMaxBytes });
-  return bytes === undefined ? undefined : decodeDocument(bytes, expected, (input) => codec.sha256Of(input));
+  const bytes = await getDocumentBytes(store, expected.name);
+  return bytes === undefined ? undefined : decodeDocument(bytes, expected, (input) => store.codec.sha256Of(input));
+}
+
+/**
+ * Reads a document without decoding it. Undefined when it does not exist.
+ * @throws ObjectStoreError
+ */
+export async function getDocumentBytes({ objects }: BackupStore, name: string): Promise<Uint8Array | undefined> {
+  return objects.get(name, { timeoutMs, maxBytes: documentMaxBytes });
 }
 
 /**

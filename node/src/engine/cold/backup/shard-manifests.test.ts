@@ -6,15 +6,17 @@ import { rebuildContext, rebuildInMemory } from '../rebuild/testing/rebuild-in-m
 import { ChunkCluster } from '../testing/chunk-cluster.ts';
 import { checkpointWith, idleFor, rebuiltRows, retire } from './testing/checkpoints.ts';
 
-/** Starts a cluster with one link in a chunk and one in a checkpoint, and damages its newest manifest. */
-async function withManifest(kind: 'changed' | 'missing'): Promise<{ chunks: ChunkCluster; name: string }> {
+/** Starts a cluster with one link in a chunk and one in a checkpoint, and may damage its newest manifest. */
+async function withManifest(
+  kind: 'changed' | 'missing' | 'undamaged',
+): Promise<{ chunks: ChunkCluster; name: string }> {
   const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9 });
   await checkpointWith(chunks, 'a');
   await retire(chunks);
   await checkpointWith(chunks, 'b');
   const name = defined(chunks.objects('/manifests/00000001/').at(-1), 'manifest');
   if (kind === 'missing') chunks.bucket.delete(name);
-  else chunks.bucket.corrupt(name, 200);
+  if (kind === 'changed') chunks.bucket.corrupt(name, 200);
   return { chunks, name };
 }
 
@@ -56,6 +58,28 @@ it('a damaged manifest does not count as published while it cannot be replaced',
   expect(collector.findings(1, { timeMs: Infinity }, { generations: [], chunks: [], garbage })).toMatchObject([
     { wait: 'manifest' },
   ]);
+});
+
+it.each([
+  { what: 'one read is damaged', reads: [200] },
+  { what: 'two reads are damaged in different ways', reads: [200, 201] },
+  { what: 'one read finds nothing', reads: [undefined] },
+])('an undamaged manifest is not deleted when $what', async ({ reads }) => {
+  const { chunks, name } = await withManifest('undamaged');
+  const { context, driver } = chunks.restarted(0);
+  const get = context.objects.get.bind(context.objects);
+  const flips: (number | undefined)[] = [...reads];
+  vi.spyOn(context.objects, 'get').mockImplementation(async (asked, options) => {
+    const bytes = await get(asked, options);
+    if (asked !== name || flips.length === 0) return bytes;
+    const flip = flips.shift();
+    return flip === undefined ? undefined : bytes?.map((byte, i) => (i === flip ? byte ^ 1 : byte));
+  });
+  const deletes = vi.spyOn(context.objects, 'delete');
+  await idleFor(chunks, 20);
+  expect(flips).toEqual([]);
+  expect(deletes.mock.calls.map(([deleted]) => deleted)).not.toContain(name);
+  expect(driver.backups.publishedVersion(1)).toBe(1);
 });
 
 it('a rebuild finds the manifest of a checkpoint that the listing lacks', async () => {

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
+import { DecodeError } from '@shortlink/common/byte-reader.ts';
+import { equalBytes } from '@shortlink/common/bytes.ts';
 import { shardManifestName, shardManifestPrefix } from '../../../core/backup/backup-names.ts';
-import { documentVersion } from '../../../core/backup/manifests.ts';
+import { decodeDocument, documentVersion } from '../../../core/backup/manifests.ts';
 import type { ShardManifest } from '../../../core/backup/manifests.ts';
 import { readLifecycle } from '../../../core/statemachine/reads/read-lifecycle.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
+import { ObjectMissingError } from '../object-store/object-source.ts';
 import { documentOrDamage } from './damage.ts';
-import { listSequence, putDocument } from './documents.ts';
+import { getDocumentBytes, listSequence, putDocument } from './documents.ts';
 import { placeOf } from './led-shard.ts';
 import type { LedShard } from './led-shard.ts';
 import type { ShardSnapshot } from './shard-snapshot.ts';
@@ -111,8 +114,11 @@ export class ShardManifests {
   /** A manifest may exist already. An earlier leader of the same cluster would have written the same chunk set. */
   async #store(manifest: ShardManifest, name: string): Promise<void> {
     if (await this.#create(manifest, name)) return;
-    const there = await documentOrDamage(this.#context, { kind: 'shard', clusterId: manifest.clusterId, name });
-    if (there instanceof Error) {
+    const there = await this.#read(manifest, name);
+    if (there === undefined) {
+      this.damaged(name, new ObjectMissingError(`${name} is not in the object store`));
+      if (!(await this.#create(manifest, name))) throw new Error(`${name} exists, but could not be read`);
+    } else if (there instanceof Error) {
       this.damaged(name, there);
       await this.#replace(manifest, name);
     } else if (setOf(there) !== setOf(manifest)) {
@@ -120,6 +126,33 @@ export class ShardManifests {
         `${name} names other chunks than this cluster has: it was published by a copy of this cluster that went on by itself; shut one of the two down`,
       );
     }
+  }
+
+  /**
+   * Reads the manifest that has this name. Undefined when it is missing. Bytes may be damaged on their way, so the object
+   * counts as damaged only when two reads agree.
+   * @throws ObjectStoreError
+   */
+  async #read({ clusterId }: ShardManifest, name: string): Promise<ShardManifest | DecodeError | undefined> {
+    const decode = (bytes: Uint8Array): ShardManifest | DecodeError => {
+      try {
+        return decodeDocument(bytes, { kind: 'shard', clusterId, name }, (input) =>
+          this.#context.codec.sha256Of(input),
+        );
+      } catch (error) {
+        if (error instanceof DecodeError) return error;
+        throw error;
+      }
+    };
+    const firstBytes = await getDocumentBytes(this.#context, name);
+    if (firstBytes === undefined) return undefined;
+    const first = decode(firstBytes);
+    if (!(first instanceof DecodeError)) return first;
+    const secondBytes = await getDocumentBytes(this.#context, name);
+    if (secondBytes === undefined) return undefined;
+    const second = decode(secondBytes);
+    if (!(second instanceof DecodeError) || equalBytes(firstBytes, secondBytes)) return second;
+    throw new ObjectStoreError('corrupt', `two reads of ${name} have returned different bytes`);
   }
 
   /** A version has one name only, and an idle shard gets no other version, so the damaged object must make room. */
