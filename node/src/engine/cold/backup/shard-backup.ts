@@ -38,7 +38,11 @@ export class ShardBackup {
   constructor(context: ChunkContext, led: LedShard, ages: BackupAges) {
     this.#context = context;
     this.#led = led;
-    this.#manifests = new ShardManifests(context, async () => this.#mayDelete(0));
+    this.#manifests = new ShardManifests(
+      context,
+      async () => this.#mayDelete(0),
+      () => this.checks.beginAnew(),
+    );
     this.#checkpoints = new ShardCheckpoints(context, led, ages);
     this.checks = new CheckpointChecks(context, this.#checkpoints, this.#manifests);
     const orphanTimes = { minAgeMs: ages.orphanMinAgeMs, everyMs: ages.outlivedAfterMs };

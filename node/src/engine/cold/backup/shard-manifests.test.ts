@@ -98,3 +98,13 @@ it('a rebuild finds the manifest of a checkpoint that the listing lacks', async 
   const { report } = await rebuildInMemory(context, 1);
   expect(report).toMatchObject({ problems: [], shards: [{ chunkSetVersion: 1, checkpointRows: 1 }] });
 });
+
+it('a manifest that a late deletion removes after its replacement is soon written again', async () => {
+  const { chunks, name } = await withManifest('changed');
+  const damaged = chunks.bucket.get(name)?.join();
+  chunks.cluster.nowMs += 10 * 60_000;
+  await chunks.until('a new manifest', () => ![undefined, damaged].includes(chunks.bucket.get(name)?.join()));
+  chunks.bucket.delete(name);
+  await idleFor(chunks, 50);
+  expect(await rebuiltRows(chunks)).toEqual({ rows: 1, problems: [] });
+});

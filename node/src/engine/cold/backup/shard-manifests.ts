@@ -49,13 +49,18 @@ const deleteTimeoutMs = 20_000;
 export class ShardManifests {
   readonly #context: ChunkContext;
   readonly #mayDelete: () => Promise<boolean>;
+  readonly #onReplaced: () => void;
   #newest: { readonly name: string; readonly version: number } | undefined;
   /** The manifest whose damage was reported and is not mended yet. */
   #damagedName: string | undefined;
+  /** A deletion was sent since the last manifest was published. */
+  #hasDeleted = false;
 
-  constructor(context: ChunkContext, mayDelete: () => Promise<boolean>) {
+  /** `onReplaced` must have the manifest checked again: a deletion that has timed out may still remove it. */
+  constructor(context: ChunkContext, mayDelete: () => Promise<boolean>, onReplaced: () => void) {
     this.#context = context;
     this.#mayDelete = mayDelete;
+    this.#onReplaced = onReplaced;
   }
 
   /** The highest version in the object store; -1 when there is none or it is damaged. The garbage collector relies on it. */
@@ -98,6 +103,8 @@ export class ShardManifests {
     }
     this.#newest = { name, version: chunkSetVersion };
     this.#damagedName = undefined;
+    if (this.#hasDeleted) this.#onReplaced();
+    this.#hasDeleted = false;
   }
 
   /** Finds out what earlier leaders have published, so that garbage can leave a store that is too full for a manifest. */
@@ -158,6 +165,7 @@ export class ShardManifests {
   /** A version has one name only, and an idle shard gets no other version, so the damaged object must make room. */
   async #replace(manifest: ShardManifest, name: string): Promise<void> {
     if (await this.#mayDelete()) {
+      this.#hasDeleted = true;
       await this.#context.objects.delete(name, { timeoutMs: deleteTimeoutMs });
       if (await this.#create(manifest, name)) return;
     }

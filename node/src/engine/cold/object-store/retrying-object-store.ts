@@ -86,7 +86,10 @@ export class RetryingObjectStore implements ObjectStore {
     return this.#again(options, async (attempt) => this.#store.list(query, attempt));
   }
 
-  /** Deleting twice is harmless, since names are never used again. */
+  /**
+   * An attempt that has timed out may take effect later. Only a damaged manifest of a shard is created again under its
+   * name, and its leader checks it again afterwards.
+   */
   async delete(name: string, options: CallOptions): Promise<void> {
     await this.#again(options, async (attempt) => this.#store.delete(name, attempt));
   }
