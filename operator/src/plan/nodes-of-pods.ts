@@ -4,7 +4,7 @@ import { podName } from '../desired/names.ts';
 import type { Intent } from './intent.ts';
 import type { ClaimState, Observed, PodState, ClusterNode } from './observed.ts';
 
-type Members = Pick<Observed, 'pods' | 'claims' | 'clusterState'>;
+type Members = Pick<Observed, 'statefulSet' | 'pods' | 'claims' | 'clusterState'>;
 
 /** The ordinal in the name of a pod; undefined when the pod is not one of this cluster. */
 export function ordinalOf(cluster: string, name: string): number | undefined {
@@ -63,10 +63,18 @@ export function hasLeft(observed: Observed, { name, replicas, drainedPods }: Int
   return isToLeave && isForgotten(observed, name, ordinal);
 }
 
-/** Counts the pods of `drained` that are not ready because their nodes have left the cluster. */
-export function countDrainedPods(observed: Members, cluster: string, drained: readonly string[]): number {
+/**
+ * Counts the drained pods that are not ready because their nodes have left the cluster. Not those above `replicas`: once the
+ * StatefulSet shrinks, Kubernetes does not expect them any more, however long they take to end.
+ */
+export function countDrainedPods(observed: Members, intent: Pick<Intent, 'name' | 'replicas' | 'drainedPods'>): number {
+  const expected = Math.min(intent.replicas, observed.statefulSet?.replicas ?? 0);
   return observed.pods.filter(
-    ({ name, ordinal, isReady }) => drained.includes(name) && !isReady && isForgotten(observed, cluster, ordinal),
+    ({ name, ordinal, isReady }) =>
+      ordinal < expected &&
+      intent.drainedPods.includes(name) &&
+      !isReady &&
+      isForgotten(observed, intent.name, ordinal),
   ).length;
 }
 

@@ -67,7 +67,11 @@ export function assess(cluster: ShortLinkCluster, input: AssessmentInput): Asses
     zoneLabel: spec.scheduling.zoneLabel,
     nowMs,
   });
-  const drainedPods = countDrainedPods(found, metadata.name, spec.drainedNodes);
+  const drainedPods = countDrainedPods(found, {
+    name: metadata.name,
+    replicas: spec.replicas,
+    drainedPods: spec.drainedNodes,
+  });
   const wanted = desire({ ...input, cluster, image, formed, drainedPods });
   const observed = { ...found, outdatedObjects: wanted.outdated, strayObjects: wanted.stray };
   const due = dueUpload(cluster, nowMs);

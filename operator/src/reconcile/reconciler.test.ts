@@ -320,4 +320,19 @@ describe('a drain', () => {
       await expect(evict('links-1')).rejects.toMatchObject({ status: 429 });
     }
   });
+
+  it('counts for the budget no longer than its pod is wanted', async () => {
+    const scene = new Scene();
+    await scene.want({ replicas: 4, drainedNodes: ['links-3'] });
+    await scene.settle();
+    const key = { namespace: 'default', name: 'links' };
+    await scene.want({ replicas: 3 });
+    for (let round = 0; round < 30; round++) {
+      await scene.round();
+      const set = await scene.kubectl.get(resources.statefulSet, key, never);
+      const budget = await scene.kubectl.get(resources.disruptionBudget, key, never);
+      expect([set, budget]).not.toMatchObject([{ spec: { replicas: 3 } }, { spec: { maxUnavailable: 2 } }]);
+    }
+    expect(await scene.kubectl.get(resources.statefulSet, key, never)).toMatchObject({ spec: { replicas: 3 } });
+  });
 });
