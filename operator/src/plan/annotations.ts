@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Annotates volume claims with the node whose data they hold, and running pods with their zone and whether they are fenced.
+import { podName } from '../desired/names.ts';
 import type { Intent } from './intent.ts';
 import { nodeOf, podOf } from './nodes-of-pods.ts';
 import { noZone } from './observed.ts';
-import type { Observed, PodState } from './observed.ts';
+import type { ClaimState, Observed, PodState } from './observed.ts';
 import type { Part, Step } from './step.ts';
 
 /**
@@ -11,16 +12,25 @@ import type { Part, Step } from './step.ts';
  * seen: later the volume alone does not tell, and only volumes with this record are ever deleted. An emptied volume holds
  * a new node, and gets a new record.
  */
-export function planNodeRecords(observed: Observed, { name }: Intent): Part {
+export function planNodeRecords(observed: Observed, intent: Intent): Part {
   if (observed.clusterState === undefined) return { steps: [] };
-  const { clusterId } = observed.clusterState;
-  const steps = observed.claims.flatMap((claim): Step[] => {
-    const node = nodeOf(observed, name, claim.ordinal);
-    if (node === undefined) return [];
+  const { clusterId, strangers = [] } = observed.clusterState;
+  const dueNodeOf = (claim: ClaimState): string | undefined => {
+    const pod = podName(intent.name, claim.ordinal);
+    if (strangers.some(({ name }) => name === pod)) return undefined;
+    const node = nodeOf(observed, intent.name, claim.ordinal);
+    // Release 0.1 recorded no cluster. Who has drained a node has said that its data is not needed.
+    if (node === undefined)
+      return claim.clusterId === undefined && intent.drainedPods.includes(pod) ? claim.nodeId : undefined;
     const isServing = podOf(observed, claim.ordinal)?.isReady === true && node.liveness === 'alive';
     const isDue = node.id === claim.nodeId ? claim.clusterId !== clusterId : isServing;
-    const reason = `it holds the data of node ${node.id}`;
-    return isDue ? [{ action: { kind: 'recordNode', claim: claim.name, nodeId: node.id, clusterId }, reason }] : [];
+    return isDue ? node.id : undefined;
+  };
+  const steps = observed.claims.flatMap((claim): Step[] => {
+    const nodeId = dueNodeOf(claim);
+    if (nodeId === undefined) return [];
+    const reason = `it holds the data of node ${nodeId}`;
+    return [{ action: { kind: 'recordNode', claim: claim.name, nodeId, clusterId }, reason }];
   });
   return { steps };
 }

@@ -50,9 +50,16 @@ describe('a claim whose node the cluster does not know', () => {
     expect(actions(plan(observe(3, {}, { nodes, strangers })))).toEqual([]);
   });
 
-  it('needs no recorded cluster while spec.drainedNodes names its pod, or for the pod to be removed', () => {
+  it('keeps its record while its pod is a member of another cluster, although this one has a node of that name', () => {
+    const claims = [claim(0), claim(1, { nodeId: 'b1', clusterId: 'b' }), claim(2)];
+    expect(actions(plan(observe(3, { claims }, { strangers: [{ name: 'links-1', clusterId: 'b' }] })))).toEqual([]);
+  });
+
+  it('gets the cluster that it lacks while spec.drainedNodes names its pod, and needs none for the pod to be removed', () => {
     const drained = observe(3, { claims: recorded(undefined), pods: restarting }, { nodes });
-    expect(plan(drained, { drainedPods: ['links-1'] })).toMatchObject({ steps: [], refusals: [] });
+    expect(actions(plan(drained, { drainedPods: ['links-1'] }))).toEqual(['recordNode data-links-1 n1 c']);
+    const other = observe(3, { claims: recorded('old'), pods: restarting }, { nodes });
+    expect(plan(other, { drainedPods: ['links-1'] })).toMatchObject({ steps: [], refusals: [] });
     const claims = [claim(0), claim(1), claim(2), claim(3, { clusterId: undefined })];
     expect(actions(plan(observe(4, { claims }, { nodes: [node(0), node(1), node(2)] })))).toEqual(['setReplicas 3']);
   });

@@ -88,7 +88,7 @@ export const conditionTable = {
         'Do what the message asks for: missing rights, a quota, an admission webhook. "Another operator is in charge" ends by itself, unless two operators watch the same namespace.',
       ),
       Refused: on(
-        'The operator refuses a change of the spec that would cost redundancy or cannot succeed, or to delete a volume that may be of another cluster. Everything else goes on.',
+        'The operator refuses a change of the spec that would cost redundancy or cannot succeed, or to delete a volume that may be of another cluster. Everything else goes on, unless it waits for the pod of such a volume.',
         'The message says what makes it possible: see [scaling](../operations/scaling.md#what-refuses-and-why), [growth](../operations/volumes.md#growth) and [volumes of another cluster](../operations/replacing.md#volumes-of-another-cluster). Or set the old value again.',
       ),
       OtherCluster: on(
