@@ -84,6 +84,13 @@ describe.skipIf(!hasOpenssl())('certificates that are replaced (needs the openss
     expect(followed.value).toBe(before);
   });
 
+  it('are renewed beside a damaged CA that is in use already', async () => {
+    const ca = text('old.pem') + text('new.pem').slice(0, 300);
+    const { followed } = follow({ ca });
+    write({ ca, cert: text('old.pem'), key: text('old.key') });
+    await vi.waitFor(() => expect(String(followed.value.cert)).toBe(text('old.pem')), { timeout: 15_000 });
+  });
+
   it('shut out all clients with a certificate when their CA is emptied', async () => {
     const { followed } = follow({}, { mayTrustNobody: true });
     write({ ca: '' });

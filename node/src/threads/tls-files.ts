@@ -13,6 +13,8 @@ const certificateStart = /^(?=-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----)/m;
 export interface TlsRules {
   /** A file of CAs without any is no flaw: it shuts out all clients that come with a certificate. */
   readonly mayTrustNobody?: boolean;
+  /** A CA that is in use already. A flaw in it is no reason to refuse a renewed certificate. */
+  readonly knownCa?: Buffer | undefined;
 }
 
 export interface TlsEvents<T> extends FollowEvents<T> {
@@ -38,15 +40,15 @@ export function followTls<P extends TlsPart>(
 ): FollowedFiles<Readonly<Record<P, Buffer>>> {
   const parts = Object.keys(files) as P[];
   const paths = parts.map((part) => files[part]);
-  let hasValue = false;
+  let inUse: Readonly<Partial<Record<TlsPart, Buffer>>> | undefined;
   const parse = (contents: readonly (Buffer | undefined)[]): Readonly<Record<P, Buffer>> => {
     const missing = paths.filter((_, i) => contents[i] === undefined);
     if (missing.length > 0) throw new Error(`certificates are missing: ${missing.join(', ')}`);
     const read = parts.map((part, i) => ({ part, path: files[part], bytes: defined(contents[i], 'a file') }));
-    const { tls, flaw } = parseTls(read, options);
-    if (flaw !== undefined && hasValue) throw flaw;
+    const { tls, flaw } = parseTls(read, { ...options, knownCa: inUse?.ca });
+    if (flaw !== undefined && inUse !== undefined) throw flaw;
     if (flaw !== undefined) options.onFlaw(flaw);
-    hasValue = true;
+    inUse = tls;
     return tls;
   };
   return new FollowedFiles(paths, parse, options, intervalMs);
@@ -88,8 +90,9 @@ function withoutSeams(pem: Buffer): Buffer {
 
 /** Finds errors now that would otherwise appear with the first connection. @throws Error */
 function checkTls({ ca, cert, key }: Readonly<Partial<Record<TlsPart, Buffer>>>, rules: TlsRules): void {
+  const isNewCa = ca !== undefined && rules.knownCa?.equals(ca) !== true;
   // Node.js takes the CAs up to the first one that it cannot read, and says nothing of the rest.
-  if (ca !== undefined && certificatesIn(ca).length === 0 && rules.mayTrustNobody !== true)
+  if (isNewCa && certificatesIn(ca).length === 0 && rules.mayTrustNobody !== true)
     throw new Error('the file of the CA holds no certificate');
   // OpenSSL compares a key only with a certificate of the same algorithm.
   if (cert !== undefined && key !== undefined && !new X509Certificate(cert).checkPrivateKey(createPrivateKey(key)))
