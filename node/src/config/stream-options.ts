@@ -34,7 +34,7 @@ export const streamOptions = {
     default: 0,
     min: 0,
     max: 1024 * tib,
-    help: 'When less space is free on the disks of so many nodes of a shard that the others are no majority, it takes no more links and keys either. Whatever deletes goes on. Such a node gets no new replicas. 0: 3 % of the disk, at most 1 GiB.',
+    help: 'When less space is free on the disks of so many nodes of a shard that the others are no majority, it takes no more links and keys either. Whatever deletes goes on. New replicas go to other nodes, if they can. 0: 3 % of the disk, at most 1 GiB.',
   },
   'streams.eraseWithinMs': {
     kind: 'durationMs',

@@ -50,7 +50,7 @@ export function spreadReplicas(fleet: Fleet, groups: readonly GroupView[]): Repl
   for (const { shard, planned } of groups) {
     const most = Math.max(...planned.map(({ nodeId }) => zoneCrowd(fleet, planned, nodeId)));
     const to = most < 2 ? undefined : bestNode(fleet, planned);
-    if (to === undefined || zoneCrowd(fleet, planned, to.id) > most - 2) continue;
+    if (to === undefined || fleet.isFull(to.id) || zoneCrowd(fleet, planned, to.id) > most - 2) continue;
     return { shard, toNodeId: to.id, reason: `${most} of ${planned.length} replicas are in one zone` };
   }
   return undefined;
@@ -66,7 +66,7 @@ export function balanceReplicas(fleet: Fleet, shards: readonly GroupView[]): Rep
   for (const { planned } of shards) for (const { nodeId } of planned) loads.set(nodeId, (loads.get(nodeId) ?? 0) + 1);
   const load = (id: NodeId): number => loads.get(id) ?? 0;
   const targets = fleet.map.nodes
-    .filter((node) => fleet.canTake(node.id))
+    .filter((node) => fleet.isFit(node.id) && !fleet.isFull(node.id))
     .toSorted((a, b) => load(a.id) - load(b.id) || (a.id < b.id ? -1 : 1));
   for (const to of targets) {
     for (const { shard, planned, observed } of shards) {

@@ -8,7 +8,7 @@ import type { ClusterLiveness } from './liveness.ts';
 export interface Restraints {
   /** Replicas that are offered no leadership at the moment (P-I17). */
   readonly paused: ReadonlySet<ReplicaId>;
-  /** Nodes that have no room for rows on their disks (P-I18). */
+  /** Nodes that have had no room for rows on their disks lately (P-I18). */
   readonly full: ReadonlySet<NodeId>;
 }
 
@@ -43,11 +43,7 @@ export class Fleet {
     return this.keeps(id) && this.isAlive(id);
   }
 
-  /** Returns true if the node may get new replicas. */
-  canTake(id: NodeId): boolean {
-    return this.isFit(id) && !this.isFull(id);
-  }
-
+  /** Returns true if the node gets only those replicas that a group lacks, and that no other node can take. */
   isFull(id: NodeId): boolean {
     return this.#full.has(id);
   }

@@ -73,6 +73,32 @@ describe('the membership plan', () => {
     },
   );
 
+  it.each([
+    ['n1', 'n2'],
+    ['n2', 'n1'],
+  ])('removes the dead %s first when the living %s is drained, too', (dead, living) => {
+    const cluster = new FakeGroups(formed({ nodes: 3, shards: 1 }));
+    cluster.silent.add(dead);
+    for (const nodeId of [dead, living])
+      cluster.state = run(cluster.state, { type: 'setNodeState', nodeId, state: 'draining' });
+    cluster.settle();
+    cluster.expectVoters(1);
+  });
+
+  it('gives up a learner whose disk has become full, if another node has room (P-I18)', () => {
+    const cluster = new FakeGroups(formed({ nodes: 3, shards: 1 }));
+    for (const id of ['n3', 'n4']) cluster.state = run(cluster.state, { type: 'putNode', node: nodeInfo(id) });
+    cluster.state = run(cluster.state, { type: 'setNodeState', nodeId: 'n2', state: 'draining' });
+    for (const { action } of cluster.plan()) cluster.act(action);
+    const holders = () =>
+      [cluster.map.meta, ...cluster.map.shards.map(({ replicas }) => replicas)].flat().map(({ nodeId }) => nodeId);
+    expect(holders()).toContain('n3');
+    cluster.full.add('n3');
+    cluster.settle();
+    cluster.expectVoters(3);
+    expect(new Set(holders())).toEqual(new Set(['n0', 'n1', 'n4']));
+  });
+
   it('drains two of three nodes at once, because a draining voter still counts for the majority', () => {
     const cluster = new FakeGroups(formed({ nodes: 3, shards: 2 }));
     for (const nodeId of ['n0', 'n2'])

@@ -102,7 +102,7 @@ function growLearner(fleet: Fleet, group: GroupView): PlannedAction | undefined 
     if (isVoter(group, replica.id)) continue;
     const isLearning = observed.confState.learners.includes(replica.id);
     // The group would wait for a learner on a silent or full node, so another node takes its place.
-    if (!fleet.keeps(replica.nodeId) || fleet.isSilent(replica.nodeId) || fleet.isFull(replica.nodeId)) {
+    if (!fleet.keeps(replica.nodeId) || fleet.isSilent(replica.nodeId) || isBetterElsewhere(fleet, group, replica)) {
       const reason = `node ${replica.nodeId} ${absenceOf(fleet, replica)}`;
       return isLearning
         ? change(group, [{ type: 'removeNode', nodeId: replica.id }], reason)
@@ -118,6 +118,14 @@ function growLearner(fleet: Fleet, group: GroupView): PlannedAction | undefined 
     if (isCaughtUp(group, replica.id)) return promote(fleet, group, replica);
   }
   return undefined;
+}
+
+/** Returns true for a learner on a full node, unless the group lacks it and no other node has room (P-I18). */
+function isBetterElsewhere(fleet: Fleet, { planned }: GroupView, learner: ReplicaInfo): boolean {
+  if (!fleet.isFull(learner.nodeId)) return false;
+  const isSpare = planned.filter(({ nodeId }) => fleet.keeps(nodeId)).length > fleet.wantedReplicas;
+  const other = bestNode(fleet, planned);
+  return isSpare || (other !== undefined && !fleet.isFull(other.id));
 }
 
 /** Promotes a learner, and removes the voter that it replaces in the same change, if there is one. */

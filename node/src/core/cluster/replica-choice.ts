@@ -19,21 +19,22 @@ export function zoneCrowd(fleet: Fleet, replicas: readonly ReplicaInfo[], id: No
 }
 
 /**
- * Returns the node that should get a replica: in the least used zone, then with the fewest replicas, then with the
- * smallest id.
+ * Returns the node that should get a replica: one with room on its disk, then in the least used zone, then with the fewest
+ * replicas, then with the smallest id.
  */
 export function bestNode(fleet: Fleet, planned: readonly ReplicaInfo[]): NodeInfo | undefined {
   const loads = replicaLoads(fleet.map);
   const crowd = ({ id }: NodeInfo): number => zoneCrowd(fleet, planned, id);
   const load = ({ id }: NodeInfo): number => loads.get(id) ?? 0;
+  const fullness = ({ id }: NodeInfo): number => Number(fleet.isFull(id));
   return fleet.map.nodes
-    .filter((node) => fleet.canTake(node.id) && planned.every((replica) => replica.nodeId !== node.id))
-    .sort((a, b) => crowd(a) - crowd(b) || load(a) - load(b) || (a.id < b.id ? -1 : 1))[0];
+    .filter((node) => fleet.isFit(node.id) && planned.every((replica) => replica.nodeId !== node.id))
+    .sort((a, b) => fullness(a) - fullness(b) || crowd(a) - crowd(b) || load(a) - load(b) || (a.id < b.id ? -1 : 1))[0];
 }
 
 /**
- * Returns the replica that should be removed if there are too many: on a node that is draining or OUT, then in the most
- * used zone, then on the node with the most replicas, then the newest one.
+ * Returns the replica that should be removed if there are too many: on a node that is draining or OUT, a dead one first; then
+ * in the most used zone, then on the node with the most replicas, then the newest one.
  * @param excluded replicas that must stay, such as the leader.
  */
 export function surplusReplica(
@@ -44,13 +45,8 @@ export function surplusReplica(
   const loads = replicaLoads(fleet.map);
   const crowd = ({ nodeId }: ReplicaInfo): number => zoneCrowd(fleet, replicas, nodeId);
   const load = ({ nodeId }: ReplicaInfo): number => loads.get(nodeId) ?? 0;
+  const use = ({ nodeId }: ReplicaInfo): number => (fleet.keeps(nodeId) ? 2 : Number(fleet.isAlive(nodeId)));
   return replicas
     .filter((replica) => !excluded.includes(replica.id))
-    .toSorted(
-      (a, b) =>
-        Number(fleet.keeps(a.nodeId)) - Number(fleet.keeps(b.nodeId)) ||
-        crowd(b) - crowd(a) ||
-        load(b) - load(a) ||
-        b.id - a.id,
-    )[0];
+    .toSorted((a, b) => use(a) - use(b) || crowd(b) - crowd(a) || load(b) - load(a) || b.id - a.id)[0];
 }

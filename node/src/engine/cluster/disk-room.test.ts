@@ -36,4 +36,7 @@ it('a node that has died while it was full stays full, until it is there and doe
   nowMs++;
   room.met('b');
   expect(room.of(1)).toBe('streams');
+  expect(room.wasFull('b'), 'for new replicas').toBe(true);
+  nowMs += 600_000;
+  expect(room.wasFull('b'), 'ten minutes later').toBe(false);
 });

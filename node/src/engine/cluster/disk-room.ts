@@ -18,7 +18,9 @@ export interface DiskRoomOptions {
 }
 
 const measureEveryMs = 1000;
-/** What not even the snapshot of a voter may use: RocksDB needs room to flush and to compact. */
+/** A node has room again when a snapshot that did not fit is deleted, and would get the same one at once. */
+const fullLatelyMs = 600_000;
+/** What not even a snapshot may use: RocksDB needs room to flush and to compact. */
 const lastReserveBytes = 128 * 2 ** 20;
 
 /**
@@ -29,6 +31,7 @@ export class DiskRoom {
   readonly #options: DiskRoomOptions;
   /** What other nodes have said last. One that has died since may have died of it, so this stays until it is there again. */
   readonly #others = new Map<NodeId, { readonly shortage: Shortage; readonly atMs: number }>();
+  readonly #fullAtMsByNode = new Map<NodeId, number>();
   #own: Shortage | undefined;
   /** The last reserve of this disk while it is full. On a small one, it is half of what was free when it became so. */
   #floorBytes = 0;
@@ -44,26 +47,27 @@ export class DiskRoom {
     return this.#own;
   }
 
-  /** Returns true if the node has no room for rows, as far as this one has heard. */
-  isFull(node: NodeId): boolean {
-    return this.#shortageOf(node) === 'rows';
+  /** Returns true if the node has no room for rows, or had none lately, as far as this one has heard. */
+  wasFull(node: NodeId): boolean {
+    const sinceMs = this.#options.clock.monotonicMs() - (this.#fullAtMsByNode.get(node) ?? Number.NEGATIVE_INFINITY);
+    return this.#shortageOf(node) === 'rows' || sinceMs < fullLatelyMs;
   }
 
   /**
-   * Returns why this node has no room for more of a snapshot; undefined while it has (H-I15). A voter may use the reserve: its shard may
-   * need it for a majority, and only with the snapshot does it learn which of its rows can go.
+   * Returns why this node has no room for more of a snapshot; undefined while it has (H-I15). It may use the reserve: its shard may
+   * need the replica, and only with the snapshot does that learn which of its rows can go.
    */
-  snapshotRefusal(isForVoter: boolean): string | undefined {
+  snapshotRefusal(): string | undefined {
     // Snapshots can fill the reserve between two regular measurements.
     this.#measure();
     if (this.#own !== 'rows') return undefined;
-    if (!isForVoter) return 'less than data.minFreeBytes is free on its disk';
     const freeBytes = this.#options.diskFreeBytes() ?? Number.POSITIVE_INFINITY;
     return freeBytes < this.#floorBytes ? `only ${freeBytes} bytes are free on its disk` : undefined;
   }
 
   /** Takes note of what a heartbeat says. */
   heard(node: NodeId, shortage: Shortage | undefined): void {
+    if (shortage === 'rows') this.#fullAtMsByNode.set(node, this.#options.clock.monotonicMs());
     if (shortage === undefined) this.#others.delete(node);
     else this.#others.set(node, { shortage, atMs: this.#options.clock.monotonicMs() });
   }
@@ -82,7 +86,7 @@ export class DiskRoom {
     if (this.own === undefined && this.#others.size === 0) return undefined;
     const replicas = this.#options.map()?.shards.find(({ id }) => id === shard)?.replicas ?? [];
     const voters = replicas.filter(({ role }) => role === 'voter');
-    const withRoom = voters.filter(({ nodeId }) => !this.isFull(nodeId));
+    const withRoom = voters.filter(({ nodeId }) => this.#shortageOf(nodeId) !== 'rows');
     const able = withRoom.filter(({ nodeId }) => !this.#options.ring.isSilent(nodeId));
     if (withRoom.length < voters.length && able.length <= voters.length / 2) return 'rows';
     const isShort = (node: NodeId): boolean => this.#shortageOf(node) !== undefined && this.#isRecent(node);
@@ -90,12 +94,13 @@ export class DiskRoom {
   }
 
   #measure(): void {
-    const { clock, diskShortage, diskFreeBytes } = this.#options;
+    const { nodeId, clock, diskShortage, diskFreeBytes } = this.#options;
     const shortage = diskShortage?.();
     if (shortage === 'rows' && this.#own !== 'rows')
       this.#floorBytes = Math.min(lastReserveBytes, (diskFreeBytes() ?? 0) / 2);
     this.#own = shortage;
     this.#measuredAtMs = clock.monotonicMs();
+    if (shortage === 'rows') this.#fullAtMsByNode.set(nodeId, this.#measuredAtMs);
   }
 
   #shortageOf(node: NodeId): Shortage | undefined {

@@ -27,7 +27,7 @@ class Driven {
       leadership: () => (this.term === undefined ? undefined : { term: this.term, liveness: groups.liveness() }),
       hasUnapplied: () => this.hasUnapplied,
       router: { call: async (request) => this.#answer(request) },
-      room: { isFull: () => false },
+      room: { wasFull: () => false },
       clock: { nowMs: () => 0, monotonicMs: () => 0 },
       drainUploadMs: 0,
       removalNoticeMs: 0,

@@ -34,7 +34,7 @@ export interface DriverOptions {
   /** Returns true while the log of the meta group here has entries that are not applied. */
   readonly hasUnapplied: () => boolean;
   readonly router: Pick<Router, 'call'>;
-  readonly room: Pick<DiskRoom, 'isFull'>;
+  readonly room: Pick<DiskRoom, 'wasFull'>;
   readonly clock: Clock;
   /** See DrainUploads. */
   readonly drainUploadMs: number;
@@ -83,7 +83,7 @@ export class MembershipDriver {
       const nowMs = this.#options.clock.monotonicMs();
       const staying = this.#notices.stayingNodes(current, heard, nowMs);
       const paused = this.#pauses.pausedReplicas(current, known, nowMs);
-      const full = new Set(current.nodes.map(({ id }) => id).filter((id) => room.isFull(id)));
+      const full = new Set(current.nodes.map(({ id }) => id).filter((id) => room.wasFull(id)));
       for (const planned of planMembership(current, free, heard, { paused, full })) {
         if (await this.#mayRemoveMember(planned)) continue;
         // The router would forward a command to the successor. In this node's own log, Raft drops it or puts it before

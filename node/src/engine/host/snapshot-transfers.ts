@@ -25,7 +25,7 @@ export interface SnapshotTransfersOptions {
   readonly observer: EngineObserver;
   readonly volume: { readonly clusterId: string | undefined };
   readonly openMachine: OpenMachine;
-  readonly room: { snapshotRefusal(isForVoter: boolean): string | undefined };
+  readonly room: { snapshotRefusal(): string | undefined };
 }
 
 interface Staged {
@@ -211,8 +211,8 @@ export class SnapshotTransfers {
   }
 
   /** Throws the reason, which the transport logs on both nodes. */
-  #checkRoom({ shard, to, metadata: { confState } }: SnapshotHeader): void {
-    const refusal = this.#options.room.snapshotRefusal([...confState.voters, ...confState.votersOutgoing].includes(to));
+  #checkRoom({ shard }: SnapshotHeader): void {
+    const refusal = this.#options.room.snapshotRefusal();
     assert(refusal === undefined, `the node has no room for a snapshot of shard ${shard}: ${refusal ?? ''}`);
   }
 

@@ -7,30 +7,25 @@ import { HeldSnapshots } from './testing/held-snapshots.ts';
 const mib = 2 ** 20;
 
 describe('a node whose disk is full (P-I18, H-I15)', () => {
-  it('gets no replicas until it has room', async () => {
+  it('gets no replicas for the sake of balance, nor as soon as it has room', async () => {
     const cluster = await formedCluster(3, { initialShards: 4 });
     cluster.shortagesByNode.set(3, 'rows');
     const { replicas } = cluster.start(3);
     await cluster.run(100);
-    expect(replicas.byShard.size).toBe(0);
     cluster.shortagesByNode.clear();
-    await cluster.until('a replica', () => [...replicas.byShard.values()].some(({ canRead }) => canRead));
+    await cluster.run(100);
+    expect(replicas.byShard.size).toBe(0);
   });
 
-  it('ends the snapshot of a learner, which is given up', async () => {
+  it('gets a replica that a shard lacks, when no other node can take it', async () => {
     const cluster = await formedCluster(1);
-    await writeLinks(cluster, 0, 5);
-    const snapshots = new HeldSnapshots(cluster);
-    const { replicas } = cluster.start(1);
-    await cluster.until('the snapshot', () => snapshots.opened > 0);
     cluster.shortagesByNode.set(1, 'rows');
-    snapshots.finish();
-    expect(snapshots.refusals).toEqual([expect.stringContaining('data.minFreeBytes')]);
-    await cluster.until('the end of the learner', () => !replicas.byShard.has(1));
-    expect(snapshots.opened).toBe(1);
+    const { replicas } = cluster.start(1);
+    await cluster.until('a replica', () => replicas.byShard.get(1)?.canRead === true);
+    expect(replicas.byShard.size).toBe(2);
   });
 
-  it('lets the snapshot of a voter use the reserve, but not the last of it', async () => {
+  it('lets a snapshot use the reserve, but not the last of it', async () => {
     const cluster = await formedCluster(3, { compactEntries: 10 });
     const { leader, follower } = await rolesIn(cluster);
     cluster.freeBytesByNode.set(follower, 1000 * mib);

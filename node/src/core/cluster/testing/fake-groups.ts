@@ -20,6 +20,8 @@ export class FakeGroups {
   readonly history: string[] = [];
   readonly silent = new Set<NodeId>();
   readonly unheard = new Set<NodeId>();
+  /** Nodes that have no room on their disks. */
+  readonly full = new Set<NodeId>();
   /** Nodes whose replicas do not answer their leaders, although the nodes count as ALIVE. */
   readonly stalled = new Set<NodeId>();
   brake: string | undefined;
@@ -99,7 +101,7 @@ export class FakeGroups {
   }
 
   plan(): readonly PlannedAction[] {
-    return planMembership(this.map, this.observe(), this.liveness());
+    return planMembership(this.map, this.observe(), this.liveness(), { paused: new Set(), full: this.full });
   }
 
   act(action: MembershipAction): void {
