@@ -9,11 +9,15 @@ import { zlibChunkCodec } from '../adapters/system/zlib-chunk-codec.ts';
 import type { Config } from '../config/options.ts';
 import { rebuildCluster } from '../engine/cold/rebuild/rebuild-cluster.ts';
 import type { RebuildOptions, RebuildReport } from '../engine/cold/rebuild/rebuild-cluster.ts';
+import { RebuildError } from '../engine/cold/rebuild/rebuild-context.ts';
 import type { RebuildContext } from '../engine/cold/rebuild/rebuild-context.ts';
 import { readIdentity } from '../engine/storage/directory.ts';
 import type { ObjectStore } from '../ports/object-store.ts';
+import { checkObjectStore, verdictLine } from '../services/object-store-check/check-object-store.ts';
 import { engineConfig } from '../threads/engine-settings.ts';
 import { openRetryingStore } from '../threads/open-retrying-store.ts';
+
+const checkTimeoutMs = 15_000;
 
 export interface RebuildRequest extends Omit<RebuildOptions, 'nodes' | 'openVolumes'> {
   readonly from: ObjectStoreSettings;
@@ -43,6 +47,7 @@ export async function rebuildClusterAt(request: RebuildRequest): Promise<Rebuild
       yieldThread: async () => nextTurn(),
       onProgress,
     };
+    if (context.toUrl !== undefined) await checkTarget(context, context.toUrl);
     return await rebuildCluster(context, {
       ...request,
       nodes: nodes.map(({ config }) => {
@@ -67,6 +72,16 @@ async function openTarget({ from: settings, nodes }: RebuildRequest, from: Objec
   const target = nodes[0]?.config.objectStore;
   if (target === undefined || JSON.stringify(target) === JSON.stringify(settings)) return from;
   return openRetryingStore(target);
+}
+
+/**
+ * The mark of the old cluster records the new object store for good, so a mistyped URL must fail before it is written.
+ * @throws RebuildError, ObjectStoreError
+ */
+async function checkTarget({ to, random }: RebuildContext, url: string): Promise<void> {
+  const report = await checkObjectStore(to.objects, random, { scope: 'short', timeoutMs: checkTimeoutMs });
+  if (report.verdict === 'safe') return;
+  throw new RebuildError(`objectStore.url ${url} cannot be used, and nothing was rebuilt; ${verdictLine(report)}`);
 }
 
 async function closeVolume(volume: RocksKvEngine, dataDir: string): Promise<void> {

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, it, vi } from 'vitest';
+import { MemoryBucket } from '../../sim/object-store/memory-bucket.ts';
+import { loadConfig } from '../config/load.ts';
+import { checkpointWith } from '../engine/cold/backup/testing/checkpoints.ts';
+import { rebuildContext } from '../engine/cold/rebuild/testing/rebuild-in-memory.ts';
+import { ChunkCluster } from '../engine/cold/testing/chunk-cluster.ts';
+import { ObjectStoreError } from '../ports/object-store.ts';
+import { openRetryingStore } from '../threads/open-retrying-store.ts';
+import { rebuildClusterAt } from './cluster-rebuild.ts';
+
+vi.mock('../threads/open-retrying-store.ts');
+vi.mock('../adapters/system/data-dir.ts', () => ({
+  prepareDataDir: () => {
+    throw new Error('the rebuild has come to its volumes');
+  },
+}));
+
+it.each([
+  { refused: 'list', message: 'refused by the test', marks: 0 },
+  { refused: 'put', message: 'refused by the test', marks: 0 },
+  { refused: undefined, message: 'has come to its volumes', marks: 1 },
+] as const)('a rebuild marks the old cluster only when the new store works; refused: $refused', async (test) => {
+  const old = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9 });
+  await checkpointWith(old, 'a');
+  const from = rebuildContext(old.bucket, old.cluster.nowMs).from.objects;
+  const to = rebuildContext(new MemoryBucket(), old.cluster.nowMs).to.objects;
+  if (test.refused !== undefined)
+    vi.spyOn(to, test.refused).mockRejectedValue(new ObjectStoreError('unavailable', 'refused by the test'));
+  vi.mocked(openRetryingStore).mockImplementation(async ({ url }) => (url === 's3://old' ? from : to));
+  const self = ['--node.name=a', '--data.dir=/data', '--cluster.initialNodes=a=127.0.0.1:8083'];
+  const loaded = loadConfig({ argv: [...self, '--objectStore.url=s3://new'], env: {}, file: undefined });
+  if (!('config' in loaded)) throw new Error(JSON.stringify(loaded));
+  const { config } = loaded;
+  const rebuilt = rebuildClusterAt({
+    from: { ...config.objectStore, url: 's3://old' },
+    nodes: [{ config, dataDir: 'unused' }],
+    cluster: undefined,
+    adopt: false,
+    again: false,
+    resumes: false,
+    skipDamaged: false,
+    policy: {},
+    onProgress: () => {},
+  });
+  await expect(rebuilt).rejects.toThrow(test.message);
+  expect(old.objects('superseded-by')).toHaveLength(test.marks);
+});
