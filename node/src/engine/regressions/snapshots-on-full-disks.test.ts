@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, it } from 'vitest';
 import { formedCluster } from '../testing/engine-client.ts';
-import { leaveBehind, replicaAt, rolesIn, writeLinks } from './testing/first-shard.ts';
+import { leaveBehind, replicaAt, rolesIn } from './testing/first-shard.ts';
 import { HeldSnapshots } from './testing/held-snapshots.ts';
 
 const mib = 2 ** 20;
