@@ -74,7 +74,7 @@ export const answerMutants: readonly Mutant[] = [
     knownFrom: 'invariant S-I5: a repeated request gets the first answer and has no second effect',
     breaks: 'linearizability',
     orBreaks: ['revisions'],
-    seed: 3,
+    seed: 1,
     source: [
       {
         file: 'core/statemachine/apply.ts',

@@ -50,7 +50,7 @@ export const electionMutants: readonly Mutant[] = [
     name: 'one vote too few elects a leader',
     knownFrom: 'xraft #27: a candidate counted more votes than there were voters for it',
     breaks: 'election safety',
-    seed: 2,
+    seed: 6,
     source: [
       {
         file: 'core/raft/quorum/majority.ts',

@@ -161,7 +161,7 @@ export const exportMutants: readonly Mutant[] = [
   {
     name: 'own success is taken for that of another exporter',
     knownFrom: 'a 412 after a retried request that had succeeded; Redpanda #8560: uploads at a transfer of leadership',
-    seed: 1,
+    seed: 2,
     breaks: 'referenced objects stay',
     mutation: { chunkPorts: deletesOwnExport },
   },
