@@ -90,7 +90,7 @@ export class Engine implements EngineApi, PeerHandler {
     const peerAddresses = new PeerAddresses({ config, self, volume, peers, observer });
     const replicas = new Replicas(peerAddresses);
     const outbox = new Outbox(peers, clock, (messages) => observer.count('messageSent', messages));
-    const forwarder = new Forwarder(outbox, clock);
+    const forwarder = new Forwarder(outbox, clock, random);
     // What several parts need. The options of each part name what it uses of it.
     const sendLease = (shard: ShardId, message: LeaseMessage): void => {
       const node = replicas.places.nodeOf(shard, message.to);

@@ -2,6 +2,7 @@
 import type { NodeId } from '@shortlink/common/ids.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { ForwardReply, ForwardRequest } from '../../ports/peers.ts';
+import type { Random } from '../../ports/random.ts';
 import { explain } from '../wire/answer.ts';
 import type { Answer } from '../wire/answer.ts';
 import type { Outbox } from './outbox.ts';
@@ -20,11 +21,13 @@ export class Forwarder {
   readonly #outbox: Outbox;
   readonly #clock: Clock;
   readonly #waitingById = new Map<number, Waiting>();
-  #nextId = 1;
+  #nextId: number;
 
-  constructor(outbox: Outbox, clock: Clock) {
+  constructor(outbox: Outbox, clock: Clock, random: Random) {
     this.#outbox = outbox;
     this.#clock = clock;
+    // H-I16: other nodes may still answer what this one asked before its restart. 52 bits leave as many ids to count on.
+    this.#nextId = random.int(2 ** 26) * 2 ** 26 + random.int(2 ** 26);
   }
 
   get waitingCount(): number {

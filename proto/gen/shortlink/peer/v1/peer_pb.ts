@@ -532,7 +532,7 @@ export const HeartbeatSchema: GenMessage<Heartbeat> = /*@__PURE__*/
  */
 export type Forward = Message<"shortlink.peer.v1.Forward"> & {
   /**
-   * Chosen by the sender; unique among the requests that wait for an answer.
+   * Chosen by the sender; below 2^53, and not used again after a restart, which a reply may outlast.
    *
    * @generated from field: uint64 id = 1;
    */
