@@ -37,9 +37,9 @@ export function parseClosingLine(output: string): Counts | undefined {
   return { passed: Number(last[1]), failed: Number(last[2]), skipped: Number(last[3] ?? 0) };
 }
 
-/** Reads the `failed: NAME` lines of a runner's output. */
+/** Reads what a runner names as failed: its `failed: NAME` lines, and the simulator's violations and missed mutants. */
 export function parseFailedLines(output: string): string[] {
-  return [...output.matchAll(/^failed: (.+)$/gm)].map((match) => match[1] ?? '');
+  return [...output.matchAll(/^(?:failed: |(?=VIOLATION |MISSED ))(.+)$/gm)].map((match) => match[1] ?? '');
 }
 
 /** Reads the `FILE verdict` lines of the history checker. An undecided history counts as a failure. */

@@ -75,6 +75,14 @@ describe('the exit code is not 0', () => {
     expect(result.text).toContain('\nfailed in stage: a.k8s.ts: it drains: Error: no\n\ntests:');
   });
 
+  test.each(['VIOLATION of durability with seed 19', 'MISSED reads at once'])(
+    'when the simulator says "%s", which the end of the output repeats',
+    async (line) => {
+      const result = await run(stage(`console.log("${line}\\n  details\\n1 passed, 1 failed")`));
+      expect(result.text).toContain(`\nfailed in stage: ${line}\n\ntests:`);
+    },
+  );
+
   test('when tests fail, and later stages still run', async () => {
     const result = await run(stage('console.log("4 passed, 2 failed")'), stage('console.log("1 passed, 0 failed")'));
     expect(result).toMatchObject({ exitCode: 1, lastLine: 'tests: 5 passed, 2 failed, 0 skipped' });

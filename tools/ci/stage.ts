@@ -41,7 +41,7 @@ export interface StageResult {
   readonly counts: Counts;
   /** The reason of the failure; undefined after a success. */
   readonly failure: string | undefined;
-  /** The `failed: ` lines of its output. */
+  /** What its output names as failed. */
   readonly failedTests: readonly string[];
   readonly elapsedMs: number;
 }

@@ -42,7 +42,7 @@ export async function runSeed(
   const totals = { simulatedUs, events, operations, faults, violations: violations.length, marks };
   const replay = `npm run -s sim -- --seed ${seed} --seconds ${seconds}${isProduction ? ' --production' : ''} --verbose`;
   const found = violations.map(
-    ({ property, message }) => `VIOLATION of ${property}\n  ${message}\n  replay: ${replay}\n`,
+    ({ property, message }) => `VIOLATION of ${property} with seed ${seed}\n  ${message}\n  replay: ${replay}\n`,
   );
   return {
     text: `${describe(report, totals)} in ${(tookMs / 1000).toFixed(1)} s\n${found.join('')}`,
