@@ -28,6 +28,16 @@ export const answerMutants: readonly Mutant[] = [
     mutation: { profile: popularLinks({ isUpgraded: true }) },
   },
   {
+    name: 'each process counts its forwarded requests from 1',
+    knownFrom: 'invariant H-I16: in release 0.1 a reply from before a restart could answer a request after it',
+    breaks: 'linearizability',
+    seed: 4,
+    source: [
+      { file: 'engine/host/forwarder.ts', from: 'random.int(2 ** 26) * 2 ** 26 + random.int(2 ** 26)', to: '1' },
+    ],
+    mutation: { profile: popularLinks({ founders: 5, faults: ['quick restarts'] }) },
+  },
+  {
     name: 'a state hash is compared with that of another index',
     knownFrom: 'invariant H-I8: only a replica whose state differs from its leader’s is taken out of service',
     breaks: 'state hash',

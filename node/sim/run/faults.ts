@@ -12,6 +12,7 @@ const takesNodesAway: ReadonlySet<FaultName> = new Set([
   'crash',
   'crash in a turn',
   'graceful restart',
+  'quick restarts',
   'long stop',
   'disk failure',
   'disk full',
@@ -103,6 +104,9 @@ export class Faults {
         return true;
       case 'graceful restart':
         void this.#restartGracefully(node);
+        return true;
+      case 'quick restarts':
+        void this.#restartQuickly(random.pick(live));
         return true;
       case 'long stop':
         return this.#crash(node, random.between(15 * second, 40 * second));
@@ -262,6 +266,14 @@ export class Faults {
     if (process === undefined) return;
     await Promise.race([process.shutDown(), process.death]);
     this.#restartLater(node, this.#random.between(0, 3 * second));
+  }
+
+  /** Crashes a node a few times, so soon after each start that others still work on what its last process asked for. */
+  async #restartQuickly(node: SimNode): Promise<void> {
+    for (let left = 4; left > 0 && node.process !== undefined && !this.#isStopped; left--) {
+      this.#crash(node, this.#random.between(0, second / 20));
+      await this.#cluster.world.sleep(this.#random.between(second / 5, second));
+    }
   }
 
   #jumpClock(node: SimNode, byMs: number): boolean {

@@ -32,7 +32,7 @@ const nodeFaultNames = [
   'add node',
   'remove node',
 ] as const;
-export type FaultName = (typeof nodeFaultNames)[number] | 'cut off' | ChunkFaultName;
+export type FaultName = (typeof nodeFaultNames)[number] | 'cut off' | 'quick restarts' | ChunkFaultName;
 
 export interface Profile {
   readonly founders: number;
@@ -116,6 +116,7 @@ export function profileOf(random: SimRandom): Profile {
       'crash in a turn',
       ...some(nodeFaultNames, 3, 8),
       ...(random.split('cut off').chance(0.3) ? (['cut off'] as const) : []),
+      ...(random.split('quick restarts').chance(0.3) ? (['quick restarts'] as const) : []),
     ],
     chunkFaults: chunks === undefined ? [] : some(chunkFaultNames, 2, chunkFaultNames.length),
     hasFlakyStore: true,
