@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert, assertUnsigned } from './assert.ts';
-import { newBytes } from './bytes.ts';
+import { copyBytes, newBytes } from './bytes.ts';
 
 const encoder = new TextEncoder();
 /** A length up to this takes one byte as a varint. */
@@ -93,7 +93,7 @@ export class ByteWriter {
 
   /** Returns the bytes in memory of their own, for a long use. */
   finishApart(): Uint8Array<ArrayBuffer> {
-    const out = this.#written().slice();
+    const out = copyBytes(this.#written());
     this.#release();
     return out;
   }

@@ -14,7 +14,7 @@ let slabUsed = 0;
 
 /**
  * Returns zeroed bytes for a short use. Small arrays are views of a shared slab: a view costs a tenth of an array with
- * its own memory, and native code reads it without a copy, but it keeps the whole slab in memory. Use `slice` for bytes
+ * its own memory, and native code reads it without a copy, but it keeps the whole slab in memory. Use `copyBytes` for bytes
  * that are kept for long, or sent to another thread.
  */
 export function newBytes(length: number): Uint8Array<ArrayBuffer> {
@@ -26,6 +26,11 @@ export function newBytes(length: number): Uint8Array<ArrayBuffer> {
   const start = slabUsed;
   slabUsed += length;
   return slab.subarray(start, slabUsed);
+}
+
+/** Returns the bytes in memory of their own. `slice` does not for a Buffer, which is what RocksDB, gRPC and zlib hand out. */
+export function copyBytes(bytes: Uint8Array): Uint8Array<ArrayBuffer> {
+  return new Uint8Array(bytes);
 }
 
 export function utf8(text: string): Uint8Array {
@@ -123,8 +128,7 @@ export function prefixEnd(prefix: Uint8Array): Uint8Array | undefined {
   for (let i = prefix.length - 1; i >= 0; i--) {
     const byte = prefix[i] ?? 0;
     if (byte === 0xff) continue;
-    // The slice of a Buffer would share its memory.
-    const out = new Uint8Array(prefix.subarray(0, i + 1));
+    const out = copyBytes(prefix.subarray(0, i + 1));
     out[i] = byte + 1;
     return out;
   }

@@ -46,6 +46,13 @@ describe('texts', () => {
     expect(linesMatching(ours, absent)).toEqual([]);
   });
 
+  test('of the nodes copy nothing by `slice`, which makes no copy of a Buffer: `copyBytes` does', () => {
+    const product = code.filter(
+      (path) => /^(?:common|node)\/src\//.test(path) && !/\.test\.ts$|\/testing\//.test(path),
+    );
+    expect(linesMatching(product, /\.slice\(\)/)).toEqual([]);
+  });
+
   test('switch off no check', () => {
     const escape = /@t[s]-(?:ignore|nocheck|expect-error)|lin[t]-disable|\bas unknow[n] as\b/;
     expect(linesMatching(code, escape)).toEqual([]);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { crc32 } from 'node:zlib';
 import { assert, defined } from '@shortlink/common/assert.ts';
+import { copyBytes } from '@shortlink/common/bytes.ts';
 import { UploadParts } from '../../src/ports/object-store-input.ts';
 import { ObjectStoreError } from '../../src/ports/object-store.ts';
 import type {
@@ -57,7 +58,7 @@ export class MemoryBucket {
   put(name: string, body: Uint8Array, nowMs: number): PutOutcome {
     this.#refuseNesting(name);
     if (this.#objects.has(name)) return 'exists';
-    this.#change(name, { body: body.slice(), modifiedMs: nowMs });
+    this.#change(name, { body: copyBytes(body), modifiedMs: nowMs });
     return 'created';
   }
 
@@ -102,7 +103,7 @@ export class MemoryBucket {
     if (upload === undefined) throw new ObjectStoreError('invalid', 'the upload is gone: start a new one');
     upload.parts.offsetOf(number, body.length);
     upload.parts.written(number, body.length);
-    upload.bodies.set(number, body.slice());
+    upload.bodies.set(number, copyBytes(body));
   }
 
   complete(id: number, nowMs: number): CompleteOutcome {

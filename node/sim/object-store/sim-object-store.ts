@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { copyBytes } from '@shortlink/common/bytes.ts';
 import type { Clock, Timers } from '../../src/ports/clock.ts';
 import {
   requireListQuery,
@@ -67,7 +68,7 @@ export class SimObjectStore implements ObjectStore {
 
   async put(name: string, body: Uint8Array, { crc32, timeoutMs }: BodyOptions): Promise<PutOutcome> {
     requireObjectName(name);
-    const sent = body.slice();
+    const sent = copyBytes(body);
     return this.#call({ operation: 'put', name, timeoutMs }, (fault) => {
       verifyCrc32(name, sent, crc32);
       return this.#create(fault, () => this.#bucket.put(name, asStored(fault, sent), this.#nowMs));
@@ -78,7 +79,7 @@ export class SimObjectStore implements ObjectStore {
     const call: Call = { operation: 'startUpload', name, timeoutMs: options.timeoutMs };
     const id = await this.#call(call, () => this.#bucket.startUpload(name, options, this.minPartBytes, this.#nowMs));
     return {
-      writePart: async (number, body, part) => this.#writePart(id, name, { number, body: body.slice(), ...part }),
+      writePart: async (number, body, part) => this.#writePart(id, name, { number, body: copyBytes(body), ...part }),
       complete: async ({ timeoutMs }) => this.#complete(id, name, timeoutMs),
       abort: async ({ timeoutMs }) => {
         await this.#call({ operation: 'abort', name, timeoutMs }, () => this.#bucket.abort(id));
@@ -93,7 +94,7 @@ export class SimObjectStore implements ObjectStore {
       if (body !== undefined && body.length > maxBytes) {
         throw new ObjectStoreError('invalid', `${name} has ${body.length} bytes, more than ${maxBytes}: read ranges`);
       }
-      return body && asStored(fault, body.slice());
+      return body && asStored(fault, copyBytes(body));
     });
   }
 
@@ -222,7 +223,7 @@ function failure(
 
 function asStored(fault: ObjectFault | undefined, body: Uint8Array): Uint8Array {
   if (fault !== 'flippedByte' || body.length === 0) return body;
-  const flipped = body.slice();
+  const flipped = copyBytes(body);
   const middle = Math.floor(body.length / 2);
   flipped[middle] = (flipped[middle] ?? 0) ^ 0x40;
   return flipped;

@@ -6,6 +6,7 @@ import { mkdir, open, rm, stat, unlink } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
 import { crc32 } from 'node:zlib';
+import { copyBytes } from '@shortlink/common/bytes.ts';
 import {
   requireListQuery,
   requireNameStart,
@@ -70,7 +71,7 @@ export class FileObjectStore implements ObjectStore {
 
   async put(name: string, body: Uint8Array, { crc32: expected, timeoutMs }: BodyOptions): Promise<PutOutcome> {
     requireObjectName(name);
-    const sent = body.slice();
+    const sent = copyBytes(body);
     return this.#call(`put ${name}`, timeoutMs, async () => {
       verify(name, sent, expected);
       const file = join(this.#uploads, randomUUID());
@@ -91,7 +92,7 @@ export class FileObjectStore implements ObjectStore {
     const upload = await this.#call(`start ${name}`, options.timeoutMs, async () => FileUpload.start(place, parts));
     return {
       writePart: async (number, body, { crc32: expected, timeoutMs }) => {
-        const sent = body.slice();
+        const sent = copyBytes(body);
         await this.#call(`part ${number} of ${name}`, timeoutMs, async () => {
           verify(`part ${number} of ${name}`, sent, expected);
           await upload.writePart(number, sent);

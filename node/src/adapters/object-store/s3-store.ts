@@ -9,6 +9,7 @@ import {
   PutObjectCommand,
 } from '@aws-sdk/client-s3';
 import { defined } from '@shortlink/common/assert.ts';
+import { copyBytes } from '@shortlink/common/bytes.ts';
 import { checkObjectName } from '@shortlink/common/object-name.ts';
 import {
   requireListQuery,
@@ -54,7 +55,7 @@ export class S3ObjectStore implements ObjectStore {
 
   async put(name: string, body: Uint8Array, { crc32, timeoutMs }: BodyOptions): Promise<PutOutcome> {
     requireObjectName(name);
-    const sent = body.slice();
+    const sent = copyBytes(body);
     const command = new PutObjectCommand({
       ...this.#target(name),
       Body: sent,

@@ -8,6 +8,7 @@ import {
 } from '@aws-sdk/client-s3';
 import type { CompletedPart, ListMultipartUploadsCommandOutput } from '@aws-sdk/client-s3';
 import { defined } from '@shortlink/common/assert.ts';
+import { copyBytes } from '@shortlink/common/bytes.ts';
 import type { UploadParts } from '../../ports/object-store-input.ts';
 import type { BodyOptions, CompleteOutcome, ObjectUpload, StaleUploads } from '../../ports/object-store.ts';
 import type { CallOptions } from '../../ports/shards.ts';
@@ -44,7 +45,7 @@ export class S3Upload implements ObjectUpload {
 
   async writePart(number: number, body: Uint8Array, { crc32, timeoutMs }: BodyOptions): Promise<void> {
     this.#parts.offsetOf(number, body.length);
-    const sent = body.slice();
+    const sent = copyBytes(body);
     const checksum = checksumOf(sent, crc32);
     const command = new UploadPartCommand({
       ...this.#target,

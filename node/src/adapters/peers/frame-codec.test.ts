@@ -347,8 +347,7 @@ it('copies the data of entries, so that one that is kept does not keep its frame
   const [part] = new FrameEncoder(roomy).encode(
     frameOf({ raft: [{ shard: 1, message: appendOf(1, new Uint8Array(100)) }] }),
   ).parts;
-  const bytes = new Uint8Array(part ?? []);
-  const frame = decodeFrame(bytes);
+  const frame = decodeFrame(Buffer.from(part ?? []));
   const data = 'fault' in frame ? undefined : frame.raft[0]?.message.entries[0]?.data;
   expect(data?.buffer.byteLength).toBe(100);
   expect(Buffer.isBuffer(data)).toBe(false);

@@ -40,7 +40,7 @@ export class LinkTable {
   received(link: PeerLink, bytes: Buffer): void {
     // Frames of a replaced stream would arrive out of order.
     if (this.#links.get(link.peer) !== link) return;
-    // Readers expect a Uint8Array, whose `slice` copies, which that of a Buffer does not.
+    // What is decoded consists of plain arrays, as it does where this node makes it.
     const frame = decodeFrame(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length));
     if ('fault' in frame) {
       this.#observer.count('frameDropped');

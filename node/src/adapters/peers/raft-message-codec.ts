@@ -3,7 +3,7 @@
 // generated codec decodes every 64-bit number as a bigint, which costs more than the rest of a frame, so this one is
 // written by hand. A test compares both.
 import { assert } from '@shortlink/common/assert.ts';
-import { emptyBytes } from '@shortlink/common/bytes.ts';
+import { copyBytes, emptyBytes } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { newMessage } from '../../core/raft/model/message.ts';
 import type { MutableMessage } from '../../core/raft/model/message.ts';
@@ -192,7 +192,7 @@ function readEntry(reader: WireReader): Entry {
     else if (field === 2) index = reader.uint();
     else if (field === 3) type = entryTypes[reader.uint()];
     // Copied, since an entry that is kept would keep its whole frame.
-    else if (field === 4) data = reader.bytes().slice();
+    else if (field === 4) data = copyBytes(reader.bytes());
     else reader.skip();
   }
   if (type === undefined) throw new WireError('an entry of unknown type');

@@ -10,7 +10,7 @@ import type { ChunkCodec, CompressOptions, Sha256 } from '../../core/chunk/forma
 const windowLogMax = 23;
 const minChunkSize = 64;
 
-/** Returns the same bytes as a Uint8Array, since `slice` of a Buffer does not copy. */
+/** Returns the same bytes as a plain Uint8Array, as the port promises. */
 function plain(bytes: Uint8Array): Uint8Array {
   return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
 }

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { copyBytes } from '@shortlink/common/bytes.ts';
 import type { EngineApi } from '../contract/engine-api.ts';
 import { BatchingPoster } from './channel.ts';
 import type { Channel, FromEngine, ToEngine } from './channel.ts';
@@ -42,5 +43,5 @@ function handle(engine: EngineApi, message: ToEngine, reply: (message: FromEngin
 
 /** Copies the bytes if they are part of a larger buffer: posting a view copies its whole buffer, which may be megabytes. */
 export function compact(bytes: Uint8Array): Uint8Array {
-  return bytes.byteLength === bytes.buffer.byteLength ? bytes : bytes.slice();
+  return bytes.byteLength === bytes.buffer.byteLength ? bytes : copyBytes(bytes);
 }

@@ -64,7 +64,7 @@ export class ReadTracker {
   tick(nowMs: number): Uint8Array[] {
     const again: Uint8Array[] = [];
     this.#waiting = keepLive(this.#waiting, nowMs);
-    for (const round of this.#rounds.slice()) {
+    for (const round of [...this.#rounds]) {
       const live = keepLive(round.reads, nowMs);
       round.reads.splice(0, round.reads.length, ...live);
       if (live.length === 0) {

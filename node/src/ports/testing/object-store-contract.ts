@@ -77,7 +77,7 @@ function describeCreation(stores: Stores): void {
 
     it('is the bytes of the moment of the call, also when they lie inside a larger buffer', async () => {
       const { store } = stores();
-      const buffer = utf8('..hello..');
+      const buffer = Buffer.from('..hello..');
       const body = buffer.subarray(2, 7);
       const put = store.put('a', body, call);
       body.fill(0);

@@ -80,7 +80,7 @@ export function describeUploads(stores: Stores): void {
     it('takes the bytes of the moment of the call', async () => {
       const { store } = stores();
       const { upload, parts, whole } = await begin(store, 'a', 1);
-      const buffer = concatBytes(Uint8Array.of(1, 2), parts[0] ?? new Uint8Array(0), Uint8Array.of(3));
+      const buffer = Buffer.concat([Uint8Array.of(1, 2), parts[0] ?? new Uint8Array(0), Uint8Array.of(3)]);
       const body = buffer.subarray(2, -1);
       const write = upload.writePart(1, body, call);
       body.fill(0);

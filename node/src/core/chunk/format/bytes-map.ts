@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { copyBytes } from '@shortlink/common/bytes.ts';
 import { murmur3 } from './key-hash.ts';
 
 interface Entry<V> {
@@ -30,7 +31,7 @@ export class BytesMap<V> {
       known.value = value;
       return;
     }
-    const entry = { key: bytes.slice(0, length), value };
+    const entry = { key: copyBytes(bytes.subarray(0, length)), value };
     const others = this.#entries.get(hash);
     if (others === undefined) this.#entries.set(hash, [entry]);
     else others.push(entry);

@@ -3,6 +3,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import { copyBytes } from '@shortlink/common/bytes.ts';
 import { BytesMap } from '../format/bytes-map.ts';
 import { chunkLimits } from '../format/chunk-limits.ts';
 
@@ -33,7 +34,7 @@ export class CreatorTableBuilder {
 
   /** Returns the names in the order of their places, each with its length. */
   names(): Uint8Array {
-    return this.#names.view().slice();
+    return copyBytes(this.#names.view());
   }
 }
 

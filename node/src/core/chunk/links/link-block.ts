@@ -155,7 +155,7 @@ export class LinkBlock implements Block {
   /** Returns the generated codes as numbers. */
   #codes(): Float64Array {
     if (this.#lazyCodes !== undefined) return this.#lazyCodes;
-    const codes = this.#columns.values('code').slice();
+    const codes = new Float64Array(this.#columns.values('code'));
     const end = codeCount(this.#codeLength);
     let last = this.#firstCode;
     for (let i = 0; i < codes.length; i++) {

@@ -3,7 +3,7 @@
 // (docs/spec/row-format.md). Texts stay bytes and are not interpreted.
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
-import { equalBytes } from '@shortlink/common/bytes.ts';
+import { copyBytes, equalBytes } from '@shortlink/common/bytes.ts';
 
 /** The flags of a link row. */
 export const linkFlags = { dead: 1, expired: 2, hasExpiry: 4, disabled: 8 } as const;
@@ -48,7 +48,7 @@ export function splitLinkValue(value: Uint8Array): LinkValue | undefined {
 
 export function joinLinkValue(parts: LinkValue): Uint8Array {
   writeLinkValue(scratch.clear(), parts);
-  return scratch.view().slice();
+  return copyBytes(scratch.view());
 }
 
 /** Values are assembled in one shared buffer, because allocating an array for each value would dominate the cost. */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import { copyBytes } from '@shortlink/common/bytes.ts';
 import { chooseDictionary } from '../format/choose-dictionary.ts';
 import { chunkLimits } from '../format/chunk-limits.ts';
 import type { ChunkParameters } from '../format/chunk-parameters.ts';
@@ -68,9 +69,9 @@ function textsOf(urls: readonly Uint8Array[], prefixes: UrlPrefixes, textBytes: 
     const { mark, length } = prefixes.match(url);
     writer.uint8(mark).raw(url.subarray(length));
     if (writer.length < textBytes) continue;
-    texts.push(writer.view().slice());
+    texts.push(copyBytes(writer.view()));
     writer.clear();
   }
-  if (writer.length > 0) texts.push(writer.view().slice());
+  if (writer.length > 0) texts.push(copyBytes(writer.view()));
   return texts;
 }

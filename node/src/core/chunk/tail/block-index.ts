@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
-import { commonPrefixLength, compareBytes } from '@shortlink/common/bytes.ts';
+import { commonPrefixLength, compareBytes, copyBytes } from '@shortlink/common/bytes.ts';
 import { chunkLimits } from '../format/chunk-limits.ts';
 
 /** The position of a block and the facts that a reader needs before it reads the block. */
@@ -40,7 +40,7 @@ const filterPolicy = 1;
 /** Returns the shortest key that separates the first key of a block from the last key before it. */
 export function separatorOf(lastKeyBefore: Uint8Array | undefined, firstKey: Uint8Array): Uint8Array {
   if (lastKeyBefore === undefined) return new Uint8Array(0);
-  return firstKey.slice(0, commonPrefixLength(lastKeyBefore, firstKey) + 1);
+  return copyBytes(firstKey.subarray(0, commonPrefixLength(lastKeyBefore, firstKey) + 1));
 }
 
 /** Encodes the index. Offsets are omitted, because blocks and parts of the filter have no gaps between them. */

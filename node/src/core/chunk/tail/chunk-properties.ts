@@ -3,6 +3,7 @@
 import { assert } from '@shortlink/common/assert.ts';
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import { copyBytes } from '@shortlink/common/bytes.ts';
 import type { ClusterId, NodeId, Revision, ShardId } from '@shortlink/common/ids.ts';
 import { chunkLimits } from '../format/chunk-limits.ts';
 import type { ChunkParameters } from '../format/chunk-parameters.ts';
@@ -102,8 +103,8 @@ export function decodeChunkProperties(bytes: Uint8Array): ChunkProperties {
     dictionaryMaxBytes: reader.varint(),
     sampleBytes: reader.varint(),
   };
-  const contentDigest = reader.raw(rowSumBytes).slice();
-  const rowSum = reader.raw(rowSumBytes).slice();
+  const contentDigest = copyBytes(reader.raw(rowSumBytes));
+  const rowSum = copyBytes(reader.raw(rowSumBytes));
   const revisions = readBit(reader) ? { first: reader.varint(), last: reader.varint() } : undefined;
   const namespaces = readList(reader, () => readNamespace(reader));
   reader.end();
@@ -133,8 +134,8 @@ function readNamespace(reader: ByteReader): NamespaceProperties {
     rawBytes: reader.varint(),
     storedBytes: reader.varint(),
     hasFilter: readBit(reader),
-    firstKey: reader.bytes().slice(),
-    lastKey: reader.bytes().slice(),
+    firstKey: copyBytes(reader.bytes()),
+    lastKey: copyBytes(reader.bytes()),
   };
   if (properties.blockCount === 0) throw new DecodeError(`namespace ${properties.namespace} without blocks`);
   return properties;

@@ -100,7 +100,7 @@ export class Unstable {
       for (const entry of entries) this.entries.push(entry);
     } else if (from <= this.offset) {
       this.#info(`replace the unstable entries from index ${from}`);
-      this.entries = entries.slice();
+      this.entries = [...entries];
       this.offset = from;
       this.offsetInProgress = from;
     } else {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Collects the links and keys that log entries may have changed, with the creators of the links where somebody wants to know them.
+import { copyBytes } from '@shortlink/common/bytes.ts';
 import type { LinkOwner } from '../commands/links/note-owners.ts';
 import { singleCommands } from '../commands/single-commands.ts';
 import { specOf } from '../commands/table.ts';
@@ -44,7 +45,7 @@ export class ChangedPoints {
       for (const point of specOf(command).rows(command)) {
         this.keyBytes += point.suffix.length;
         // A copy, so that the buffer of the entry can be freed.
-        this.#points.set(pointId(point), { ...point, suffix: point.suffix.slice() });
+        this.#points.set(pointId(point), { ...point, suffix: copyBytes(point.suffix) });
       }
     }
     if (!this.#withOwners) return;

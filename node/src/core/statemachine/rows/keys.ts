@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds the keys of all rows of a shard in RocksDB, which decide their order.
 import { assert, assertUnsigned, defined } from '@shortlink/common/assert.ts';
-import { newBytes, prefixEnd, utf8 } from '@shortlink/common/bytes.ts';
+import { copyBytes, newBytes, prefixEnd, utf8 } from '@shortlink/common/bytes.ts';
 import type { Revision, ShardId } from '@shortlink/common/ids.ts';
 
 /**
@@ -215,7 +215,7 @@ export function generationRangesThrough(scope: ShardScope, generation: number): 
 /** Returns the key of the same row in another installed copy of the shard. */
 export function rebaseKey(key: Uint8Array, slot: number): Uint8Array {
   assert(key.length >= keyPrefixBytes, 'the key is too short for a row of a shard');
-  const rebased = key.slice();
+  const rebased = copyBytes(key);
   setUint32(rebased, slotOffset, slot);
   return rebased;
 }

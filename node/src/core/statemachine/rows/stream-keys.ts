@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds the keys of the rows of streams, and decides which names are valid and where a stream lies.
-import { concatBytes, emptyBytes, newBytes, textOrUndefined, utf8 } from '@shortlink/common/bytes.ts';
+import { concatBytes, copyBytes, emptyBytes, newBytes, textOrUndefined, utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { getUint64, namespaces, setUint64 } from './keys.ts';
 import type { PointRow } from './keys.ts';
@@ -46,8 +46,8 @@ const recentPlacesMax = 256;
 function placeOf(name: string): Place {
   let place = recentPlaces.get(name);
   if (place === undefined) {
-    const point = pointOf(name).slice();
-    place = { point, prefix: concatBytes(point, Uint8Array.of(0), utf8(name), Uint8Array.of(0)).slice() };
+    const point = copyBytes(pointOf(name));
+    place = { point, prefix: copyBytes(concatBytes(point, Uint8Array.of(0), utf8(name), Uint8Array.of(0))) };
     if (recentPlaces.size >= recentPlacesMax) recentPlaces.clear();
     recentPlaces.set(name, place);
   }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the links and keys that log entries may have changed since the last checkpoint.
+import { copyBytes } from '@shortlink/common/bytes.ts';
 import { specOf } from '../../../core/statemachine/commands/table.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
 import type { PointRow } from '../../../core/statemachine/rows/keys.ts';
@@ -61,12 +62,12 @@ class TouchedSet implements TouchedRows {
 
   addAll(commands: readonly Command[]): void {
     for (const command of commands) {
-      // Copies, so that the entry can be freed. It may be a Buffer, whose `slice` makes none.
+      // Copies, so that the entry can be freed.
       for (const point of specOf(command).rows(command))
-        this.#points.set(pointId(point), { ...point, suffix: new Uint8Array(point.suffix) });
+        this.#points.set(pointId(point), { ...point, suffix: copyBytes(point.suffix) });
       for (const { name, count } of specOf(command).appends?.(command) ?? [])
         this.appended.set(name, (this.appended.get(name) ?? 0) + count);
-      if ('dedup' in command) this.#dedupKeys.set(latin1(command.dedup.key), new Uint8Array(command.dedup.key));
+      if ('dedup' in command) this.#dedupKeys.set(latin1(command.dedup.key), copyBytes(command.dedup.key));
     }
   }
 }

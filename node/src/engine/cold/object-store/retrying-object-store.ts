@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { equalBytes } from '@shortlink/common/bytes.ts';
+import { copyBytes, equalBytes } from '@shortlink/common/bytes.ts';
 import type {
   BodyOptions,
   ByteRange,
@@ -47,7 +47,7 @@ export class RetryingObjectStore implements ObjectStore {
 
   async put(name: string, body: Uint8Array, { timeoutMs, crc32 }: BodyOptions): Promise<PutOutcome> {
     // A copy, so that all attempts send the same bytes.
-    const sent = body.slice();
+    const sent = copyBytes(body);
     // If the answer is lost, the object is read back.
     const deadline = this.#retrier.deadline(timeoutMs, 2 * sent.length);
     const outcome = await this.#retrier.run(deadline, sent.length, async (attemptMs) =>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { equalBytes } from '@shortlink/common/bytes.ts';
+import { copyBytes, equalBytes } from '@shortlink/common/bytes.ts';
 import type { BodyOptions, CompleteOutcome, ObjectStore, ObjectUpload } from '../../../ports/object-store.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import type { DeadlineMs, Retrier } from './retrier.ts';
@@ -35,7 +35,7 @@ export class RetryingUpload implements ObjectUpload {
   }
 
   async writePart(number: number, body: Uint8Array, { timeoutMs, crc32 }: BodyOptions): Promise<void> {
-    const sent = body.slice();
+    const sent = copyBytes(body);
     await this.#retrier.run(this.#retrier.deadline(timeoutMs, sent.length), sent.length, async (attemptMs) =>
       this.#begun.upload.writePart(number, sent, { crc32, timeoutMs: attemptMs }),
     );

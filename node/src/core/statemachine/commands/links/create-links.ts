@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert } from '@shortlink/common/assert.ts';
-import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
+import { copyBytes, fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { codeAt, codesProblem, drawnCodes } from '../../codes/code-list.ts';
 import { routingPoint } from '../../codes/routing-point.ts';
 import type { CommandResult, LinkNotCreated } from '../../results/command-result.ts';
@@ -37,7 +37,7 @@ export interface CreateLinks {
 const coldCheck: ColdCheckSpec<CreateLinks> = {
   isDrawn: () => true,
   withColdRows(command, coldRows, coldVersion) {
-    const codes = command.codes?.slice();
+    const codes = command.codes && copyBytes(command.codes);
     let drawn = 0;
     for (let row = 0; codes !== undefined && row < command.count; row++) {
       const code = codeAt(codes, command.codeLength, row);
@@ -62,7 +62,8 @@ const codes: CodesSpec<CreateLinks> = {
     });
   },
   withDraws(command, draws) {
-    const drawn = command.codes?.slice() ?? new Uint8Array(command.count * command.codeLength);
+    const drawn =
+      command.codes === undefined ? new Uint8Array(command.count * command.codeLength) : copyBytes(command.codes);
     for (const [row, draw] of draws.entries())
       if (draw?.code !== undefined) drawn.set(utf8(draw.code), row * command.codeLength);
     return { ...command, codes: drawn };
