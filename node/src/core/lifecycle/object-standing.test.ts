@@ -55,11 +55,22 @@ it('CL-I14: only an object that no entry can name any more is an orphan', () => 
   expect(standings.map(([one]) => standing(one))).toEqual(standings.map(([, expected]) => expected));
 });
 
-it('CL-I13: garbage waits for its age, by shard time or by what this process has seen, and for the manifest', () => {
-  const rule = { minAgeMs: 3000, knownForMs: () => 0, isPublished: () => true };
-  expect(garbageWait(garbage, { timeMs: 3999 }, rule)).toBe('age');
-  expect(garbageWait(garbage, { timeMs: 4000 }, rule)).toBeUndefined();
-  expect(garbageWait(garbage, { timeMs: 1000 }, { ...rule, knownForMs: () => 3000 }), 'an idle shard').toBeUndefined();
+const hourMs = 3_600_000;
+const dayMs = 24 * hourMs;
+
+it.each([
+  { what: 'young', minAgeMs: 3000, shardMs: 2999, knownMs: 2999, wait: 'age' },
+  { what: 'old in an idle shard', minAgeMs: 3000, shardMs: 0, knownMs: 3000, wait: undefined },
+  { what: 'unlinked by an entry that waited a day for its majority', minAgeMs: hourMs, shardMs: dayMs, knownMs: hourMs - 1, wait: 'age' },
+  { what: 'older than this process', minAgeMs: dayMs, shardMs: dayMs, knownMs: hourMs, wait: undefined },
+  { what: 'older than this process, and too young', minAgeMs: dayMs, shardMs: dayMs - 1, knownMs: hourMs, wait: 'age' },
+])('CL-I13: garbage that is $what waits for: $wait', ({ minAgeMs, shardMs, knownMs, wait }) => {
+  const rule = { minAgeMs, knownForMs: () => knownMs, isPublished: () => true };
+  expect(garbageWait(garbage, { timeMs: garbage.unlinkedAtMs + shardMs }, rule)).toBe(wait);
+});
+
+it('CL-I13: old garbage waits for the manifest', () => {
+  const rule = { minAgeMs: 3000, knownForMs: () => 3000 };
   expect(garbageWait(garbage, { timeMs: 9000 }, { ...rule, isPublished: (version) => version >= 5 })).toBe('manifest');
   expect(garbageWait(garbage, { timeMs: 9000 }, { ...rule, isPublished: (version) => version >= 4 })).toBeUndefined();
 });

@@ -16,6 +16,12 @@ export interface GarbageRule {
   readonly isPublished: (chunkSetVersion: number) => boolean;
 }
 
+/**
+ * An entry has the time at which it was proposed, so by shard time an object is older by as long as the entry waited for a
+ * majority. Shard time is needed all the same for ages of days, which a process may not live to see.
+ */
+const shardTimeCountsAfterMs = 3_600_000;
+
 /** What a garbage object still waits for. Undefined when it may be deleted. */
 export type GarbageWait = 'age' | 'manifest' | undefined;
 
@@ -24,8 +30,8 @@ export function garbageWait(
   { timeMs }: Pick<LifecycleView, 'timeMs'>,
   rule: GarbageRule,
 ): GarbageWait {
-  // Neither value exceeds the time that has really passed.
-  const ageMs = Math.max(timeMs - record.unlinkedAtMs, rule.knownForMs(record.name));
+  const knownMs = rule.knownForMs(record.name);
+  const ageMs = knownMs < shardTimeCountsAfterMs ? knownMs : Math.max(knownMs, timeMs - record.unlinkedAtMs);
   if (ageMs < rule.minAgeMs) return 'age';
   return rule.isPublished(record.unlinkedVersion) ? undefined : 'manifest';
 }

@@ -55,9 +55,10 @@ it('a damaged manifest does not count as published while it cannot be replaced',
   const { collector } = chunks.restarted(0).driver;
   const garbage = [{ name: 'unlinked', sizeBytes: 1, unlinkedVersion: 1, unlinkedAtMs: 0 }];
   await chunks.atRest(collector.learnPublished(defined(name.split('/')[0], 'cluster'), 1, 1));
-  expect(collector.findings(1, { timeMs: Infinity }, { generations: [], chunks: [], garbage })).toMatchObject([
-    { wait: 'manifest' },
-  ]);
+  const findings = () => collector.findings(1, { timeMs: Infinity }, { generations: [], chunks: [], garbage });
+  expect(findings()).toMatchObject([{ wait: 'age' }]);
+  chunks.cluster.nowMs += 3_600_000;
+  expect(findings()).toMatchObject([{ wait: 'manifest' }]);
 });
 
 it.each([
