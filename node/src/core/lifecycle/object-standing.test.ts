@@ -61,7 +61,13 @@ const dayMs = 24 * hourMs;
 it.each([
   { what: 'young', minAgeMs: 3000, shardMs: 2999, knownMs: 2999, wait: 'age' },
   { what: 'old in an idle shard', minAgeMs: 3000, shardMs: 0, knownMs: 3000, wait: undefined },
-  { what: 'unlinked by an entry that waited a day for its majority', minAgeMs: hourMs, shardMs: dayMs, knownMs: hourMs - 1, wait: 'age' },
+  {
+    what: 'unlinked by an entry that waited a day for its majority',
+    minAgeMs: hourMs,
+    shardMs: dayMs,
+    knownMs: hourMs - 1,
+    wait: 'age',
+  },
   { what: 'older than this process', minAgeMs: dayMs, shardMs: dayMs, knownMs: hourMs, wait: undefined },
   { what: 'older than this process, and too young', minAgeMs: dayMs, shardMs: dayMs - 1, knownMs: hourMs, wait: 'age' },
 ])('CL-I13: garbage that is $what waits for: $wait', ({ minAgeMs, shardMs, knownMs, wait }) => {

@@ -30,7 +30,8 @@ export class ReadBarrier {
   ask(shard: ShardId, timeoutMs: number, answer: (outcome: BarrierOutcome) => void): void {
     const { replicas, clock, observer, readNowMs, lostMajorities } = this.#options;
     const replica = replicas.byShard.get(shard);
-    if (replica?.canRead !== true || lostMajorities.has(shard)) return answer({ kind: 'elsewhere' });
+    if (replica?.canRead !== true || replica.isBehind || lostMajorities.has(shard))
+      return answer({ kind: 'elsewhere' });
     const deadlineMs = clock.monotonicMs() + timeoutMs;
     const ready = (): void => {
       observer.count('readConfirmed');

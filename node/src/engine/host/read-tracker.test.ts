@@ -32,6 +32,25 @@ describe('the read tracker', () => {
     expect(served).toEqual(['a', 'b']);
   });
 
+  it('counts how far it is behind from the confirmation on, and then fails the younger reads, too', () => {
+    const { tracker, failed, add, start } = tracked();
+    const pass = (ticks: number): void => {
+      for (let i = 0; i < ticks; i++) {
+        tracker.tick(0);
+        tracker.failBehind();
+      }
+    };
+    add('old');
+    const context = start();
+    pass(10);
+    tracker.confirm(context, 5);
+    pass(2);
+    add('young');
+    expect([failed, tracker.missedIndex]).toEqual([[], 0]);
+    pass(1);
+    expect([failed.toSorted(), tracker.missedIndex]).toEqual([['old', 'young'], 5]);
+  });
+
   it('never lets a read join a round that started before it: its index may be too old', () => {
     const { tracker, served, add, start } = tracked();
     add('early');

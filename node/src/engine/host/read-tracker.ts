@@ -14,6 +14,7 @@ interface Round {
   readonly reads: WaitingRead[];
   /** The index to wait for; undefined until a quorum has confirmed the leader. */
   index: number | undefined;
+  /** Since it was started, and then since it was confirmed. */
   ticks: number;
 }
 
@@ -24,6 +25,8 @@ interface Round {
 const maxUnconfirmed = 2;
 /** A round without an answer is sent again after this many ticks, because its messages may be lost. */
 const retryTicks = 5;
+/** A follower that lacks a confirmed index after this many ticks is far behind: its snapshot may take minutes. */
+const behindTicks = 3;
 
 /**
  * Groups linearizable reads: one ReadIndex round serves every read that waits when it starts (Raft thesis, section
@@ -33,6 +36,7 @@ export class ReadTracker {
   readonly #rounds: Round[] = [];
   #waiting: WaitingRead[] = [];
   #nextContext: number;
+  #missedIndex = 0;
   readonly #replicaId: number;
 
   /** @param salt makes the contexts differ from those before a restart. */
@@ -47,6 +51,11 @@ export class ReadTracker {
 
   get waitingCount(): number {
     return this.#rounds.reduce((sum, round) => sum + round.reads.length, this.#waiting.length);
+  }
+
+  /** The latest index for which reads have waited in vain. */
+  get missedIndex(): number {
+    return this.#missedIndex;
   }
 
   /** Starts a round for the waiting reads and returns its context; undefined when none should start now. */
@@ -65,11 +74,12 @@ export class ReadTracker {
     const again: Uint8Array[] = [];
     this.#waiting = keepLive(this.#waiting, nowMs);
     for (const round of [...this.#rounds]) {
+      round.ticks++;
       const live = keepLive(round.reads, nowMs);
       round.reads.splice(0, round.reads.length, ...live);
       if (live.length === 0) {
         this.#rounds.splice(this.#rounds.indexOf(round), 1);
-      } else if (round.index === undefined && ++round.ticks % retryTicks === 0) {
+      } else if (round.index === undefined && round.ticks % retryTicks === 0) {
         again.push(this.#encode(round.context));
       }
     }
@@ -79,7 +89,17 @@ export class ReadTracker {
   /** Takes note that Raft has confirmed a round at `index`. Another node sent the context, so it may be anything. */
   confirm(context: Uint8Array, index: number): void {
     const round = this.#rounds.find((one) => equalBytes(this.#encode(one.context), context));
-    if (round !== undefined && round.index === undefined) round.index = index;
+    if (round === undefined || round.index !== undefined) return;
+    round.index = index;
+    round.ticks = 0;
+  }
+
+  /** Fails the reads whose index takes too long to arrive, so that their next attempt can go to the leader (H-I17). */
+  failBehind(): void {
+    const late = this.#rounds.find(({ index, ticks }) => index !== undefined && ticks >= behindTicks);
+    if (late?.index === undefined) return;
+    this.#missedIndex = late.index;
+    this.failAll('this replica is far behind its leader');
   }
 
   /** Answers the reads of all rounds whose index is applied. */

@@ -148,6 +148,11 @@ export class Replica {
     return this.healthy && this.machine.appliedIndex > 0;
   }
 
+  /** True while a follower lacks entries that reads have waited for in vain. Linearizable reads go to the leader then. */
+  get isBehind(): boolean {
+    return !this.isLeader && this.machine.appliedIndex < this.reads.missedIndex;
+  }
+
   status(): BasicStatus {
     return this.raw.basicStatus();
   }
@@ -188,6 +193,7 @@ export class Replica {
     if (this.healthy) this.raw.tick(ticks);
     if (this.#campaignInTicks > 0 && --this.#campaignInTicks === 0 && this.lead === 0) this.raw.campaign();
     for (const context of this.reads.tick(nowMs)) this.raw.readIndex(context);
+    if (!this.isLeader) this.reads.failBehind();
     this.proposals.expire(nowMs);
     this.leases.tick(nowMs);
     if (this.#offered !== undefined && ++this.#offered.ticks > offeredSnapshotTicks) this.#dropOffered();

@@ -173,6 +173,7 @@ export class Router {
     const isHot = mode === readModes.hot;
     if (replica?.canRead !== true || (!isStale && this.#options.lostMajorities.has(request.shard)))
       return this.#toReplica(request, answer);
+    if (!isStale && replica.isBehind) return this.#toLeader(request, answer);
     const payload = request.payload.subarray(1);
     const deadlineMs = this.#options.clock.monotonicMs() + request.timeoutMs;
     const execute = (to: Answer): void =>
