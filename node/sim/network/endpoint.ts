@@ -18,7 +18,7 @@ export interface NetworkOptions {
   readonly delayUs: { readonly least: number; readonly most: number };
   /** True if Raft messages may arrive late, after their stream broke. */
   readonly lateFrames: boolean;
-  /** The probability that the stream of a snapshot breaks at each of its parts. */
+  /** The probability that the stream of a snapshot breaks at each of its parts, until the network is healed. */
   readonly snapshotCutChance: number;
   /** Called for each frame that a node sends, before the network delays or drops it. */
   readonly onSend?: ((from: Endpoint, frame: PeerFrame) => void) | undefined;
@@ -29,6 +29,8 @@ export interface StreamNetwork {
   readonly world: World;
   readonly random: SimRandom;
   readonly options: NetworkOptions;
+  /** True after the end of all faults. */
+  readonly isHealed: boolean;
   endpointAt(address: string): Endpoint | undefined;
   isBlocked(from: string, to: string): boolean;
   delayUs(from: string, to: string): number;

@@ -17,6 +17,7 @@ export class Network implements StreamNetwork {
   readonly world: World;
   readonly random: SimRandom;
   readonly options: NetworkOptions;
+  isHealed = false;
   readonly #endpoints = new Map<string, Endpoint>();
   readonly #streams = new Map<string, NetworkStream>();
   /** The directions that are blocked. */
@@ -118,8 +119,9 @@ export class Network implements StreamNetwork {
     this.stream(b, a)?.break('drop');
   }
 
-  /** Removes all blockades and delays. */
+  /** Removes all blockades and delays, and cuts no more snapshots. */
   heal(): void {
+    this.isHealed = true;
     for (const direction of [...this.#blocked]) {
       const [from, to] = direction.split('>');
       if (from !== undefined && to !== undefined) this.unblock(from, to);

@@ -92,7 +92,7 @@ export class SnapshotStream {
   #isCut(): boolean {
     const { from, to } = this.#ends;
     if (!from.isAlive || !to.isAlive || !this.#network.canTalk(from.address, to.address)) return true;
-    return this.#network.random.chance(this.#network.options.snapshotCutChance);
+    return !this.#network.isHealed && this.#network.random.chance(this.#network.options.snapshotCutChance);
   }
 
   /** Runs a step at one end after a delay. If that end dies before, the other end sees a broken stream. */

@@ -13,12 +13,9 @@ export interface ChunkProfile {
   readonly maxHotBytes: number | undefined;
 }
 
-/**
- * A wall clock may be wrong by this much before its node stops leading (`clockMaxJumpMs`), and the time of its shards
- * with it.
- */
-const clockErrorMs = 10_000;
-const gcMinAgeMs = 2 * clockErrorMs;
+const gcMinAgeMs = 20_000;
+/** The monotonic clock of a node may be fast by less than this. */
+const clockRateMax = 1.01;
 
 /** Chooses settings with generations of a few rows, so that a run of two minutes has many of them. */
 export function chunkProfileOf(random: SimRandom): ChunkProfile {
@@ -52,6 +49,6 @@ export function chunkProfileOf(random: SimRandom): ChunkProfile {
 
 /** Returns the guarantees that the checkers expect from a run. */
 export function promisesOf(profile: ChunkProfile | undefined): ChunkPromises {
-  const { redundancy, collector } = profile?.settings ?? { redundancy: 0, collector: { minAgeMs: clockErrorMs } };
-  return { redundancy, minAgeUs: (collector.minAgeMs - clockErrorMs) * 1000 };
+  const { redundancy, collector } = profile?.settings ?? { redundancy: 0, collector: { minAgeMs: 0 } };
+  return { redundancy, minAgeUs: (collector.minAgeMs * 1000) / clockRateMax };
 }
