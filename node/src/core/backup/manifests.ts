@@ -71,7 +71,7 @@ export interface CheckpointPart {
 /** An object of earlier checkpoints that this one does not need. */
 export interface CheckpointGarbage {
   readonly name: string;
-  /** Shard time at which it became garbage. */
+  /** When it became garbage: shard time, or the clock of the node if that was later. */
   readonly unlinkedAtMs: number;
 }
 

@@ -23,6 +23,20 @@ async function rounds(chunks: ChunkCluster, count: number): Promise<void> {
   for (let round = 0; round < count; round++) await chunks.round();
 }
 
+it('garbage of a checkpoint that was stored hours after its last write stays for its whole time', async () => {
+  const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9 });
+  await checkpointWith(chunks, 'a');
+  const first = chunks.objects('/checkpoints/').at(-1);
+  await addLink(chunks, 'b');
+  chunks.cluster.nowMs += 2 * 3_600_000;
+  await checkpointed(chunks);
+  await checkpointWith(chunks, 'c');
+  await rounds(chunks, 5);
+  expect(chunks.objects('/checkpoints/')).toContain(first);
+  await idleFor(chunks, 80);
+  expect(chunks.objects('/checkpoints/')).not.toContain(first);
+});
+
 it('a checkpoint that waits in its queue is not taken once another node leads', async () => {
   const chunks = await ChunkCluster.start({ nodes: 3, sealAfterBytes: 1e9 });
   const { cluster } = chunks;

@@ -253,7 +253,8 @@ export class ShardCheckpoints {
     const name = checkpointName(clusterId, scope.shard, appliedIndex);
     // An earlier attempt may have had the same name.
     const abandoned = this.#abandoned.filter((other) => other !== name);
-    const next = { timeMs, parts, abandoned, gone: this.#gone, beforeName: before?.name };
+    // The last entry is hours old if the object store was away for hours.
+    const next = { timeMs: Math.max(timeMs, takenAtMs), parts, abandoned, gone: this.#gone, beforeName: before?.name };
     const manifest: CheckpointManifest = {
       kind: 'checkpoint',
       version: documentVersion,
