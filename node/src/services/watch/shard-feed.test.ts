@@ -43,3 +43,24 @@ it('is not whole when an older answer comes after a newer one, whose changes it 
   await older;
   expect(feed.isWhole).toBe(false);
 });
+
+it('asks another node for changes while the replica here is behind what it has read', async () => {
+  const shards = new FakeShards();
+  const time = new FakeTime();
+  const kv = newKvService(fakeDependencies(shards));
+  const put = async () => kv.put({ key: utf8('k'), value: utf8('v') }, { timeoutMs: 1 });
+  const changesHere = () => ({ index: 0, revision: 0, isWhole: true, points: [] });
+  const behind: Shards = Object.assign(Object.create(shards) as Shards, {
+    read: shards.read.bind(shards),
+    changesHere,
+  });
+  const feed = new ShardFeed(1, { shards: behind, clock: time, timers: time });
+  await put();
+  await feed.page({ gte: emptyBytes, lt: undefined });
+  const before = defined(feed.position, 'position');
+  await put();
+  await time.pass(300);
+  feed.look();
+  await time.pass(100);
+  expect(feed.position).toBe(before + 1);
+});

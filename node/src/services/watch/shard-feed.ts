@@ -165,12 +165,12 @@ export class ShardFeed {
     return changes;
   }
 
-  /** Tells the followers what has been applied on this node meanwhile; asks another node where this one has no replica. */
+  /** Tells the followers what has been applied on this node meanwhile; asks another node where this one has no replica, or one that is behind. */
   look(): void {
     for (let i = 0; i < looksMax && this.#position !== undefined; i++) {
       const withOwners = this.#followers.hasCreators;
       const changes = this.#tools.shards.changesHere(this.shard, this.#position, withOwners);
-      if (changes === undefined) return this.#lookElsewhere();
+      if (changes === undefined || changes.index < this.#position) return this.#lookElsewhere();
       this.#advance(changes);
       if (changes.isWhole) return;
     }

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+import { randomBytes } from 'node:crypto';
+import { expect, it } from 'vitest';
+import { createLink, visitPatiently } from '../harness/links-api.ts';
+import { TestCluster } from '../harness/test-cluster.ts';
+import { eventually } from '../harness/wait.ts';
+
+it('a node that is back redirects to new links while its snapshot is still on the way', async () => {
+  const set = ['raft.compactEntries=20', 'snapshot.bytesPerSecond=65536'];
+  await using cluster = await TestCluster.start({ nodes: 3, set });
+  const leader = await cluster.leader();
+  const away = cluster.nodes.find((node) => node !== leader) ?? expect.fail('no follower');
+  await away.terminate();
+  // A snapshot of these takes minutes.
+  const links = Array.from({ length: 30 }, () => ({ url: `https://example.com/${randomBytes(900).toString('hex')}` }));
+  const post = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify({ links }) };
+  for (let i = 0; i < 200; i++) {
+    await eventually(`batch ${i}`, async () => {
+      const response = await fetch(`${leader.api}/api/v1/links:batch`, post);
+      await response.arrayBuffer();
+      return response.ok;
+    });
+  }
+  const url = 'https://example.com/new';
+  await eventually(
+    'the link',
+    async () => (await createLink(leader, { url, code: 'new' }, { 'idempotency-key': 'new' })).ok,
+  );
+
+  away.start();
+  await cluster.ready();
+  expect(await visitPatiently(away, 'new')).toEqual({ status: 302, location: url });
+  const own = await fetch(`${away.api}/api/v1/links/new`, { headers: { 'x-shortlink-consistency': 'stale' } });
+  expect(own.status, 'its own rows lack the link').toBe(404);
+});
