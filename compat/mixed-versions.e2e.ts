@@ -102,6 +102,37 @@ it(
   },
 );
 
+it(
+  'a node without a replica sends released nodes no read that would end them',
+  { timeout: testTimeoutMs },
+  async (context) => {
+    const tree = await releasedTree(commitOf('0.1.0'));
+    if ('missing' in tree) return context.skip(tree.missing);
+    const programs = { released: join(tree.path, 'node', 'bin', 'shortlink'), today: shortlink };
+    await using cluster = await MixedCluster.start({ nodes: 3, shards: 1, set: settings, programs });
+    await cluster.add('today');
+    const [first = expect.fail('no node'), , , { api } = expect.fail('no new node')] = cluster.nodes;
+    const answers = async (status: number, path: string, words = ''): Promise<void> =>
+      eventually(
+        `${status} for ${path}`,
+        async () => {
+          const response = await fetch(`${api}/api/v1/${path}`);
+          return (await response.text()).includes(words) && response.status === status;
+        },
+        retryMs,
+      );
+    const refused = await fetch(`${api}/api/v1/streams/orders`);
+    await refused.arrayBuffer();
+    expect(cluster.nodes.map((node) => node.isRunning())).toEqual([true, true, true, true]);
+    await answers(503, 'streams/orders', 'release 0.2 or later');
+    await answers(404, 'links/absent');
+
+    // One replica that knows the read is enough, although the level stays.
+    await cluster.replace(first, 'today');
+    await answers(404, 'streams/orders');
+  },
+);
+
 /**
  * Starts one node after the other with another program. While both programs run, calls `whileMixed` and kills a leader, first one
  * that runs the new program and then one that runs the old one.

@@ -18,6 +18,9 @@ export const leaseLevel = 2;
 /** From this level on, writes of keys may share an idempotency key (the command `kvWrites`). */
 export const sharedKvKeyLevel = 2;
 
+/** Nodes that support this level know the reads of watches and streams, whatever the level of their cluster is. Release 0.1 ends at one. */
+export const watchReadLevel = 2;
+
 /** From this level on there are streams. */
 export const streamLevel = 3;
 

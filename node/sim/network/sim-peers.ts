@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId } from '@shortlink/common/ids.ts';
+import { newestLevel } from '@shortlink/common/levels.ts';
 import type { PeerFrame, Peers, SnapshotSource } from '../../src/ports/peers.ts';
 import type { Endpoint } from './endpoint.ts';
 import { askOverNetwork } from './network-question.ts';
@@ -54,6 +55,11 @@ export class SimPeers implements Peers {
       return;
     }
     new SnapshotStream(this.#network, { from: this.#self(), to: target, source }).start();
+  }
+
+  /** All simulated nodes run this program. */
+  supportedLevelOf(to: NodeId): number | undefined {
+    return this.isConnected(to) ? newestLevel : undefined;
   }
 
   isConnected(to: NodeId): boolean {

@@ -119,6 +119,8 @@ export interface Peers {
   flush(): Promise<void> | undefined;
   sendSnapshot(to: NodeId, source: SnapshotSource): void;
   isConnected(to: NodeId): boolean;
+  /** The highest feature level of the program that a node runs; undefined while it is not connected. */
+  supportedLevelOf(to: NodeId): number | undefined;
   /** Asks the node at an address, which need not be known yet (formation, join). Rejects when no answer comes in time. */
   ask(address: string, question: Uint8Array, timeoutMs: number): Promise<Uint8Array>;
   close(): Promise<void>;

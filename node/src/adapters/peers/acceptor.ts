@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { status } from '@grpc/grpc-js';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
-import type { NodeId } from '@shortlink/common/ids.ts';
 import type { Clock, Timers } from '../../ports/clock.ts';
-import { decodeHello, encodeHello, refusalOf } from './hello.ts';
-import type { Self } from './hello.ts';
+import { decodeHello, encodeHello, refusalOf, senderOf } from './hello.ts';
+import type { Self, Sender } from './hello.ts';
 import type { LinkTable } from './link-table.ts';
 import { PeerLink } from './peer-link.ts';
 import type { PeersObserver } from './peers-observer.ts';
@@ -63,7 +62,7 @@ export class Acceptor {
         refuse(outcome.refusal, outcome.caller);
         return;
       }
-      link = new PeerLink(outcome.peer, call, hangUp);
+      link = new PeerLink(outcome, call, hangUp);
       links.up(link);
     });
     call.on('end', () => {
@@ -76,7 +75,7 @@ export class Acceptor {
   #answer(
     call: ServerDuplexStream<Buffer, Buffer>,
     bytes: Buffer,
-  ): { refusal: string; caller: string | undefined } | { peer: NodeId } {
+  ): { refusal: string; caller: string | undefined } | Sender {
     const { self } = this.#options;
     const hello = decodeHello(bytes);
     const refusal = refusalOf(hello, self);
@@ -89,7 +88,7 @@ export class Acceptor {
       return { refusal: `node ${self.nodeId} dials node ${peer}, not the other way round`, caller: peer };
     this.#refusals.accepted(peer);
     call.write(encodeHello(clusterId, self, peer));
-    return { peer };
+    return senderOf(hello);
   }
 
   #noteRefusal(caller: string, refusal: string): void {

@@ -6,7 +6,7 @@ import type { CancelTimer, Timers } from '../../ports/clock.ts';
 import type { Random } from '../../ports/random.ts';
 import type { Channels } from './channels.ts';
 import { exchangeMethod } from './exchange-call.ts';
-import { decodeHello, encodeHello, refusalOf } from './hello.ts';
+import { decodeHello, encodeHello, refusalOf, senderOf } from './hello.ts';
 import type { Self } from './hello.ts';
 import type { LinkTable } from './link-table.ts';
 import { PeerLink } from './peer-link.ts';
@@ -136,7 +136,7 @@ class Attempt {
       this.over(refusal ?? `the address of node ${peer} led to node ${hello?.fromNodeId}`);
       return;
     }
-    this.#link = new PeerLink(peer, stream, (reason) => this.over(reason));
+    this.#link = new PeerLink(senderOf(hello), stream, (reason) => this.over(reason));
     this.#events.established();
     links.up(this.#link);
   }

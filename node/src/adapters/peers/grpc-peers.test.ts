@@ -65,6 +65,17 @@ it.each([
   if (words !== undefined) expect(caller.ended).toContain(words);
 });
 
+it.each([
+  [{}, 1],
+  [{ supportedLevel: 2 }, 2],
+])('takes a hello with %j for that of a program of level %d', async (more, level) => {
+  const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'c', handler: handlers.b });
+  expect(b.peers.supportedLevelOf('node-a')).toBeUndefined();
+  stream(b.address).hello({ ...honest, ...more });
+  await fixture.until(() => b.peers.isConnected('node-a'));
+  expect(b.peers.supportedLevelOf('node-a')).toBe(level);
+});
+
 it('reaches peers whose names appear only after a while, as those of new pods do', async () => {
   const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'c', handler: handlers.b });
   const a = await fixture.addNode({ nodeId: 'node-a', clusterId: 'c', handler: handlers.a });

@@ -174,6 +174,10 @@ class GrpcTransport implements Peers {
     return this.#links.get(to) !== undefined;
   }
 
+  supportedLevelOf(to: NodeId): number | undefined {
+    return this.#links.get(to)?.supportedLevel;
+  }
+
   ask(address: string, question: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
     return this.#questions.ask(address, question, timeoutMs);
   }

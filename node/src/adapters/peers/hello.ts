@@ -36,6 +36,16 @@ export function decodeHello(bytes: Uint8Array): Hello | undefined {
   }
 }
 
+export interface Sender {
+  readonly peer: NodeId;
+  readonly supportedLevel: number;
+}
+
+/** Release 0.1 names no level. */
+export function senderOf({ fromNodeId, supportedLevel }: Hello): Sender {
+  return { peer: fromNodeId, supportedLevel: Math.max(firstLevel, supportedLevel) };
+}
+
 /** The reason for which this node refuses the sender of a hello, for the logs of both; undefined when it accepts. */
 export function refusalOf(hello: Hello | undefined, self: Self): string | undefined {
   const clusterId = self.clusterId();
@@ -46,7 +56,7 @@ export function refusalOf(hello: Hello | undefined, self: Self): string | undefi
     return `node ${nodeId} belongs to cluster ${clusterId}, node ${hello.fromNodeId} to cluster ${hello.clusterId}`;
   if (hello.protocolVersion < oldestProtocolVersion)
     return `node ${nodeId} speaks versions ${oldestProtocolVersion} to ${protocolVersion} of the protocol, node ${hello.fromNodeId} version ${hello.protocolVersion}`;
-  const tooOld = levelRefusal(self.level(), hello.supportedLevel === 0 ? firstLevel : hello.supportedLevel);
+  const tooOld = levelRefusal(self.level(), senderOf(hello).supportedLevel);
   if (tooOld !== undefined) return `node ${hello.fromNodeId} is refused: ${tooOld}`;
   const selfTooOld = levelRefusal(hello.clusterLevel, newestLevel);
   if (selfTooOld !== undefined) return selfTooOld;

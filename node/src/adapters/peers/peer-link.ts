@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes to the stream to another node, and counts the bytes that wait to be sent.
 import type { NodeId } from '@shortlink/common/ids.ts';
+import type { Sender } from './hello.ts';
 
 /** The methods that client and server streams of gRPC share. */
 export interface ByteStream {
@@ -10,6 +11,7 @@ export interface ByteStream {
 /** The open stream to a peer. Counts the bytes that have not left this process. */
 export class PeerLink {
   readonly peer: NodeId;
+  readonly supportedLevel: number;
   readonly #stream: ByteStream;
   readonly #hangUp: (reason: string) => void;
   #pendingBytes = 0;
@@ -18,8 +20,9 @@ export class PeerLink {
   #closed = false;
 
   /** @param hangUp ends the stream with a reason for the peer, and removes it from the LinkTable */
-  constructor(peer: NodeId, stream: ByteStream, hangUp: (reason: string) => void) {
+  constructor({ peer, supportedLevel }: Sender, stream: ByteStream, hangUp: (reason: string) => void) {
     this.peer = peer;
+    this.supportedLevel = supportedLevel;
     this.#stream = stream;
     this.#hangUp = hangUp;
   }

@@ -2,6 +2,7 @@
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
+import { firstLevel, newestLevel, releaseFor } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { encodeJson } from '../../core/cluster/map-codec.ts';
@@ -15,6 +16,7 @@ import type { EngineEvent, EngineObserver } from '../contract/engine-observer.ts
 import { explain } from '../wire/answer.ts';
 import type { Answer } from '../wire/answer.ts';
 import { decodeChunkCopyRange } from '../wire/chunk-copy-range-codec.ts';
+import { levelOfRead } from '../wire/read-level.ts';
 import { readModes } from '../wire/shard-payload.ts';
 import { ColdChecks } from './cold-checks.ts';
 import type { Forwarder } from './forwarder.ts';
@@ -57,7 +59,7 @@ export interface RouterOptions {
   readonly random: Random;
   readonly observer: EngineObserver;
   readonly map: () => ClusterMap | undefined;
-  readonly peers: Pick<Peers, 'isConnected'>;
+  readonly peers: Pick<Peers, 'isConnected' | 'supportedLevelOf'>;
   /** Nodes that traffic should avoid, connected or not. */
   readonly ring: { isSilent(node: NodeId): boolean };
   readonly lostMajorities: Pick<LostMajorities, 'has'>;
@@ -265,13 +267,24 @@ export class Router {
     );
   }
 
+  /** Returns why a request must not be sent to a node; undefined when it may. */
+  #obstacle(node: NodeId, { kind, payload }: RoutedRequest): string | undefined {
+    const { peers } = this.#options;
+    // A request to a disconnected node would be lost, and the client would wait until the deadline.
+    if (!peers.isConnected(node)) return `node ${node} leads the shard and cannot be reached from here`;
+    const supported = peers.supportedLevelOf(node) ?? firstLevel;
+    if (kind !== 'read' || supported >= newestLevel) return undefined;
+    const needed = levelOfRead(payload);
+    return needed > supported ? `node ${node} has the shard, and needs ${releaseFor(needed)} for this read` : undefined;
+  }
+
   #forward(node: NodeId, request: RoutedRequest, answer: Answer): void {
     if (request.hops >= limits.forwardMaxHops)
       return this.#refuse(request, 'the request was handed on too often; the leader is changing', answer);
-    // A request to a disconnected node would be lost, and the client would wait until the deadline.
-    if (!this.#options.peers.isConnected(node)) {
+    const obstacle = this.#obstacle(node, request);
+    if (obstacle !== undefined) {
       this.#leaderByShard.delete(request.shard);
-      return this.#refuse(request, `node ${node} leads the shard and cannot be reached from here`, answer);
+      return this.#refuse(request, obstacle, answer);
     }
     const { kind, shard, payload, timeoutMs } = request;
     const forwarded: Omit<ForwardRequest, 'id'> = { kind, shard, payload, timeoutMs, hops: request.hops + 1 };

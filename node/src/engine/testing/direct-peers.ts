@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert } from '@shortlink/common/assert.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
+import { newestLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { PeerFrame, PeerHandler, Peers, SnapshotSink, SnapshotSource } from '../../ports/peers.ts';
 
@@ -74,6 +75,7 @@ export class DirectNetwork {
         this.#queue.push(() => this.#copy(reach(to), self(), source));
       },
       isConnected: (to) => reach(to) !== undefined,
+      supportedLevelOf: (to) => reach(to) && newestLevel,
       ask: async (address, question) => {
         const handler = this.#addresses.get(address);
         if (handler === undefined) throw new Error(`no node listens at ${address}`);
