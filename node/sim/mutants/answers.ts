@@ -8,7 +8,7 @@ export const answerMutants: readonly Mutant[] = [
     name: 'a new leader answers reads before its first commit',
     knownFrom: 'etcd #7331: it did not know yet what the leader before it had committed',
     breaks: 'linearizability',
-    seed: 9,
+    seed: 4,
     source: [
       {
         file: 'core/raft/replication/commit.ts',
@@ -55,7 +55,7 @@ export const answerMutants: readonly Mutant[] = [
     name: 'a read without a leader waits for ever',
     knownFrom: 'invariant H-I9: a request to a living node ends by its deadline',
     breaks: 'deadlines',
-    seed: 11,
+    seed: 1,
     source: [
       {
         file: 'engine/host/read-tracker.ts',
@@ -69,7 +69,7 @@ export const answerMutants: readonly Mutant[] = [
     name: 'a change of leader is the fault of the client',
     knownFrom: 'invariant H-I9: where another try may help, the error says so',
     breaks: 'answers',
-    seed: 1,
+    seed: 2,
     source: [
       {
         file: 'engine/host/proposal-queue.ts',

@@ -102,7 +102,7 @@ export const backupMutants: readonly Mutant[] = [
     name: 'a guard knows only clusters whose ids begin with a digit',
     knownFrom: 'docs/spec/formation.md: no cluster forms where the object store has a manifest of any other one',
     breaks: 'formation guard',
-    seed: 1,
+    seed: 2,
     source: [{ file: 'engine/cold/backup/find-clusters.ts', from: "'0123456789abcdef'", to: "'0123456789'" }],
     mutation: rebuilt,
   },

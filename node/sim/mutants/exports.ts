@@ -154,7 +154,7 @@ export const exportMutants: readonly Mutant[] = [
   {
     name: 'a conflict is taken for success',
     knownFrom: 'opendal #6741, arrow-rs-object-store #852: 409 mapped to "exists"',
-    seed: 43,
+    seed: 18,
     breaks: 'referenced objects exist',
     mutation: { objectStore: conflictIsSuccess },
   },
@@ -178,7 +178,7 @@ export const exportMutants: readonly Mutant[] = [
   {
     name: 'exports lack rows',
     knownFrom: 'Quickwit #1987: lost splits; Bufstream 0.1.0 (Jepsen): acknowledged writes lost in healthy clusters',
-    seed: 4,
+    seed: 2,
     breaks: 'rows survive',
     mutation: { chunkPorts: missesTheLastRow },
   },

@@ -22,7 +22,7 @@ export const replicationMutants: readonly Mutant[] = [
     name: 'a deposed leader appends once more',
     knownFrom: 'Zeebe, camunda #5360: an old leader wrote an entry under the term of the new one',
     breaks: 'log matching',
-    seed: 1,
+    seed: 2,
     source: [
       {
         file: 'core/raft/roles/roles.ts',
