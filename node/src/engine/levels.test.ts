@@ -254,3 +254,14 @@ describe('an entry that raises the level', () => {
     expect(versionsOf(leader)).toEqual(new Set([2]));
   });
 });
+
+it('a cluster with shards for streams is not formed with a founder that would end at its first entry', async () => {
+  const cluster = new TestCluster(3, { initialShards: { links: 1, streams: 1 } });
+  await cluster.stop(2);
+  cluster.start(2, old);
+  await cluster.run(50);
+  expect(cluster.engines[0]?.health().waitingFor).toBe('release 0.2 or later on n2, which shards.streams needs');
+  await cluster.stop(2);
+  cluster.start(2);
+  await cluster.until('formation', () => cluster.engines.every((engine) => engine.health().writable));
+});

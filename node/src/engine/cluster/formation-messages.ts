@@ -28,8 +28,14 @@ export type FormationQuestion =
   | { readonly kind: 'join'; readonly node: NodeDescription; readonly supportedLevel?: number | undefined };
 
 export type FormationAnswer =
-  | { readonly kind: 'empty'; readonly node: NodeDescription }
-  | { readonly kind: 'promised'; readonly node: NodeDescription; readonly clusterId: ClusterId }
+  /** `supportedLevel` is as in `join`. */
+  | { readonly kind: 'empty'; readonly node: NodeDescription; readonly supportedLevel?: number | undefined }
+  | {
+      readonly kind: 'promised';
+      readonly node: NodeDescription;
+      readonly clusterId: ClusterId;
+      readonly supportedLevel?: number | undefined;
+    }
   | {
       readonly kind: 'member';
       readonly node: NodeDescription;
@@ -56,8 +62,15 @@ const isQuestion = isVariant<'kind', FormationQuestion>('kind', {
   }),
 });
 const isAnswer = isVariant<'kind', FormationAnswer>('kind', {
-  empty: hasFields<FieldsOf<FormationAnswer, 'empty'>>({ node: isNodeDescription }),
-  promised: hasFields<FieldsOf<FormationAnswer, 'promised'>>({ node: isNodeDescription, clusterId: isText }),
+  empty: hasFields<FieldsOf<FormationAnswer, 'empty'>>({
+    node: isNodeDescription,
+    supportedLevel: isOptional(isCount),
+  }),
+  promised: hasFields<FieldsOf<FormationAnswer, 'promised'>>({
+    node: isNodeDescription,
+    clusterId: isText,
+    supportedLevel: isOptional(isCount),
+  }),
   member: hasFields<FieldsOf<FormationAnswer, 'member'>>({
     node: isNodeDescription,
     clusterId: isText,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { firstLevel, levelRefusal } from '@shortlink/common/levels.ts';
+import { firstLevel, levelRefusal, releaseFor, streamLevel } from '@shortlink/common/levels.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap, ClusterPolicy, NodeDescription } from '../../core/cluster/cluster-map.ts';
 import type { InitialShards } from '../../core/cluster/initial-splits.ts';
@@ -106,11 +106,12 @@ export class Formation {
   }
 
   #whoAmI(): FormationAnswer {
-    const { volume, self, moved } = this.#options;
+    const { volume, self, moved, supportedLevel } = this.#options;
     const node = self();
     if (volume.clusterId !== undefined) return { kind: 'member', node, clusterId: volume.clusterId, moved: moved() };
-    if (volume.promise !== undefined) return { kind: 'promised', node, clusterId: volume.promise.clusterId };
-    return { kind: 'empty', node };
+    if (volume.promise !== undefined)
+      return { kind: 'promised', node, clusterId: volume.promise.clusterId, supportedLevel };
+    return { kind: 'empty', node, supportedLevel };
   }
 
   /**
@@ -185,10 +186,19 @@ export class Formation {
   /** Forms the cluster: all initial nodes are reachable and empty. */
   async #coordinate(others: readonly InitialNode[], answers: readonly (FormationAnswer | undefined)[]): Promise<void> {
     const { volume } = this.#options;
-    const peers = answers.flatMap((answer) =>
-      answer?.kind === 'empty' || answer?.kind === 'promised' ? [answer.node] : [],
+    const states = answers.flatMap((answer) =>
+      answer?.kind === 'empty' || answer?.kind === 'promised' ? [answer] : [],
     );
+    const peers = states.map(({ node }) => node);
     const record = this.#reusable(peers) ?? this.#newRecord(peers);
+    const needed = typeof record.initialShards === 'number' ? firstLevel : streamLevel;
+    const old = states
+      .filter(({ supportedLevel = firstLevel }) => supportedLevel < needed)
+      .map(({ node }) => node.name);
+    if (old.length > 0) {
+      this.#waitingFor = `${releaseFor(needed)} on ${old.join(', ')}, which shards.streams needs`;
+      return;
+    }
     volume.promiseTo(record);
     const replies = await Promise.all(others.map((node) => this.#ask(node.address, { kind: 'promise', record })));
     const allPromised = replies.every(
