@@ -105,8 +105,8 @@ export function testStages(): Stage[] {
     whenPresent(s3Servers, vitest('object-store', 45 * minuteMs)),
     vitest('charts', 25 * minuteMs),
     simulator('sim', ['--seeds', '1..40', '--seconds', '60'], 'seeds'),
-    // Long runs reach every branch that matters. One that none took any more fails the stage.
-    simulator('sim production', ['--seeds', '1..40', '--production', '--marks'], 'seeds'),
+    // Long runs reach every branch that matters, the rarest with one seed in thirty. One that none took any more fails the stage.
+    simulator('sim production', ['--seeds', '1..70', '--production', '--marks'], 'seeds'),
     simulator('sim mutants', ['mutants'], 'mutants'),
     vitest('processes', 70 * minuteMs),
     // The first start compiles Kubernetes, while the other stages run.

@@ -114,7 +114,7 @@ export const leaseMutants: readonly Mutant[] = [
     name: 'serving threads judge expiry by their own clock',
     knownFrom: 'invariant L-I9: links expire by the time that the engine trusts',
     breaks: 'expiry',
-    seed: 1,
+    seed: 2,
     source: [
       {
         file: 'engine/client/leased-links.ts',

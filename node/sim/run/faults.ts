@@ -5,6 +5,7 @@ import { chunkFaultNames } from './chunk-faults.ts';
 import type { ChunkFaultName } from './chunk-faults.ts';
 import type { Cluster } from './cluster.ts';
 import { Membership } from './membership.ts';
+import { allowsClocks } from './profile.ts';
 import type { FaultName, Profile } from './profile.ts';
 
 const second = 1_000_000;
@@ -277,7 +278,10 @@ export class Faults {
   }
 
   #jumpClock(node: SimNode, byMs: number): boolean {
+    const offsetsMs = this.#cluster.nodes.map((each) => each.clock.offsetMs + (each === node ? byMs : 0));
+    if (!allowsClocks(this.#profile, offsetsMs)) return false;
     node.clock.offsetMs += byMs;
+    this.#cluster.world.note('clock', `${node.name} is ahead by ${node.clock.offsetMs} ms`);
     this.#repairLater(this.#random.between(second, 25 * second), () => {
       node.clock.offsetMs = 0;
     });

@@ -5,7 +5,7 @@ import { engineConfig as productionConfig } from '../../src/threads/engine-setti
 import { engineConfig } from '../process/engine-configs.ts';
 import { SimRandom } from '../world/sim-random.ts';
 import { productionProfileOf } from './production-profile.ts';
-import type { Profile } from './profile.ts';
+import { allowsClocks } from './profile.ts';
 
 it('long runs have the ticks and time-outs that a node has without options', () => {
   const argv = ['--node.name', 'n1', '--data.dir', '/data', '--cluster.initialNodes', 'n1=127.0.0.1:8083'];
@@ -35,12 +35,20 @@ it('long runs have clusters of all sizes from one node to seven', () => {
   expect(Math.max(...sizes)).toBe(7);
 });
 
-it('links expire only where clocks do not jump, or a majority contradicts those that do', () => {
-  const runs = Array.from({ length: 500 }, (_, seed) => productionProfileOf(new SimRandom(seed)));
-  const small = runs.filter(({ founders }) => founders < 3);
-  const hasJumps = ({ faults }: Profile): boolean => faults.includes('clock jump');
-  expect(small.filter(({ hasExpiringLinks }) => hasExpiringLinks).filter(hasJumps)).toEqual([]);
-  expect(small.some(({ hasExpiringLinks }) => hasExpiringLinks)).toBe(true);
-  expect(small.some(hasJumps)).toBe(true);
-  expect(runs.some((profile) => profile.hasExpiringLinks && hasJumps(profile))).toBe(true);
+it.each([
+  { offsetsMs: [3000], isAllowed: true },
+  { offsetsMs: [60_000], isAllowed: false },
+  { offsetsMs: [60_000, 0], isAllowed: false },
+  { offsetsMs: [60_000, 0, 0], isAllowed: true },
+  { offsetsMs: [60_000, 60_000, 60_000, 0, 0], isAllowed: false },
+])('where expiry is judged, a majority contradicts wrong clocks: $offsetsMs', ({ offsetsMs, isAllowed }) => {
+  const timeless = {
+    ...productionProfileOf(new SimRandom(1)),
+    founders: offsetsMs.length,
+    hasExpiringLinks: false,
+    hasStreams: false,
+  };
+  expect(allowsClocks({ ...timeless, hasExpiringLinks: true }, offsetsMs)).toBe(isAllowed);
+  expect(allowsClocks({ ...timeless, hasStreams: true }, offsetsMs)).toBe(isAllowed);
+  expect(allowsClocks(timeless, offsetsMs)).toBe(true);
 });

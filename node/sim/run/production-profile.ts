@@ -8,8 +8,6 @@ import { profileOf } from './profile.ts';
 
 /** The largest cluster, spare nodes included. */
 const maxNodes = 7;
-/** The smallest cluster in which a majority can contradict a clock. */
-const minNodesOfTrustedTime = 3;
 
 /**
  * Chooses settings for hours of simulated time: the ticks and time-outs of production, about a hundred operations of
@@ -25,11 +23,8 @@ export function productionProfileOf(random: SimRandom): Profile {
     outAfterMs: random.pick([20_000, options['ring.outAfterMs'].default]),
     brakePercent: options['ring.brakePercent'].default,
   };
-  // Without a majority that contradicts it, links and messages expire by a wrong clock (docs/guarantees.md).
-  const isTimeWatched = (drawn.hasExpiringLinks || drawn.hasStreams) && founders < minNodesOfTrustedTime;
   return {
     ...drawn,
-    faults: isTimeWatched ? drawn.faults.filter((name) => name !== 'clock jump') : drawn.faults,
     founders,
     spares: Math.min(2, maxNodes - founders),
     initialShards: random.between(1, 3),

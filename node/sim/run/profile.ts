@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Chooses the random settings of a simulation, such as the number of nodes and shards, and the faults that may occur.
+import { options } from '../../src/config/options.ts';
 import type { RingSettings } from '../../src/core/cluster/liveness.ts';
 import type { SimRandom } from '../world/sim-random.ts';
 import { chunkFaultNames } from './chunk-faults.ts';
@@ -144,4 +145,13 @@ export function profileOf(random: SimRandom): Profile {
     isRebuilt: random.split('rebuild').chance(0.25),
     chunks,
   };
+}
+
+/** Without a majority of right clocks, links and messages expire by a wrong one (docs/guarantees.md), which their checkers would report. */
+export function allowsClocks(
+  { hasExpiringLinks, hasStreams, founders }: Profile,
+  offsetsMs: readonly number[],
+): boolean {
+  const wrong = offsetsMs.filter((offsetMs) => Math.abs(offsetMs) > options['clock.maxJumpMs'].default);
+  return !(hasExpiringLinks || hasStreams) || 2 * wrong.length < founders;
 }
