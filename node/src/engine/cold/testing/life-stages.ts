@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { FakePlatter } from '../../../../sim/disk/disk.ts';
 import type { MemoryBucket } from '../../../../sim/object-store/memory-bucket.ts';
+import { ringMembers } from '../../../core/cluster/cluster-map.ts';
 import { candidatesMax } from '../../../core/lifecycle/chunk-set.ts';
 import { chunkFormat } from '../../../core/lifecycle/testing/chunk-format.ts';
 import type { LifecycleRecords } from '../../../core/lifecycle/view.ts';
@@ -143,7 +144,11 @@ export class LifeCluster {
     await this.chunks.until('rest', () =>
       this.#present.every((node) => {
         const { generations, chunks, merge } = this.records(node);
-        const holdersMin = Math.min(...chunks.map(({ holders }) => holders.length));
+        // The holders of a chunk include nodes that have left.
+        const members = ringMembers(node.engine.volume.map?.nodes ?? []);
+        const holdersMin = Math.min(
+          ...chunks.map(({ holders }) => members.filter(({ id }) => holders.includes(id)).length),
+        );
         return generations.length === 0 && !merge && candidatesMax(chunks) < maxCandidates && holdersMin === 2;
       }),
     );
