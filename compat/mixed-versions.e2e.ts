@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { newestLevel } from '@shortlink/common/levels.ts';
 import { expect, it } from 'vitest';
+import type { TestContext } from 'vitest';
 import { cli } from '../e2e/harness/command-line.ts';
 import { shortlink } from '../e2e/harness/program.ts';
 import type { TestNode } from '../e2e/harness/test-node.ts';
@@ -42,10 +43,7 @@ it(
   'nodes of release 0.1 and of today work together, in both directions, until the level is raised',
   { timeout: testTimeoutMs },
   async (context) => {
-    const tree = await releasedTree(commitOf('0.1.0'));
-    if ('missing' in tree) return context.skip(tree.missing);
-    const programs = { released: join(tree.path, 'node', 'bin', 'shortlink'), today: shortlink };
-    await using cluster = await MixedCluster.start({ nodes: 3, shards: 1, set: settings, programs });
+    await using cluster = await startReleased(context, { shards: 1 });
     const targets = cluster.nodes.map((_, i) => cluster.balanced(i));
     await using workload = new Workload(targets, { retryMs, pauseMs: 30, createPauseMs: 50 });
     const scene = { cluster, workload };
@@ -82,10 +80,7 @@ it(
   'a node of each program joins the other, and takes the place of a released node',
   { timeout: testTimeoutMs },
   async (context) => {
-    const tree = await releasedTree(commitOf('0.1.0'));
-    if ('missing' in tree) return context.skip(tree.missing);
-    const programs = { released: join(tree.path, 'node', 'bin', 'shortlink'), today: shortlink };
-    await using cluster = await MixedCluster.start({ nodes: 3, shards: 2, set: settings, programs });
+    await using cluster = await startReleased(context, { shards: 2 });
     const targets = [0, 1].map((first) => cluster.balanced(first));
     await using workload = new Workload(targets, { retryMs, pauseMs: 30, createPauseMs: 50 });
     await workload.awaitWrites(50);
@@ -106,10 +101,7 @@ it(
   'a node without a replica sends released nodes no read that would end them',
   { timeout: testTimeoutMs },
   async (context) => {
-    const tree = await releasedTree(commitOf('0.1.0'));
-    if ('missing' in tree) return context.skip(tree.missing);
-    const programs = { released: join(tree.path, 'node', 'bin', 'shortlink'), today: shortlink };
-    await using cluster = await MixedCluster.start({ nodes: 3, shards: 1, set: settings, programs });
+    await using cluster = await startReleased(context, { shards: 1 });
     await cluster.add('today');
     const [first = expect.fail('no node'), , , { api } = expect.fail('no new node')] = cluster.nodes;
     const answers = async (status: number, path: string, words = ''): Promise<void> =>
@@ -132,6 +124,14 @@ it(
     await answers(404, 'streams/orders');
   },
 );
+
+/** Starts three nodes of release 0.1, or skips the test where that is not to be had. */
+async function startReleased(context: TestContext, { shards }: { readonly shards: number }): Promise<MixedCluster> {
+  const tree = await releasedTree(commitOf('0.1.0'));
+  if ('missing' in tree) return context.skip(tree.missing);
+  const programs = { released: join(tree.path, 'node', 'bin', 'shortlink'), today: shortlink };
+  return MixedCluster.start({ nodes: 3, shards, set: settings, programs });
+}
 
 /**
  * Starts one node after the other with another program. While both programs run, calls `whileMixed` and kills a leader, first one
