@@ -23,7 +23,7 @@ import { openClientAccess } from './threads/client-access.ts';
 import { limitConnections } from './threads/connection-budget.ts';
 import { EngineWorker } from './threads/engine-worker.ts';
 import { limitHeapGrowth } from './threads/heap-growth.ts';
-import { IdleHeap } from './threads/idle-heap.ts';
+import { IdleHeap, keepOptimizedCode } from './threads/idle-heap.ts';
 import { measureLimits } from './threads/measure-limits.ts';
 import type { EngineStart } from './threads/messages.ts';
 import { startFailure } from './threads/start-failure.ts';
@@ -34,6 +34,7 @@ const secondMs = 1000;
 export async function runNode(given: Config): Promise<void> {
   const logger = newLogger({ level: given.log.level, node: given.node.name, thread: 'main' });
   limitHeapGrowth();
+  keepOptimizedCode();
   const limits = measureLimits();
   const { config, warnings } = fitToComponents(given, limits);
   for (const warning of warnings) logger.warn({}, warning);

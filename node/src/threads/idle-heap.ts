@@ -9,18 +9,29 @@ const usedMaxBytes = 64 * MiB;
 /** So much more than after the last collection is worth another one. */
 const growthBytes = 8 * MiB;
 const idleUtilization = 0.05;
-/** Calls of `look` in a row that find the thread idle before its heap is collected. */
-const idleLooks = 5;
+/**
+ * Calls of `look` in a row that find the thread idle before its heap is collected. That takes most of its optimized code, so a pause
+ * between two bursts must not be enough. After the start there is no such code yet.
+ */
+const idleLooks = { first: 5, later: 30 };
+
+/**
+ * Leaves it to `IdleHeap` to shrink the heaps of the process. V8 would do so within seconds of a pause, also under a light load, and
+ * writes would be half as fast until their code is optimized again (ADR 0030).
+ */
+export function keepOptimizedCode(): void {
+  setFlagsFromString('--no-memory-reducer-favors-memory');
+}
 
 /**
  * Collects the heap of the calling thread when the thread has become idle. V8 collects a heap that is full, and the heap of
- * an idle thread never is: what the start or the last load needed would stay for days. After one collection V8 itself gives
- * the free pages back to the system, little by little.
+ * an idle thread never is: what the start or the last load needed would stay for days.
  */
 export class IdleHeap {
   #collectionsLeft: number;
   #before = performance.eventLoopUtilization();
   #idleLooks = 0;
+  #idleLooksDue = idleLooks.first;
   /** The smallest size since the last collection. */
   #leastBytes = 0;
   /** What was in use after the last collection; garbage counts as in use before one. */
@@ -45,7 +56,7 @@ export class IdleHeap {
     const { total_physical_size: heapBytes, used_heap_size: usedBytes } = getHeapStatistics();
     this.#bytes = heapBytes;
     this.#idleLooks = utilization < idleUtilization ? this.#idleLooks + 1 : 0;
-    if (this.#collectionsLeft === 0 || this.#idleLooks < idleLooks) return false;
+    if (this.#collectionsLeft === 0 || this.#idleLooks < this.#idleLooksDue) return false;
     this.#idleLooks = 0;
     const isGrown = heapBytes >= this.#leastBytes + growthBytes;
     if (!isGrown || Math.min(usedBytes, this.#liveBytes) > usedMaxBytes) {
@@ -54,6 +65,7 @@ export class IdleHeap {
     }
     collect();
     this.#collectionsLeft--;
+    this.#idleLooksDue = idleLooks.later;
     const after = getHeapStatistics();
     this.#leastBytes = after.total_physical_size;
     this.#liveBytes = after.used_heap_size;
@@ -68,5 +80,6 @@ export class IdleHeap {
 function collect(): void {
   setFlagsFromString('--expose-gc');
   const gc: unknown = runInNewContext('globalThis.gc');
-  if (typeof gc === 'function') gc();
+  // Only this flavor gives the free pages back to the system.
+  if (typeof gc === 'function') gc({ type: 'major', execution: 'sync', flavor: 'last-resort' });
 }

@@ -1,19 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
+// Twice fills its heap with more than what is collected while it is in use, becomes idle, and tells how the heap was collected.
+import { setTimeout as sleep } from 'node:timers/promises';
 import { getHeapStatistics } from 'node:v8';
 import { parentPort } from 'node:worker_threads';
 import { IdleHeap } from '../idle-heap.ts';
 
-// Fills its heap with more than what is collected while it is in use, becomes idle, and tells what the heap held before it was collected, and what after that.
+export interface Collected {
+  /** Of the memory that the full heap had. */
+  readonly share: number;
+  readonly looks: number;
+}
 
-const used = (): number => getHeapStatistics().used_heap_size;
-let rows: object[] = [];
-for (let at = 0; at < 900_000; at++) rows.push({ at, code: `code${at}` });
-const filled = used();
-rows = [];
-
+const size = (): number => getHeapStatistics().total_physical_size;
 const heap = new IdleHeap();
-const timer = setInterval(() => {
-  if (!heap.look()) return;
-  clearInterval(timer);
-  parentPort?.postMessage({ filled, collected: used(), rows: rows.length });
-}, 100);
+
+async function fillAndRest(): Promise<Collected> {
+  const rows = Array.from({ length: 900_000 }, (_, at) => ({ at, code: `code${at}` }));
+  const filled = size();
+  rows.length = 0;
+  let looks = 1;
+  for (; !heap.look(); looks++) await sleep(100);
+  return { share: size() / filled, looks };
+}
+
+parentPort?.postMessage([await fillAndRest(), await fillAndRest()]);
