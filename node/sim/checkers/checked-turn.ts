@@ -36,6 +36,7 @@ export function checkedTurn(
       sendEarly: (work) => phases.sendEarly(work),
       persist: (work) => phases.persist(work),
       sendDurable: (work) => phases.sendDurable(work),
+      flush: () => phases.flush(),
       apply: (work) => {
         chunks.applying(work, process.store);
         timeline.applying(work);

@@ -50,6 +50,7 @@ const answerBeforeCommit: Turn = async (phases) => {
       }
     },
     sendDurable: (work) => phases.sendDurable(work),
+    flush: () => phases.flush(),
     apply: (work) => phases.apply(work),
     answer: (work) => phases.answer(work),
   });

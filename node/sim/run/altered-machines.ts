@@ -27,6 +27,7 @@ export function alteredMachines(turn: Turn, { alterMachine, alterReplica }: Muta
       sendEarly: (work) => phases.sendEarly(work),
       persist: (work) => phases.persist(work),
       sendDurable: (work) => phases.sendDurable(work),
+      flush: () => phases.flush(),
       apply: (work) => {
         alter();
         phases.apply(work);

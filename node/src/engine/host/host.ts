@@ -137,6 +137,10 @@ export class Host implements TurnPhases {
     this.#options.outbox.send(this.#stamp());
   }
 
+  flush(): Promise<void> | undefined {
+    return this.#options.peers.flush();
+  }
+
   apply(work: TurnWork): void {
     const { replicas, kv, observer, keptLog } = this.#options;
     const applies = work.applies.filter(({ replica }) => replicas.has(replica));

@@ -17,6 +17,7 @@ async function orderOf(work: TurnWork): Promise<string[]> {
     sendEarly: () => void order.push('sendEarly'),
     persist: () => order.push('persist'),
     sendDurable: () => order.push('sendDurable'),
+    flush: async () => new Promise((resolve) => setImmediate(resolve)).then(() => void order.push('flushed')),
     apply: () => order.push('apply'),
     answer: () => order.push('answer'),
   });
@@ -38,6 +39,16 @@ const persistLast = ['sendEarly', 'apply', 'answer', 'persist', 'sendDurable'];
 
 it('persists first when another replica waits for a message that depends on the batch', async () => {
   expect(await orderOf(appending({ responses: [responseTo(self), responseTo(2)] }))).toEqual(persistFirst);
+});
+
+it.each([
+  { bytes: 300, order: ['sendEarly', 'persist', 'sendDurable', 'flushed', 'apply', 'answer'] },
+  { bytes: 3000, order: persistFirst },
+])('lets an acknowledgement leave before it applies only few writes: $bytes bytes', async ({ bytes, order }) => {
+  const work = appending({ responses: [responseTo(2)] });
+  const entry = { type: 'normal', index: 1, term: 1, data: new Uint8Array(bytes) } as const;
+  work.applies.push({ replica, entries: [entry], responses: [] });
+  expect(await orderOf(work)).toEqual(order);
 });
 
 it('persists first when the batch installs a snapshot', async () => {

@@ -18,11 +18,16 @@ export interface TurnPhases {
   persist(work: TurnWork): void;
   /** Sends messages that promise durability: acknowledgements, votes and vote requests. */
   sendDurable(work: TurnWork): void;
+  /** Lets the sockets take what was sent, which they otherwise do after the turn. Undefined: they have it. */
+  flush(): Promise<void> | undefined;
   /** Applies the committed entries of all groups in one batch. It needs no fsync, because the log has the entries. */
   apply(work: TurnWork): void;
   /** Answers the writes and reads that are done. */
   answer(work: TurnWork): void;
 }
+
+/** Entries of this size together hold a few writes. */
+const littleBytes = 1024;
 
 export type Turn = (phases: TurnPhases) => Promise<void>;
 
@@ -39,7 +44,11 @@ export const turn: Turn = async (phases) => {
   // The socket must take the appends before the fsync blocks this thread. Then all disks write at the same time.
   if (sent !== undefined && work.needsSync) await sent;
   const isHurried = isAwaited(work);
-  if (isHurried) promise(phases, work);
+  if (isHurried) {
+    promise(phases, work);
+    const promised = appliesLittle(work) ? phases.flush() : undefined;
+    if (promised !== undefined) await promised;
+  }
   phases.apply(work);
   phases.answer(work);
   if (!isHurried) promise(phases, work);
@@ -48,6 +57,16 @@ export const turn: Turn = async (phases) => {
 function promise(phases: TurnPhases, work: TurnWork): void {
   phases.persist(work);
   phases.sendDurable(work);
+}
+
+/**
+ * With few writers, each waits for this node's acknowledgement, so that leaves before earlier entries are applied. With many, a later
+ * one makes larger bundles, which saves more than it costs (ADR 0026).
+ */
+function appliesLittle({ applies }: TurnWork): boolean {
+  let bytes = 0;
+  for (const { entries } of applies) for (const { data } of entries) bytes += data.length;
+  return bytes > 0 && bytes <= littleBytes;
 }
 
 /** Returns true when another node waits for this turn's batch, or the batch installs a snapshot, which apply needs. */

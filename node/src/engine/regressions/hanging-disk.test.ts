@@ -18,6 +18,7 @@ it('a leader whose disk hangs sends no heartbeats and is replaced (cockroach#416
         },
         persist: (work) => phases.persist(work),
         sendDurable: (work) => phases.sendDurable(work),
+        flush: () => phases.flush(),
         apply: (work) => phases.apply(work),
         answer: (work) => phases.answer(work),
       });
