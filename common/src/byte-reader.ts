@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+const knownTextMaxBytes = 64;
+/** The last ASCII text of each length. Names of streams and tokens, and content types, come again and again, and the decoder is slow. */
+const knownTexts = Array.from<string | undefined>({ length: knownTextMaxBytes + 1 });
 
 /** The bytes do not follow the format. */
 export class DecodeError extends Error {
@@ -80,9 +83,14 @@ export class ByteReader {
   }
 
   text(): string {
-    const bytes = this.bytes();
+    const length = this.varint();
+    const known = length <= knownTextMaxBytes ? this.#knownText(length) : undefined;
+    if (known !== undefined) return known;
+    const bytes = this.raw(length);
     try {
-      return decoder.decode(bytes);
+      const text = decoder.decode(bytes);
+      if (length <= knownTextMaxBytes && text.length === length) knownTexts[length] = text;
+      return text;
     } catch (cause) {
       throw new DecodeError('text is not UTF-8', { cause });
     }
@@ -91,6 +99,14 @@ export class ByteReader {
   /** @throws DecodeError when bytes are left */
   end(): void {
     if (this.remaining !== 0) throw new DecodeError(`${this.remaining} bytes after the end`);
+  }
+
+  #knownText(length: number): string | undefined {
+    const text = knownTexts[length];
+    if (text === undefined) return undefined;
+    for (let i = 0; i < length; i++) if (this.#bytes[this.#offset + i] !== text.charCodeAt(i)) return undefined;
+    this.#offset += length;
+    return text;
   }
 
   #need(length: number): void {

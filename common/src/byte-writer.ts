@@ -53,9 +53,9 @@ export class ByteWriter {
     assertUnsigned(value, 'varint');
     this.#reserve(8);
     let rest = value;
-    // Remainders of doubles are slow, so they are used only until the rest fits into 31 bits.
+    // Of a larger number `&` takes the low 32 bits, but a shift would lose the others.
     while (rest >= intLimit) {
-      this.#bytes[this.#length++] = (rest % 0x80) | 0x80;
+      this.#bytes[this.#length++] = (rest & 0x7f) | 0x80;
       rest = Math.floor(rest / 0x80);
     }
     while (rest >= 0x80) {
@@ -145,6 +145,13 @@ export class ByteWriter {
     keepScratch(this.#bytes);
     this.#bytes = grown;
   }
+}
+
+/** Returns how many bytes `varint` writes. */
+export function varintSize(value: number): number {
+  let bytes = 1;
+  for (let limit = 0x80; value >= limit; limit *= 0x80) bytes++;
+  return bytes;
 }
 
 function keepScratch(bytes: Uint8Array<ArrayBuffer>): void {

@@ -156,3 +156,16 @@ describe('writers', () => {
     expect(() => writer.finish()).toThrow('twice');
   });
 });
+
+it('texts of one length are told apart, and one that ends too early is refused although it was read before', () => {
+  const text = fc.string({ unit: fc.constantFrom('a', 'b', 'é', 'Ã', '©'), maxLength: 3 });
+  fc.assert(
+    fc.property(fc.array(text), (texts) => {
+      for (const one of texts) {
+        const bytes = new ByteWriter().text(one).finish();
+        expect(new ByteReader(bytes).text()).toBe(one);
+        expect(() => new ByteReader(bytes.subarray(0, -1)).text()).toThrow(DecodeError);
+      }
+    }),
+  );
+});

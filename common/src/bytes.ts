@@ -9,7 +9,7 @@ export const emptyBytes: Uint8Array = new Uint8Array(0);
 const slabBytes = 32 * 1024;
 /** Larger arrays would leave too much of a slab unused. */
 const slabItemMaxBytes = slabBytes / 8;
-let slab = new Uint8Array(slabBytes);
+let slab = new ArrayBuffer(slabBytes);
 let slabUsed = 0;
 
 /**
@@ -20,12 +20,12 @@ let slabUsed = 0;
 export function newBytes(length: number): Uint8Array<ArrayBuffer> {
   if (length > slabItemMaxBytes) return new Uint8Array(length);
   if (slabUsed + length > slabBytes) {
-    slab = new Uint8Array(slabBytes);
+    slab = new ArrayBuffer(slabBytes);
     slabUsed = 0;
   }
   const start = slabUsed;
   slabUsed += length;
-  return slab.subarray(start, slabUsed);
+  return new Uint8Array(slab, start, length);
 }
 
 /** Returns the bytes in memory of their own. `slice` does not for a Buffer, which is what RocksDB, gRPC and zlib hand out. */

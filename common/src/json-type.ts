@@ -7,7 +7,7 @@ const firstBytes = new Set(new TextEncoder().encode(' \t\n\r{["-0123456789tfn'))
 
 /** Returns whether messages of this content type are JSON values. */
 export function isJson(contentType: string): boolean {
-  return contentType.split(';')[0] === 'application/json';
+  return contentType === 'application/json' || contentType.startsWith('application/json;');
 }
 
 export function areJsonValues(messages: readonly { readonly value: Uint8Array }[]): boolean {

@@ -1,17 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert } from '@shortlink/common/assert.ts';
+import { varintSize } from '@shortlink/common/byte-writer.ts';
 
 const varintWire = 0;
 const bytesWire = 2;
 const initialBytes = 16 * 1024;
 /** A buffer that has grown beyond this for a large frame is not kept. */
 const keepMaxBytes = 1024 * 1024;
-
-function varintSize(value: number): number {
-  let size = 1;
-  for (let rest = value; rest >= 0x80; rest = Math.floor(rest / 0x80)) size++;
-  return size;
-}
 
 /** Writes protobuf fields to a buffer that it reuses for every frame. Fields with their default value are left out. */
 export class WireWriter {

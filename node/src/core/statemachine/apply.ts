@@ -63,7 +63,7 @@ function applyContent(
 ): CommandResult[] {
   state.timeMs = Math.max(state.timeMs, content.timeMs);
   rotateEpochs(state, content.idempotencyWindowMs, tx);
-  tx.prefetch(content.commands.flatMap((command) => keysOf(state, command, tx)));
+  tx.prefetch(keysOf(state, content.commands, tx));
   const context: ApplyContext = { state, tx, term, hasher: openStateHash(state.stateHash) };
   const results = content.commands.map((command) => applyCommand(context, command));
   state.stateHash = formatStateHash(context.hasher);
@@ -80,14 +80,13 @@ function applyCommand(context: ApplyContext, command: Command): CommandResult {
   return result;
 }
 
-/**
- * Returns the keys of every row that a command may read, so that few reads of RocksDB fetch those of a whole entry.
- */
-function keysOf(state: ShardState, command: Command, tx: StateTx): Uint8Array[] {
-  const inGenerations = specOf(command)
-    .rows(command)
-    .flatMap(({ namespace, suffix }) =>
-      state.generations.map(({ id }) => generationKey(namespace, tx.scope, id, suffix)),
-    );
-  return 'dedup' in command ? [...dedupKeys(state, tx.scope, command), ...inGenerations] : inGenerations;
+/** Returns the keys of every row that the commands may read, so that few reads of RocksDB fetch those of a whole entry. */
+function keysOf(state: ShardState, commands: readonly Command[], { scope }: StateTx): Uint8Array[] {
+  const keys: Uint8Array[] = [];
+  for (const command of commands) {
+    if ('dedup' in command) keys.push(...dedupKeys(state, scope, command));
+    for (const { namespace, suffix } of specOf(command).rows(command))
+      for (const { id } of state.generations) keys.push(generationKey(namespace, scope, id, suffix));
+  }
+  return keys;
 }

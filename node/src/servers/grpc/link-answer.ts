@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Encodes the gRPC answers that have a link. They are the most frequent ones, and the general encoder takes eight times as long.
+import { varintSize } from '@shortlink/common/byte-writer.ts';
 import type { Link } from '../../core/statemachine/rows/link-in-answers.ts';
 
 /** The wire types of Protobuf that a link needs. */
@@ -73,12 +74,6 @@ function timestampSize(ms: number): number {
 
 function nanosOf(ms: number): number {
   return (ms % 1000) * 1_000_000;
-}
-
-function varintSize(value: number): number {
-  let size = 1;
-  for (let rest = value; rest >= 0x80; rest = Math.floor(rest / 0x80)) size++;
-  return size;
 }
 
 /** Writes fields into a buffer, which must be large enough. Numbers must be safe integers from 0. */

@@ -10,6 +10,7 @@ import type { MutationOptions, ServiceDependencies, Sha256 } from './dependencie
 
 const keyBytes = 16;
 const fingerprintBytes = 8;
+const noFingerprint = new Uint8Array(fingerprintBytes);
 /** The first byte of a key: a key that is made here never equals a key of a client. */
 const ownMark = 0;
 const clientMark = 1;
@@ -61,6 +62,15 @@ export function requestDedup(
   canonical: Uint8Array,
 ): Dedup {
   return rowDedup(sha256, requestKey(keyed, random), 0, canonical);
+}
+
+/**
+ * For a write that nobody repeats but the call that makes it, so that nothing needs a hash. The key begins with the time: rows that
+ * follow each other are cheaper for the store than random ones.
+ */
+export function ownDedup({ clock, random }: Pick<ServiceDependencies, 'clock' | 'random'>): Dedup {
+  const writer = new ByteWriter().uint32(clock.nowMs() >>> 0);
+  return { key: writer.raw(random.bytes(keyBytes - writer.length)).finish(), fingerprint: noFingerprint };
 }
 
 /** Writes a number so that undefined differs from zero: these are different requests. The next two do the same. */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Encodes places in a stream as texts, which sort as the places do.
+import { ByteReader } from '@shortlink/common/byte-reader.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import type { ClusterId } from '@shortlink/common/ids.ts';
 import type { StreamHead } from '../../core/statemachine/rows/stream-head.ts';
@@ -14,11 +15,14 @@ export interface StreamPlace {
 }
 
 const numberDigits = 16;
+/** Each append asks for the lineage. */
+let last: { readonly sha256: Sha256; readonly clusterId: ClusterId; readonly lineage: number } | undefined;
 
 /** Names a cluster in streams. One that was made anew from a bucket has another lineage, and numbers its messages far behind the old ones. */
 export function lineageOf(sha256: Sha256, clusterId: ClusterId): number {
-  const [a = 0, b = 0, c = 0, d = 0] = sha256(utf8(clusterId));
-  return ((a << 24) | (b << 16) | (c << 8) | d) >>> 0;
+  if (last?.clusterId !== clusterId || last.sha256 !== sha256)
+    last = { sha256, clusterId, lineage: new ByteReader(sha256(utf8(clusterId))).uint32() };
+  return last.lineage;
 }
 
 export function formatPlace({ number, lineage = 0 }: StreamPlace): string {

@@ -19,7 +19,7 @@ import { keepAll } from '../../core/statemachine/rows/stream-retention.ts';
 import type { Retention } from '../../core/statemachine/rows/stream-retention.ts';
 import type { MutationOptions, QueryOptions, ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap, shardOfKey } from '../shared/find-shard.ts';
-import { requestDedup } from '../shared/idempotency-keys.ts';
+import { ownDedup, requestDedup } from '../shared/idempotency-keys.ts';
 import { proposeCommand } from '../shared/propose-command.ts';
 import { failureOf } from '../shared/result-errors.ts';
 import { timeLeft } from '../shared/time-left.ts';
@@ -96,7 +96,10 @@ export function newStreamService(dependencies: ServiceDependencies): StreamServi
     canonical: Command = command,
   ): Promise<StreamResult> => {
     await demandStreamLevel(dependencies, options);
-    const dedup = requestDedup(dependencies, options, encodeCommand(canonical));
+    const dedup =
+      options.idempotencyKey === undefined
+        ? ownDedup(dependencies)
+        : requestDedup(dependencies, options, encodeCommand(canonical));
     const result = await proposeCommand(shards, { ...command, dedup } as Command, options);
     if (result.kind !== 'stream') throw failureOf(result);
     return result;

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import { varintSize } from '@shortlink/common/byte-writer.ts';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { countWithin, entriesSize, entrySize, payloadSize, varintSize } from './entry-size.ts';
+import { countWithin, entriesSize, entrySize, payloadSize } from './entry-size.ts';
 import type { Entry } from './types.ts';
 
 function entry(index: number, dataBytes: number, type: Entry['type'] = 'normal'): Entry {

@@ -1,14 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Computes the sizes of log entries, by which messages and the uncommitted tail are limited.
 
+import { varintSize } from '@shortlink/common/byte-writer.ts';
 import type { Entry } from './types.ts';
-
-/** Returns the length of a protobuf varint, for integers up to 2^53. */
-export function varintSize(value: number): number {
-  let size = 1;
-  for (let rest = value; rest >= 128; rest /= 128) size++;
-  return size;
-}
 
 /**
  * Returns the size of the protobuf encoding (raftpb.Entry). As in entries of etcd's core, term and index are always

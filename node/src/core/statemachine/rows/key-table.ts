@@ -5,7 +5,8 @@ interface Keyed {
   readonly key: Uint8Array;
 }
 
-const initialSlots = 64;
+/** V8 keeps a typed array of up to 64 bytes in its heap, where it costs far less. */
+const initialSlots = 16;
 
 /**
  * Finds entries by the bytes of their keys: a hash table with open addressing. A Map would need a string for each key, which costs

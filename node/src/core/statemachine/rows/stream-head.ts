@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Encodes the head of a stream: how far its numbers have come, and what was decided about it.
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
-import { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import { ByteWriter, varintSize } from '@shortlink/common/byte-writer.ts';
 import type { Deletions } from './stream-deletions.ts';
 import { firstKept } from './stream-retention.ts';
 import type { Retention, StreamMark } from './stream-retention.ts';
@@ -63,8 +63,6 @@ const deleted = 1;
 const closed = 2;
 const startsClosed = 4;
 const rewindsMax = 8;
-/** Each append writes all marks again. */
-const markWriter = new ByteWriter();
 
 /** Fields that may be missing: never change a number, never use one again. A program passes over those that it does not know. */
 const tags = {
@@ -99,8 +97,7 @@ export function encodeStreamHead(head: StreamHead): Uint8Array {
   if (retention.messages !== undefined) tagged(tags.keptMessages, number(retention.messages));
   if (retention.seconds !== undefined) tagged(tags.keptSeconds, number(retention.seconds));
   if (retention.bytes !== undefined) tagged(tags.keptBytes, number(retention.bytes));
-  for (const mark of head.marks)
-    tagged(tags.mark, markWriter.clear().varint(mark.number).varint(mark.timeMs).varint(mark.bytes).view());
+  for (const mark of head.marks) writeMark(writer.varint(tags.mark), mark);
   if (head.partsOf !== undefined)
     tagged(tags.partsOf, new ByteWriter().text(head.partsOf.stream).varint(head.partsOf.number).finish());
   if (head.deletions !== undefined) tagged(tags.deletions, encodeDeletions(head.deletions));
@@ -124,10 +121,9 @@ export function decodeStreamHead(bytes: Uint8Array): StreamHead {
   const marks: StreamMark[] = [];
   while (reader.remaining > 0) {
     const tag = reader.varint();
-    const value = reader.bytes();
-    if (tag === tags.rewind) rewinds.push(readRewind(value));
-    else if (tag === tags.mark) marks.push(readMark(value));
-    else found.set(tag, value);
+    if (tag === tags.mark) marks.push(readMark(reader));
+    else if (tag === tags.rewind) rewinds.push(readRewind(reader.bytes()));
+    else found.set(tag, reader.bytes());
   }
   const number = (tag: number): number | undefined => {
     const value = found.get(tag);
@@ -186,9 +182,19 @@ function readOwner(value: Uint8Array): PartsOwner {
   return { stream: reader.text(), number: reader.varint() };
 }
 
-function readMark(value: Uint8Array): StreamMark {
-  const reader = new ByteReader(value);
-  return { number: reader.varint(), timeMs: reader.varint(), bytes: reader.varint() };
+/** Each append reads and writes all marks, so none of them gets an array of its own. */
+function writeMark(writer: ByteWriter, { number, timeMs, bytes }: StreamMark): void {
+  writer.varint(varintSize(number) + varintSize(timeMs) + varintSize(bytes));
+  writer.varint(number).varint(timeMs).varint(bytes);
+}
+
+function readMark(reader: ByteReader): StreamMark {
+  const length = reader.varint();
+  const end = reader.offset + length;
+  const mark = { number: reader.varint(), timeMs: reader.varint(), bytes: reader.varint() };
+  if (reader.offset > end) throw new DecodeError('a mark of a stream is longer than its field');
+  reader.skip(end - reader.offset);
+  return mark;
 }
 
 function readRewind(value: Uint8Array): Rewind {

@@ -23,7 +23,7 @@ describe('a transaction', () => {
     expect(tx.get(key)).toBeUndefined();
   });
 
-  it('hands over its writes in their order, and nothing that was only read', () => {
+  it('hands over its writes in their order, and nothing that was only read or was replaced', () => {
     const { memory, tx } = open();
     tx.get(key);
     tx.put(other, utf8('1'));
@@ -32,7 +32,6 @@ describe('a transaction', () => {
     tx.delete(other);
     tx.append(other, utf8('3'));
     expect(tx.writes.map(({ key: name, value }) => [name, value])).toEqual([
-      [other, utf8('1')],
       [key, undefined],
       [other, utf8('2')],
       [other, undefined],
@@ -55,7 +54,7 @@ describe('a transaction', () => {
     expect(tx.attempt(() => write(false))).toBe(false);
     expect([tx.get(key), tx.get(other), tx.writes.length]).toEqual([utf8('stored'), utf8('1'), 1]);
     expect(tx.attempt(() => write(true))).toBe(true);
-    expect([tx.get(key), tx.get(other), tx.writes.length]).toEqual([utf8('new'), utf8('2'), 4]);
+    expect([tx.get(key), tx.get(other), tx.writes.length]).toEqual([utf8('new'), utf8('2'), 2]);
   });
 
   it('does not ask the store again for what it has prefetched, found or not', () => {

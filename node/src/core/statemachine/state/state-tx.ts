@@ -18,6 +18,11 @@ interface KnownRow {
   value: Uint8Array | undefined;
 }
 
+interface Write extends StateWrite {
+  /** Undefined for what was appended. */
+  readonly row: KnownRow | undefined;
+}
+
 interface OldValue {
   readonly row: KnownRow;
   readonly before: Uint8Array | undefined;
@@ -34,7 +39,7 @@ export class StateTx {
   readonly droppedRanges: StateRange[] = [];
   readonly #reader: StateReader;
   readonly #known = new KeyTable<KnownRow>();
-  readonly #writes: StateWrite[] = [];
+  readonly #writes: Write[] = [];
   /** What rows were before each write of an attempt; undefined: none is under way. */
   #undo: OldValue[] | undefined;
 
@@ -93,7 +98,7 @@ export class StateTx {
 
   /** Does the same as `put` for rows that no `get` reads, and is faster. */
   append(key: Uint8Array, value: Uint8Array): void {
-    this.#writes.push({ key, value });
+    this.#writes.push({ key, value, row: undefined });
   }
 
   delete(key: Uint8Array): void {
@@ -114,20 +119,22 @@ export class StateTx {
     return false;
   }
 
-  /** All writes in their order: the last write of a key counts. Some may delete rows that never existed. */
+  /**
+   * The writes in their order: the last write of a key counts. Some may delete rows that never existed. Values that were replaced
+   * are left out, such as the head of a stream after each append but the last.
+   */
   get writes(): readonly StateWrite[] {
-    return this.#writes;
+    return this.#writes.filter(({ row, value }) => row === undefined || row.value === value);
   }
 
   #write(key: Uint8Array, value: Uint8Array | undefined): void {
     // So that the row is known as it was.
     if (this.#undo !== undefined) this.get(key);
-    const row = this.#known.find(key);
-    if (row === undefined) this.#known.add({ key, value });
-    else {
-      this.#undo?.push({ row, before: row.value });
-      row.value = value;
-    }
-    this.#writes.push({ key, value });
+    const known = this.#known.find(key);
+    const row = known ?? { key, value };
+    if (known === undefined) this.#known.add(row);
+    this.#undo?.push({ row, before: row.value });
+    row.value = value;
+    this.#writes.push({ key, value, row });
   }
 }

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Appends to the hidden streams that hold the parts of large messages, reads them, and frees them.
-import { emptyBytes } from '@shortlink/common/bytes.ts';
-import type { Dedup } from '../../../core/statemachine/commands/base/dedup.ts';
 import { freedPartsMax } from '../../../core/statemachine/commands/streams/free-parts.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
 import type { StreamResult } from '../../../core/statemachine/results/stream-result.ts';
@@ -11,7 +9,7 @@ import { streamPoint } from '../../../core/statemachine/rows/stream-keys.ts';
 import { keepAll } from '../../../core/statemachine/rows/stream-retention.ts';
 import type { Caller, QueryOptions, ServiceDependencies } from '../../shared/dependencies.ts';
 import { currentMap, shardOfKey } from '../../shared/find-shard.ts';
-import { requestDedup } from '../../shared/idempotency-keys.ts';
+import { ownDedup } from '../../shared/idempotency-keys.ts';
 import { proposeCommand } from '../../shared/propose-command.ts';
 import { failureOf } from '../../shared/result-errors.ts';
 import { demandStreamLevel } from '../stream-level.ts';
@@ -49,7 +47,7 @@ export async function appendPart(
   const { shards, sha256 } = dependencies;
   return propose(dependencies, actor, {
     type: 'appendStream',
-    dedup: newDedup(dependencies),
+    dedup: ownDedup(dependencies),
     name,
     lineage: lineageOf(sha256, currentMap(shards).clusterId),
     create: number === 1 ? settings : undefined,
@@ -75,7 +73,7 @@ export async function readPartsFrom(
 export async function freeHidden(dependencies: ServiceDependencies, name: string, actor?: Caller): Promise<void> {
   const { verdict, next } = await propose(dependencies, actor, {
     type: 'changeStream',
-    dedup: newDedup(dependencies),
+    dedup: ownDedup(dependencies),
     name,
     action: 'delete',
     number: 0,
@@ -106,9 +104,4 @@ async function propose(
   const result = await proposeCommand(dependencies.shards, command, { timeoutMs, actor });
   if (result.kind !== 'stream') throw failureOf(result);
   return result;
-}
-
-/** Nobody repeats these writes but the call that makes them. */
-function newDedup(dependencies: ServiceDependencies): Dedup {
-  return requestDedup(dependencies, undefined, emptyBytes);
 }

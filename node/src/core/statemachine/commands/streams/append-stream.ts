@@ -9,13 +9,7 @@ import type { CommandResult } from '../../results/command-result.ts';
 import { partsName, storedNameProblem } from '../../rows/message-parts.ts';
 import { countOfMessages, encodeBatch } from '../../rows/stream-batch.ts';
 import type { StreamHead, StreamSettings } from '../../rows/stream-head.ts';
-import {
-  streamBatchKey,
-  streamHeadKey,
-  streamPoint,
-  streamPointRow,
-  streamProducerKey,
-} from '../../rows/stream-keys.ts';
+import { streamHeadKey, streamPoint, streamPointRow, streamProducerKey } from '../../rows/stream-keys.ts';
 import { decodeProducer, encodeProducer } from '../../rows/stream-producer.ts';
 import type { ProducerState } from '../../rows/stream-producer.ts';
 import { keepAll, marksAfter } from '../../rows/stream-retention.ts';
@@ -35,7 +29,16 @@ import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
 import type { AppendStream } from './append-command.ts';
 import { misfitOf, refusalOf, unmetCondition } from './append-conditions.ts';
 import { applyLarge, partsProblem } from './large-message.ts';
-import { continued, findHead, findStreamRow, livingHead, putHead, putStreamRow, streamResult } from './stream-state.ts';
+import {
+  addBatch,
+  continued,
+  findHead,
+  findStreamRow,
+  livingHead,
+  putHead,
+  putStreamRow,
+  streamResult,
+} from './stream-state.ts';
 import { streamTextProblem } from './stream-texts.ts';
 
 export const appendStream: CommandSpec<AppendStream> = {
@@ -96,7 +99,7 @@ function apply(context: ApplyContext, command: AppendStream): CommandResult {
   if (misfit !== undefined) return streamResult(misfit, ground.living);
   const bytes = messages.length + (parts?.bytes ?? 0);
   const revision = nextRevision(context);
-  if (count > 0) putStreamRow(context, streamBatchKey(name, head.next), encodeBatch(timeMs, messages), revision);
+  if (count > 0) addBatch(context, name, { number: head.next, batch: encodeBatch(timeMs, messages) }, revision);
   const after: StreamHead = {
     ...head,
     next: head.next + count,

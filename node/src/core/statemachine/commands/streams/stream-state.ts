@@ -9,9 +9,9 @@ import { isPartsName } from '../../rows/message-parts.ts';
 import { decodeStreamHead, encodeStreamHead, headAt } from '../../rows/stream-head.ts';
 import type { StreamHead } from '../../rows/stream-head.ts';
 import { indexRowsOf } from '../../rows/stream-index.ts';
-import { streamHeadKey } from '../../rows/stream-keys.ts';
+import { streamBatchKey, streamHeadKey } from '../../rows/stream-keys.ts';
 import { numbersAfterRewind } from '../../rows/stream-retention.ts';
-import { findRow, putRow, removeRow } from '../base/apply-context.ts';
+import { findRow, NewRows, putRow, removeRow } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
 import type { ColdSight } from '../base/cold-sight.ts';
 
@@ -40,7 +40,26 @@ export function livingHead(context: ApplyContext, head: StreamHead | undefined):
 }
 
 export function putStreamRow(context: ApplyContext, key: Uint8Array, value: Uint8Array, revision: Revision): void {
-  putRow(context, namespaces.stream, key, encodeKvValue({ value, createRevision: revision, revision, version: 1 }));
+  putRow(context, namespaces.stream, key, rowOf(value, revision));
+}
+
+/** Writes the batch of an append. No number is given twice, so the store is not asked for the row. */
+export function addBatch(
+  context: ApplyContext,
+  name: string,
+  { number, batch }: { readonly number: number; readonly batch: Uint8Array },
+  revision: Revision,
+): void {
+  const key = streamBatchKey(name, number);
+  // A hidden stream goes with its head. A part that comes late begins it again, where tombstones may lie.
+  if (isPartsName(name)) return putStreamRow(context, key, batch, revision);
+  const rows = new NewRows(context);
+  rows.put(namespaces.stream, key, rowOf(batch, revision));
+  rows.count();
+}
+
+function rowOf(value: Uint8Array, revision: Revision): Uint8Array {
+  return encodeKvValue({ value, createRevision: revision, revision, version: 1 });
 }
 
 /** Writes the head, and keeps the index of names up to date. */
