@@ -74,6 +74,11 @@ export class ShardWatch implements Follower {
     return this.#position;
   }
 
+  /** False while its position says that the client has nothing of this shard. */
+  get hasBegun(): boolean {
+    return this.#position.listing === undefined || this.#position.index !== notBegun.index;
+  }
+
   /**
    * True while the client has exactly the state at the position of the feed. A client that comes from another node may be further
    * than the feed, which then has to catch up with it.
@@ -153,8 +158,8 @@ export class ShardWatch implements Follower {
     if (this.#isClosed) return;
     this.feed.follow(this.#interest, this);
     this.#isStarted = true;
+    if (!this.hasBegun) return this.#listFromHere();
     const { index, listing } = this.#position;
-    if (listing !== undefined && index === notBegun.index) return this.#listFromHere();
     this.#behind = index;
     this.#told = index;
     this.#listing = listing;

@@ -17,7 +17,7 @@ import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
 import { FakeTime } from './testing/fake-time.ts';
 import { WatchingClient } from './testing/watching-client.ts';
 import type { Known } from './testing/watching-client.ts';
-import { decodeWatchToken, watchedHash } from './watch-token.ts';
+import { decodeWatchToken, nowhere, watchedHash } from './watch-token.ts';
 import { newWatchService } from './watches.ts';
 
 const names = ['a', 'ab', 'h', 'hh', 'q', 'z'];
@@ -92,7 +92,29 @@ const act: fc.Arbitrary<Act> = fc.oneof(
     ),
   },
   { weight: 1, arbitrary: fc.constantFrom(1, 2, 3).map(failOnce) },
+  { weight: 2, arbitrary: fc.integer({ min: 1, max: 4 }).map(breakAfter) },
+  {
+    weight: 2,
+    arbitrary: fc.record({ late: fc.constantFrom(1, 2, 3), changes: fc.integer({ min: 1, max: 4 }) }).map(beginAnew),
+  },
 );
+
+function breakAfter(changes: number): Act {
+  return async ({ client }) => client.breakAfter(changes);
+}
+
+/** One shard begins after the others, the connection breaks in the middle of what it tells, and the keys are deleted. */
+function beginAnew({ late, changes }: { readonly late: ShardId; readonly changes: number }): Act {
+  return async (world) => {
+    world.client.token = nowhere;
+    world.connect();
+    await failOnce(late)(world);
+    world.client.breakAfter(changes);
+    await world.time.pass(300);
+    if (world.client.isConnected) return;
+    for (const key of names) await world.kv.delete(utf8(key), { timeoutMs: 1 });
+  };
+}
 
 function put(key: string, value: string): Act {
   return async ({ kv }) => kv.put({ key: utf8(key), value: utf8(value) }, { timeoutMs: 1 });
@@ -212,7 +234,7 @@ async function remember({ shards, kv, links, streams }: World, states: Map<strin
 it('at each mark, a client has exactly the state of what it watches at that index (W-I1)', async () => {
   let marks = 0;
   await fc.assert(
-    fc.asyncProperty(fc.array(act, { minLength: 5, maxLength: 60 }), async (acts) => {
+    fc.asyncProperty(fc.array(act, { minLength: 5, maxLength: 60, size: 'medium' }), async (acts) => {
       const world = newWorld();
       const states = new Map<string, Known>();
       const hash = watchedHash(
@@ -234,7 +256,8 @@ it('at each mark, a client has exactly the state of what it watches at that inde
         for (const [shard, error] of failing) world.shards.failures.set(shard, error);
       }
       world.client.goOn();
-      if (world.client.error !== undefined) world.connect();
+      world.client.breakAfter(Infinity);
+      if (world.client.error !== undefined || !world.client.isConnected) world.connect();
       // The last state is reached, too, and confirmed again while nothing happens.
       await world.time.pass(12_000);
       world.client.close();

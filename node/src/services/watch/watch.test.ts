@@ -248,3 +248,26 @@ it('the first listing of a range goes on behind a long run of deleted keys', asy
   client.close();
   expect([...client.known.keys()]).toEqual(['a', 'z']);
 });
+
+it.each([false, true])(
+  'a break in the first page of a late shard leaves nothing that is gone (resumed: %s)',
+  async (resumes) => {
+    const { shards, time, put, remove, client, newNode } = newWorld('m');
+    const all = { codes: [], keys: [], ranges: [{ gte: new Uint8Array(0), lt: undefined }] };
+    for (const key of ['a', 'x', 'y']) await put('old', key);
+    shards.failures.set(2, new ServiceError('unavailable', 'no leader'));
+    client.connect(newNode(), all);
+    await time.pass(100);
+    shards.failures.clear();
+    client.breakAfter(1);
+    if (resumes) client.connect(newNode(), all);
+    await time.pass(1000);
+    expect([...client.known.keys()]).toEqual(['a', 'x']);
+    await remove('x');
+    client.connect(newNode(), all);
+    await time.pass(100);
+    client.close();
+    expect([...client.known.keys()]).toEqual(['a', 'y']);
+    expect(client.events.map(({ type }) => type)).not.toContain('reset');
+  },
+);

@@ -10,7 +10,7 @@ import type { ShardWatch } from './shard-watch.ts';
 export type WatchEvent =
   /** The client must forget what it knows: everything is told again. */
   | { readonly type: 'reset' }
-  /** `token`: where to go on once all of these changes have arrived. Without changes it says that a long search goes on. */
+  /** `token`: where to go on once all of these changes have arrived. There are none in a long search, or when a shard begins late. */
   | { readonly type: 'changes'; readonly changes: readonly Change[]; readonly token: string }
   /** The client has exactly the state at this place (W-I1). */
   | { readonly type: 'mark'; readonly token: string };
@@ -48,6 +48,8 @@ export class Watch {
   readonly #options: WatchOptions;
   readonly #parts: readonly ShardWatch[];
   #isResetDue: boolean;
+  /** The client has a token with which it would come back without a reset. */
+  #hasToken: boolean;
   #isMarkDue = true;
   #isClosed = false;
   #markedMs: number;
@@ -67,6 +69,7 @@ export class Watch {
     this.#markedMs = options.tools.clock.monotonicMs();
     this.#toldMs = this.#markedMs;
     this.#parts = options.parts(() => this.#wake());
+    this.#hasToken = this.#parts.some(({ hasBegun }) => hasBegun);
   }
 
   /**
@@ -156,10 +159,13 @@ export class Watch {
   async #tellPart(part: ShardWatch): Promise<WatchEvent | undefined> {
     this.#last = this.#parts.indexOf(part);
     this.#lateMs ??= this.#nowMs + markLateMs;
+    const hadBegun = part.hasBegun;
     const changes = await this.#try(part, async () => part.step());
     if (changes === 'forgotten') return this.#beginAgain();
     const isLongSearch = !part.isCurrent && this.#nowMs >= this.#toldMs + silenceMaxMs;
-    return changes.length > 0 || isLongSearch ? this.#tell(changes) : undefined;
+    // The first page may break off, and the token from before it must not say that the client has nothing of the shard (W-I4).
+    const beginsLate = !hadBegun && this.#hasToken;
+    return changes.length > 0 || isLongSearch || beginsLate ? this.#tell(changes) : undefined;
   }
 
   /** Only changes that go on hold up the mark: no listing, no catching up, no failure. */
@@ -181,6 +187,7 @@ export class Watch {
 
   #tell(changes: readonly Change[]): WatchEvent {
     this.#isMarkDue = true;
+    this.#hasToken = true;
     return { type: 'changes', changes, token: this.#options.token(this.#parts) };
   }
 
@@ -206,11 +213,13 @@ export class Watch {
     this.#lateMs = undefined;
     this.#isMarkDue = false;
     this.#markedMs = this.#nowMs;
+    this.#hasToken = true;
     return { type: 'mark', token: this.#options.token(this.#parts) };
   }
 
   #beginAgain(): WatchEvent {
     for (const part of this.#parts) part.restart();
+    this.#hasToken = false;
     this.#isMarkDue = true;
     return { type: 'reset' };
   }

@@ -2,6 +2,7 @@
 import { fromUtf8 } from '@shortlink/common/bytes.ts';
 import type { Change } from '../changes.ts';
 import type { Interest } from '../interest.ts';
+import { nowhere } from '../watch-token.ts';
 import type { Watch, WatchEvent } from '../watch.ts';
 import type { WatchService } from '../watches.ts';
 
@@ -17,6 +18,7 @@ export class WatchingClient {
   token: string | undefined;
   error: unknown;
   #watch: Watch | undefined;
+  #changesLeft = Infinity;
   #isReading = true;
   #resume: () => void = () => {};
 
@@ -25,6 +27,15 @@ export class WatchingClient {
     const watch = watches.open(interest, this.token);
     this.#watch = watch;
     void this.#follow(watch);
+  }
+
+  get isConnected(): boolean {
+    return this.#watch !== undefined;
+  }
+
+  /** The connection breaks after so many further changes, before the token of their event has arrived. */
+  breakAfter(changes: number): void {
+    this.#changesLeft = changes;
   }
 
   /** Stops taking events, as a client that hangs. */
@@ -63,13 +74,17 @@ export class WatchingClient {
       this.token = undefined;
       return;
     }
-    this.token = event.token;
-    if (event.type === 'mark') return this.onMark(this.known, event.token);
-    for (const change of event.changes) {
+    for (const change of event.type === 'changes' ? event.changes : []) {
       const [name, value] = stateOf(change);
       if (value === undefined) this.known.delete(name);
       else this.known.set(name, value);
+      if (--this.#changesLeft > 0) continue;
+      this.#changesLeft = Infinity;
+      this.token ??= nowhere;
+      return this.close();
     }
+    this.token = event.token;
+    if (event.type === 'mark') this.onMark(this.known, event.token);
   }
 }
 
