@@ -6,7 +6,7 @@ import { latin1, pointId } from '../../core/statemachine/rows/point-id.ts';
 import { nameOfHead } from '../../core/statemachine/rows/stream-keys.ts';
 import { isWithin } from './interest.ts';
 import type { KeyBounds, ShardInterest } from './interest.ts';
-import { matchesPattern } from './stream-pattern.ts';
+import { PatternTable } from './pattern-table.ts';
 
 interface RangeEntry<Member> {
   readonly range: KeyBounds;
@@ -14,17 +14,16 @@ interface RangeEntry<Member> {
 }
 
 /**
- * Finds who watches a link or key. It takes as long for one watch as for many thousand: only ranges that are no prefixes are
- * compared one by one.
+ * Finds who watches a link or key. It takes as long for one watch as for many thousand: a key is compared only with
+ * the ranges whose ends both begin as it does.
  */
 export class InterestTable<Member> {
   readonly #byPoint = new Map<string, Set<Member>>();
-  readonly #byPrefix = new Map<string, Set<Member>>();
+  readonly #byPrefix = new Map<string, Map<string, RangeEntry<Member>>>();
   /** How many prefixes there are of each length. */
   readonly #prefixLengths = new Map<number, number>();
-  readonly #byRange = new Map<string, RangeEntry<Member>>();
   readonly #byCreator = new Map<string, Set<Member>>();
-  readonly #byPattern = new Map<string, Set<Member>>();
+  readonly #byPattern = new PatternTable<Member>();
   readonly members = new Set<Member>();
 
   /** Whether somebody watches the links of a creator. */
@@ -35,37 +34,17 @@ export class InterestTable<Member> {
   add({ points, ranges, creators = [], streams = [] }: ShardInterest, member: Member): void {
     this.members.add(member);
     for (const creator of creators) enter(this.#byCreator, creator, member);
-    for (const pattern of streams) enter(this.#byPattern, pattern, member);
+    for (const pattern of streams) this.#byPattern.add(pattern, member);
     for (const point of points) enter(this.#byPoint, pointId(point), member);
-    for (const range of ranges) {
-      const prefix = prefixOf(range);
-      if (prefix === undefined) {
-        const entry = this.#byRange.get(nameOf(range)) ?? { range, members: new Set() };
-        this.#byRange.set(nameOf(range), entry);
-        entry.members.add(member);
-      } else if (enter(this.#byPrefix, prefix, member)) {
-        this.#prefixLengths.set(prefix.length, (this.#prefixLengths.get(prefix.length) ?? 0) + 1);
-      }
-    }
+    for (const range of ranges) this.#addRange(range, member);
   }
 
   remove({ points, ranges, creators = [], streams = [] }: ShardInterest, member: Member): void {
     if (!this.members.delete(member)) return;
     for (const creator of creators) leave(this.#byCreator, creator, member);
-    for (const pattern of streams) leave(this.#byPattern, pattern, member);
+    for (const pattern of streams) this.#byPattern.remove(pattern, member);
     for (const point of points) leave(this.#byPoint, pointId(point), member);
-    for (const range of ranges) {
-      const prefix = prefixOf(range);
-      if (prefix === undefined) {
-        const entry = this.#byRange.get(nameOf(range));
-        entry?.members.delete(member);
-        if (entry?.members.size === 0) this.#byRange.delete(nameOf(range));
-      } else if (leave(this.#byPrefix, prefix, member)) {
-        const left = (this.#prefixLengths.get(prefix.length) ?? 1) - 1;
-        if (left === 0) this.#prefixLengths.delete(prefix.length);
-        else this.#prefixLengths.set(prefix.length, left);
-      }
-    }
+    for (const range of ranges) this.#removeRange(range, member);
   }
 
   /** Calls `use` with each member that watches the row, once or more often. */
@@ -74,9 +53,11 @@ export class InterestTable<Member> {
     if (point.namespace === namespaces.link) return this.#eachOwner(point, use);
     if (point.namespace === namespaces.stream) return this.#eachPattern(point, use);
     const key = id.slice(1);
-    for (const length of this.#prefixLengths.keys())
-      if (length <= key.length) this.#byPrefix.get(key.slice(0, length))?.forEach(use);
-    for (const { range, members } of this.#byRange.values()) if (isWithin(range, point.suffix)) members.forEach(use);
+    for (const length of this.#prefixLengths.keys()) {
+      const ranges = length <= key.length ? this.#byPrefix.get(key.slice(0, length)) : undefined;
+      if (ranges === undefined) continue;
+      for (const { range, members } of ranges.values()) if (isWithin(range, point.suffix)) members.forEach(use);
+    }
   }
 
   /** Returns those who watch creators if a link has changed whose creator is unknown. It may be theirs, or a code that they must not learn (W-I2). */
@@ -92,34 +73,58 @@ export class InterestTable<Member> {
   }
 
   #eachPattern({ suffix }: ChangedPoint, use: (member: Member) => void): void {
-    const name = this.#byPattern.size === 0 ? undefined : nameOfHead(suffix);
-    if (name === undefined) return;
-    for (const [pattern, members] of this.#byPattern) if (matchesPattern(pattern, name)) members.forEach(use);
+    const name = this.#byPattern.isEmpty ? undefined : nameOfHead(suffix);
+    if (name !== undefined) this.#byPattern.each(name, use);
+  }
+
+  #addRange(range: KeyBounds, member: Member): void {
+    const prefix = prefixOf(range);
+    const ranges = this.#byPrefix.get(prefix) ?? new Map<string, RangeEntry<Member>>();
+    if (ranges.size === 0) this.#countPrefix(prefix, 1);
+    const entry = ranges.get(nameOf(range)) ?? { range, members: new Set() };
+    entry.members.add(member);
+    this.#byPrefix.set(prefix, ranges.set(nameOf(range), entry));
+  }
+
+  #removeRange(range: KeyBounds, member: Member): void {
+    const prefix = prefixOf(range);
+    const ranges = this.#byPrefix.get(prefix);
+    const members = ranges?.get(nameOf(range))?.members;
+    members?.delete(member);
+    if (members?.size === 0) ranges?.delete(nameOf(range));
+    if (ranges?.size !== 0) return;
+    this.#byPrefix.delete(prefix);
+    this.#countPrefix(prefix, -1);
+  }
+
+  #countPrefix({ length }: string, more: number): void {
+    const count = (this.#prefixLengths.get(length) ?? 0) + more;
+    if (count === 0) this.#prefixLengths.delete(length);
+    else this.#prefixLengths.set(length, count);
   }
 }
 
-/** Returns the prefix that all keys of a range have, and no others; undefined where there is none. */
-function prefixOf({ gte, lt }: KeyBounds): string | undefined {
+/** Returns a prefix that all keys of a range have. */
+function prefixOf({ gte, lt }: KeyBounds): string {
+  if (lt === undefined) return '';
   const end = prefixEnd(gte);
-  const isPrefix = end === undefined || lt === undefined ? end === lt : compareBytes(end, lt) === 0;
-  return isPrefix ? latin1(gte) : undefined;
+  if (end !== undefined && compareBytes(lt, end) <= 0) return latin1(gte);
+  const differsAt = gte.findIndex((byte, i) => byte !== lt[i]);
+  return latin1(differsAt < 0 ? gte : gte.subarray(0, differsAt));
 }
 
 function nameOf({ gte, lt }: KeyBounds): string {
   return `${gte.length} ${latin1(gte)}${lt === undefined ? '' : ` ${latin1(lt)}`}`;
 }
 
-/** Returns whether the place is new. */
-function enter<Member>(map: Map<string, Set<Member>>, at: string, member: Member): boolean {
+function enter<Member>(map: Map<string, Set<Member>>, at: string, member: Member): void {
   const members = map.get(at);
   if (members === undefined) map.set(at, new Set([member]));
   else members.add(member);
-  return members === undefined;
 }
 
-/** Returns whether nobody is left there. */
-function leave<Member>(map: Map<string, Set<Member>>, at: string, member: Member): boolean {
+function leave<Member>(map: Map<string, Set<Member>>, at: string, member: Member): void {
   const members = map.get(at);
   members?.delete(member);
-  return members?.size === 0 && map.delete(at);
+  if (members?.size === 0) map.delete(at);
 }

@@ -4,7 +4,7 @@
 import { isPartsName } from '../../core/statemachine/rows/message-parts.ts';
 
 /** Splits a name. What stands in `{…}` is one segment, since codes of links may have dots. */
-function segmentsOf(name: string): string[] {
+export function segmentsOf(name: string): string[] {
   return name.match(/(?:\{[^}]*\}|[^.{])+|(?<=\.|^)(?=\.|$)/g) ?? [''];
 }
 
