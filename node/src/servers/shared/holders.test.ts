@@ -135,3 +135,23 @@ test.each([
 ])('a wish beyond the limits is refused in words: %#', (grants, ttlSeconds, message) => {
   expect(() => fixture().issue('a', grants, ttlSeconds)).toThrow(message);
 });
+
+test('rights are checked again without a walk through all tokens, and end with their line', () => {
+  const { issue, signed, of, file } = fixture();
+  const clients = [of('a'), of(issue('a', ['read prefix=colour/']).token)];
+  let looks = 0;
+  let tokens = new Proxy(parseTokens(file.text), {
+    get: (...access): unknown => {
+      looks++;
+      return Reflect.get(...access);
+    },
+  });
+  const authenticator = newAuthenticator(() => tokens, false, signed);
+  const check = () => clients.map((client) => authenticator.authorize(client, [colour]).kind);
+  check();
+  looks = 0;
+  expect(check()).toEqual(['granted', 'granted']);
+  expect(looks).toBe(0);
+  tokens = tokens.slice(1);
+  expect(check()).toEqual(['unauthenticated', 'unauthenticated']);
+});

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds out whom a token or a client certificate belongs to, and what it is for now.
-import { createHash, timingSafeEqual } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import type { Clock } from '../../ports/clock.ts';
 import type { Credentials, Scope, TokenEntry } from './credentials.ts';
 import { isGranted } from './grants.ts';
@@ -30,11 +30,19 @@ export interface SignedTokens {
 }
 
 interface HolderOptions {
-  /** Returns the tokens that are valid now. */
+  /** Returns the tokens that are valid now: the same list until they change, and then another one. */
   readonly tokens: () => readonly TokenEntry[];
   readonly acceptsCertificates: boolean;
   readonly signed: SignedTokens | undefined;
 }
+
+interface TokenIndex {
+  readonly byHash: ReadonlyMap<string, TokenEntry>;
+  readonly byId: ReadonlyMap<string, readonly TokenEntry[]>;
+}
+
+/** Each open watch has its token looked up again and again. */
+const indexes = new WeakMap<readonly TokenEntry[], TokenIndex>();
 
 /** After this time, a token that has ended is as good as none. */
 export const rememberedMs = 24 * 60 * 60_000;
@@ -72,7 +80,7 @@ function holderOfEntry({ name, id, scope, grants }: TokenEntry): Holder {
 
 /** Those whose rights a signed token has a part of. They may have lost some, or all, since it was issued. */
 function issuersOf({ issuerId }: SignedToken, { tokens, acceptsCertificates }: HolderOptions): readonly Holder[] {
-  const entries = tokens().filter((entry) => entry.id === issuerId);
+  const entries = indexOf(tokens()).byId.get(issuerId) ?? [];
   const certificates = acceptsCertificates && issuerId === certificateHolder.id ? [certificateHolder] : [];
   return [...entries.map(holderOfEntry), ...certificates];
 }
@@ -97,12 +105,18 @@ function holderOfUnknown(token: string, { keys, clock }: SignedTokens): Holder |
   return { name: 'unknown', id: 'unknown', keys: [], scope: undefined, may: () => false, endsAtMs, hasEnded: true };
 }
 
-/** Compares with every entry, so that the time it takes does not depend on which one matches. */
+/** Looks for the hash, so the time that it takes tells nothing about a token. */
 function findToken(tokens: readonly TokenEntry[], token: string): TokenEntry | undefined {
-  const hash = createHash('sha256').update(token).digest();
-  let found: TokenEntry | undefined;
-  for (const entry of tokens) {
-    if (timingSafeEqual(entry.hash, hash)) found = entry;
-  }
-  return found;
+  return indexOf(tokens).byHash.get(createHash('sha256').update(token).digest('hex'));
+}
+
+function indexOf(tokens: readonly TokenEntry[]): TokenIndex {
+  const known = indexes.get(tokens);
+  if (known !== undefined) return known;
+  const index = {
+    byHash: new Map(tokens.map((entry) => [Buffer.from(entry.hash).toString('hex'), entry])),
+    byId: Map.groupBy(tokens, ({ id }) => id),
+  };
+  indexes.set(tokens, index);
+  return index;
 }
