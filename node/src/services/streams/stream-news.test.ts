@@ -74,6 +74,7 @@ it('a reader of lost messages is rewound to the end of the backup, before and af
   await append(1);
   const told = await read(position);
   expect(told).toMatchObject({ numbers: [], gone: { rewoundTo: 4 } });
+  expect(await read(position.number)).toEqual(told);
   expect(await read(told.position)).toMatchObject({ numbers: [4 + 2 ** 40], gone: undefined });
   await change({ action: 'trim', number: 4 + 2 ** 40 });
   expect((await read(told.position)).gone?.areSomeMissed).toBe(false);

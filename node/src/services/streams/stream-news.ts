@@ -3,9 +3,8 @@
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { deletedSince, noDeletions } from '../../core/statemachine/rows/stream-deletions.ts';
 import type { StreamHead } from '../../core/statemachine/rows/stream-head.ts';
-import { numbersAfterRewind } from '../../core/statemachine/rows/stream-retention.ts';
 import type { QueryOptions } from '../shared/dependencies.ts';
-import { firstLost } from './stream-offset.ts';
+import { firstLost, isOvertaken } from './stream-offset.ts';
 import type { StreamPage } from './stream-page.ts';
 import type { StreamPosition } from './stream-position.ts';
 import type { FollowedStream } from './stream-tails.ts';
@@ -101,7 +100,8 @@ function newsOf(page: StreamPage, start: ReadStart): StreamNews {
   const { lineage, incarnation, first, deletions = noDeletions } = head;
   const now = { number: Math.min(page.next, head.next), lineage, incarnation, first, deletions };
   const known = typeof start === 'number' ? { ...now, number: start || first, first: start || first } : start;
-  const lost = known.incarnation > incarnation ? 1 : firstLost(known, head);
+  const place = typeof start === 'number' ? { number: start, lineage: undefined } : start;
+  const lost = known.incarnation > incarnation ? 1 : firstLost(place, head);
   if (lost !== undefined) return rewound(head, known, known.incarnation === incarnation ? lost : 1);
   if (known.incarnation < incarnation) throw notFound('the stream was deleted');
   // Nodes judge the age of messages by their own clocks, so the next one may still show what the reader knows to be gone.
@@ -124,10 +124,9 @@ function goneSince(known: StreamPosition, { first, rewinds, deletions = noDeleti
   const numbers = first < known.number ? deletedSince(deletions, known.deletions) : [];
   const deleted = numbers?.filter((number) => number >= first && number < known.number);
   if (first <= known.first && deleted?.length === 0) return undefined;
-  const leftOut = rewinds.some(({ next }) => next === known.number) ? numbersAfterRewind : 0;
   return {
     deletedBefore: first > known.first ? first : 0,
-    areSomeMissed: first > known.number + leftOut,
+    areSomeMissed: isOvertaken(known.number, { first, rewinds }),
     deleted: deleted ?? [],
     areMoreDeleted: deleted === undefined,
     rewoundTo: 0,

@@ -3,6 +3,7 @@
 import type { ServerResponse } from 'node:http';
 import type { Caller } from '../../../services/shared/dependencies.ts';
 import { followerWaitMs } from '../../../services/streams/stream-news.ts';
+import { isOvertaken } from '../../../services/streams/stream-offset.ts';
 import type { StreamPage } from '../../../services/streams/stream-page.ts';
 import type { FollowedStream } from '../../../services/streams/stream-tails.ts';
 import { recheckMs } from '../../shared/auth.ts';
@@ -55,7 +56,7 @@ export async function* livePages(
 
 /** Returns the page, unless the stream is another one, or messages before the page are gone: the next request tells the client. */
 function following(last: StreamPage, page: StreamPage | undefined): StreamPage | undefined {
-  return page?.head.incarnation === last.head.incarnation && page.head.first <= last.next ? page : undefined;
+  return page?.head.incarnation === last.head.incarnation && !isOvertaken(last.next, page.head) ? page : undefined;
 }
 
 /** Stops to wait for changes when the read is over. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the place from which a client wants to read.
 import type { StreamHead } from '../../../core/statemachine/rows/stream-head.ts';
-import { isRewound, parsePlace } from '../../../services/streams/stream-offset.ts';
+import { isOvertaken, isRewound, parsePlace } from '../../../services/streams/stream-offset.ts';
 import type { StreamPlace } from '../../../services/streams/stream-offset.ts';
 import { Refusal } from './answer.ts';
 
@@ -30,6 +30,6 @@ export function checkPlace(place: StreamPlace, head: StreamHead): void {
       410,
       'the stream does not reach this offset: messages were lost with the cluster that had them; offset=-1 reads all that are left',
     );
-  if (place !== beginning && place.number < head.first)
+  if (place !== beginning && isOvertaken(place.number, head))
     throw new Refusal(410, 'messages behind this offset were cut off; offset=-1 reads all that are left');
 }

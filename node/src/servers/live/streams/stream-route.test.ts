@@ -81,6 +81,15 @@ it('an offset of a lost cluster, behind all that was saved, is gone', async () =
   expect([answer.status, await answer.text()]).toEqual([410, expect.stringContaining('lost with the cluster')]);
 });
 
+it('a reader at the end of a backup has missed nothing when all before the next message is cut off', async () => {
+  const made = await fixture.ask('PUT', 'a', { headers: text, body: 'old' });
+  fixture.shards.clusterId = 'rebuilt';
+  await fixture.ask('POST', 'a', { headers: text, body: 'new' });
+  await fixture.streams.change('a', { action: 'trim', number: 2 + 2 ** 40 }, { timeoutMs: 1000 });
+  const answer = await fixture.ask('GET', `a?offset=${made.headers.get('stream-next-offset')}`);
+  expect([answer.status, await answer.text()]).toEqual([200, 'new']);
+});
+
 it('the ETag changes with everything that changes the answer', async () => {
   const seen = new Set<string | null>();
   const look = async (): Promise<void> => {
