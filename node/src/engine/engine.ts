@@ -26,7 +26,7 @@ import type {
 import type { EngineConfig } from './contract/engine-config.ts';
 import type { EngineDeps } from './engine-deps.ts';
 import { engineHealth } from './health.ts';
-import { proposeChores } from './host/chores.ts';
+import { areChoresUrgent, proposeChores } from './host/chores.ts';
 import { ClockGuard } from './host/clock-guard.ts';
 import { Forwarder } from './host/forwarder.ts';
 import { Host } from './host/host.ts';
@@ -173,7 +173,8 @@ export class Engine implements EngineApi, PeerHandler {
     const collects = this.#ticks % collectTicks < ticks;
     const isSlowDue = this.#ticks % slowTicks < ticks;
     if (isSlowDue) this.#inBackground(this.member.attempt());
-    if (collects || isSlowDue) proposeChores(this.replicas, this.router, { nowMs: this.readNowMs(), collects });
+    if (collects || isSlowDue || areChoresUrgent(this.replicas))
+      proposeChores(this.replicas, this.router, { nowMs: this.readNowMs(), collects });
   }
 
   submit(request: ClientRequest, answer: Answer): void {

@@ -73,3 +73,13 @@ it('nothing is left of a message whose writer goes away in the middle', async ()
   expect((await during(cluster, streams.head('films', query)))?.next).toBe(1);
   await cluster.until('room on all nodes', () => cluster.engines.every((engine) => storedBytes(engine) < 10_000));
 });
+
+it('without an object store, messages in rows are freed on all nodes, too', async () => {
+  const cluster = await clusterWithStreams();
+  const { streams } = servingThread(engineAt(cluster, 0));
+  const messages = [{ headers: [], value: new Uint8Array(mib / 2) }];
+  for (let i = 0; i < 10; i++) await during(cluster, streams.append('films', { create, messages }, options));
+  await during(cluster, streams.change('films', { action: 'trim', number: 10 }, options));
+  await cluster.until('room on all nodes', () => cluster.engines.every((engine) => storedBytes(engine) < mib));
+  expect((await during(cluster, streams.read('films', 0, query)))?.messages).toMatchObject([{ number: 10 }]);
+});

@@ -8,7 +8,7 @@ import type { Router } from './router.ts';
 
 /** The parts of a replica that its regular work needs. */
 export interface ChoreReplica extends Pick<Replica, 'shard' | 'isLeader' | 'choresIndex' | 'isCollectionDue'> {
-  readonly machine: Pick<Machine, 'appliedIndex' | 'chores'>;
+  readonly machine: Pick<Machine, 'appliedIndex' | 'chores' | 'hasUrgentChores'>;
   status(): Pick<BasicStatus, 'lastIndex'>;
 }
 
@@ -34,6 +34,10 @@ export function proposeChores(
       replica.choresIndex = replica.status().lastIndex;
     });
   }
+}
+
+export function areChoresUrgent(replicas: { readonly byShard: ReadonlyMap<ShardId, ChoreReplica> }): boolean {
+  return replicas.byShard.values().some(({ machine, isLeader }) => machine.hasUrgentChores === true && isLeader);
 }
 
 /** Returns true while the last chores may still take effect. A request that was given up may have left its entry in the log. */

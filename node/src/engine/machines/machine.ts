@@ -91,6 +91,8 @@ export interface Machine {
   coldCheck(payload: Uint8Array): ColdCheck | undefined;
   /** Returns commands that the leader should propose by itself now; with `collects` it searches for expired links, too. */
   chores(nowMs: number, collects: boolean): Uint8Array | undefined;
+  /** True while `chores` should be called at each tick. */
+  readonly hasUrgentChores?: boolean;
 }
 
 /** Rows that were fetched from chunks for a read, at one version of the chunk set. */

@@ -33,7 +33,12 @@ import {
   shardStateKey,
 } from '../../core/statemachine/rows/keys.ts';
 import type { ShardScope } from '../../core/statemachine/rows/keys.ts';
-import { decodeShardState, encodeShardState, initialShardState } from '../../core/statemachine/state/shard-state.ts';
+import {
+  decodeShardState,
+  encodeShardState,
+  hasOlderRows,
+  initialShardState,
+} from '../../core/statemachine/state/shard-state.ts';
 import type { ShardState } from '../../core/statemachine/state/shard-state.ts';
 import { newestMarkIndex, newestStateHash } from '../../core/statemachine/state/state-hash-marks.ts';
 import type { StateReader } from '../../core/statemachine/state/state-reader.ts';
@@ -61,6 +66,7 @@ import type {
   ReadOutcome,
   Refuse,
 } from './machine.ts';
+import { StreamSweep } from './stream-sweep.ts';
 
 export interface ShardMachineOptions {
   readonly kv: KvEngine;
@@ -102,6 +108,7 @@ export class ShardMachine implements Machine {
   #dropped: KeyRange[] = [];
   /** Link codes whose rows the last `apply` wrote, in any generation. */
   #touchedCodes: Uint8Array[] = [];
+  readonly #sweep = new StreamSweep();
   #hashCheckedIndex = 0;
   /** The store has the rows of all entries up to this index. */
   #writtenIndex: number;
@@ -325,12 +332,18 @@ export class ShardMachine implements Machine {
     return { slot: this.slot, revision, generations: ids, chunkSetVersion, timeMs: Math.max(timeMs, nowMs) };
   }
 
+  get hasUrgentChores(): boolean {
+    return this.#sweep.isBusy;
+  }
+
   chores(nowMs: number, collects: boolean): Uint8Array | undefined {
-    const { scope, stateHashIntervalEntries } = this.#options;
+    const { scope, stateHashIntervalEntries, maxHotBytes } = this.#options;
     const state = this.#state;
     const commands: Command[] = collects
       ? [...findExpired({ reader: this.#reader, state, ...scope, nowMs, limit: collectLimit })]
       : [];
+    if (collects && maxHotBytes === undefined && !hasOlderRows(state)) this.#sweep.begin(state.timeMs);
+    commands.push(...this.#sweep.step({ reader: this.#reader, scope }, state));
     const isHashDue = newestMarkIndex(state.appliedIndex) - this.#hashCheckedIndex >= stateHashIntervalEntries;
     const mark = isHashDue ? newestStateHash(this.#reader, scope, state.appliedIndex) : undefined;
     if (mark !== undefined) {

@@ -23,6 +23,7 @@ import { ownDedup, requestDedup } from '../shared/idempotency-keys.ts';
 import { proposeCommand } from '../shared/propose-command.ts';
 import { failureOf } from '../shared/result-errors.ts';
 import { timeLeft } from '../shared/time-left.ts';
+import { closerMarks } from './closer-marks.ts';
 import { listAllStreams } from './list-streams.ts';
 import type { StreamNames } from './list-streams.ts';
 import { demandStreamLevel } from './stream-level.ts';
@@ -104,6 +105,19 @@ export function newStreamService(dependencies: ServiceDependencies): StreamServi
     if (result.kind !== 'stream') throw failureOf(result);
     return result;
   };
+  /** Adds the marks that new limits need, as far as they are found in half of the time. */
+  const marked = async (command: ChangeStream, { timeoutMs }: MutationOptions): Promise<ChangeStream> => {
+    await demandStreamLevel(dependencies, { timeoutMs });
+    const left = timeLeft(dependencies.clock, { timeoutMs: timeoutMs / 2, consistency: 'linearizable' } as const);
+    const head = (await read(command.name, undefined, { ...left(), timeoutMs }))?.head;
+    if (head === undefined) return command;
+    const marks = await closerMarks(head, command.retention, async (from) =>
+      left().timeoutMs > 1 ? ((await read(command.name, from, left()))?.batches ?? []) : [],
+    );
+    return marks.length === 0
+      ? command
+      : { ...command, action: 'keepMarked', marks, number: head.deletions?.count ?? 0 };
+  };
   return {
     append: async (name, append, options) => {
       const command = appendCommand(dependencies, name, append);
@@ -111,8 +125,9 @@ export function newStreamService(dependencies: ServiceDependencies): StreamServi
     },
     change: async (name, change, options) => {
       const command = changeCommand(dependencies, name, change);
-      if (change.action !== 'erase') return propose(command, options);
       const left = timeLeft(dependencies.clock, options);
+      if (change.action === 'keep') return propose(await marked(command, options), left(), command);
+      if (change.action !== 'erase') return propose(command, options);
       const page = await read(name, change.number, { ...options, consistency: 'linearizable', maxBytes: 1 });
       // A repetition may find another batch, or none.
       return propose({ ...command, batch: page?.batches[0]?.number ?? 0 }, left(), command);

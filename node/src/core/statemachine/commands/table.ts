@@ -33,6 +33,7 @@ import { appendStream } from './streams/append-stream.ts';
 import { changeStream } from './streams/change-stream.ts';
 import { collectStream } from './streams/collect-stream.ts';
 import { freeParts } from './streams/free-parts.ts';
+import { freeRows } from './streams/free-rows.ts';
 
 /** Steps in the life of generations and chunks. */
 const lifecycleCommands = {
@@ -65,6 +66,7 @@ const commands = {
   changeStream,
   atomicChange,
   freeParts,
+  freeRows,
   collectStream,
   stateHashCheck,
   raiseLevel,

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the messages of a stream.
-import { defined } from '@shortlink/common/assert.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { namespaces, shardStateKey } from '../rows/keys.ts';
 import { decodeKvValue } from '../rows/kv-row.ts';
 import { countOfMessages, messagesOf } from '../rows/stream-batch.ts';
+import type { StreamHead } from '../rows/stream-head.ts';
 import { decodeStreamHead, headAt } from '../rows/stream-head.ts';
 import { batchNumberOf, streamBatchKey, streamHeadKey } from '../rows/stream-keys.ts';
 import { hotScan, mergePages } from '../state/generations.ts';
@@ -23,20 +23,25 @@ const pageMaxRows = 1000;
  */
 export function readStream(
   tiers: Tiers,
-  { name, from, maxBytes, byShardTime = false }: Extract<ReadOp, { readonly type: 'stream' }>,
+  operation: Extract<ReadOp, { readonly type: 'stream' }>,
   readerTimeMs: number,
 ): ReadResult {
+  const { name, from, maxBytes, byShardTime = false } = operation;
   // Read before the head, which is then no older.
   const timeMs = byShardTime ? shardTimeMs(tiers) : readerTimeMs;
-  const row = getRow(tiers, namespaces.stream, streamHeadKey(name));
-  const content = row && decodeKvValue(row).value;
-  const head = headAt(content && decodeStreamHead(content), timeMs);
+  const head = readHead(tiers, name, timeMs);
   if (head === undefined) return { kind: 'notFound' };
   const start = Math.max(from ?? head.next, head.first);
   if (start >= head.next) return { kind: 'streamRead', head, batches: [], more: false };
   const limit = { limit: pageMaxRows, maxBytes: Math.min(maxBytes, limits.rangePageMaxBytes) };
   const hot = batchesFrom((scan) => hotScan(tiers, namespaces.stream, scan), name, start, limit);
   const isHot = hot.batches[0] !== undefined && isComplete(hot, start, head.next);
+  if (!isHot && tiers.cold === undefined) {
+    // Batches may have been freed since the head was read. The reader must get the head that says so.
+    const laterMs = Math.max(timeMs, shardTimeMs(tiers));
+    const firstNow = readHead(tiers, name, laterMs)?.first ?? Infinity;
+    if (firstNow > start) return readStream(tiers, operation, laterMs);
+  }
   const { batches, more } =
     isHot || tiers.cold === undefined
       ? hot
@@ -44,8 +49,16 @@ export function readStream(
   return { kind: 'streamRead', head, batches, more };
 }
 
+function readHead(tiers: Tiers, name: string, timeMs: number): StreamHead | undefined {
+  const row = getRow(tiers, namespaces.stream, streamHeadKey(name));
+  const content = row && decodeKvValue(row).value;
+  return headAt(content && decodeStreamHead(content), timeMs);
+}
+
+/** Returns 0 when the replica was removed during the read, which is then made anew. */
 function shardTimeMs({ reader, scope }: Tiers): number {
-  return decodeShardState(defined(reader.get(shardStateKey(scope)), 'state of the shard')).timeMs;
+  const row = reader.get(shardStateKey(scope));
+  return row === undefined ? 0 : decodeShardState(row).timeMs;
 }
 
 /** Undefined: the chunks have not answered yet, and the read is executed again when they have. */

@@ -183,12 +183,12 @@ function readOwner(value: Uint8Array): PartsOwner {
 }
 
 /** Each append reads and writes all marks, so none of them gets an array of its own. */
-function writeMark(writer: ByteWriter, { number, timeMs, bytes }: StreamMark): void {
+export function writeMark(writer: ByteWriter, { number, timeMs, bytes }: StreamMark): void {
   writer.varint(varintSize(number) + varintSize(timeMs) + varintSize(bytes));
   writer.varint(number).varint(timeMs).varint(bytes);
 }
 
-function readMark(reader: ByteReader): StreamMark {
+export function readMark(reader: ByteReader): StreamMark {
   const length = reader.varint();
   const end = reader.offset + length;
   const mark = { number: reader.varint(), timeMs: reader.varint(), bytes: reader.varint() };

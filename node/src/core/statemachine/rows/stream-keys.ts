@@ -110,6 +110,11 @@ export function placeOfStreamRow(suffix: Uint8Array): StreamRowPlace | undefined
   return isBatch ? { stream: suffix.subarray(0, end), kind: 'batch' } : undefined;
 }
 
+/** Returns the first key behind all batches of a stream. */
+export function keyAfterBatches({ stream }: StreamRowPlace): Uint8Array {
+  return concatBytes(stream, Uint8Array.of(rowKinds.batch + 1));
+}
+
 /** Returns the name when the row is the head of a stream. */
 export function nameOfHead(suffix: Uint8Array): string | undefined {
   if (suffix.at(-1) !== rowKinds.head || suffix.at(-2) !== 0) return undefined;

@@ -17,6 +17,12 @@ export interface StreamMark {
 
 export const keepAll: Retention = { messages: undefined, seconds: undefined, bytes: undefined };
 
+/** In `wanted`, undefined leaves a limit as it is, and 0 takes it away. */
+export function changedRetention(old: Retention, wanted: Retention): Retention {
+  const chosen = (limit: keyof Retention): number | undefined => (wanted[limit] ?? old[limit]) || undefined;
+  return { messages: chosen('messages'), seconds: chosen('seconds'), bytes: chosen('bytes') };
+}
+
 /** Marks lie this part of a limit apart, so messages go that much later than they might. */
 const partsOfLimit = 16;
 /** They also lie this part of what the stream holds apart, but not less than some bytes, so that what it holds is known. */
@@ -75,9 +81,19 @@ export function marksAfter(
     added.timeMs - before.timeMs >= (1000 * seconds) / partsOfLimit ||
     added.bytes - before.bytes >= stepBytes;
   const earlier = isFar ? marks : marks.slice(0, -1);
-  // The last one of those that are gone says how much is gone.
-  const [oldest, ...newer] = [...earlier.slice(Math.max(0, lastGone(earlier, first))), added];
-  return [...(oldest === undefined ? [] : [oldest]), ...newer.slice(1 - marksMax)];
+  return neededMarks([...earlier, added], first);
+}
+
+/** The last one of those that are gone stays: it says how much is gone. */
+export function neededMarks(marks: readonly StreamMark[], first: number): readonly StreamMark[] {
+  const needed = marks.slice(Math.max(0, lastGone(marks, first)));
+  return needed.length > marksMax ? needed.toSpliced(1, needed.length - marksMax) : needed;
+}
+
+/** Returns the marks with `closer` in place of those that lie among these. */
+export function marksWith(marks: readonly StreamMark[], closer: readonly StreamMark[]): readonly StreamMark[] {
+  const [from, to] = [closer[0]?.number ?? 0, closer.at(-1)?.number ?? 0];
+  return [...marks.filter(({ number }) => number < from), ...closer, ...marks.filter(({ number }) => number > to)];
 }
 
 /** Returns the marks when one of the messages before some of them, the one with this number, was deleted by itself. */

@@ -82,6 +82,11 @@ export function initialShardState(confState: ConfState = emptyConfState): ShardS
   };
 }
 
+/** Returns whether rows may lie outside the active generation. */
+export function hasOlderRows({ generations, chunkSetVersion }: ShardState): boolean {
+  return generations.length > 1 || chunkSetVersion > 0;
+}
+
 export function encodeShardState(state: ShardState): Uint8Array {
   const writer = new ByteWriter();
   if (state.level === firstLevel) writer.uint8(versions.first);

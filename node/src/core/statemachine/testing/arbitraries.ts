@@ -10,7 +10,15 @@ import { pointNamespaces } from '../rows/keys.ts';
 import type { PointRow } from '../rows/keys.ts';
 import type { Link } from '../rows/link-in-answers.ts';
 import { newLinkRows, packCodes } from './commands.ts';
-import { appendStream, changeStream, freeParts, streamHead, streamName, streamResult } from './stream-arbitraries.ts';
+import {
+  appendStream,
+  changeStream,
+  freeParts,
+  freeRows,
+  streamHead,
+  streamName,
+  streamResult,
+} from './stream-arbitraries.ts';
 
 // Values of every shape that the codecs accept.
 
@@ -127,6 +135,7 @@ const plainCommand: fc.Arbitrary<Command> = fc.oneof(
     ),
   }),
   freeParts,
+  freeRows,
   fc.record({ type: fc.constant('collectStream' as const), name: streamName, dueMs: number }),
   fc.record({ type: fc.constant('stateHashCheck' as const), index: number, hash }),
   fc.record({ type: fc.constant('raiseLevel' as const), to: fc.integer({ min: 2, max: 100 }) }),

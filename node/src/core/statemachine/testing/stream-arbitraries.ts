@@ -4,6 +4,7 @@ import type { AppendStream } from '../commands/streams/append-command.ts';
 import type { ChangeStream } from '../commands/streams/change-stream.ts';
 import { freedPartsMax } from '../commands/streams/free-parts.ts';
 import type { FreeParts } from '../commands/streams/free-parts.ts';
+import type { FreeRows } from '../commands/streams/free-rows.ts';
 import { streamVerdicts } from '../results/stream-result.ts';
 import type { StreamResult } from '../results/stream-result.ts';
 import { partsName } from '../rows/message-parts.ts';
@@ -11,6 +12,7 @@ import type { MessageParts } from '../rows/message-parts.ts';
 import { encodeMessages } from '../rows/stream-batch.ts';
 import type { NewMessage, StreamMessage } from '../rows/stream-batch.ts';
 import type { StreamHead, StreamSettings } from '../rows/stream-head.ts';
+import { streamBatchKey } from '../rows/stream-keys.ts';
 import type { Retention } from '../rows/stream-retention.ts';
 
 const number = fc.oneof(fc.nat(), fc.maxSafeNat());
@@ -96,7 +98,7 @@ export const freeParts: fc.Arbitrary<FreeParts> = fc.record({
   isLast: fc.boolean(),
 });
 
-export const changeStream: fc.Arbitrary<ChangeStream> = fc.record({
+const plainChange: fc.Arbitrary<ChangeStream> = fc.record({
   type: fc.constant('changeStream' as const),
   dedup,
   name: streamName,
@@ -105,6 +107,19 @@ export const changeStream: fc.Arbitrary<ChangeStream> = fc.record({
   batch: number,
   text: orUndefined(text),
   retention,
+});
+
+export const changeStream: fc.Arbitrary<ChangeStream> = fc.oneof(
+  plainChange,
+  fc
+    .tuple(plainChange, fc.array(fc.record({ number, timeMs: number, bytes: number })))
+    .map(([command, marks]) => Object.assign({}, command, { action: 'keepMarked' as const, marks })),
+);
+
+export const freeRows: fc.Arbitrary<FreeRows> = fc.record({
+  type: fc.constant('freeRows' as const),
+  keys: fc.array(fc.tuple(streamName, number).map(([name, first]) => streamBatchKey(name, first))),
+  revision: number,
 });
 
 export const streamResult: fc.Arbitrary<StreamResult> = fc.record({

@@ -5,6 +5,7 @@ import type { Revision } from '@shortlink/common/ids.ts';
 import { generationKey, pointNamespaces } from '../../rows/keys.ts';
 import type { Namespace } from '../../rows/keys.ts';
 import { storedLength } from '../../state/read-for-writes.ts';
+import { hasOlderRows } from '../../state/shard-state.ts';
 import type { GenerationInfo, ShardState } from '../../state/shard-state.ts';
 import { absorbEffect } from '../../state/state-hash.ts';
 import type { StateHasher } from '../../state/state-hash.ts';
@@ -130,8 +131,7 @@ export function removeRow(
   suffix: Uint8Array,
   tombstone: Uint8Array,
 ): void {
-  const mayBeOlder = context.state.generations.length > 1 || context.state.chunkSetVersion > 0;
-  if (mayBeOlder) return putRow(context, namespace, suffix, tombstone);
+  if (hasOlderRows(context.state)) return putRow(context, namespace, suffix, tombstone);
   const key = generationKey(namespace, context.tx.scope, activeGeneration(context).id, suffix);
   if (isPointNamespace(namespace)) uncount(context, key);
   deleteEffect(context, key);

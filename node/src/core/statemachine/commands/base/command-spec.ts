@@ -28,7 +28,7 @@ export interface CommandSpec<Command> {
   /** Returns the links and keys that applying the command may read or change. Index rows follow from those of links. */
   rows(command: Command): readonly PointRow[];
   /**
-   * Returns whether applying the command may write megabytes, however short it is. An entry ends with such a command, and a replica
+   * Returns whether applying the command may read or write megabytes, however short it is. An entry ends with such a command, and a replica
    * applies one such entry in a turn. Not asked of the parts of an atomic change: the service takes no heavy one.
    */
   isHeavy?(command: Command): boolean;

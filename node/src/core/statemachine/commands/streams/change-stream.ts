@@ -6,10 +6,11 @@ import type { CommandResult } from '../../results/command-result.ts';
 import { isPartsName, storedNameProblem } from '../../rows/message-parts.ts';
 import { eraseMessage } from '../../rows/stream-batch.ts';
 import { noDeletions, withDeletion } from '../../rows/stream-deletions.ts';
+import { readMark, writeMark } from '../../rows/stream-head.ts';
 import type { StreamHead } from '../../rows/stream-head.ts';
 import { streamBatchKey, streamHeadKey, streamPoint, streamPointRow } from '../../rows/stream-keys.ts';
-import { firstKept, marksWithout } from '../../rows/stream-retention.ts';
-import type { Retention } from '../../rows/stream-retention.ts';
+import { changedRetention, firstKept, marksWith, marksWithout, neededMarks } from '../../rows/stream-retention.ts';
+import type { Retention, StreamMark } from '../../rows/stream-retention.ts';
 import {
   readName,
   readOptional,
@@ -28,7 +29,7 @@ import { findHead, findStreamRow, livingHead, putHead, putStreamRow, streamResul
 import { streamTextProblem } from './stream-texts.ts';
 
 /** In the order of their numbers in the log: new ones go to the end. */
-const actions = ['delete', 'trim', 'erase', 'fence', 'use', 'keep'] as const;
+const actions = ['delete', 'trim', 'erase', 'fence', 'use', 'keep', 'keepMarked'] as const;
 
 export interface ChangeStream {
   readonly type: 'changeStream';
@@ -37,6 +38,7 @@ export interface ChangeStream {
   /**
    * `trim`: messages before `number` are gone. `erase`: the message `number` is gone, in the batch that begins with `batch`. `fence`: from
    * now on, writers that name a fence must name `text`. `use`: the time of life begins anew. `keep`: as `retention` says.
+   * `keepMarked`: the same with `marks`, which were found after `number` deletions of single messages.
    */
   readonly action: (typeof actions)[number];
   readonly number: number;
@@ -44,6 +46,7 @@ export interface ChangeStream {
   readonly text: string | undefined;
   /** Undefined: that limit stays as it is. 0: none. */
   readonly retention: Retention;
+  readonly marks?: readonly StreamMark[];
   readonly cold?: ColdSight | undefined;
   readonly coldBatch?: ColdSight | undefined;
 }
@@ -80,26 +83,23 @@ function apply(context: ApplyContext, command: ChangeStream): CommandResult {
   return streamResult('done', after, { first: after.first });
 }
 
-function changed(
-  head: StreamHead,
-  { action, number, text, retention }: ChangeStream,
-  timeMs: number,
-): Partial<StreamHead> {
+function changed(head: StreamHead, command: ChangeStream, timeMs: number): Partial<StreamHead> {
+  const { action, number, text } = command;
   if (action === 'delete') return { isDeleted: true, first: head.next };
   if (action === 'trim') return { first: Math.min(head.next, Math.max(head.first, number)) };
-  if (action === 'keep') return withRetention(head, retention, timeMs);
+  if (action === 'keep' || action === 'keepMarked') return withRetention(head, command, timeMs);
   return action === 'fence' ? { fence: text } : { usedMs: timeMs };
 }
 
-function withRetention(head: StreamHead, wanted: Retention, timeMs: number): Partial<StreamHead> {
-  const chosen = (limit: number | undefined, old: number | undefined): number | undefined =>
-    limit === undefined ? old : limit || undefined;
-  const retention: Retention = {
-    messages: chosen(wanted.messages, head.retention.messages),
-    seconds: chosen(wanted.seconds, head.retention.seconds),
-    bytes: chosen(wanted.bytes, head.retention.bytes),
-  };
-  return { retention, first: firstKept({ ...head, retention }, timeMs) };
+function withRetention(head: StreamHead, command: ChangeStream, timeMs: number): Partial<StreamHead> {
+  const { marks: closer = [], number: deletions } = command;
+  const retention = changedRetention(head.retention, command.retention);
+  const end = closer.at(-1)?.number ?? 0;
+  // Otherwise their bytes are out of date, or they are those of an earlier stream of the name.
+  const doFit = deletions === (head.deletions?.count ?? 0) && end > head.first && end <= head.next;
+  const marks = doFit ? marksWith(head.marks, closer) : head.marks;
+  const first = firstKept({ ...head, retention, marks }, timeMs);
+  return { retention, first, marks: doFit ? neededMarks(marks, first) : marks };
 }
 
 function erase(context: ApplyContext, command: ChangeStream, head: StreamHead): CommandResult {
@@ -128,10 +128,14 @@ function write(writer: ByteWriter, command: ChangeStream): void {
   for (const limit of [messages, seconds, bytes]) writeOptionalNumber(writer, limit);
   writeColdSight(writer, command.cold);
   writeColdSight(writer, command.coldBatch);
+  if (command.action !== 'keepMarked') return;
+  const { marks = [] } = command;
+  writer.varint(marks.length);
+  for (const mark of marks) writeMark(writer, mark);
 }
 
 function read(reader: ByteReader): ChangeStream {
-  return {
+  const command: ChangeStream = {
     type: 'changeStream',
     dedup: readDedup(reader),
     name: reader.text(),
@@ -147,4 +151,8 @@ function read(reader: ByteReader): ChangeStream {
     cold: readColdSight(reader),
     coldBatch: readColdSight(reader),
   };
+  if (command.action !== 'keepMarked') return command;
+  const marks: StreamMark[] = [];
+  for (let left = reader.varint(); left > 0; left--) marks.push(readMark(reader));
+  return { ...command, marks };
 }

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+// Removes batches and producers that nobody needs any more from a shard without chunks, where no merge would.
+import { emptyBytes } from '@shortlink/common/bytes.ts';
+import type { Revision } from '@shortlink/common/ids.ts';
+import type { CommandResult } from '../../results/command-result.ts';
+import { namespaces } from '../../rows/keys.ts';
+import { decodeKvValue } from '../../rows/kv-row.ts';
+import { placeOfStreamRow, streamPointRow } from '../../rows/stream-keys.ts';
+import { hasOlderRows } from '../../state/shard-state.ts';
+import { findRow, nextRevision, removeRow } from '../base/apply-context.ts';
+import type { ApplyContext } from '../base/apply-context.ts';
+import type { CommandSpec } from '../base/command-spec.ts';
+import { numberProblem } from '../base/field-problems.ts';
+
+/** What is gone never comes back, so this may come late or twice. */
+export interface FreeRows {
+  readonly type: 'freeRows';
+  readonly keys: readonly Uint8Array[];
+  /** Of the shard when the leader saw the rows. Newer ones stay: a producer may have written to a new stream of the name. */
+  readonly revision: Revision;
+}
+
+export const freedRowsMax = 1000;
+
+export const freeRows: CommandSpec<FreeRows> = {
+  number: 30,
+  write(writer, { revision, keys }) {
+    writer.varint(revision).varint(keys.length);
+    for (const key of keys) writer.bytes(key);
+  },
+  read(reader) {
+    const revision = reader.varint();
+    const keys: Uint8Array[] = [];
+    for (let left = reader.varint(); left > 0; left--) keys.push(reader.bytes());
+    return { type: 'freeRows', revision, keys };
+  },
+  problem: ({ revision, keys }) =>
+    numberProblem('revision', revision) ??
+    (keys.length <= freedRowsMax ? undefined : `${keys.length} rows; there may be ${freedRowsMax}`) ??
+    (keys.every(mayGo) ? undefined : 'only batches and producers are freed'),
+  rows: ({ keys }) => keys.map(streamPointRow),
+  isHeavy: () => true,
+  routingKeys: () => [],
+  coldCheck: undefined,
+  apply,
+};
+
+function mayGo(key: Uint8Array): boolean {
+  const kind = placeOfStreamRow(key)?.kind;
+  return kind === 'batch' || kind === 'producer';
+}
+
+function apply(context: ApplyContext, command: FreeRows): CommandResult {
+  // The cluster has got an object store meanwhile: merges do it, and need no tombstones.
+  if (hasOlderRows(context.state)) return { kind: 'nothing' };
+  nextRevision(context);
+  for (const key of command.keys) {
+    const found = findRow(context, namespaces.stream, key, undefined);
+    if (found === 'lookAgain' || found.value === undefined) continue;
+    if (decodeKvValue(found.value).revision <= command.revision) removeRow(context, namespaces.stream, key, emptyBytes);
+  }
+  return { kind: 'nothing' };
+}

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, it, vi } from 'vitest';
+import { generationRange, namespaces } from '../../core/statemachine/rows/keys.ts';
+import { keepAll } from '../../core/statemachine/rows/stream-retention.ts';
+import { appendStream, changeStream } from '../../core/statemachine/testing/stream-commands.ts';
+import { TestShard } from '../../core/statemachine/testing/test-shard.ts';
+import { StreamSweep } from './stream-sweep.ts';
+
+const producer = { id: 'p', epoch: 0, sequence: 0 };
+
+function newWorld() {
+  const shard = new TestShard();
+  const sweep = new StreamSweep();
+  const step = () => {
+    sweep.begin(shard.state.timeMs);
+    return sweep.step({ reader: shard.memory, scope: shard.scope }, shard.state);
+  };
+  const fill = (name: string, length: number) =>
+    shard.applyAll(...Array.from({ length }, () => appendStream(name, ['x', 'y'])));
+  const rows = () => shard.memory.scan(generationRange(namespaces.stream, shard.scope, 1), { limit: 10_000 }).length;
+  const read = (name: string) => shard.read({ type: 'stream', name, from: 1, maxBytes: 1000 });
+  return { shard, sweep, step, fill, rows, read };
+}
+
+it('frees what was cut off, has passed a limit or was deleted, and nothing that can be read (ST-I7)', () => {
+  const { shard, step, fill, rows, read } = newWorld();
+  const names = ['cut', 'limited', 'aged', 'deleted', 'whole'];
+  for (const name of names) fill(name, 5);
+  shard.apply(appendStream('deleted', ['z'], { producer }));
+  shard.timeMs += 2000;
+  shard.applyAll(
+    changeStream('cut', 'trim', { number: 6 }),
+    changeStream('limited', 'keep', { retention: { ...keepAll, messages: 2 } }),
+    changeStream('aged', 'keep', { retention: { ...keepAll, seconds: 1 } }),
+    changeStream('deleted', 'delete'),
+  );
+  const before = names.map(read);
+  const commands = step();
+  shard.applyAll(...commands, ...commands);
+  expect(names.map(read)).toEqual(before);
+  expect(rows()).toBe(names.length + 3 + 1 + 5);
+  expect(shard.state.generations[0]?.rows).toBe(rows());
+  expect(step()).toEqual([]);
+});
+
+it('passes over a long stream that is kept in one step, and hurries through one that is gone', () => {
+  const { shard, sweep, step, fill, rows } = newWorld();
+  fill('{a}', 2500);
+  fill('{b}', 1500);
+  shard.apply(changeStream('{b}', 'delete'));
+  const isBusy = [1, 2, 3].map(() => {
+    shard.applyAll(...step());
+    return sweep.isBusy;
+  });
+  expect(isBusy).toEqual([false, true, false]);
+  expect(rows()).toBe(2502);
+});
+
+it('a producer that has written to a new stream of the name meanwhile is still known', () => {
+  const { shard, step } = newWorld();
+  shard.applyAll(appendStream('a', ['old'], { producer }), changeStream('a', 'delete'));
+  shard.applyAll(appendStream('a', ['new'], { producer }), ...step());
+  expect(shard.apply(appendStream('a', ['new'], { producer }))).toMatchObject({ verdict: 'repeated' });
+});
+
+it('a reader whose batches are freed after it has read the head gets the head that says so', () => {
+  const { shard, step, fill, read } = newWorld();
+  fill('a', 3);
+  vi.spyOn(shard.memory, 'scan').mockImplementationOnce((...asked) => {
+    shard.apply(changeStream('a', 'trim', { number: 5 }));
+    shard.applyAll(...step());
+    return shard.memory.scan(...asked);
+  });
+  expect(read('a')).toMatchObject({ head: { first: 5 }, batches: [{ number: 5 }] });
+});
