@@ -37,11 +37,16 @@ export function isFinal(error: unknown): boolean {
   return error instanceof UsageError || (error instanceof ShortlinkError && !error.isRetryable);
 }
 
+/** Returns whether a status, which may be that of a proxy, means "not now". */
+export function isTransient(status: number): boolean {
+  return status >= 500 || status === 408 || status === 429;
+}
+
 /** Reads the error of an answer that is no success. */
 export async function errorOf(response: Response): Promise<ShortlinkError> {
   const text = await response.text().catch(() => '');
   const problem = parse(text);
-  const { type = '', detail = text.slice(0, 200), field, retryable = response.status >= 500 } = problem;
+  const { type = '', detail = text.slice(0, 200), field, retryable = isTransient(response.status) } = problem;
   const kind = type.slice(type.lastIndexOf('/') + 1);
   const message = detail === '' ? `the server answered with status ${response.status}` : detail;
   const seconds = Number(response.headers.get('retry-after') ?? Number.NaN);

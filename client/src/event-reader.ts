@@ -8,8 +8,11 @@ export interface ServerEvent {
   readonly id: string;
 }
 
-/** Ends when the body does. An event that was cut off is left out. */
-export async function* readEvents(body: ReadableStream<Uint8Array>): AsyncGenerator<ServerEvent> {
+/** Ends when the body does. An event that was cut off is left out. `onRetry` is given the time of each `retry:`. */
+export async function* readEvents(
+  body: ReadableStream<Uint8Array>,
+  onRetry?: (ms: number) => void,
+): AsyncGenerator<ServerEvent> {
   const reader = body.getReader();
   const decoder = new TextDecoder();
   let rest = '';
@@ -35,6 +38,7 @@ export async function* readEvents(body: ReadableStream<Uint8Array>): AsyncGenera
         if (field === 'event') name = content;
         else if (field === 'data') data.push(content);
         else if (field === 'id' && !content.includes('\0')) id = content;
+        else if (field === 'retry' && /^\d+$/.test(content)) onRetry?.(Number(content));
       }
     }
   } finally {

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { getEventListeners } from 'node:events';
 import { afterEach, expect, it, vi } from 'vitest';
 import { connect } from './index.ts';
 import { Transport } from './transport.ts';
@@ -39,4 +40,29 @@ it('a watch names links by their codes or their creator', async () => {
     await watching.return(undefined);
   }
   expect(asked).toEqual(['?code=a', '?creatorId=ann', '?code=a&creatorId=ann&creatorId=bob']);
+});
+
+it.each([408, 429])('the status %i of a proxy says nothing about the address for streams', async (status) => {
+  const live = 'http://live.invalid';
+  const answers = [new Response('later', { status }), Response.redirect(`${live}/api/v1/watch`, 307)];
+  const asked: string[] = [];
+  vi.stubGlobal('fetch', async (url: string) => {
+    asked.push(url);
+    return answers.shift() ?? new Response();
+  });
+  await connect({ nodes: [up] })
+    .stream('a')
+    .close();
+  expect(asked).toEqual([`${up}/api/v1/watch`, `${up}/api/v1/watch`, `${live}/streams/a`]);
+});
+
+it('takes signals without AbortSignal.any, which Node.js 20.0 lacks, and leaves no listener on them', async () => {
+  const { signal } = new AbortController();
+  vi.stubGlobal('AbortSignal', {});
+  vi.stubGlobal('fetch', async () => new Response('event: mark\nid: 1\ndata: {}\n\n'));
+  await new Transport({ nodes: [up], timeoutMs: 1000 }).ask({ method: 'GET', path: '/', signal });
+  const watching = connect({ nodes: [up], live: [up] }).watch({ keys: ['a'], signal });
+  expect((await watching.next()).value).toMatchObject({ mark: '1' });
+  await watching.return(undefined);
+  expect(getEventListeners(signal, 'abort')).toEqual([]);
 });

@@ -2,7 +2,7 @@
 // Sends requests to the nodes of a cluster: to the next one when one does not answer, with growing pauses.
 import { CallToken } from './call-token.ts';
 import type { TokenSource } from './call-token.ts';
-import { errorOf, ShortlinkError, UsageError } from './errors.ts';
+import { errorOf, isTransient, ShortlinkError, UsageError } from './errors.ts';
 
 export interface ConnectOptions {
   /** Addresses of nodes, or of what is before them, such as `https://links.example`. */
@@ -38,6 +38,7 @@ export interface Patience {
 
 const firstPauseMs = 50;
 const maxPauseMs = 5000;
+const maxRetryMs = 300_000;
 const usualTimeoutMs = 10_000;
 const usualSilenceMs = 4000;
 /** With less time left, a call is over: timers may fire a little early by the clock. */
@@ -46,6 +47,8 @@ const leastAttemptMs = 10;
 export class Transport {
   readonly #options: ConnectOptions;
   readonly #live = new Map<string, string>();
+  /** When an address may be asked again, by `performance.now()`. */
+  readonly #dueMs = new Map<string, number>();
   #turn: number;
 
   constructor(options: ConnectOptions, turn = 0) {
@@ -74,6 +77,19 @@ export class Transport {
     if (failedTurn !== this.#turn) return;
     // It may come back with another port.
     this.#live.delete(this.#address(this.#turn++ % this.#options.nodes.length));
+  }
+
+  /** Leaves the node alone for `retryMs`, and goes on with the next one that may be asked soonest. Returns the time until then. */
+  leave(retryMs: number): number {
+    const { nodes, live } = this.#options;
+    const addressOf = (turn: number): string => live?.[turn % nodes.length] ?? this.#address(turn % nodes.length);
+    const nowMs = performance.now();
+    this.#dueMs.set(addressOf(this.#turn), nowMs + Math.min(retryMs, maxRetryMs));
+    this.change(this.#turn);
+    const waitsMs = nodes.map((_, i) => Math.max(0, (this.#dueMs.get(addressOf(this.#turn + i)) ?? 0) - nowMs));
+    const leastMs = Math.min(...waitsMs);
+    this.#turn += waitsMs.indexOf(leastMs);
+    return leastMs;
   }
 
   /** Asks until a node has sent its whole answer or the time is over. The request must be safe to repeat. */
@@ -109,10 +125,10 @@ export class Transport {
     const silence = new AbortController();
     const giveUp = (): void => silence.abort(new DOMException('the node did not answer in time', 'TimeoutError'));
     const wait = () => setTimeout(giveUp, Math.max(0, Math.min(silenceMs, endMs - performance.now())));
-    const signal = request.signal === undefined ? silence.signal : AbortSignal.any([request.signal, silence.signal]);
+    const release = forwardAbort(request.signal, silence);
     let timer = wait();
     try {
-      const response = await this.send({ ...request, signal }, token);
+      const response = await this.send({ ...request, signal: silence.signal }, token);
       const reader = response.body?.getReader();
       const decoder = new TextDecoder();
       for (let text = ''; ;) {
@@ -124,6 +140,7 @@ export class Transport {
       }
     } finally {
       clearTimeout(timer);
+      release();
     }
   }
 
@@ -152,8 +169,8 @@ export class Transport {
     if (found !== undefined) return found;
     const headers: Record<string, string> = token === undefined ? {} : { authorization: `Bearer ${token}` };
     const response = await fetch(`${address}/api/v1/watch`, { redirect: 'manual', headers, signal });
-    // A proxy may answer for a node that is down.
-    if (response.status >= 500) throw await errorOf(response);
+    // A proxy may answer for a node that is down, or refuse for now.
+    if (isTransient(response.status)) throw await errorOf(response);
     await response.body?.cancel();
     if (response.type === 'opaqueredirect')
       throw new UsageError('name the addresses for watches and streams: connect({ nodes, live })');
@@ -163,6 +180,14 @@ export class Transport {
     if (response.status !== 404) this.#live.set(address, live);
     return live;
   }
+}
+
+/** Aborts a controller with a signal, until the returned function is called. `AbortSignal.any` needs Node.js 20.3. */
+export function forwardAbort(signal: AbortSignal | undefined, controller: AbortController): () => void {
+  const abort = (): void => controller.abort(signal?.reason);
+  signal?.addEventListener('abort', abort);
+  if (signal?.aborted === true) abort();
+  return () => signal?.removeEventListener('abort', abort);
 }
 
 async function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { CallToken } from './call-token.ts';
+import { ShortlinkError } from './errors.ts';
 import { readEvents } from './event-reader.ts';
+import type { ServerEvent } from './event-reader.ts';
 import type { Link } from './links.ts';
-import { pauseMs, sleep } from './transport.ts';
+import { forwardAbort, pauseMs, sleep } from './transport.ts';
 import type { Transport } from './transport.ts';
 
 /** How far a stream has come. */
@@ -29,8 +31,8 @@ export interface Changes {
   readonly isReset: boolean;
   readonly changes: readonly Change[];
   /**
-   * With these changes you have exactly the state at this moment. Keep it to go on from there another time. Undefined when there are so many
-   * changes that they come in parts.
+   * With these changes you have exactly the state at this moment. Keep it to go on from there another time. Undefined when changes come in
+   * parts: there are many, a shard is down, or the connection has ended.
    */
   readonly mark: string | undefined;
 }
@@ -53,7 +55,7 @@ export interface WatchOptions {
 /** Marks come every 5 s, so a connection that is silent for longer is dead. */
 const silenceMs = 20_000;
 const partSize = 1000;
-/** Changes that go on are told after this time, also when there is no mark yet. */
+/** A change waits this long for its mark, and is then told without one. */
 const partMs = 200;
 
 /**
@@ -70,9 +72,10 @@ export async function* watch(transport: Transport, options: WatchOptions): Async
   const token = transport.newToken();
   let from = options.from;
   for (let attempt = 0; signal?.aborted !== true; attempt++) {
-    const { turn } = transport;
+    let retryMs = 0;
+    const onRetry = (ms: number): void => void (retryMs = ms);
     try {
-      for await (const event of connection(transport, token, { path, from, signal })) {
+      for await (const event of connection(transport, token, { path, from, signal, onRetry })) {
         from = event.from ?? from;
         token.accepted();
         attempt = 0;
@@ -81,9 +84,9 @@ export async function* watch(transport: Transport, options: WatchOptions): Async
       }
     } catch (error) {
       token.failed(error);
+      if (error instanceof ShortlinkError) retryMs = error.retryAfterMs ?? 0;
     }
-    transport.change(turn);
-    await sleep(pauseMs(attempt), signal);
+    await sleep(transport.leave(retryMs) + pauseMs(attempt), signal);
   }
 }
 
@@ -97,39 +100,61 @@ interface Wish {
   readonly path: string;
   readonly from: string | undefined;
   readonly signal: AbortSignal | undefined;
+  readonly onRetry: (ms: number) => void;
 }
 
 /** One connection, until it ends. */
-async function* connection(transport: Transport, token: CallToken, { path, from, signal }: Wish): AsyncGenerator<Told> {
+async function* connection(transport: Transport, token: CallToken, wish: Wish): AsyncGenerator<Told> {
+  const { path, from, signal, onRetry } = wish;
   const silence = new AbortController();
-  const signals = [silence.signal, ...(signal === undefined ? [] : [signal])];
+  const release = forwardAbort(signal, silence);
   const headers: Record<string, string> = from === undefined ? {} : { 'last-event-id': from };
   let timer = setTimeout(() => silence.abort(), silenceMs);
   try {
-    const request = { method: 'GET', path, headers, isLive: true, signal: AbortSignal.any(signals) };
-    const response = await transport.send(request, token);
+    const response = await transport.send(
+      { method: 'GET', path, headers, isLive: true, signal: silence.signal },
+      token,
+    );
     if (response.body === null) return;
-    let changes: Change[] = [];
-    let isReset = false;
-    let toldMs = Date.now();
-    for await (const { name, data, id } of readEvents(response.body)) {
+    for await (const part of parts(readEvents(response.body, onRetry))) {
+      if (signal?.aborted === true) return;
       clearTimeout(timer);
-      if (name === 'reset') {
-        changes = [];
-        isReset = true;
-      } else if (name === 'change') changes.push(JSON.parse(data) as Change);
-      if (name === 'mark' || changes.length >= partSize || Date.now() - toldMs > partMs) {
-        const mark = name === 'mark' ? id : undefined;
-        yield { changes: { isReset, changes, mark }, from: id === '' ? undefined : id };
-        changes = [];
-        isReset = false;
-        toldMs = Date.now();
-      }
+      yield toldBy(part);
       // Not while the program works on the changes.
       timer = setTimeout(() => silence.abort(), silenceMs);
     }
   } finally {
     clearTimeout(timer);
+    release();
     silence.abort();
   }
+}
+
+/** A part ends with a mark, when it is full, `partMs` after its first event, or with the connection, however that ends. */
+async function* parts(events: AsyncGenerator<ServerEvent, void>): AsyncGenerator<readonly ServerEvent[]> {
+  const read = async () => (await events.next().catch(() => {}))?.value;
+  let next = read();
+  while ((await next) !== undefined) {
+    const part: ServerEvent[] = [];
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const late = new Promise<void>((resolve) => void (timer = setTimeout(resolve, partMs)));
+    while (part.length < partSize && part.at(-1)?.name !== 'mark') {
+      const event = await Promise.race([next, late]);
+      if (event === undefined) break;
+      part.push(event);
+      next = read();
+    }
+    clearTimeout(timer);
+    yield part;
+  }
+}
+
+function toldBy(part: readonly ServerEvent[]): Told {
+  const reset = part.findLastIndex(({ name }) => name === 'reset');
+  const changes = part
+    .filter(({ name }, i) => i > reset && name === 'change')
+    .map(({ data }) => JSON.parse(data) as Change);
+  const last = part.at(-1);
+  const mark = last?.name === 'mark' ? last.id : undefined;
+  return { changes: { isReset: reset >= 0, changes, mark }, from: last?.id === '' ? undefined : last?.id };
 }

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { connect } from './index.ts';
+import type { Changes } from './index.ts';
+
+const [one, two] = ['http://one.invalid', 'http://two.invalid'];
+const change = (id: string): string => `event: change\nid: ${id}\ndata: {"id":"${id}"}\n\n`;
+const mark = (id: string): string => `event: mark\nid: ${id}\ndata: {}\n\n`;
+const part = (ids: readonly string[], id?: string) => ({
+  isReset: false,
+  changes: ids.map((key) => ({ id: key })),
+  mark: id,
+});
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => {
+  vi.useRealTimers();
+  vi.unstubAllGlobals();
+});
+
+/** Watches at nodes that give these answers, and after them what the test sends. */
+async function watching(nodes: readonly string[], ...answers: Response[]) {
+  const asked: { node: string; from: string | null }[] = [];
+  let body: ReadableStreamDefaultController<Uint8Array> | undefined;
+  vi.stubGlobal('fetch', async (url: string, { headers, signal }: RequestInit) => {
+    asked.push({ node: new URL(url).origin, from: new Headers(headers).get('last-event-id') });
+    const start = (controller: ReadableStreamDefaultController<Uint8Array>): void => {
+      body = controller;
+      signal?.addEventListener('abort', () => controller.error(signal.reason));
+    };
+    return answers.shift() ?? new Response(new ReadableStream({ start }));
+  });
+  const stop = new AbortController();
+  const told: Changes[] = [];
+  const ended = (async () => {
+    for await (const changes of connect({ nodes, live: nodes }).watch({ keys: ['a'], signal: stop.signal }))
+      told.push(changes);
+  })();
+  await vi.advanceTimersByTimeAsync(0);
+  const send = async (text: string): Promise<void> => {
+    body?.enqueue(new TextEncoder().encode(text));
+    await vi.advanceTimersByTimeAsync(0);
+  };
+  const end = async (): Promise<void> => {
+    stop.abort();
+    await ended;
+  };
+  onTestFinished(end);
+  return {
+    asked,
+    told,
+    send,
+    end,
+    close: () => body?.close(),
+    fail: () => body?.error(new TypeError('terminated')),
+  };
+}
+
+it('tells changes that no mark follows, and goes on with the same connection', async () => {
+  const watch = await watching([one]);
+  await watch.send(change('a'));
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(watch.told).toEqual([part(['a'])]);
+  await watch.send(change('b') + mark('1'));
+  expect(watch.told).toEqual([part(['a']), part(['b'], '1')]);
+  expect(watch.asked).toHaveLength(1);
+});
+
+it('tells changes together with their mark after a quiet spell', async () => {
+  const watch = await watching([one]);
+  await vi.advanceTimersByTimeAsync(1000);
+  await watch.send(change('a') + change('b') + mark('1'));
+  expect(watch.told).toEqual([part(['a', 'b'], '1')]);
+});
+
+it.each(['close', 'fail'] as const)('tells what it has when connections %s, and goes on after it', async (how) => {
+  const watch = await watching([one]);
+  await watch.send(change('a'));
+  watch[how]();
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(watch.told).toEqual([part(['a'])]);
+  expect(watch.asked.map(({ from }) => from)).toEqual([null, 'a']);
+});
+
+it('leaves out the changes before a reset', async () => {
+  const watch = await watching([one]);
+  await watch.send(`${change('a')}event: reset\ndata: {}\n\n${change('b')}${mark('1')}`);
+  expect(watch.told).toEqual([{ ...part(['b'], '1'), isReset: true }]);
+});
+
+it('tells nothing after its signal, and leaves no timer', async () => {
+  const watch = await watching([one]);
+  await watch.send(change('a'));
+  await watch.end();
+  expect([watch.told, vi.getTimerCount()]).toEqual([[], 0]);
+});
+
+it('leaves a node that falls silent after a change', async () => {
+  const watch = await watching([one, two]);
+  await watch.send(change('a'));
+  await vi.advanceTimersByTimeAsync(30_000);
+  expect(watch.asked.at(-1)).toEqual({ node: two, from: 'a' });
+});
+
+it.each([408, 429])('outlives the status %i of a proxy', async (status) => {
+  const watch = await watching([one], new Response('later', { status }), new Response(mark('1')));
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(watch.told).toEqual([part([], '1')]);
+});
+
+it.each([
+  ['retry:', new Response(': full\nretry: 10000\n\n')],
+  ['Retry-After', new Response('', { status: 503, headers: { 'retry-after': '10' } })],
+])('comes back to a node when its %s says', async (_, answer) => {
+  const watch = await watching([one], answer);
+  await vi.advanceTimersByTimeAsync(9000);
+  expect(watch.asked).toHaveLength(1);
+  await vi.advanceTimersByTimeAsync(2000);
+  expect(watch.asked).toHaveLength(2);
+});
+
+it('asks the other nodes meanwhile', async () => {
+  const watch = await watching([one, two], new Response('retry: 10000\n\n'), new Response('retry: soon\n\n'));
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(watch.asked.map(({ node }) => node)).toEqual([one, two, two]);
+});
