@@ -7,26 +7,59 @@ const port = Number(process.env.PORT ?? 3000);
 const query = new URLSearchParams(process.argv.slice(2).map((code) => ['code', code]));
 if (token !== undefined) query.set('access_token', token);
 
-// The API leads to the port that tells changes.
-const { headers } = await fetch(`${nodes[0]}/api/v1/watch?${query}`, { redirect: 'manual' });
-const address = JSON.stringify(headers.get('location')).replaceAll('<', String.raw`\u003c`);
+// The API of each node leads to its port that tells changes. A node that is down keeps the address it had.
+const addresses = [];
+async function findAddress(node, i) {
+  const { headers } = await fetch(`${node}/api/v1/watch?${query}`, {
+    redirect: 'manual',
+    signal: AbortSignal.timeout(2000),
+  });
+  addresses[i] = headers.get('location') ?? addresses[i];
+}
 
-const page = `<!doctype html>
+const page = (known) => `<!doctype html>
 <meta charset="utf-8">
 <title>Links</title>
 <ul></ul>
 <script type="module">
-const items = new Map();
-const source = new EventSource(${address});
-source.addEventListener('change', ({ data }) => {
-  const { id, value } = JSON.parse(data);
-  const item = items.get(id) ?? document.createElement('li');
-  items.set(id, item);
-  item.textContent = id + ' → ' + (value === undefined ? 'nothing' : value.url);
-  document.querySelector('ul').append(item);
-});
+const addresses = ${JSON.stringify(known).replaceAll('<', String.raw`\u003c`)};
+const links = new Map();
+
+function show() {
+  const items = [...links.values()]
+    .filter(({ expiresAt }) => expiresAt === null || Date.parse(expiresAt) > Date.now())
+    .map(({ code, url }) => Object.assign(document.createElement('li'), { textContent: code + ' → ' + url }));
+  document.querySelector('ul').replaceChildren(...items);
+}
+
+// Each watch begins with how all these codes are now.
+function follow(turn) {
+  const source = new EventSource(addresses[turn % addresses.length]);
+  source.addEventListener('change', ({ data }) => {
+    const { id, value, deleted } = JSON.parse(data);
+    if (deleted) links.delete(id);
+    else links.set(id, value);
+    show();
+  });
+  // By itself, an EventSource would come back only to the same node.
+  source.addEventListener('error', () => {
+    source.close();
+    setTimeout(follow, 500 + 2000 * Math.random(), turn + 1);
+  });
+}
+
+follow(0);
+// A link may expire without an event.
+setInterval(show, 1000);
 </script>
 `;
 
-const server = createServer((_, response) => response.setHeader('content-type', 'text/html').end(page));
+async function serve(response) {
+  await Promise.allSettled(nodes.map(findAddress));
+  const known = addresses.filter(Boolean);
+  if (known.length === 0) response.writeHead(503).end('no node has named its address for watches');
+  else response.setHeader('content-type', 'text/html').end(page(known));
+}
+
+const server = createServer((_, response) => void serve(response));
 server.listen(port, '127.0.0.1', () => console.log(`http://127.0.0.1:${server.address().port}`));

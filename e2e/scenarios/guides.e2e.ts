@@ -3,58 +3,109 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { expect, it } from 'vitest';
-import { cli } from '../harness/command-line.ts';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { connect } from '../../client/src/index.ts';
 import { root } from '../harness/program.ts';
 import { streamsReady } from '../harness/streams-ready.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
 import { eventually } from '../harness/wait.ts';
 
-it('the programs of the guides do what they say', { timeout: 300_000 }, async () => {
-  await using cluster = await TestCluster.start({ nodes: 3, shards: 2 });
+const timeout = 300_000;
+const done = { code: 0, errors: [] };
+let cluster: TestCluster;
+beforeAll(async () => {
+  cluster = await TestCluster.start({ nodes: 3, shards: 2 });
   await streamsReady(cluster.nodes.map(({ live }) => live));
+}, timeout);
+afterAll(async () => cluster[Symbol.asyncDispose](), timeout);
+
+function startNode(...args: string[]) {
   const env = { ...process.env, PORT: '0', SHORTLINK_NODES: cluster.nodes.map(({ api }) => api).join(',') };
-  const start = (name: string, ...args: string[]) => {
-    const program = spawn(join(root, 'tools/bin/node24'), [join(root, 'docs/guides', `${name}.js`), ...args], { env });
-    const lines: string[] = [];
-    const errors: string[] = [];
-    createInterface({ input: program.stdout }).on('line', (line) => lines.push(line));
-    createInterface({ input: program.stderr }).on('line', (line) => errors.push(line));
-    const ended = once(program, 'exit').then(([code]) => ({ code: code as number | null, errors }));
-    return { lines, ended, [Symbol.dispose]: () => void program.kill() };
-  };
-  const run = async (name: string, ...args: string[]) => expect(await start(name, ...args).ended).toEqual(done);
-  const done = { code: 0, errors: [] };
+  const program = spawn(join(root, 'tools/bin/node24'), args, { env });
+  const lines: string[] = [];
+  const errors: string[] = [];
+  createInterface({ input: program.stdout }).on('line', (line) => lines.push(line));
+  createInterface({ input: program.stderr }).on('line', (line) => errors.push(line));
+  const ended = once(program, 'close').then(([code]) => ({ code: code as number | null, errors }));
+  return { lines, errors, ended, input: program.stdin, [Symbol.dispose]: () => void program.kill() };
+}
 
-  await run('order-queue', 'add', 'tea', 'coffee');
+const start = (name: string, ...args: string[]) => startNode(join(root, 'docs/guides', `${name}.js`), ...args);
+const run = async (name: string, ...args: string[]) => expect(await start(name, ...args).ended).toEqual(done);
+
+/** Runs the script of a page, and prints its list whenever that is drawn. A date in the input sets its clock. */
+async function open(address = '') {
+  const [, script = ''] = /<script type="module">(.*)<\/script>/s.exec(await (await fetch(address)).text()) ?? [];
+  const browser = `
+    const list = { replaceChildren: (...items) => console.log(items.map((item) => item.textContent).sort().join(', ')) };
+    const document = { createElement: () => ({}), querySelector: () => list };
+    process.stdin.on('data', (date) => (Date.now = () => Date.parse(date)));`;
+  return startNode('--experimental-eventsource', '--input-type=module', '--eval', browser + script);
+}
+
+it('a worker of the order queue waits for the first order', { timeout }, async () => {
   using worker = start('order-queue', 'work');
-  await eventually('the orders', () => worker.lines.length === 2);
-  await run('order-queue', 'add', 'milk');
-  await eventually('the third order', () => worker.lines.length === 3);
-  expect(worker.lines).toEqual(['making tea', 'making coffee', 'making milk']);
-  // Another worker goes on after what was done, and the first one notices it.
+  await eventually('the worker', () => worker.lines.length + worker.errors.length > 0);
+  expect(worker.errors).toEqual([]);
+  await run('order-queue', 'add', 'tea', 'coffee');
+  await eventually('the orders', () => worker.lines.length === 3);
+  expect(worker.lines).toEqual(['waiting for the first order', 'making tea', 'making coffee']);
+});
+
+it('two workers go on after what was done, and never do the same order', { timeout }, async () => {
+  using first = start('order-queue', 'work');
   using second = start('order-queue', 'work');
-  await run('order-queue', 'add', 'bread');
-  await eventually(
-    'the last order',
-    () => worker.lines.includes('making bread') || second.lines.includes('making bread'),
-  );
+  const lines = (): string[] => [...first.lines, ...second.lines];
+  const expected: string[] = [];
+  await eventually('a worker to give way', async () => {
+    const order = `bread ${expected.length}`;
+    expected.push(`making ${order}`);
+    await run('order-queue', 'add', order);
+    return lines().includes('another worker has taken over');
+  });
+  expect(await Promise.race([first.ended, second.ended])).toEqual(done);
+  await eventually('all orders', () => expected.every((line) => lines().includes(line)));
+  expect(
+    lines()
+      .filter((line) => line.startsWith('making'))
+      .sort(),
+  ).toEqual(expected.sort());
+});
 
+it('the shared document refuses a change that is based on an older version', { timeout }, async () => {
   using reader = start('shared-document', 'follow', 'plan');
-  await eventually('an empty document', () => reader.lines.at(-1) === '(empty)');
-  await run('shared-document', 'write', 'plan', 'buy tea');
-  await eventually('the new text', () => reader.lines.at(-1) === 'buy tea');
-
-  await cli(cluster, 'link', 'create', 'https://example.com/spring', '--code', 'spring');
-  using server = start('links-page', 'spring');
-  await eventually('the page', () => server.lines.length === 1);
-  const page = await (await fetch(server.lines[0] ?? '')).text();
-  const address = JSON.parse(/EventSource\((".*")\)/.exec(page)?.[1] ?? '""') as string;
-  const answer = await fetch(address);
-  let events = '';
-  for await (const part of answer.body?.pipeThrough(new TextDecoderStream()) ?? []) {
-    events += part;
-    if (events.includes('event: mark')) break;
+  await eventually('an empty document', () => reader.lines.length > 0);
+  await run('shared-document', 'write', 'plan', '0', 'buy tea');
+  await eventually('the first text', () => reader.lines.length > 1);
+  const [revision = ''] = reader.lines[1]?.split(':') ?? [];
+  await run('shared-document', 'write', 'plan', revision, 'buy milk');
+  for (const stale of ['0', revision]) {
+    const refused = await start('shared-document', 'write', 'plan', stale, 'buy nothing').ended;
+    expect(refused).toEqual({ code: 1, errors: [expect.stringContaining('somebody else has changed it')] });
   }
-  expect(events).toContain('https://example.com/spring');
+  await eventually('the second text', () => reader.lines.length > 2);
+  expect(reader.lines).toEqual(['0: (empty)', `${revision}: buy tea`, expect.stringMatching(/^\d+: buy milk$/)]);
+});
+
+it('the page of links hides those that expire or are deleted, and outlives its node', { timeout }, async () => {
+  const { links } = connect({ nodes: cluster.nodes.map(({ api }) => api), timeoutMs: 60_000 });
+  const [url, newUrl] = ['https://example.com/', 'https://example.com/new'];
+  const expiresAt = new Date(Date.now() + 86_400_000).toISOString();
+  await links.create({ code: 'sale', url, expiresAt });
+  await links.create({ code: 'spring', url });
+  using server = start('links-page', 'sale', 'spring');
+  await eventually('the server', () => server.lines.length === 1);
+  using page = await open(server.lines[0]);
+  await eventually('both links', () => page.lines.at(-1) === `sale → ${url}, spring → ${url}`);
+  // Only for the page, so that no node tells it.
+  page.input.write(expiresAt);
+  await eventually('a link to expire', () => page.lines.at(-1) === `spring → ${url}`);
+
+  await cluster.node(0).kill();
+  await links.update('spring', { url: newUrl });
+  await eventually('the new URL', () => page.lines.at(-1) === `spring → ${newUrl}`, 60_000);
+  using later = await open(server.lines[0]);
+  await eventually('a later page', () => later.lines.at(-1) === `sale → ${url}, spring → ${newUrl}`);
+  await links.delete('spring');
+  await eventually('an empty list', () => page.lines.at(-1) === '');
 });
