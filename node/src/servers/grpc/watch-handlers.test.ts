@@ -7,7 +7,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import { WatchRequestSchema, WatchService } from '@shortlink/proto/watch.ts';
 import type { WatchRequest, WatchResponse } from '@shortlink/proto/watch.ts';
-import { afterEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { FakeShards, fakeDependencies } from '../../services/testing/fake-shards.ts';
 import { FakeTime } from '../../services/watch/testing/fake-time.ts';
 import { newWatchService } from '../../services/watch/watches.ts';
@@ -229,22 +229,33 @@ describe('the stream ends as unavailable', () => {
     expect(await ended).toMatchObject({ code: status.UNAVAILABLE, details: expect.stringContaining('last tokens') });
     expect(watches.count).toBe(0);
   });
+});
 
-  test('when the node cannot confirm the state, and not before', async () => {
-    const shards = new FakeShards();
-    const time = new FakeTime();
-    const watches = newWatchService({ ...fakeDependencies(shards), clock: time, timers: time });
-    const { open } = await start({ watches });
-    const call = open();
-    const { replies, ended } = hear(call);
-    add(call, 1, { keys: ['a'] });
-    await expect.poll(async () => time.pass(10).then(() => linesOf(replies, 1))).toEqual(['a deleted', 'mark']);
-    shards.failures.set(1, new ServiceError('timeout', 'no leader'));
-    await time.pass(14_000);
-    expect(watches.count).toBe(1);
-    await time.pass(3000);
-    expect(await ended).toMatchObject({ code: status.UNAVAILABLE, details: expect.stringContaining('no leader') });
-  });
+test('a watch whose state cannot be confirmed for 15 s ends as unavailable, and its neighbours go on', async () => {
+  const shards = new FakeShards(['m']);
+  const time = new FakeTime();
+  const watches = newWatchService({ ...fakeDependencies(shards), clock: time, timers: time });
+  const { open } = await start({ watches });
+  const call = open();
+  const { replies } = hear(call);
+  add(call, 1, { keys: ['a'] });
+  add(call, 2, { keys: ['z'] });
+  for (const id of [1, 2])
+    await expect.poll(async () => time.pass(10).then(() => linesOf(replies, id))).toContain('mark');
+  shards.failures.set(1, new ServiceError('timeout', 'no leader'));
+  await time.pass(14_000);
+  expect(watches.count).toBe(2);
+  await time.pass(3000);
+  expect(watches.count).toBe(1);
+  await expect
+    .poll(() => replies.find(({ event }) => event.case === 'error'))
+    .toMatchObject({
+      watchId: 1n,
+      event: { value: { kind: 'unavailable', retryable: true, message: expect.stringContaining('no leader') } },
+    });
+  replies.length = 0;
+  await expect.poll(async () => time.pass(1000).then(() => linesOf(replies, 2))).toContain('mark');
+  call.cancel();
 });
 
 describe('a client that takes nothing', () => {
@@ -277,6 +288,33 @@ describe('a client that takes nothing', () => {
     // Fewer than the 6 states that each key had.
     expect(received).toBeLessThan(4 * keys.length);
     call.cancel();
+  });
+
+  test('is cut off, unlike one that has nothing to take', async () => {
+    const { open, put, watches } = await start();
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+    onTestFinished(() => void vi.useRealTimers());
+    for (let i = 0; i < 60; i++) await put(`k${i}`, value(i));
+    const [stuck, quiet] = [open(), open()];
+    const { replies } = hear(quiet);
+    // Until its first read, a client of grpc-js buffers whatever comes.
+    stuck.read(0);
+    add(stuck, 1, { prefixes: ['k'] });
+    add(quiet, 1, { keys: ['a'] });
+    await expect.poll(() => linesOf(replies, 1)).toContain('mark');
+    await expect.poll(() => watches.count).toBe(2);
+    const countLater = (): number => {
+      vi.advanceTimersByTime(60_000);
+      return watches.count;
+    };
+    await expect.poll(countLater).toBe(1);
+    expect(await hear(stuck).ended).toMatchObject({
+      code: status.UNAVAILABLE,
+      details: expect.stringContaining('taken nothing'),
+    });
+    await put('a', '1');
+    await expect.poll(() => linesOf(replies, 1)).toContain('a 1');
+    quiet.cancel();
   });
 
   test('does not hold up those of other streams', async () => {

@@ -22,6 +22,8 @@ import { eventMessages, interestOf } from './watch-message.ts';
 
 /** Label of all metrics here. */
 const transport = 'grpc';
+/** A client that takes nothing for this long is cut off. */
+const stuckAfterMs = 10 * 60_000;
 
 export function watchHandlers(context: GrpcContext, watches: WatchService): RawHandlers<typeof WatchContract> {
   return { watch: (call) => void context.openStreams.add(new WatchStream(context, call, watches)) };
@@ -44,6 +46,9 @@ class WatchStream implements OpenStream {
   readonly #credentials: Credentials;
   readonly #look: NodeJS.Timeout;
   #watchedBytes = 0;
+  /** Messages that HTTP/2 has not taken yet, and for how long it has taken none of them. */
+  #unsent = 0;
+  #stuckMs = 0;
   #hasAllRequests = false;
   #isClosed = false;
 
@@ -53,7 +58,10 @@ class WatchStream implements OpenStream {
     this.#watches = watches;
     this.#turns = new Turns(context.limits.watchEventsMaxBytes);
     this.#credentials = credentialsOfCall(call.metadata, call);
-    this.#look = setInterval(() => this.#endForbidden(), recheckMs).unref();
+    this.#look = setInterval(() => {
+      this.#endStuck();
+      this.#endForbidden();
+    }, recheckMs).unref();
     call.on('data', (bytes: Buffer) => this.#receive(bytes));
     call.on('end', () => {
       this.#hasAllRequests = true;
@@ -137,6 +145,13 @@ class WatchStream implements OpenStream {
     }
   }
 
+  #endStuck(): void {
+    if (this.#unsent > 0) this.#stuckMs += recheckMs;
+    if (this.#stuckMs < stuckAfterMs) return;
+    this.#context.metrics.add('shortlink_node_watches_dropped_total', this.#open.size, { transport, result: 'stuck' });
+    this.#abort('the client has taken nothing for ten minutes');
+  }
+
   #remove(watchId: bigint): void {
     const open = this.#open.get(watchId);
     if (open === undefined) return;
@@ -169,8 +184,7 @@ class WatchStream implements OpenStream {
     } catch (error) {
       if (!isOpen()) return;
       const failure = publicError(this.#context, error);
-      if (errorKinds[failure.kind].retryable) this.#abort(`this node cannot confirm the state: ${failure.message}`);
-      else await this.#refuse(watchId, failure);
+      await this.#refuse(watchId, errorKinds[failure.kind].retryable ? unconfirmed(failure) : failure);
     }
   }
 
@@ -186,7 +200,10 @@ class WatchStream implements OpenStream {
   /** Resolves with the size of the message once HTTP/2 has taken it. */
   async #send(watchId: bigint, event: WatchResponse['event']): Promise<number> {
     const bytes = encodeMessage(WatchResponseSchema, create(WatchResponseSchema, { watchId, event }));
+    this.#unsent++;
     await new Promise<void>((resolve) => this.#call.write(bytes, () => resolve()));
+    this.#unsent--;
+    this.#stuckMs = 0;
     return bytes.length;
   }
 
@@ -215,4 +232,11 @@ class WatchStream implements OpenStream {
     this.#reportCount();
     this.#context.openStreams.delete(this);
   }
+}
+
+function unconfirmed({ message }: ServiceError): ServiceError {
+  return new ServiceError(
+    'unavailable',
+    `this node cannot confirm the state: ${message}; add the watch at another node, with its last token`,
+  );
 }
