@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { utf8 } from '@shortlink/common/bytes.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { startGrpc } from '../../servers/grpc/testing/grpc-fixture.ts';
 import type { GrpcFixture } from '../../servers/grpc/testing/grpc-fixture.ts';
@@ -96,6 +97,15 @@ test('programs read the events that HTTP has, and go on from the token of a mark
   expect(await Promise.all([second.stop(), other.stop()])).toEqual([0, 0]);
 });
 
+test('--from now leaves out what is there', async () => {
+  await put('st1', 'old');
+  const { out, stop } = watch(['--prefix', 'st', '--json', '--from', 'now']);
+  await expect.poll(() => events(out)[0]).toMatchObject({ event: 'mark' });
+  await put('st2', 'new');
+  await expect.poll(() => events(out.filter((line) => !line.includes('"mark"')))).toMatchObject([{ id: 'st2' }]);
+  expect(await stop()).toBe(0);
+});
+
 test('the links of a creator and streams are followed, too', async () => {
   await grpc.links.create({ code: 'spring', url: 'https://example.org/a', creatorId: 'ann' }, now);
   const texts = watch(['--creator-id', 'ann', '--stream', 'news', '--prefix', 'st']);
@@ -147,6 +157,16 @@ describe('when its node fails', () => {
       expect.stringMatching(new RegExp(`^shortlink: 127.0.0.1:${failing.port}: .*; going on at the next node`)),
       'shortlink: a node answers again',
     ]);
+    expect(await stop()).toBe(0);
+  });
+
+  test('also when only its watch has ended there', async () => {
+    const failing = grpc.watches.open({ codes: ['cold'], keys: [], ranges: [] });
+    vi.spyOn(failing, 'step').mockRejectedValue(new ServiceError('unavailable', 'the chunk is away'));
+    vi.spyOn(grpc.watches, 'open').mockReturnValueOnce(failing);
+    const { out, err, stop } = watch(['--prefix', 'st', '--json']);
+    await expect.poll(() => events(out)).toMatchObject([{ event: 'mark' }]);
+    expect(err[0]).toContain('the chunk is away');
     expect(await stop()).toBe(0);
   });
 

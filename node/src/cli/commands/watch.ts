@@ -29,7 +29,7 @@ export const watchCommand = command({
     from: {
       kind: 'string',
       unit: 'TOKEN',
-      help: 'The token of a mark, to go on from there with the same links and keys.',
+      help: 'The token of a mark, to go on from there with the same links and keys; or now, for changes only.',
     },
     ...grpcFlags,
     api: clientFlags.api,

@@ -18,7 +18,8 @@ const parameters: readonly OpenApiParameter[] = [
   {
     name: 'from',
     in: 'query',
-    description: 'The id of an event, to go on after it. The header Last-Event-ID has priority.',
+    description:
+      'The id of an event, to go on after it; or now, for changes only. The header Last-Event-ID has priority.',
     schema: { type: 'string' },
   },
 ];

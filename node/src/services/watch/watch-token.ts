@@ -44,6 +44,8 @@ export function watchedHash(sha256: Sha256, clusterId: ClusterId, interest: Inte
 
 /** Says nothing, so a watch from there begins with a reset. */
 export const nowhere = 'none';
+/** A watch from there begins with a mark, and lists nothing. */
+export const fromNow = 'now';
 
 /** At most 4 KiB, however many shards there are: then the indexes are rounded down, and some changes are told once more. */
 export function encodeWatchToken(hash: Uint8Array, positions: Positions): string {

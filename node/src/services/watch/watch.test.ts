@@ -271,3 +271,26 @@ it.each([false, true])(
     expect(client.events.map(({ type }) => type)).not.toContain('reset');
   },
 );
+
+it('a watch from now begins with a mark of all its shards, and tells only what changes after it', async () => {
+  const { shards, time, put, client, newNode } = newWorld('m');
+  const all = { ...interest, ranges: [{ gte: utf8('b'), lt: undefined }] };
+  for (const key of ['a', 'b', 'x']) await put('old', key);
+  shards.failures.set(2, new ServiceError('unavailable', 'no leader'));
+  client.token = 'now';
+  client.connect(newNode(), all);
+  await time.pass(100);
+  expect(client.events).toEqual([]);
+  shards.failures.clear();
+  await time.pass(1000);
+  expect(client.events.map(({ type }) => type)).toEqual(['mark']);
+  await put('new', 'c');
+  await time.pass(100);
+  expect([...client.known.keys()]).toEqual(['c']);
+  client.close();
+  await put('new', 'y');
+  client.connect(newNode(), all);
+  await time.pass(100);
+  client.close();
+  expect([...client.known.keys()]).toEqual(['c', 'y']);
+});

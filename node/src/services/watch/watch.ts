@@ -21,6 +21,8 @@ export interface WatchOptions {
   readonly token: (parts: readonly ShardWatch[]) => string;
   /** The client came with a token that says nothing here. */
   readonly beginsWithReset: boolean;
+  /** The client wants only what changes from now on. */
+  readonly beginsWithMark: boolean;
   readonly onClose: () => void;
 }
 
@@ -48,6 +50,7 @@ export class Watch {
   readonly #options: WatchOptions;
   readonly #parts: readonly ShardWatch[];
   #isResetDue: boolean;
+  #isNowDue: boolean;
   /** The client has a token with which it would come back without a reset. */
   #hasToken: boolean;
   #isMarkDue = true;
@@ -66,6 +69,7 @@ export class Watch {
   constructor(options: WatchOptions) {
     this.#options = options;
     this.#isResetDue = options.beginsWithReset;
+    this.#isNowDue = options.beginsWithMark;
     this.#markedMs = options.tools.clock.monotonicMs();
     this.#toldMs = this.#markedMs;
     this.#parts = options.parts(() => this.#wake());
@@ -119,6 +123,7 @@ export class Watch {
 
   /** Time until there is something to do, unless a change comes before. */
   get #idleMs(): number {
+    if (this.#isNowDue) return this.#pauseOf(undefined) - this.#nowMs;
     if (this.#isResetDue || this.#exactAt !== undefined || this.#nextPart !== undefined) return 0;
     const waiting = this.#parts.filter((part) => !part.isExact);
     if (waiting.length > 0) return Math.min(...waiting.map((part) => this.#pauseOf(part))) - this.#nowMs;
@@ -142,6 +147,7 @@ export class Watch {
       this.#isResetDue = false;
       return { type: 'reset' };
     }
+    if (this.#isNowDue) return this.#markNow();
     if (this.#exactAt !== undefined) return this.#mark();
     const part = this.#nextPart;
     if (part !== undefined) return this.#isMarkLate ? this.#tellExactState() : this.#tellPart(part);
@@ -205,6 +211,13 @@ export class Watch {
       this.#pauses.set(part, { failures: failures + 1, untilMs: this.#nowMs + pauseMs });
       throw error;
     }
+  }
+
+  /** The parts start after this mark, as they would from its token. */
+  async #markNow(): Promise<WatchEvent> {
+    await this.#try(undefined, async () => Promise.all(this.#parts.map(async ({ feed }) => feed.refresh())));
+    this.#isNowDue = false;
+    return this.#mark();
   }
 
   #mark(): WatchEvent {

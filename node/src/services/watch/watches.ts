@@ -7,14 +7,15 @@ import { checkInterest, inOrder, interestByShard } from './interest.ts';
 import type { Interest } from './interest.ts';
 import { ShardFeeds } from './shard-feeds.ts';
 import { notBegun, ShardWatch } from './shard-watch.ts';
-import { decodeWatchToken, encodeWatchToken, watchedHash } from './watch-token.ts';
+import { decodeWatchToken, encodeWatchToken, fromNow, watchedHash } from './watch-token.ts';
 import { Watch } from './watch.ts';
 
 export interface WatchService {
   /** How many watches are open. */
   readonly count: number;
   /**
-   * Tells what is watched as it is, and then what changes. With the token of an earlier event it goes on from there.
+   * Tells what is watched as it is, and then what changes. With the token of an earlier event it goes on from there, and with
+   * `now` it tells only what changes.
    * @throws ServiceError
    */
   open(interest: Interest, token?: string): Watch;
@@ -57,7 +58,8 @@ class Watches implements WatchService {
           ([shard, part]) => new ShardWatch(this.#feeds.use(shard), part, positions?.get(shard) ?? notBegun, wake),
         ),
       token: (watched) => encodeWatchToken(hash, new Map(watched.map(({ feed, position }) => [feed.shard, position]))),
-      beginsWithReset: token !== undefined && positions === undefined,
+      beginsWithReset: token !== undefined && token !== fromNow && positions === undefined,
+      beginsWithMark: token === fromNow,
       onClose: () => {
         this.count--;
         for (const shard of parts.keys()) this.#feeds.leave(shard);
