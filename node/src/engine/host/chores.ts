@@ -37,7 +37,7 @@ export function proposeChores(
 }
 
 export function areChoresUrgent(replicas: { readonly byShard: ReadonlyMap<ShardId, ChoreReplica> }): boolean {
-  return replicas.byShard.values().some(({ machine, isLeader }) => machine.hasUrgentChores === true && isLeader);
+  return [...replicas.byShard.values()].some(({ machine, isLeader }) => machine.hasUrgentChores === true && isLeader);
 }
 
 /** Returns true while the last chores may still take effect. A request that was given up may have left its entry in the log. */

@@ -7,7 +7,6 @@ import type { ConfState } from '../../core/raft/model/types.ts';
 import { applyEntry } from '../../core/statemachine/apply.ts';
 import { changedLinks, linksBeside, tellsOfChange } from '../../core/statemachine/changed-links.ts';
 import { planColdCheck, withoutTakenCodes } from '../../core/statemachine/cold-check.ts';
-import { findExpired } from '../../core/statemachine/collect.ts';
 import { decodeCommand, encodeCommand, isHeavyCommand } from '../../core/statemachine/command-codec.ts';
 import { additionOf } from '../../core/statemachine/commands/additions.ts';
 import type { Addition } from '../../core/statemachine/commands/additions.ts';
@@ -33,14 +32,8 @@ import {
   shardStateKey,
 } from '../../core/statemachine/rows/keys.ts';
 import type { ShardScope } from '../../core/statemachine/rows/keys.ts';
-import {
-  decodeShardState,
-  encodeShardState,
-  hasOlderRows,
-  initialShardState,
-} from '../../core/statemachine/state/shard-state.ts';
+import { decodeShardState, encodeShardState, initialShardState } from '../../core/statemachine/state/shard-state.ts';
 import type { ShardState } from '../../core/statemachine/state/shard-state.ts';
-import { newestMarkIndex, newestStateHash } from '../../core/statemachine/state/state-hash-marks.ts';
 import type { StateReader } from '../../core/statemachine/state/state-reader.ts';
 import { StateTx } from '../../core/statemachine/state/state-tx.ts';
 import type { KeyRange, KvEngine, WriteBatch } from '../../ports/kv-engine.ts';
@@ -66,7 +59,7 @@ import type {
   ReadOutcome,
   Refuse,
 } from './machine.ts';
-import { StreamSweep } from './stream-sweep.ts';
+import { ShardChores } from './shard-chores.ts';
 
 export interface ShardMachineOptions {
   readonly kv: KvEngine;
@@ -92,8 +85,6 @@ export interface ShardMachineOptions {
   readonly pulse: ShardPulse;
 }
 
-/** Maximum number of expired links that one proposal deletes. */
-const collectLimit = 200;
 /**
  * How often codes are drawn again because a chunk has them. After that the command is proposed, and apply refuses taken
  * codes.
@@ -108,14 +99,18 @@ export class ShardMachine implements Machine {
   #dropped: KeyRange[] = [];
   /** Link codes whose rows the last `apply` wrote, in any generation. */
   #touchedCodes: Uint8Array[] = [];
-  readonly #sweep = new StreamSweep();
-  #hashCheckedIndex = 0;
+  readonly #chores: ShardChores;
   /** The store has the rows of all entries up to this index. */
   #writtenIndex: number;
 
   constructor(options: ShardMachineOptions) {
     this.#options = options;
     this.#reader = stateReader(options.kv);
+    this.#chores = new ShardChores({
+      ...options,
+      reader: this.#reader,
+      hasObjectStore: options.maxHotBytes !== undefined,
+    });
     const bytes = options.kv.get('state', shardStateKey(options.scope));
     assert(bytes !== undefined, `shard ${options.scope.shard} has no state row; the replica was never started here`);
     this.#state = decodeShardState(bytes);
@@ -333,25 +328,11 @@ export class ShardMachine implements Machine {
   }
 
   get hasUrgentChores(): boolean {
-    return this.#sweep.isBusy;
+    return this.#chores.areUrgent;
   }
 
   chores(nowMs: number, collects: boolean): Uint8Array | undefined {
-    const { scope, stateHashIntervalEntries, maxHotBytes } = this.#options;
-    const state = this.#state;
-    const commands: Command[] = collects
-      ? [...findExpired({ reader: this.#reader, state, ...scope, nowMs, limit: collectLimit })]
-      : [];
-    if (collects && maxHotBytes === undefined && !hasOlderRows(state)) this.#sweep.begin(state.timeMs);
-    commands.push(...this.#sweep.step({ reader: this.#reader, scope }, state));
-    const isHashDue = newestMarkIndex(state.appliedIndex) - this.#hashCheckedIndex >= stateHashIntervalEntries;
-    const mark = isHashDue ? newestStateHash(this.#reader, scope, state.appliedIndex) : undefined;
-    if (mark !== undefined) {
-      this.#hashCheckedIndex = mark.index;
-      commands.push({ type: 'stateHashCheck', ...mark });
-    }
-    const level = this.#options.level();
-    if (level > this.#state.level) commands.push({ type: 'raiseLevel', to: level });
+    const commands = this.#chores.due(this.#state, nowMs, collects);
     return commands.length === 0 ? undefined : encodeList(commands, encodeCommand);
   }
 }
