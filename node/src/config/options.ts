@@ -388,7 +388,7 @@ export const options = {
     default: 32 * mib,
     min: mib,
     max: 4 * gib,
-    help: 'Size of a memtable of RocksDB, of which there are up to four.',
+    help: 'Size of a memtable of RocksDB, of which there are up to four. Each node takes up to 30 % less, so that they do not all compact at once.',
   },
 } as const satisfies OptionTable;
 

@@ -7,6 +7,7 @@ import type { RocksBudget } from '../adapters/rocksdb/rocks-options.ts';
 import { initialNodes } from '../config/normalize.ts';
 import type { Config } from '../config/options.ts';
 import type { EngineConfig } from '../engine/contract/engine-config.ts';
+import type { Random } from '../ports/random.ts';
 
 const maxSizePerMsgBytes = 1024 * 1024;
 const maxInflightMsgs = 256;
@@ -53,13 +54,17 @@ export function engineConfig(config: Config): EngineConfig {
   };
 }
 
+/** Replicas get the same writes. With memtables of one size all of them would compact at once, and no quorum be quick (ADR 0029). */
+const memtableSpread = 0.3;
+
 /** Returns the memory that the options allow RocksDB. The Raft log never gets more than the rows. */
-export function rocksBudget({ rocksdb }: Config): RocksBudget {
+export function rocksBudget({ rocksdb }: Config, random: Random): RocksBudget {
+  const upTo = (bytes: number): number => bytes - random.int(Math.ceil(bytes * memtableSpread));
   return {
     ...defaultRocksBudget,
     stateCacheBytes: rocksdb.cacheBytes,
-    stateMemtableBytes: rocksdb.memtableBytes,
+    stateMemtableBytes: upTo(rocksdb.memtableBytes),
     raftCacheBytes: Math.min(defaultRocksBudget.raftCacheBytes, rocksdb.cacheBytes),
-    raftMemtableBytes: Math.min(defaultRocksBudget.raftMemtableBytes, rocksdb.memtableBytes),
+    raftMemtableBytes: upTo(Math.min(defaultRocksBudget.raftMemtableBytes, rocksdb.memtableBytes)),
   };
 }

@@ -3,9 +3,14 @@
 import { isLocked } from '../adapters/rocksdb/rocks-errors.ts';
 import { RocksKvEngine } from '../adapters/rocksdb/rocks-kv-engine.ts';
 import { hasNodeIdFile, ownerAdvice, prepareDataDir } from '../adapters/system/data-dir.ts';
+import { SystemRandom } from '../adapters/system/system-random.ts';
+import { lowerPriorityOf } from '../adapters/system/thread-priority.ts';
 import type { Config } from '../config/options.ts';
 import { StoreFailedError } from '../ports/kv-engine.ts';
 import { rocksBudget } from './engine-settings.ts';
+
+/** They get a sixth of what a busy thread does, which is more than they need to keep up (ADR 0029). Flushes do not step back. */
+const compactions = { threadName: 'rocksdb:low', stepsBack: 8 };
 
 /**
  * Opens the database of a node. `keeper` is the pointer of a RocksKeeper.
@@ -14,12 +19,14 @@ import { rocksBudget } from './engine-settings.ts';
 export async function openKv(config: Config, keeper?: bigint): Promise<RocksKvEngine> {
   const paths = prepareDataDir(config.data.dir);
   try {
-    return await RocksKvEngine.open({
+    const store = await RocksKvEngine.open({
       path: paths.store,
       mustExist: hasNodeIdFile(paths),
-      budget: rocksBudget(config),
+      budget: rocksBudget(config, new SystemRandom()),
       keeper,
     });
+    lowerPriorityOf(compactions.threadName, compactions.stepsBack);
+    return store;
   } catch (error) {
     if (!(error instanceof StoreFailedError)) throw error;
     const message = isLocked(error.cause)

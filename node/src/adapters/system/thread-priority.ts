@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { readlinkSync } from 'node:fs';
+// Lets threads that work in the background get the CPU after those that answer requests.
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { getPriority, setPriority } from 'node:os';
 
 const lowestPriority = 19;
@@ -17,5 +18,16 @@ export function lowerThreadPriority(steps: number): void {
       setPriority(thread, Math.min(lowestPriority, getPriority(thread) + steps));
   } catch {
     // The thread keeps its priority.
+  }
+}
+
+/** Does the same for the threads of a library, which are known by their name. They end up `steps` below the calling thread. */
+export function lowerPriorityOf(name: string, steps: number): void {
+  try {
+    for (const thread of readdirSync('/proc/self/task'))
+      if (readFileSync(`/proc/self/task/${thread}/comm`, 'utf8').trimEnd() === name)
+        setPriority(Number(thread), Math.min(lowestPriority, getPriority() + steps));
+  } catch {
+    // The others keep their priority.
   }
 }
