@@ -37,6 +37,6 @@ export const defaultGrpcLimits: GrpcLimits = {
   maxWatchers: 1000,
   watchesPerStreamMax: 1000,
   watchedMaxBytes: limits.httpBodyMaxBytes + envelopeMaxBytes,
-  watchEventsMaxBytes: 1024 * 1024,
+  watchEventsMaxBytes: 256 * 1024,
   maxWatches: 50_000,
 };

@@ -104,8 +104,8 @@ export type AddWatch = Message<"shortlink.watch.v1.AddWatch"> & {
   streams: string[];
 
   /**
-   * The last token of a watch of the same things, to go on from there; empty: from the beginning. With any other text the
-   * watch begins with a reset: for a client that has been told something, but has no token yet.
+   * The last token of a watch of the same things, to go on from there; empty: from the beginning; "now": only what changes.
+   * With any other text the watch begins with a reset: for a client that has been told something, but has no token yet.
    *
    * @generated from field: string token = 5;
    */
@@ -211,7 +211,7 @@ export const WatchResponseSchema: GenMessage<WatchResponse> = /*@__PURE__*/
  */
 export type Changes = Message<"shortlink.watch.v1.Changes"> & {
   /**
-   * None while a long search has found nothing.
+   * None when only the token is new.
    *
    * @generated from field: repeated shortlink.watch.v1.Change changes = 1;
    */
@@ -388,8 +388,8 @@ export const WatchService: GenService<{
   /**
    * Follows any number of watches, which the client adds and removes at any time. A watch begins with all that is there.
    * States in between may be left out, and a state may come twice, but no link or key is left out. A client that reads
-   * slowly gets fewer states. The call fails with UNAVAILABLE when the node shuts down or cannot confirm the state: then
-   * add the watches again at another node, with their last tokens.
+   * slowly gets fewer states. The call fails with UNAVAILABLE when the node shuts down, and a watch ends with that
+   * error when the node cannot confirm its state: then add the watches again at another node, with their last tokens.
    *
    * @generated from rpc shortlink.watch.v1.WatchService.Watch
    */
