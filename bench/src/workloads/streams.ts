@@ -34,10 +34,10 @@ export async function benchStreams(plan: BenchPlan, processes: Processes): Promi
   const peer = await startPeer(plan, processes);
   const targets = [target, ...(peer === undefined ? [] : [peer])];
   const load = { warmUpMs: plan.warmUpMs, measureMs: plan.measureMs };
-  for (const one of targets)
-    await measure(one, { clients: Math.max(...plan.clients), warmUpMs: plan.firstWarmUpMs, measureMs: plan.warmUpMs });
   const comparisons: Comparison[] = [];
-  for (const clients of plan.clients) {
+  // One client comes last: it alone would take a minute to get the code of a new process optimized.
+  for (const clients of plan.clients.toSorted((a, b) => b - a)) {
+    for (const one of targets) await measure(one, { clients, warmUpMs: plan.firstWarmUpMs, measureMs: plan.warmUpMs });
     const runs = targets.map((one) => async (): Promise<Round> => {
       plan.progress(`${one.name}, ${clients} clients`);
       return measure(one, { ...load, clients });
@@ -62,7 +62,8 @@ async function compareFollowers(plan: BenchPlan, cluster: DevCluster): Promise<C
   while (rounds.length < plan.rounds) {
     plan.progress(`${followers} followers`);
     const stream = `followed-${rounds.length}`;
-    const { warmUpMs, measureMs } = plan;
+    const { measureMs } = plan;
+    const warmUpMs = plan.warmUpMs + (rounds.length === 0 ? plan.firstWarmUpMs : 0);
     rounds.push(await measureFollowers(cluster, { stream, followers, batchesPerSecond, values, warmUpMs, measureMs }));
   }
   const clients = `${messagesOfBatch} messages an append, ${batchesPerSecond} appends a second; latency from the append to each follower`;
