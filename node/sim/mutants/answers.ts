@@ -8,7 +8,7 @@ export const answerMutants: readonly Mutant[] = [
     name: 'a new leader answers reads before its first commit',
     knownFrom: 'etcd #7331: it did not know yet what the leader before it had committed',
     breaks: 'linearizability',
-    seed: 4,
+    seed: 8,
     source: [
       {
         file: 'core/raft/replication/commit.ts',
@@ -31,7 +31,7 @@ export const answerMutants: readonly Mutant[] = [
     name: 'each process counts its forwarded requests from 1',
     knownFrom: 'invariant H-I16: in release 0.1 a reply from before a restart could answer a request after it',
     breaks: 'linearizability',
-    seed: 4,
+    seed: 1,
     source: [
       { file: 'engine/host/forwarder.ts', from: 'random.int(2 ** 26) * 2 ** 26 + random.int(2 ** 26)', to: '1' },
     ],
@@ -44,9 +44,9 @@ export const answerMutants: readonly Mutant[] = [
     seed: 1,
     source: [
       {
-        file: 'engine/machines/shard-machine.ts',
+        file: 'engine/machines/shard-chores.ts',
         from: "commands.push({ type: 'stateHashCheck', ...mark });",
-        to: "commands.push({ type: 'stateHashCheck', ...mark, hash: this.#state.stateHash });",
+        to: "commands.push({ type: 'stateHashCheck', ...mark, hash: state.stateHash });",
       },
     ],
     mutation: {},
@@ -55,7 +55,7 @@ export const answerMutants: readonly Mutant[] = [
     name: 'a read without a leader waits for ever',
     knownFrom: 'invariant H-I9: a request to a living node ends by its deadline',
     breaks: 'deadlines',
-    seed: 1,
+    seed: 5,
     source: [
       {
         file: 'engine/host/read-tracker.ts',
@@ -84,7 +84,7 @@ export const answerMutants: readonly Mutant[] = [
     knownFrom: 'invariant S-I5: a repeated request gets the first answer and has no second effect',
     breaks: 'linearizability',
     orBreaks: ['revisions'],
-    seed: 1,
+    seed: 5,
     source: [
       {
         file: 'core/statemachine/apply.ts',

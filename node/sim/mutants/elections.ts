@@ -64,7 +64,7 @@ export const electionMutants: readonly Mutant[] = [
     name: 'a replica votes twice in a term',
     knownFrom: 'NebulaGraph #2405, CCF #8094: it had forgotten its vote, and two candidates won the same term',
     breaks: 'one vote a term',
-    seed: 8,
+    seed: 5,
     source: [
       {
         file: 'core/raft/roles/vote.ts',

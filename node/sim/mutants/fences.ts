@@ -168,7 +168,7 @@ export const fenceMutants: readonly Mutant[] = [
   {
     name: 'exports are applied again without a fence',
     knownFrom: 'Redpanda #24574, #9618: metadata commands replayed after recovery, a segment added twice',
-    seed: 2,
+    seed: 4,
     breaks: 'one object per generation',
     mutation: { alterMachine: takesEveryExport, chunkPorts: replayed },
   },

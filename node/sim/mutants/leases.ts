@@ -54,7 +54,7 @@ export const leaseMutants: readonly Mutant[] = [
   broken({
     name: 'a lease counts before its holder has caught up',
     knownFrom: 'invariant L-I5: a lease counts once the last index of its grant is settled',
-    seed: 1,
+    seed: 2,
     source: [
       { file: holder, from: 'if (grant.lastIndex > index) return true;', to: '' },
       // The leader refuses replicas that are behind, so that no change waits for them. That would hide the mistake.

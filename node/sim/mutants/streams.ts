@@ -104,12 +104,12 @@ export const streamMutants: readonly Mutant[] = [
     source: [
       {
         file: reading,
-        from: 'const head = headAt(content && decodeStreamHead(content), timeMs);',
+        from: 'return headAt(content && decodeStreamHead(content), timeMs);',
         to: `
           const newest = headAt(content && decodeStreamHead(content), timeMs);
           const older = { ...tiers, generations: tiers.generations.toReversed() };
           const first = decodeKvValue(getRow(older, namespaces.stream, streamHeadKey(name)) ?? row!).value;
-          const head = newest && first && { ...newest, first: decodeStreamHead(first).first };`,
+          return newest && first && { ...newest, first: decodeStreamHead(first).first };`,
       },
     ],
     mutation: { profile: streamsInChunks },

@@ -91,7 +91,7 @@ export const turnMutants: readonly Mutant[] = [
   {
     name: 'answers before commit',
     knownFrom: 'openraft #1802: committed without a quorum',
-    seed: 2,
+    seed: 3,
     breaks: 'durability',
     orBreaks: ['linearizability'],
     mutation: { turn: answerBeforeCommit, profile: busyShard(['cut off', 'crash']) },
