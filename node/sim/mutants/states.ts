@@ -9,7 +9,10 @@ export const stateMutants: readonly Mutant[] = [
     knownFrom: 'invariant S-I1: the rows end up the same for every grouping of entries',
     breaks: 'equal states',
     seed: 1,
-    source: [{ file: 'core/statemachine/state/state-tx.ts', from: 'row.value = value;', to: '' }],
+    source: [
+      { file: 'core/statemachine/state/state-tx.ts', from: 'row.value = value;', to: '' },
+      { file: 'core/statemachine/state/state-tx.ts', from: 'row.value === value', to: 'true' },
+    ],
     mutation: { profile: busyShard(['crash']) },
   },
   {
