@@ -9,7 +9,7 @@ import type { Config } from '../config/options.ts';
 import { StoreFailedError } from '../ports/kv-engine.ts';
 import { rocksBudget } from './engine-settings.ts';
 
-/** They get a sixth of what a busy thread does, which is more than they need to keep up (ADR 0029). Flushes do not step back. */
+/** Where the CPU is short, they get a sixth of what a busy thread does (ADR 0029). Flushes do not step back. */
 const compactions = { threadName: 'rocksdb:low', stepsBack: 8 };
 
 /**

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { compareBytes, prefixEnd } from '@shortlink/common/bytes.ts';
+import { commonPrefixLength, compareBytes, prefixEnd } from '@shortlink/common/bytes.ts';
 import type { ChangedPoint } from '../../core/statemachine/reads/change-log.ts';
 import { namespaces } from '../../core/statemachine/rows/keys.ts';
 import { latin1, pointId } from '../../core/statemachine/rows/point-id.ts';
@@ -109,8 +109,7 @@ function prefixOf({ gte, lt }: KeyBounds): string {
   if (lt === undefined) return '';
   const end = prefixEnd(gte);
   if (end !== undefined && compareBytes(lt, end) <= 0) return latin1(gte);
-  const differsAt = gte.findIndex((byte, i) => byte !== lt[i]);
-  return latin1(differsAt < 0 ? gte : gte.subarray(0, differsAt));
+  return latin1(gte.subarray(0, commonPrefixLength(gte, lt)));
 }
 
 function nameOf({ gte, lt }: KeyBounds): string {
