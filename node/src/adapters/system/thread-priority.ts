@@ -11,23 +11,33 @@ const lowestPriority = 19;
  * @param steps added to the niceness of the thread; each reduces its share of the CPU by a fifth
  */
 export function lowerThreadPriority(steps: number): void {
-  try {
+  wherePossible(() => {
     // The link reads PID/task/TID of the calling thread, and Linux accepts the TID for setPriority.
     const thread = Number(readlinkSync('/proc/thread-self').split('/').at(-1));
-    if (Number.isSafeInteger(thread) && thread > 0)
-      setPriority(thread, Math.min(lowestPriority, getPriority(thread) + steps));
-  } catch {
-    // The thread keeps its priority.
-  }
+    if (Number.isSafeInteger(thread) && thread > 0) putBelowCaller(thread, steps);
+  });
 }
 
 /** Does the same for the threads of a library, which are known by their name. They end up `steps` below the calling thread. */
 export function lowerPriorityOf(name: string, steps: number): void {
-  try {
+  wherePossible(() => {
     for (const thread of readdirSync('/proc/self/task'))
-      if (readFileSync(`/proc/self/task/${thread}/comm`, 'utf8').trimEnd() === name)
-        setPriority(Number(thread), Math.min(lowestPriority, getPriority() + steps));
+      // Any thread may end during the search.
+      wherePossible(() => {
+        if (readFileSync(`/proc/self/task/${thread}/comm`, 'utf8').trimEnd() === name)
+          putBelowCaller(Number(thread), steps);
+      });
+  });
+}
+
+function putBelowCaller(thread: number, steps: number): void {
+  setPriority(thread, Math.min(lowestPriority, getPriority() + steps));
+}
+
+function wherePossible(change: () => void): void {
+  try {
+    change();
   } catch {
-    // The others keep their priority.
+    // The priority stays as it is.
   }
 }
