@@ -9,6 +9,7 @@ import { LiveServer } from '../servers/live/live-server.ts';
 import { newStreamRoute } from '../servers/live/streams/stream-route.ts';
 import { tokenRoute } from '../servers/live/token-route.ts';
 import { watchRoute } from '../servers/live/watch/watch-route.ts';
+import { stuckAfterMs } from '../services/watch/watch.ts';
 import { openClientAccess } from './client-access.ts';
 import { limitConnections } from './connection-budget.ts';
 import { measureLimits } from './measure-limits.ts';
@@ -20,7 +21,6 @@ const root = new ThreadRoot<LiveThreadData, DrainOrder, DrainReport>('live');
 const { config, shares, engine, coldTier, pool } = root.data;
 const { parts, metrics, logger } = root;
 const reportIntervalMs = 1000;
-const stuckAfterMs = 10 * 60_000;
 const watchesMax = 20_000;
 /** What an idle watch takes of the heap, garbage included. Half of the heap is for all of them. */
 const watchBytes = 32 * 1024;

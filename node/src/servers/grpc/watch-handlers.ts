@@ -5,6 +5,7 @@ import type { ServerDuplexStream } from '@grpc/grpc-js';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
 import { WatchRequestSchema, WatchResponseSchema } from '@shortlink/proto/watch.ts';
 import type { AddWatch, WatchResponse, WatchService as WatchContract } from '@shortlink/proto/watch.ts';
+import { stuckAfterMs } from '../../services/watch/watch.ts';
 import type { Watch } from '../../services/watch/watch.ts';
 import type { WatchService } from '../../services/watch/watches.ts';
 import { recheckMs } from '../shared/auth.ts';
@@ -22,8 +23,6 @@ import { eventMessages, interestOf } from './watch-message.ts';
 
 /** Label of all metrics here. */
 const transport = 'grpc';
-/** A client that takes nothing for this long is cut off. */
-const stuckAfterMs = 10 * 60_000;
 
 export function watchHandlers(context: GrpcContext, watches: WatchService): RawHandlers<typeof WatchContract> {
   return { watch: (call) => void context.openStreams.add(new WatchStream(context, call, watches)) };

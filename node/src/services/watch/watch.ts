@@ -33,6 +33,8 @@ interface Pause {
 
 /** Pause between two marks when nothing changes. */
 export const markIntervalMs = 5000;
+/** A client that takes nothing for this long is cut off. */
+export const stuckAfterMs = 10 * 60_000;
 /** Without a mark for this long, the client is better off with another node. */
 const markMaxPauseMs = 15_000;
 /** What is watched may never rest. After this time without a mark, the state at one index is read. */
