@@ -16,10 +16,8 @@ export interface Gone {
   readonly deletedBefore: number;
   /** Some of those were cut off before you got them. */
   readonly areSomeMissed: boolean;
-  /** Numbers of messages that were deleted one by one. */
+  /** Numbers of messages that were deleted one by one. Some may have been told before. */
   readonly deleted: readonly number[];
-  /** Messages were deleted whose numbers are not known any more. If you keep a copy, read the stream anew. */
-  readonly areMoreDeleted: boolean;
   /** What you have from this number on was lost with its cluster, and the stream goes on there; 0: nothing was. */
   readonly rewoundTo: number;
 }

@@ -134,7 +134,7 @@ const ofNode: readonly Target[] = [
     (text) => decodeWatchToken(watched, text),
   ),
   textTarget('stream-offset', [formatPlace({ number: 12, lineage: 3 })], parsePlace),
-  textTarget('stream-position', ['12-3-1-4-2-77'], parsePosition),
+  textTarget('stream-position', ['12-3-1-4-2-77', '12-3-1-4-2-77-5-9-1'], parsePosition),
   textTarget('stream-type', ['text/plain; charset=UTF-8', 'application/json;a="b;c"'], contentTypeOf, ['ServiceError']),
   textTarget(
     'stream-messages',

@@ -26,12 +26,11 @@ export function messageCells(message: Message): readonly string[] {
 /** Says what has become of earlier messages, a line for each thing. */
 export function goneLines(gone: Gone | undefined): readonly string[] {
   if (gone === undefined) return [];
-  const { rewoundTo, deletedBefore, deleted, areMoreDeleted } = gone;
+  const { rewoundTo, deletedBefore, deleted } = gone;
   return [
     ...(rewoundTo > 0n ? [`rewound to ${rewoundTo}: earlier messages with this number or a higher one are lost`] : []),
     ...(deletedBefore > 0n ? [`the messages before ${deletedBefore} are deleted`] : []),
     ...deleted.map((number) => `message ${number} is deleted`),
-    ...(areMoreDeleted ? ['earlier messages are deleted: read the stream anew to see which'] : []),
   ].map((line) => `shortlink: ${line}`);
 }
 

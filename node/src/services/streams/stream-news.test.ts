@@ -12,6 +12,8 @@ import type { StreamChange } from './streams.ts';
 const options = { timeoutMs: 1000, consistency: 'linearizable' } as const;
 const create = { contentType: 'text/plain', ttlSeconds: undefined, expiresAtMs: undefined, startsClosed: false };
 
+const range = (from: number, length: number): number[] => Array.from({ length }, (_, i) => from + i);
+
 /** Two of these are a cluster and what was made of its backup. */
 async function streamWith(count: number, clusterId = 'old') {
   const shards = new FakeShards();
@@ -22,8 +24,8 @@ async function streamWith(count: number, clusterId = 'old') {
     return streams.append('a', { messages, create, closes }, options);
   };
   const change = async (asked: StreamChange) => streams.change('a', asked, options);
-  const read = async (start: ReadStart = 0) => {
-    const { page, gone, position } = await readNews(streams, 'a', start, options);
+  const read = async (start: ReadStart = 0, maxBytes?: number) => {
+    const { page, gone, position } = await readNews(streams, 'a', start, { ...options, maxBytes });
     return {
       page,
       gone,
@@ -32,7 +34,10 @@ async function streamWith(count: number, clusterId = 'old') {
     };
   };
   await append(count);
-  return { shards, append, change, read };
+  const erase = async (from: number, length: number) => {
+    for (const number of range(from, length)) await change({ action: 'erase', number });
+  };
+  return { shards, append, change, erase, read };
 }
 
 it('a reader that does as it is told has the messages that the stream has', async () => {
@@ -57,13 +62,69 @@ it('a reader that does as it is told has the messages that the stream has', asyn
   );
 });
 
-it('a reader is told when more was deleted than the head remembers', async () => {
-  const { change, read } = await streamWith(20);
-  const { position } = await read();
-  for (let number = 1; number <= 16; number++) await change({ action: 'erase', number });
-  expect((await read(position)).gone?.deleted).toHaveLength(16);
-  await change({ action: 'erase', number: 17 });
-  expect(await read(position)).toMatchObject({ numbers: [], gone: { deleted: [], areMoreDeleted: true } });
+it('a reader is told every deletion, however many come before and between its pages', async () => {
+  const act = fc.record({
+    action: fc.constantFrom('append', 'erase', 'erase', 'erase', 'trim', 'rebuild', 'read', 'read', 'read'),
+    number: fc.nat(150),
+    length: fc.constantFrom(1, 16, 17, 20),
+  });
+  await fc.assert(
+    fc.asyncProperty(fc.array(act, { minLength: 6, maxLength: 20 }), async (acts) => {
+      const { shards, append, change, read } = await streamWith(30);
+      for (let i = 0; i < 4; i++) await append(30);
+      let { numbers: copy, position } = await read();
+      const readsMore = async (): Promise<boolean> => {
+        const told = await read(position, 1);
+        const { deletedBefore = 0, deleted = [] } = told.gone ?? {};
+        copy = copy.filter((number) => number >= deletedBefore && !deleted.includes(number)).concat(told.numbers);
+        position = told.position;
+        return !told.page.isAtEnd;
+      };
+      for (const [i, { action, number, length }] of acts.entries()) {
+        if (action === 'read') await readsMore();
+        else if (action === 'append') await append(length);
+        else if (action === 'rebuild') shards.clusterId = `cluster ${i}`;
+        else if (action === 'trim') await change({ action, number: number >> 2 });
+        else
+          for (const one of (await read()).numbers.slice(-number).slice(0, length))
+            await change({ action, number: one });
+      }
+      for (let pages = 0; await readsMore(); pages++) expect(pages).toBeLessThan(60);
+      expect(copy).toEqual((await read()).numbers);
+      expect(await read(position)).toMatchObject({ numbers: [], gone: undefined });
+    }),
+  );
+});
+
+it('deletions during a search hold up neither the search nor new messages', async () => {
+  const { append, erase, read } = await streamWith(100);
+  for (let i = 0; i < 2; i++) await append(1);
+  let told = await read();
+  await erase(102, 1);
+  for (let i = 0; i < 3; i++) {
+    await erase(1 + 17 * i, 17);
+    await append(1);
+    told = await read(told.position, 1);
+    expect(told.numbers).toEqual([103 + i]);
+  }
+  expect(told.gone?.deleted).toEqual([102]);
+  expect((await read(told.position, 1)).gone?.deleted).toEqual(range(1, 51));
+});
+
+it('a follower of a closed stream ends after its search, which believes no older shared page', async () => {
+  const { append, erase, read } = await streamWith(10);
+  await append(10, true);
+  const older = await read();
+  await erase(2, 17);
+  const followed = {
+    read: async (from: number) => (await read(from)).page,
+    readEarlier: async (from: number, isFresh: boolean) => (isFresh ? await read(from, 1) : older).page,
+    changed: async () => {},
+    close: () => {},
+  };
+  const told: unknown[] = [];
+  for await (const { gone } of followNews(followed, older.position, () => false)) told.push(gone?.deleted);
+  expect(told).toEqual([range(2, 9), range(11, 8)]);
 });
 
 it('a reader of lost messages is rewound to the end of the backup, before and after the next append', async () => {
@@ -92,7 +153,7 @@ it('a deletion that was lost is not taken for one that was made since', async ()
   const [lost, rebuilt] = [await streamWith(3), await streamWith(3)];
   await lost.change({ action: 'erase', number: 1 });
   await rebuilt.change({ action: 'erase', number: 2 });
-  expect((await rebuilt.read((await lost.read()).position)).gone?.areMoreDeleted).toBe(true);
+  expect((await rebuilt.read((await lost.read()).position)).gone?.deleted).toEqual([2]);
 });
 
 it('a follower passes over a shared page that is older than what it knows', async () => {
@@ -102,7 +163,8 @@ it('a follower passes over a shared page that is older than what it knows', asyn
   const first = await read();
   await append(1, true);
   const reads = [first, older, await read(3)];
-  const followed = { read: async () => reads.shift()?.page, changed: async () => {}, close: () => {} };
+  const next = async () => reads.shift()?.page;
+  const followed = { read: next, readEarlier: next, changed: async () => {}, close: () => {} };
   const told: unknown[] = [];
   for await (const { gone } of followNews(followed, 0, () => false)) told.push(gone);
   expect(told).toEqual([undefined, undefined]);

@@ -4,6 +4,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { deletedSince, noDeletions } from '../../core/statemachine/rows/stream-deletions.ts';
 import type { StreamHead } from '../../core/statemachine/rows/stream-head.ts';
 import type { QueryOptions } from '../shared/dependencies.ts';
+import { searchAfter, searchForMissed } from './deletion-search.ts';
 import { firstLost, isOvertaken } from './stream-offset.ts';
 import type { StreamPage } from './stream-page.ts';
 import type { StreamPosition } from './stream-position.ts';
@@ -19,10 +20,8 @@ export interface Gone {
   readonly deletedBefore: number;
   /** Some of those were cut off before the reader got them. */
   readonly areSomeMissed: boolean;
-  /** Deleted one by one. */
+  /** Deleted one by one. The reader may have been told of some before, or never have had them. */
   readonly deleted: readonly number[];
-  /** Messages were deleted whose numbers are not known any more: who keeps a copy reads anew. */
-  readonly areMoreDeleted: boolean;
   /** What the reader has from this number on was lost with its cluster, and it goes on there; 0: nothing was. */
   readonly rewoundTo: number;
 }
@@ -34,7 +33,7 @@ export interface StreamNews {
   readonly position: StreamPosition;
 }
 
-const nothingGone: Gone = { deletedBefore: 0, areSomeMissed: false, deleted: [], areMoreDeleted: false, rewoundTo: 0 };
+const nothingGone: Gone = { deletedBefore: 0, areSomeMissed: false, deleted: [], rewoundTo: 0 };
 /** A majority confirms this often that there is nothing new. */
 const quietMs = 5000;
 
@@ -47,13 +46,11 @@ export async function readNews(
 ): Promise<StreamNews> {
   // A replica that lags behind the reader would look like a stream that was rewound. A mere number is not judged.
   const isNumber = typeof start === 'number';
-  const page = await streams.read(
-    name,
-    numberAt(start),
-    isNumber ? options : { ...options, consistency: 'linearizable' },
-  );
+  const asked = isNumber ? options : ({ ...options, consistency: 'linearizable' } as const);
+  const read = async (from: number) => streams.read(name, from, asked);
+  const page = await read(numberAt(start));
   if (page === undefined) throw notFound('there is no such stream');
-  return newsOf(page, isNumber ? Math.min(start, page.head.next) : start);
+  return searched(newsOf(page, isNumber ? Math.min(start, page.head.next) : start), read);
 }
 
 /**
@@ -72,7 +69,7 @@ export async function* followNews(
     if (page === undefined) throw notFound(last === undefined ? 'there is no such stream' : 'the stream was deleted');
     // Readers share pages, so one may be from before a change that this reader knows of, and the others will in a moment.
     if (last === undefined || !isOlder(page.head, last.page.head)) {
-      last = newsOf(page, from);
+      last = await searched(newsOf(page, from), async (number) => earlierPage(followed, number, page.head));
       yield last;
       if (isLast(last)) return;
       if (!last.page.isAtEnd) continue;
@@ -91,44 +88,72 @@ export function isLast({ page }: StreamNews): boolean {
   return page.isAtEnd && page.head.isClosed;
 }
 
+/** The progress of a search counts, so that a reader whose connections are short comes to its end. */
 export function isWorthTelling(news: StreamNews): boolean {
-  return news.page.messages.length > 0 || news.gone !== undefined || isLast(news);
+  return news.page.messages.length > 0 || news.gone !== undefined || news.position.search !== undefined || isLast(news);
 }
 
 function newsOf(page: StreamPage, start: ReadStart): StreamNews {
   const { head } = page;
   const { lineage, incarnation, first, deletions = noDeletions } = head;
   const now = { number: Math.min(page.next, head.next), lineage, incarnation, first, deletions };
-  const known = typeof start === 'number' ? { ...now, number: start || first, first: start || first } : start;
+  const known: StreamPosition =
+    typeof start === 'number' ? { ...now, number: start || first, first: start || first } : start;
   const place = typeof start === 'number' ? { number: start, lineage: undefined } : start;
   const lost = known.incarnation > incarnation ? 1 : firstLost(place, head);
   if (lost !== undefined) return rewound(head, known, known.incarnation === incarnation ? lost : 1);
   if (known.incarnation < incarnation) throw notFound('the stream was deleted');
   // Nodes judge the age of messages by their own clocks, so the next one may still show what the reader knows to be gone.
   const position = typeof start === 'number' ? now : { ...now, first: Math.max(first, known.first) };
-  return { page, gone: goneSince(known, head), position };
+  const named = first < known.number ? deletedSince(deletions, known.deletions) : [];
+  const search = named === undefined ? searchForMissed(known.search, known.number) : known.search;
+  return { page, gone: goneSince(known, head, named ?? []), position: { ...position, search } };
+}
+
+/** Adds one page of the reader's search, if it has one. `read` must give no older page than that of the news. */
+async function searched(news: StreamNews, read: FollowedStream['read']): Promise<StreamNews> {
+  const { page, position, gone = nothingGone } = news;
+  if (position.search === undefined) return news;
+  const earlier = await read(position.search.from);
+  if (earlier?.head.incarnation !== position.incarnation) throw notFound('the stream was deleted');
+  const { end } = position.search;
+  const deleted = [...new Set([...gone.deleted, ...earlier.holes.filter((number) => number < end)])];
+  // What was cut off between the two reads shows no holes.
+  const first = Math.max(position.first, Math.min(earlier.head.first, end));
+  const deletedBefore = first > position.first ? first : gone.deletedBefore;
+  const search = searchAfter(position.search, earlier, position.number);
+  return {
+    page: search === undefined ? page : { ...page, isAtEnd: false },
+    gone: deleted.length > 0 || deletedBefore > 0 ? { ...gone, deleted, deletedBefore } : news.gone,
+    position: { ...position, first, search },
+  };
+}
+
+/** Followers that search together share their pages, unless one lacks deletions that the head counts. */
+async function earlierPage(followed: FollowedStream, from: number, head: StreamHead): Promise<StreamPage | undefined> {
+  const shared = await followed.readEarlier(from, false);
+  return shared === undefined || isOlder(shared.head, head) ? followed.readEarlier(from, true) : shared;
 }
 
 /** The page was read at the wrong place, so the messages come with the next one. */
 function rewound(head: StreamHead, known: StreamPosition, number: number): StreamNews {
   const { lineage, incarnation, deletions = noDeletions } = head;
   const first = Math.min(known.first, head.first, number);
+  const search = known.search && { ...known.search, end: Math.min(known.search.end, number) };
   return {
-    page: { head, messages: [], next: number, isAtEnd: false },
+    page: { head, messages: [], holes: [], next: number, isAtEnd: false },
     gone: { ...nothingGone, rewoundTo: number },
-    position: { number, lineage, incarnation, first, deletions: number === 1 ? deletions : known.deletions },
+    position: { number, lineage, incarnation, first, deletions: number === 1 ? deletions : known.deletions, search },
   };
 }
 
-function goneSince(known: StreamPosition, { first, rewinds, deletions = noDeletions }: StreamHead): Gone | undefined {
-  const numbers = first < known.number ? deletedSince(deletions, known.deletions) : [];
-  const deleted = numbers?.filter((number) => number >= first && number < known.number);
-  if (first <= known.first && deleted?.length === 0) return undefined;
+function goneSince(known: StreamPosition, { first, rewinds }: StreamHead, named: readonly number[]): Gone | undefined {
+  const deleted = named.filter((number) => number >= first && number < known.number);
+  if (first <= known.first && deleted.length === 0) return undefined;
   return {
     deletedBefore: first > known.first ? first : 0,
     areSomeMissed: isOvertaken(known.number, { first, rewinds }),
-    deleted: deleted ?? [],
-    areMoreDeleted: deleted === undefined,
+    deleted,
     rewoundTo: 0,
   };
 }

@@ -13,6 +13,8 @@ export interface StreamPage {
   readonly head: StreamHead;
   /** In the order of their numbers. Numbers in between were deleted. */
   readonly messages: readonly NumberedMessage[];
+  /** Numbers of the messages of this page that were deleted one by one. */
+  readonly holes: readonly number[];
   /** Where the next page begins. */
   readonly next: number;
   /** True when these are all messages that there are. */
@@ -20,8 +22,8 @@ export interface StreamPage {
 }
 
 /**
- * Messages and headers after which a page ends. Its batches have up to 3 MiB, and in gRPC each of these takes up to 30 bytes more: a client
- * with the default limit of 4 MiB must be able to read it.
+ * Messages, holes and headers after which a page ends. Its batches have up to 3 MiB, and in gRPC each of these takes up to 30 bytes more: a client
+ * with the default limit of 4 MiB must be able to read it, together with the holes of another page at 8 bytes each.
  */
 const pageMaxItems = 25_000;
 
@@ -31,6 +33,7 @@ export function pageOf(
   from: number,
 ): StreamPage {
   const messages: NumberedMessage[] = [];
+  const holes: number[] = [];
   let next = Math.max(from, head.first);
   let items = 0;
   for (const { number: first, batch } of batches) {
@@ -38,20 +41,25 @@ export function pageOf(
     for (const [i, message] of all.entries()) {
       const number = first + i;
       if (number < from || number < head.first || number >= head.next) continue;
-      if (message === undefined) continue;
-      if (items >= pageMaxItems) return { head, messages, next: number, isAtEnd: false };
-      items += 1 + message.headers.length;
+      if (items >= pageMaxItems) return { head, messages, holes, next: number, isAtEnd: false };
+      items += 1 + (message?.headers.length ?? 0);
+      if (message === undefined) {
+        holes.push(number);
+        continue;
+      }
       messages.push({ headers: message.headers, value: message.value, parts: message.parts, number, timeMs });
       // Its value is read apart, and nobody gets two of them in one answer.
-      if (message.parts !== undefined) return { head, messages, next: number + 1, isAtEnd: number + 1 >= head.next };
+      if (message.parts !== undefined)
+        return { head, messages, holes, next: number + 1, isAtEnd: number + 1 >= head.next };
     }
     next = Math.max(next, Math.min(head.next, first + all.length));
   }
-  return { head, messages, next: more ? next : Math.max(next, head.next), isAtEnd: !more };
+  return { head, messages, holes, next: more ? next : Math.max(next, head.next), isAtEnd: !more };
 }
 
 /** Returns the part of a page from the number `from` on; undefined when the page does not reach that far. */
 export function pageFrom(page: StreamPage, from: number): StreamPage | undefined {
   if (page.next < from || (page.next === from && !page.isAtEnd)) return undefined;
-  return { ...page, messages: page.messages.filter(({ number }) => number >= from) };
+  const holes = page.holes.filter((number) => number >= from);
+  return { ...page, holes, messages: page.messages.filter(({ number }) => number >= from) };
 }

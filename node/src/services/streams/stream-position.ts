@@ -2,6 +2,7 @@
 // Names what a reader knows of a stream, in a text that the reader keeps.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { DeletionMark } from '../../core/statemachine/rows/stream-deletions.ts';
+import type { DeletionSearch } from './deletion-search.ts';
 
 export interface StreamPosition {
   /** Of the next message. */
@@ -10,20 +11,24 @@ export interface StreamPosition {
   readonly incarnation: number;
   /** The reader knows that the messages before this one are gone. */
   readonly first: number;
+  /** The reader was told these, except for those that its search has yet to find. */
   readonly deletions: DeletionMark;
+  readonly search?: DeletionSearch | undefined;
 }
 
-export function formatPosition({ number, lineage, incarnation, first, deletions }: StreamPosition): string {
-  return [number, lineage, incarnation, first, deletions.count, deletions.digest].join('-');
+export function formatPosition({ number, lineage, incarnation, first, deletions, search }: StreamPosition): string {
+  const progress = search === undefined ? [] : [search.from, search.end, Number(search.repeats)];
+  return [number, lineage, incarnation, first, deletions.count, deletions.digest, ...progress].join('-');
 }
 
 /** Returns undefined for a text that is no position. */
 export function parsePosition(text: string): StreamPosition | undefined {
-  if (!/^\d{1,16}(?:-\d{1,16}){5}$/.test(text)) return undefined;
+  if (!/^\d{1,16}(?:-\d{1,16}){5}(?:-\d{1,16}-\d{1,16}-[01])?$/.test(text)) return undefined;
   const fields = text.split('-').map(Number);
   if (fields.some((field) => field >= Number.MAX_SAFE_INTEGER)) return undefined;
-  const [number = 0, lineage = 0, incarnation = 0, first = 0, count = 0, digest = 0] = fields;
-  return { number, lineage, incarnation, first, deletions: { count, digest } };
+  const [number = 0, lineage = 0, incarnation = 0, first = 0, count = 0, digest = 0, from, end = 0, repeats] = fields;
+  const search = from === undefined ? undefined : { from, end, repeats: repeats === 1 };
+  return { number, lineage, incarnation, first, deletions: { count, digest }, search };
 }
 
 /** @throws ServiceError invalid */

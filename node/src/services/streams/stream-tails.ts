@@ -24,6 +24,8 @@ interface Tools {
 export interface FollowedStream {
   /** Returns messages from a number on; undefined when there is no such stream. There may be none. */
   read(from: number): Promise<StreamPage | undefined>;
+  /** As `read`, without an effect on `changed`. `isFresh`: the page must not be from before this call. */
+  readEarlier(from: number, isFresh: boolean): Promise<StreamPage | undefined>;
   /**
    * Resolves when the stream may have changed since the last `read` of this reader began, or after the time.
    * @throws ServiceError unavailable when this node cannot say whether it has
@@ -210,6 +212,10 @@ class Reader implements FollowedStream {
     const isFirst = this.#version < 0;
     this.#version = this.#tail.version;
     return this.#tail.read(from, isFirst);
+  }
+
+  async readEarlier(from: number, isFresh: boolean): Promise<StreamPage | undefined> {
+    return this.#tail.read(from, isFresh);
   }
 
   async changed(timeoutMs: number): Promise<void> {

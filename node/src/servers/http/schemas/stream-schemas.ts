@@ -49,7 +49,7 @@ export const streamSchemas = {
     {
       messages: list(ref('Message')),
       nextNumber: { ...number, description: 'Where the next page begins.' },
-      isAtEnd: { type: 'boolean', description: 'Whether there are no more messages now.' },
+      isAtEnd: { type: 'boolean', description: 'Whether there are no more messages or deletions to tell now.' },
       isClosed: { type: 'boolean', description: 'Whether the stream takes no more messages.' },
       isJson: { type: 'boolean', description: 'Whether the values are JSON, and not texts or bytes.' },
       position: { ...text, description: 'Where to go on, so as to be told what is gone meanwhile; opaque.' },
@@ -59,10 +59,9 @@ export const streamSchemas = {
           description: 'All messages before this number were cut off; 0: no more than the reader knows.',
         },
         areSomeMissed: { type: 'boolean', description: 'Some of those were cut off before the reader got them.' },
-        deleted: { ...list(number), description: 'Messages before this page that were deleted one by one.' },
-        areMoreDeleted: {
-          type: 'boolean',
-          description: 'Messages were deleted whose numbers are not known any more: who keeps a copy reads anew.',
+        deleted: {
+          ...list(number),
+          description: 'Messages before this page that were deleted one by one. Some may have been told before.',
         },
         rewoundTo: {
           ...limit,

@@ -73,7 +73,7 @@ export function pageHeaders({ head, next, isAtEnd }: StreamPage): Headers {
 function emptyAnswer(head: StreamHead): StreamAnswer {
   const { contentType } = head.settings;
   const headers = {
-    ...pageHeaders({ head, next: head.next, isAtEnd: true, messages: [] }),
+    ...pageHeaders({ head, next: head.next, isAtEnd: true, messages: [], holes: [] }),
     'cache-control': 'no-store',
   };
   return { status: 200, headers, body: isJson(contentType) ? '[]' : '' };
