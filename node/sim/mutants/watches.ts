@@ -48,6 +48,23 @@ export const watchMutants: readonly Mutant[] = [
     mutation: { watchedShards: changesFirst, profile: watched },
   },
   {
+    name: 'a change is told before its rows are in the store',
+    knownFrom: 'invariant W-I1: rows are never older than the answer about changes that made a watch read them',
+    seed: 2,
+    breaks: 'watches',
+    source: [
+      {
+        file: 'engine/storage/replica-changes.ts',
+        from: 'const { appliedIndex, revision, generations } = decodeShardState(row);',
+        to: `
+          const { appliedIndex: stored, revision, generations } = decodeShardState(row);
+          const ahead = appliedCommands(this.#reader, { shard, replicaId }, stored + 1, stored + 1);
+          const appliedIndex = stored + (ahead?.commands.length ?? 0);`,
+      },
+    ],
+    mutation: { profile: watched },
+  },
+  {
     name: 'a watch forgets one of several changes',
     knownFrom: 'invariant W-I1: no link or key that has changed is left out',
     seed: 1,
