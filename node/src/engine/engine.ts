@@ -173,8 +173,9 @@ export class Engine implements EngineApi, PeerHandler {
     const collects = this.#ticks % collectTicks < ticks;
     const isSlowDue = this.#ticks % slowTicks < ticks;
     if (isSlowDue) this.#inBackground(this.member.attempt());
-    if (collects || isSlowDue || areChoresUrgent(this.replicas))
-      proposeChores(this.replicas, this.router, { nowMs: this.readNowMs(), collects });
+    const isDue = collects || isSlowDue;
+    if (isDue || areChoresUrgent(this.replicas))
+      proposeChores(this.replicas, this.router, { nowMs: this.readNowMs(), collects, isDue });
   }
 
   submit(request: ClientRequest, answer: Answer): void {

@@ -30,10 +30,12 @@ function startLeader() {
   const call: Router['call'] = async () => new Promise((resolve) => void answers.push(resolve));
   return {
     log,
+    replica,
+    call,
     searches,
     /** Returns how many proposals there have been after another round. */
     round: (collects = false) => {
-      proposeChores({ byShard: new Map([[1, replica]]) }, { call }, { nowMs: 1, collects });
+      proposeChores({ byShard: new Map([[1, replica]]) }, { call }, { nowMs: 1, collects, isDue: true });
       return answers.length;
     },
     answer: async (reply: Uint8Array | undefined) => {
@@ -82,4 +84,12 @@ it('searches for expired links once a time, and later if other chores are under 
   await leader.answer(new Uint8Array(0));
   leader.round();
   expect(leader.searches).toEqual([false, true, false]);
+});
+
+it('between the regular times, only a shard with urgent chores is asked', () => {
+  const [calm, busy] = [startLeader(), startLeader()];
+  const urgent = { ...busy.replica, shard: 2, machine: { ...busy.replica.machine, hasUrgentChores: true } };
+  const byShard = new Map([calm.replica, urgent].map((replica) => [replica.shard, replica]));
+  proposeChores({ byShard }, busy, { nowMs: 1, collects: false, isDue: false });
+  expect([calm.searches, busy.searches]).toEqual([[], [false]]);
 });

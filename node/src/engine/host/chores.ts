@@ -15,16 +15,17 @@ export interface ChoreReplica extends Pick<Replica, 'shard' | 'isLeader' | 'chor
 /**
  * Asks the state machines for their work. What was proposed before must be applied first: until then, they would ask for
  * the same work again. `collects` says that it is time to search for expired links; a shard that has no time now does it
- * later.
+ * later. Unless `isDue`, only those with urgent chores are asked.
  */
 export function proposeChores(
   replicas: { readonly byShard: ReadonlyMap<ShardId, ChoreReplica> },
   router: Pick<Router, 'call'>,
-  { nowMs, collects }: { readonly nowMs: number; readonly collects: boolean },
+  { nowMs, collects, isDue }: { readonly nowMs: number; readonly collects: boolean; readonly isDue: boolean },
 ): void {
   for (const replica of replicas.byShard.values()) {
     const { isLeader, machine, shard } = replica;
     replica.isCollectionDue ||= collects;
+    if (!isDue && machine.hasUrgentChores !== true) continue;
     if (!isLeader || nowMs <= 0 || areUnderWay(replica)) continue;
     const payload = machine.chores(nowMs, replica.isCollectionDue);
     replica.isCollectionDue = false;

@@ -37,7 +37,7 @@ export class ShardChores {
   due(state: ShardState, nowMs: number, collects: boolean): readonly Command[] {
     const { reader, scope, stateHashIntervalEntries, hasObjectStore } = this.#options;
     const commands: Command[] = collects ? findExpired({ reader, state, ...scope, nowMs, limit: collectLimit }) : [];
-    if (collects && !hasObjectStore && !hasOlderRows(state)) this.#sweep.begin(state.timeMs);
+    if (collects && !hasObjectStore && !hasOlderRows(state)) this.#sweep.begin(state.timeMs, nowMs);
     commands.push(...this.#sweep.step({ reader, scope }, state));
     const isHashDue = newestMarkIndex(state.appliedIndex) - this.#hashCheckedIndex >= stateHashIntervalEntries;
     const mark = isHashDue ? newestStateHash(reader, scope, state.appliedIndex) : undefined;

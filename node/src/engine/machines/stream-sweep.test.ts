@@ -12,7 +12,7 @@ function newWorld() {
   const shard = new TestShard();
   const sweep = new StreamSweep();
   const step = () => {
-    sweep.begin(shard.state.timeMs);
+    sweep.begin(shard.state.timeMs, shard.timeMs);
     return sweep.step({ reader: shard.memory, scope: shard.scope }, shard.state);
   };
   const fill = (name: string, length: number) =>
@@ -43,16 +43,16 @@ it('frees what was cut off, has passed a limit or was deleted, and nothing that 
   expect(step()).toEqual([]);
 });
 
-it('passes over a long stream that is kept in one step, and hurries through one that is gone', () => {
+it('passes over a long stream that is kept, and hurries through one that is gone', () => {
   const { shard, sweep, step, fill, rows } = newWorld();
   fill('{a}', 2500);
   fill('{b}', 1500);
   shard.apply(changeStream('{b}', 'delete'));
-  const isBusy = [1, 2, 3].map(() => {
+  const isBusy = [1, 2].map(() => {
     shard.applyAll(...step());
     return sweep.isBusy;
   });
-  expect(isBusy).toEqual([false, true, false]);
+  expect(isBusy).toEqual([true, false]);
   expect(rows()).toBe(2502);
 });
 
@@ -72,4 +72,46 @@ it('a reader whose batches are freed after it has read the head gets the head th
     return shard.memory.scan(...asked);
   });
   expect(read('a')).toMatchObject({ head: { first: 5 }, batches: [{ number: 5 }] });
+});
+
+it('one step passes over many long streams that are kept', () => {
+  const { shard, step, fill } = newWorld();
+  for (let i = 0; i < 20; i++) fill(`{a}.${i}`, 200);
+  fill('{b}', 3);
+  shard.apply(changeStream('{b}', 'delete'));
+  expect(step()[0]?.keys).toHaveLength(3);
+});
+
+it('a step ends after a MiB, however few rows that are', () => {
+  const { shard, step } = newWorld();
+  for (let i = 0; i < 6; i++) shard.apply(appendStream('a', ['x'.repeat(400_000)]));
+  shard.apply(changeStream('a', 'delete'));
+  expect(step()[0]?.keys).toHaveLength(3);
+});
+
+const keepFor = (seconds: number) => changeStream('a', 'keep', { retention: { ...keepAll, seconds } });
+
+it('an idle shard frees messages that have become too old, and writes nothing before or afterwards', () => {
+  const { shard, step, fill, rows } = newWorld();
+  fill('a', 5);
+  shard.apply(keepFor(10));
+  const entries = Array.from({ length: 5 }, () => {
+    shard.timeMs += 4000;
+    return step().map((command) => shard.apply(command)).length;
+  });
+  expect(rows()).toBe(1);
+  expect(entries).toEqual([0, 0, 1, 1, 0]);
+});
+
+it('messages that are too old by the clock stay if an entry that raises their limit was on its way', () => {
+  const { shard, step, fill, rows } = newWorld();
+  fill('a', 5);
+  shard.apply(keepFor(10));
+  const onItsWay = shard.entry(keepFor(100));
+  shard.timeMs += 20_000;
+  const commands = step();
+  shard.applyEntries([onItsWay]);
+  shard.applyAll(...commands);
+  expect(step()).toEqual([]);
+  expect(rows()).toBe(6);
 });

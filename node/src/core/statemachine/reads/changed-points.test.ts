@@ -2,6 +2,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { expect, it, vi } from 'vitest';
 import type { Command } from '../commands/table.ts';
+import { streamBatchKey } from '../rows/stream-keys.ts';
 import type { HotTier } from '../state/generations.ts';
 import { emptyConfState, initialShardState } from '../state/shard-state.ts';
 import { createLink, createLinks, deleteLink, updateLink } from '../testing/commands.ts';
@@ -49,4 +50,10 @@ it('creates that can replace no link cost neither a read nor a note', () => {
   const creates = [createLink('a'), createLink('b', { generated: true, reuseDeadCodes: true }), createLinks(['c'])];
   expect(ownersNote(creates, tierOf(shard), 0)).toBeUndefined();
   expect(getMany).not.toHaveBeenCalled();
+});
+
+it('rows of streams that are freed take no room in an answer', () => {
+  const points = new ChangedPoints(false);
+  points.add([{ type: 'freeRows', keys: [streamBatchKey('a', 1)], revision: 1 }]);
+  expect([points.size, points.keyBytes]).toEqual([0, 0]);
 });

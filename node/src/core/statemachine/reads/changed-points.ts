@@ -42,6 +42,8 @@ export class ChangedPoints {
   /** Adds the commands of one entry. */
   add(commands: readonly Command[]): void {
     for (const command of commands) {
+      // Nobody could read these rows any more, and one such command would fill an answer.
+      if (command.type === 'freeRows') continue;
       for (const point of specOf(command).rows(command)) {
         this.keyBytes += point.suffix.length;
         // A copy, so that the buffer of the entry can be freed.
