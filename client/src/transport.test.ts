@@ -2,7 +2,7 @@
 import { getEventListeners } from 'node:events';
 import { afterEach, expect, it, vi } from 'vitest';
 import { connect } from './index.ts';
-import { Transport } from './transport.ts';
+import { forwardAbort, sleep, Transport } from './transport.ts';
 
 const [down, up] = ['http://down.invalid', 'http://up.invalid'];
 afterEach(() => void vi.unstubAllGlobals());
@@ -65,4 +65,20 @@ it('takes signals without AbortSignal.any, which Node.js 20.0 lacks, and leaves 
   expect((await watching.next()).value).toMatchObject({ mark: '1' });
   await watching.return(undefined);
   expect(getEventListeners(signal, 'abort')).toEqual([]);
+});
+
+it('any number of calls share one listener of their signal, since Node.js 20 warns of more than ten', async () => {
+  const stop = new AbortController();
+  const left = new AbortController();
+  const others = Array.from({ length: 12 }, () => new AbortController());
+  forwardAbort(stop.signal, new AbortController())();
+  const release = forwardAbort(stop.signal, left);
+  for (const other of others) forwardAbort(stop.signal, other);
+  const pauses = others.map(async () => sleep(3_600_000, stop.signal));
+  release();
+  expect(getEventListeners(stop.signal, 'abort')).toHaveLength(1);
+  stop.abort('enough');
+  await Promise.all(pauses);
+  expect(left.signal.aborted).toBe(false);
+  for (const { signal } of others) expect(signal.reason).toBe('enough');
 });

@@ -182,12 +182,29 @@ export class Transport {
   }
 }
 
+const abortHandlers = new WeakMap<AbortSignal, Set<() => void>>();
+
+function tellAbort(this: AbortSignal): void {
+  for (const handler of abortHandlers.get(this) ?? []) handler();
+}
+
+/** Listens until the returned function is called. All calls share one listener: Node.js 20 warns of more than ten on a signal. */
+function onAbort(signal: AbortSignal | undefined, handler: () => void): () => void {
+  if (signal === undefined) return () => {};
+  const handlers = abortHandlers.get(signal) ?? new Set();
+  if (handlers.size === 0) signal.addEventListener('abort', tellAbort);
+  abortHandlers.set(signal, handlers.add(handler));
+  return () => {
+    handlers.delete(handler);
+    if (handlers.size === 0) signal.removeEventListener('abort', tellAbort);
+  };
+}
+
 /** Aborts a controller with a signal, until the returned function is called. `AbortSignal.any` needs Node.js 20.3. */
 export function forwardAbort(signal: AbortSignal | undefined, controller: AbortController): () => void {
   const abort = (): void => controller.abort(signal?.reason);
-  signal?.addEventListener('abort', abort);
   if (signal?.aborted === true) abort();
-  return () => signal?.removeEventListener('abort', abort);
+  return onAbort(signal, abort);
 }
 
 async function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
@@ -209,11 +226,11 @@ export async function sleep(ms: number, signal?: AbortSignal): Promise<void> {
   await new Promise<void>((resolve) => {
     const done = (): void => {
       clearTimeout(timer);
-      signal?.removeEventListener('abort', done);
+      release();
       resolve();
     };
     const timer = setTimeout(done, ms);
-    signal?.addEventListener('abort', done);
+    const release = onAbort(signal, done);
     if (signal?.aborted === true) done();
   });
 }
