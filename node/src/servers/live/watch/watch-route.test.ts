@@ -235,3 +235,20 @@ it('the token may stand in the query, where the first request of an EventSource 
   expect((await fetch(`${live.url}?key=k&access_token=x`)).status).toBe(401);
   expect((await fetch(`${live.url}?key=k`)).status).toBe(401);
 });
+
+it('from=now begins with a mark, and a browser that comes back with that address misses nothing', async () => {
+  const query = 'prefix=k&from=now';
+  const toldTo = async (reader: EventReader) => (await reader.untilMark()).map(({ type, data }) => [type, data]);
+  await put('k1', 'before');
+  using first = await live.watch(query);
+  expect(await toldTo(first)).toEqual([['mark', {}]]);
+  const { lastEventId } = first;
+  await put('k2', 'after');
+  const news = [
+    ['change', { kind: 'key', id: 'k2', value: 'after', revision: expect.any(Number) }],
+    ['mark', {}],
+  ];
+  expect(await toldTo(first)).toEqual(news);
+  using second = await live.watch(query, { 'last-event-id': lastEventId });
+  expect(await toldTo(second)).toEqual(news);
+});
