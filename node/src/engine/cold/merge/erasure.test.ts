@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
+import { streamLevel } from '@shortlink/common/levels.ts';
 import { expect, it, vi } from 'vitest';
 import { checkpointAgesWithin } from '../../../core/backup/checkpoint-plan.ts';
 import { allRows, openBytes } from '../../../core/chunk/testing/chunks.ts';
+import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import { chunkFormat } from '../../../core/lifecycle/testing/chunk-format.ts';
 import type { ChangeStream } from '../../../core/statemachine/commands/streams/change-stream.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
@@ -123,6 +125,21 @@ it('deleted messages are gone from every object in time, and everything else is 
   expect(streams.flat()).toEqual(kept);
   for (let i = 1; i <= 40; i += 4)
     expect(await read(chunks.cluster, engineAt(chunks.cluster, 2), `link${i}`)).toMatchObject({ kind: 'link' });
+});
+
+it('messages that become too old while their shard is idle leave every object in time', async () => {
+  const erasures = { rewriteAfterMs: 20 * minuteMs, searchEveryMs: 10 * minuteMs };
+  const work = { ...patient.work, checkpointAges: checkpointAgesWithin(110 * minuteMs, 60 * minuteMs) };
+  const chunks = await ChunkCluster.start({ nodes: 1, collector: { minAgeMs: minuteMs }, erasures, work });
+  await chunks.until('the level of streams', () => levelOf(engineAt(chunks.cluster, 0).volume.map) >= streamLevel);
+  await append(chunks, 'aged', 'to-go');
+  await append(chunks, 'whole', 'to-stay');
+  await change(chunks, 'aged', { action: 'keep', retention: { ...keepAll, seconds: 10 * 3600 } });
+  await idle(chunks, 9 * 60);
+  expect(mentions(await contents(chunks), 'to-go')).toContainEqual(expect.stringContaining('/chunks/'));
+  await idleFor(chunks, 4 * 60, 5);
+  expect(mentions(await contents(chunks), 'to-go')).toEqual([]);
+  expect(await textsOf(chunks, 'whole')).toEqual(['to-stay']);
 });
 
 it('messages are not erased while the disk lacks room for the merge, and are once it has some', async () => {
