@@ -38,6 +38,15 @@ it('a follower gets numbers, is told what is deleted behind it, and ends with th
   ]);
 });
 
+it('a follower that was away is told each of many deletions', async () => {
+  const deleted = Array.from({ length: 40 }, (_, i) => i + 2);
+  const { stream, streams } = await start('stays', ...deleted.map(String));
+  const { next } = await take(stream.follow());
+  for (const number of deleted) await streams.change('a', { action: 'erase', number }, options);
+  await stream.close();
+  expect(await Array.fromAsync(stream.follow({ from: next }))).toMatchObject([{ messages: [], gone: { deleted } }]);
+});
+
 it('a read that a trim has overtaken fails', async () => {
   const { stream, streams } = await start('a');
   const { next } = await take(stream.follow());

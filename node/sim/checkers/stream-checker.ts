@@ -2,7 +2,7 @@
 import { fromUtf8 } from '@shortlink/common/bytes.ts';
 import type { StreamResult } from '../../src/core/statemachine/results/stream-result.ts';
 import type { StreamHead } from '../../src/core/statemachine/rows/stream-head.ts';
-import { numbersAfterRewind } from '../../src/core/statemachine/rows/stream-retention.ts';
+import { numberAfter } from '../../src/core/statemachine/rows/stream-retention.ts';
 import type { NumberedMessage, StreamPage } from '../../src/services/streams/stream-page.ts';
 import { StreamLimits } from './stream-limits.ts';
 import { orderProblem } from './stream-order.ts';
@@ -135,8 +135,8 @@ export class StreamChecker {
     if (numbers.size < messages.length || messages.some(({ number }) => number < start || number >= next))
       this.#report('stream order', `messages ${[...numbers].join()} come between ${start} and ${next}`);
     for (let number = start; number < next; number++) {
-      const rewind = head.rewinds.find((one) => one.next <= number && number < one.next + numbersAfterRewind);
-      if (rewind !== undefined) number = rewind.next + numbersAfterRewind - 1;
+      const rewind = head.rewinds.find((one) => one.next <= number && number < numberAfter(one));
+      if (rewind !== undefined) number = numberAfter(rewind) - 1;
       else if (!numbers.has(number) && !this.#erasing.has(number))
         this.#report('kept messages', `${number} (${this.#texts.get(number)}) is missing from ${start} to ${next}`);
     }

@@ -31,7 +31,7 @@ export const streamMutants: readonly Mutant[] = [
     source: [
       {
         file: 'core/statemachine/commands/streams/stream-state.ts',
-        from: 'next: head.next + numbersAfterRewind',
+        from: 'next: numberAfter(rewind)',
         to: 'next: head.next',
       },
     ],

@@ -60,6 +60,15 @@ export interface ClusterPolicy {
    * `initialize` has the same effect there.
    */
   readonly formedForLevel?: number | undefined;
+  /** Undefined unless the cluster was rebuilt. Part of the policy for the same reason: release 0.1 keeps it there. */
+  readonly rebuilt?: Rebuilt | undefined;
+}
+
+export interface Rebuilt {
+  /** The first of the clusters that this one descends from. */
+  readonly origin: ClusterId;
+  /** Higher than that of each earlier cluster of this origin, which itself counts as 0. */
+  readonly count: number;
 }
 
 /**

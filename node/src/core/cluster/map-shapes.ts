@@ -13,7 +13,7 @@ import {
   isWithin,
 } from '@shortlink/common/shape.ts';
 import type { Shape } from '@shortlink/common/shape.ts';
-import type { ClusterMap, ClusterPolicy, NodeDescription, ReplicaInfo } from './cluster-map.ts';
+import type { ClusterMap, ClusterPolicy, NodeDescription, Rebuilt, ReplicaInfo } from './cluster-map.ts';
 import { initialShardsMax, streamShardsMax } from './initial-splits.ts';
 import type { InitialShards } from './initial-splits.ts';
 import type { FormationRecord, MetaCommand, MetaMutation, OperatorOrder } from './meta-commands.ts';
@@ -39,6 +39,7 @@ const isPolicy = hasFields<ClusterPolicy>({
   shardReplicas: isWithin(1, Number.MAX_SAFE_INTEGER),
   reuseDeadCodes: isFlag,
   formedForLevel: isOptional(isCount),
+  rebuilt: isOptional(hasFields<Rebuilt>({ origin: isText, count: isCount })),
 });
 
 export const isClusterMap: Shape<ClusterMap> = hasFields<ClusterMap>({

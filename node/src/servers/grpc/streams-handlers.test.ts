@@ -7,6 +7,7 @@ import {
   DeleteMessageRequestSchema,
   DeleteStreamRequestSchema,
   FollowRequestSchema,
+  GetStreamRequestSchema,
   ListStreamsRequestSchema,
   ProduceRequestSchema,
   ReadRequestSchema,
@@ -195,4 +196,12 @@ it('a batch whose numbers are forgotten is answered as repeated, with 0 for both
   for (let sequence = 0n; sequence < 9n; sequence++) await send(sequence);
   expect(await send(0n)).toMatchObject({ repeated: true, firstNumber: 0n, nextNumber: 0n });
   expect(await send(1n)).toMatchObject({ repeated: true, firstNumber: 2n, nextNumber: 3n });
+});
+
+it('after a rebuild an append may expect the next number that GetStream gives', async () => {
+  const { client, append, shards } = await start();
+  await append('a');
+  shards.clusterId = 'rebuilt';
+  const { nextNumber } = await client.getStream(create(GetStreamRequestSchema, { stream }), asApp);
+  expect(await append('b', { expectedNumber: nextNumber })).toMatchObject({ firstNumber: 2n + 2n ** 40n });
 });

@@ -105,7 +105,7 @@ function readHandlers(
       return create(GetStreamResponseSchema, {
         settings: settingsMessage(head.settings),
         firstNumber: BigInt(head.first),
-        nextNumber: BigInt(head.next),
+        nextNumber: BigInt(streams.nextNumber(head)),
         isClosed: head.isClosed,
         fence: head.fence ?? '',
         retention: retentionMessage(head.retention),

@@ -63,3 +63,9 @@ it('a change names the message that has too many levels', async () => {
     body: { field: expect.stringMatching(/messages\[1]$/) },
   });
 });
+
+it('after a rebuild a stream is described with the number that its next message gets', async () => {
+  const { ask, shards } = await start();
+  shards.clusterId = 'rebuilt';
+  expect(await ask('GET', '/api/v1/streams/a')).toMatchObject({ body: { nextNumber: 2 + 2 ** 40 } });
+});

@@ -69,7 +69,7 @@ function headRoute(streams: StreamService): Route {
       answerRead(request, async (options) => {
         const head = await streams.head(nameOf(request), options);
         if (head === undefined) throw noSuchStream();
-        return { status: 200, body: streamJson(nameOf(request), head) };
+        return { status: 200, body: streamJson(nameOf(request), head, streams.nextNumber(head)) };
       }),
   };
 }
@@ -137,7 +137,7 @@ function noSuchStream(): ServiceError {
   return new ServiceError('notFound', 'there is no such stream');
 }
 
-function streamJson(name: string, { settings, first, next, isClosed, fence, retention }: StreamHead) {
+function streamJson(name: string, { settings, first, isClosed, fence, retention }: StreamHead, next: number) {
   return {
     name,
     contentType: settings.contentType,

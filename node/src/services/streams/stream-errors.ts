@@ -24,6 +24,7 @@ const errors: Readonly<Record<Refusal, (result: StreamResult) => ServiceError>> 
       'tooLarge',
       'the stream would hold more than streams.maxBytes: cut off its beginning, or let it keep less',
     ),
+  noNumbers: () => new ServiceError('conflict', 'the numbers of this stream are used up: go on under another name'),
   newEpoch: () => new ServiceError('invalid', 'the first batch of an epoch has the sequence 0'),
 };
 

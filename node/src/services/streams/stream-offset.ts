@@ -4,7 +4,7 @@ import { ByteReader } from '@shortlink/common/byte-reader.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import type { ClusterId } from '@shortlink/common/ids.ts';
 import type { StreamHead } from '../../core/statemachine/rows/stream-head.ts';
-import { numbersAfterRewind } from '../../core/statemachine/rows/stream-retention.ts';
+import { numberAfter, numbersAfterRewind } from '../../core/statemachine/rows/stream-retention.ts';
 import type { Sha256 } from '../shared/dependencies.ts';
 
 /** A place between two messages. */
@@ -49,15 +49,16 @@ export function firstLost({ number, lineage }: StreamPlace, head: Numbered): num
   const isSame = lineage === undefined || lineage === head.lineage;
   const end = isSame ? head.next : head.rewinds.find((rewind) => rewind.lineage === lineage)?.next;
   if (end === undefined) return 1;
-  if (number > end) return end;
+  // The number of the first message after a rebuild has nothing lost before it, also while there is no such message yet.
+  if (number > end) return lineage === undefined && (number - end) % numbersAfterRewind === 0 ? undefined : end;
   // Only a lost cluster can have given a number that was left out.
   return lineage === undefined
-    ? head.rewinds.find(({ next }) => number > next && number < next + numbersAfterRewind)?.next
+    ? head.rewinds.find((rewind) => number > rewind.next && number < numberAfter(rewind))?.next
     : undefined;
 }
 
 /** Returns whether messages from this number on were cut off. Numbers that a rebuilt cluster has left out are no messages. */
 export function isOvertaken(number: number, { first, rewinds }: Pick<StreamHead, 'first' | 'rewinds'>): boolean {
-  const leftOut = rewinds.find(({ next }) => number >= next && number < next + numbersAfterRewind);
-  return first > (leftOut === undefined ? number : leftOut.next + numbersAfterRewind);
+  const leftOut = rewinds.find((rewind) => number >= rewind.next && number < numberAfter(rewind));
+  return first > (leftOut === undefined ? number : numberAfter(leftOut));
 }

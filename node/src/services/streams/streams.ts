@@ -8,6 +8,7 @@ import { encodeCommand } from '../../core/statemachine/command-codec.ts';
 import type { Dedup } from '../../core/statemachine/commands/base/dedup.ts';
 import type { AppendStream, Producer } from '../../core/statemachine/commands/streams/append-command.ts';
 import type { ChangeStream } from '../../core/statemachine/commands/streams/change-stream.ts';
+import { continued, hasNumbersFor } from '../../core/statemachine/commands/streams/stream-state.ts';
 import { streamTextProblem } from '../../core/statemachine/commands/streams/stream-texts.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
 import type { StreamResult } from '../../core/statemachine/results/stream-result.ts';
@@ -64,6 +65,8 @@ export interface StreamService {
   change(name: string, change: StreamChange, options: MutationOptions): Promise<StreamResult>;
   /** Returns undefined when there is no such stream. */
   head(name: string, options: QueryOptions): Promise<StreamHead | undefined>;
+  /** Returns the number that the next message gets, which after a rebuild lies past the end; the end, if there can be none. */
+  nextNumber(head: StreamHead): number;
   /** Returns messages from the number `from` on; undefined when there is no such stream. */
   read(name: string, from: number, options: QueryOptions & ReadSize): Promise<StreamPage | undefined>;
   /** Lists streams whose names begin with `prefix`, page by page. */
@@ -133,12 +136,23 @@ export function newStreamService(dependencies: ServiceDependencies): StreamServi
       return propose({ ...command, batch: page?.batches[0]?.number ?? 0 }, left(), command);
     },
     head: async (name, options) => (await read(name, undefined, options))?.head,
+    nextNumber: (head) => nextNumber(dependencies, head),
     read: async (name, from, options) => {
       const found = await read(name, from, options);
       return found && pageOf(found, from);
     },
     list: async (query, options) => listAllStreams(dependencies, query, options),
   };
+}
+
+function nextNumber(dependencies: ServiceDependencies, head: StreamHead): number {
+  const after = continued(head, thisCluster(dependencies));
+  return head.isClosed || !hasNumbersFor(after, 1) ? head.next : after.next;
+}
+
+function thisCluster({ shards, sha256 }: ServiceDependencies): Pick<StreamHead, 'lineage' | 'rebuilds'> {
+  const { clusterId, policy } = currentMap(shards);
+  return { lineage: lineageOf(sha256, clusterId), rebuilds: policy.rebuilt?.count };
 }
 
 /** Of a command whose answer is remembered under another key, or whose key is not made yet. */
@@ -158,23 +172,20 @@ export function canonicalOf(command: AppendStream, messages: readonly NewMessage
 const noParts = '0'.repeat(32);
 
 /** @throws ServiceError for what no stream takes */
-export function appendCommand(
-  { shards, sha256, streamMaxBytes: maxBytes }: ServiceDependencies,
-  name: string,
-  append: Append,
-): AppendStream {
+export function appendCommand(dependencies: ServiceDependencies, name: string, append: Append): AppendStream {
   checkName(name);
   checkMessages(append.messages);
   checkTexts({ ...append, producer: append.producer?.id });
   checkTexts({ contentType: append.create?.contentType });
-  const lineage = lineageOf(sha256, currentMap(shards).clusterId);
+  const { lineage, rebuilds } = thisCluster(dependencies);
+  const maxBytes = dependencies.streamMaxBytes;
   const { create, contentType, expected, order, fence, producer, closes = false, onlyCreates = false } = append;
   const messages = encodeMessages(append.messages);
   if (messages.length > limits.streamBatchMaxBytes)
     throw new ServiceError('tooLarge', `messages of one append have at most ${limits.streamBatchMaxBytes} bytes`);
   const parts = append.messages[0]?.parts;
   const asked = { create, contentType, expected, order, fence, producer, closes, onlyCreates, messages, parts };
-  return { type: 'appendStream', dedup: noDedup, name, lineage, ...asked, isJson: areJson(append), maxBytes };
+  return { type: 'appendStream', dedup: noDedup, name, lineage, rebuilds, ...asked, isJson: areJson(append), maxBytes };
 }
 
 /** Leaves the batch of a message that is to be deleted for the caller to find. @throws ServiceError */

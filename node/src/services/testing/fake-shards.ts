@@ -70,6 +70,7 @@ export class FakeShards implements Shards {
   staleAgeMs = 1200;
   /** Another one makes it a cluster that was made anew with these rows. */
   clusterId: string | undefined;
+  rebuilt: ClusterMap['policy']['rebuilt'];
   /** The feature level of the cluster. */
   level = newestLevel;
   /** False: this node has no replica, and asks others for changes. */
@@ -89,8 +90,9 @@ export class FakeShards implements Shards {
   }
 
   map(): ClusterMap | undefined {
+    const policy = { ...this.#map.policy, rebuilt: this.rebuilt };
     return this.formed
-      ? { ...this.#map, level: this.level, clusterId: this.clusterId ?? this.#map.clusterId }
+      ? { ...this.#map, policy, level: this.level, clusterId: this.clusterId ?? this.#map.clusterId }
       : undefined;
   }
 

@@ -33,6 +33,8 @@ export const streamVerdicts = [
   'notJson',
   /** The stream would hold more than it may. */
   'full',
+  /** The numbers of the name would pass the safe integers. */
+  'noNumbers',
 ] as const;
 export type StreamVerdict = (typeof streamVerdicts)[number];
 

@@ -4,7 +4,7 @@ import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter, varintSize } from '@shortlink/common/byte-writer.ts';
 import type { Deletions } from './stream-deletions.ts';
 import { firstKept } from './stream-retention.ts';
-import type { Retention, StreamMark } from './stream-retention.ts';
+import type { LeftOut, Retention, StreamMark } from './stream-retention.ts';
 import { expectVersion } from './wire-fields.ts';
 
 /** What a stream was created with. */
@@ -23,6 +23,8 @@ export interface StreamHead {
   readonly incarnation: number;
   /** Names the cluster that wrote last (see `lineageOf`). */
   readonly lineage: number;
+  /** The count of rebuilds of that cluster; undefined: none. */
+  readonly rebuilds?: number | undefined;
   /** Number of the first message that is kept. */
   readonly first: number;
   /** Number of the next message. It never falls, and is never given twice. */
@@ -53,9 +55,8 @@ export interface PartsOwner {
   readonly number: number;
 }
 
-export interface Rewind {
+export interface Rewind extends LeftOut {
   readonly lineage: number;
-  readonly next: number;
 }
 
 const formatVersion = 1;
@@ -77,6 +78,7 @@ const tags = {
   mark: 9,
   partsOf: 10,
   deletions: 11,
+  rebuilds: 12,
 } as const;
 
 export function encodeStreamHead(head: StreamHead): Uint8Array {
@@ -92,8 +94,7 @@ export function encodeStreamHead(head: StreamHead): Uint8Array {
   if (settings.expiresAtMs !== undefined) tagged(tags.expiresAtMs, number(settings.expiresAtMs));
   if (order !== undefined) tagged(tags.order, text(order));
   if (fence !== undefined) tagged(tags.fence, text(fence));
-  for (const { lineage, next } of head.rewinds.slice(0, rewindsMax))
-    tagged(tags.rewind, new ByteWriter().varint(lineage).varint(next).finish());
+  for (const rewind of head.rewinds.slice(0, rewindsMax)) tagged(tags.rewind, encodeRewind(rewind));
   if (retention.messages !== undefined) tagged(tags.keptMessages, number(retention.messages));
   if (retention.seconds !== undefined) tagged(tags.keptSeconds, number(retention.seconds));
   if (retention.bytes !== undefined) tagged(tags.keptBytes, number(retention.bytes));
@@ -101,6 +102,7 @@ export function encodeStreamHead(head: StreamHead): Uint8Array {
   if (head.partsOf !== undefined)
     tagged(tags.partsOf, new ByteWriter().text(head.partsOf.stream).varint(head.partsOf.number).finish());
   if (head.deletions !== undefined) tagged(tags.deletions, encodeDeletions(head.deletions));
+  if (head.rebuilds !== undefined) tagged(tags.rebuilds, number(head.rebuilds));
   return writer.finish();
 }
 
@@ -138,6 +140,7 @@ export function decodeStreamHead(bytes: Uint8Array): StreamHead {
   return {
     incarnation,
     lineage,
+    rebuilds: number(tags.rebuilds),
     first,
     next,
     usedMs,
@@ -197,9 +200,14 @@ export function readMark(reader: ByteReader): StreamMark {
   return mark;
 }
 
+function encodeRewind({ lineage, next, jumps }: Rewind): Uint8Array {
+  const writer = new ByteWriter().varint(lineage).varint(next);
+  return (jumps === undefined ? writer : writer.varint(jumps)).finish();
+}
+
 function readRewind(value: Uint8Array): Rewind {
   const reader = new ByteReader(value);
-  return { lineage: reader.varint(), next: reader.varint() };
+  return { lineage: reader.varint(), next: reader.varint(), jumps: reader.remaining > 0 ? reader.varint() : undefined };
 }
 
 /** Returns when the stream ends, unless somebody uses it before; undefined: never. */

@@ -35,7 +35,7 @@ interface Kept {
   readonly first: number;
   readonly next: number;
   /** Where the numbers of former clusters ended, newest first. */
-  readonly rewinds: readonly { readonly next: number }[];
+  readonly rewinds: readonly LeftOut[];
   readonly retention: Retention;
   readonly marks: readonly StreamMark[];
 }
@@ -54,7 +54,7 @@ function numberBack(next: number, rewinds: Kept['rewinds'], count: number): numb
   let end = next;
   let left = count;
   for (const rewind of rewinds) {
-    const there = end - (rewind.next + numbersAfterRewind);
+    const there = end - numberAfter(rewind);
     if (there >= left) break;
     left -= there;
     end = rewind.next;
@@ -113,3 +113,14 @@ function lastGone(marks: readonly StreamMark[], first: number): number {
 
 /** Numbers that a cluster which was made anew leaves out, since the lost one may have given them to messages after the last backup. */
 export const numbersAfterRewind = 2 ** 40;
+
+/** Numbers that are no messages, from `next` on. */
+export interface LeftOut {
+  readonly next: number;
+  /** How many times `numbersAfterRewind` they are; undefined: once. */
+  readonly jumps?: number | undefined;
+}
+
+export function numberAfter({ next, jumps = 1 }: LeftOut): number {
+  return next + jumps * numbersAfterRewind;
+}

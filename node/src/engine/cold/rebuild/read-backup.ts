@@ -55,6 +55,11 @@ export async function readBackup(context: RebuildContext, clusterId: ClusterId):
   return { map: manifest.map, shards, problems: reader.problems, lostManifests: [...reader.lostManifests] };
 }
 
+/** Returns the newest undamaged map of a cluster. @throws ObjectStoreError */
+export async function readMap(context: RebuildContext, clusterId: ClusterId): Promise<ClusterMap | undefined> {
+  return (await new BackupReader(context, clusterId).newest('cluster', clusterManifestPrefix(clusterId)))?.map;
+}
+
 type DocumentOf<K> = Extract<BackupDocument, { readonly kind: K }>;
 
 class BackupReader {

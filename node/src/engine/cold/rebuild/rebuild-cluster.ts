@@ -14,6 +14,7 @@ import type { KvEngine } from '../../../ports/kv-engine.ts';
 import { putDocument } from '../backup/documents.ts';
 import { chooseCluster, takePlace } from './choose-source.ts';
 import { copyChunks } from './copy-chunks.ts';
+import { countRebuilds } from './count-rebuilds.ts';
 import { NewVolumes } from './new-volumes.ts';
 import type { NewNode } from './new-volumes.ts';
 import { readBackup } from './read-backup.ts';
@@ -86,8 +87,9 @@ export async function rebuildCluster(context: RebuildContext, options: RebuildOp
   const backup = await readBackup(context, from);
   assertManifests(backup, options);
   const damaged = await bringChunks(context, backup, options, clusterId);
+  const policy = { ...options.policy, rebuilt: await countRebuilds(context, backup.map, clusterId) };
   const volumes = new NewVolumes(await options.openVolumes(), options.nodes, context.random);
-  const state = newState(backup, { clusterId, from, nodes: volumes.nodes, policy: options.policy });
+  const state = newState(backup, { clusterId, from, nodes: volumes.nodes, policy });
   const map = defined(state.map, 'map of a new cluster');
   const shards: ShardReport[] = [];
   for (const shard of backup.shards) {

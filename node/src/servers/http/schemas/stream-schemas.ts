@@ -12,7 +12,7 @@ const kept = {
 } as const;
 const place = {
   firstNumber: { ...number, description: 'Number of the first message that is kept.' },
-  nextNumber: { ...number, description: 'Number that the next message gets.' },
+  nextNumber: { ...number, description: 'Number after that of the last message.' },
 } as const;
 
 export const streamSchemas = {
@@ -20,6 +20,7 @@ export const streamSchemas = {
     name: text,
     contentType: text,
     ...place,
+    nextNumber: { ...number, description: 'Number that the next message gets, and that an append may expect.' },
     isClosed: { type: 'boolean', description: 'Whether it takes no more messages.' },
     fence: { type: ['string', 'null'], description: 'The fence that writers must name; null: none.' },
     ...kept,

@@ -33,7 +33,7 @@ export async function readNumbered(
 async function findStart(tools: StreamTools, { name, query }: StreamRequest): Promise<ReadStart> {
   const text = query.get('position') ?? '';
   if (text === 'now') return (await headOf(tools, name)).next;
-  return /^\d{1,15}$/.test(text) ? Number(text) : positionOf(text);
+  return /^\d{1,16}$/.test(text) && Number.isSafeInteger(Number(text)) ? Number(text) : positionOf(text);
 }
 
 async function awaitNews(

@@ -150,3 +150,12 @@ it('a full page that was the end of its stream has another ETag when more has co
   expect([after.status, after.headers.get('stream-up-to-date')]).toEqual([200, null]);
   expect(await (await fixture.ask('GET', `a?offset=${after.headers.get('stream-next-offset')}`)).json()).toEqual([2]);
 });
+
+it('a name whose numbers are used up takes no message and no new stream', async () => {
+  await fixture.ask('PUT', 'a', { headers: text });
+  fixture.shards.clusterId = 'rebuilt';
+  fixture.shards.rebuilt = { origin: 'first', count: 8192 };
+  expect(await statusOf('POST', 'a', { headers: text, body: 'x' })).toBe(409);
+  expect(await statusOf('DELETE', 'a')).toBe(204);
+  expect(await statusOf('PUT', 'a', { headers: text })).toBe(409);
+});

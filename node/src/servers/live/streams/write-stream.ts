@@ -26,7 +26,7 @@ export async function createStream(tools: StreamTools, request: StreamRequest): 
   const create = settingsOf(headers);
   const content = await readContent(tools, create.contentType, message);
   const result = await append(tools, request, { create, onlyCreates: true }, content);
-  if (result.verdict === 'full') throw refusedWith(result, undefined);
+  if (result.verdict === 'full' || result.verdict === 'noNumbers') throw refusedWith(result, undefined);
   if (result.verdict === 'differs')
     throw new Refusal(409, 'the stream exists with another type or time of life, or one of the two is closed');
   const isNew = result.verdict === 'done';

@@ -18,6 +18,8 @@ export interface AppendStream {
   readonly name: string;
   /** Names the cluster, so that numbers are not given twice after a rebuild from its bucket. */
   readonly lineage: number;
+  /** The count of rebuilds of the cluster; undefined: none. */
+  readonly rebuilds?: number | undefined;
   /** Creates the stream if there is none; undefined: it must exist. */
   readonly create: StreamSettings | undefined;
   /** Writes nothing to a stream that exists: it must have the settings of `create`. */

@@ -8,7 +8,7 @@ import type { StreamHead } from '../../rows/stream-head.ts';
 import type { ProducerState } from '../../rows/stream-producer.ts';
 import { firstKept, heldBytes } from '../../rows/stream-retention.ts';
 import type { AppendStream, Producer } from './append-command.ts';
-import { streamResult } from './stream-state.ts';
+import { continued, streamResult } from './stream-state.ts';
 
 /** Returns why a stream that exists takes nothing from this writer; undefined when it does. */
 export function refusalOf(
@@ -16,7 +16,7 @@ export function refusalOf(
   head: StreamHead,
   state: ProducerState | undefined,
 ): StreamResult | undefined {
-  const { producer, contentType, closes, fence, expected } = command;
+  const { producer, contentType, closes } = command;
   const count = countOfMessages(command.messages);
   // First of all what was answered before: a retry gets the same answer, whatever has happened since.
   const repeated = producer && producerRefusal(producer, { head, state, count });
@@ -24,7 +24,7 @@ export function refusalOf(
   if (head.isClosed) {
     if (!closes || count > 0 || producer !== undefined) return streamResult('closed', head);
     // Without the order: a close that is repeated names the one that it has set itself.
-    return streamResult(unmetCondition({ fence, expected, order: undefined }, head) ?? 'done', head);
+    return streamResult(unmetCondition({ ...command, order: undefined }, head) ?? 'done', head);
   }
   if (count > 0 && contentType !== undefined && contentType !== head.settings.contentType)
     return streamResult('contentType', head);
@@ -32,12 +32,11 @@ export function refusalOf(
 }
 
 /** Returns which condition of the writer is not met by the head that numbers its messages, which may be about to be created. */
-export function unmetCondition(
-  { fence, expected, order }: Pick<AppendStream, 'fence' | 'expected' | 'order'>,
-  head: StreamHead,
-): 'fence' | 'expected' | 'order' | undefined {
+export function unmetCondition(command: AppendStream, head: StreamHead): 'fence' | 'expected' | 'order' | undefined {
+  const { fence, expected, order } = command;
   if (fence !== undefined && fence !== head.fence) return 'fence';
-  if (expected !== undefined && expected !== head.next) return 'expected';
+  // An append without messages makes no jump after a rebuild, and may name the number on either side of it.
+  if (expected !== undefined && expected !== head.next && expected !== continued(head, command).next) return 'expected';
   if (order !== undefined && head.order !== undefined && compareBytes(utf8(order), utf8(head.order)) <= 0)
     return 'order';
   return undefined;

@@ -34,6 +34,7 @@ import {
   continued,
   findHead,
   findStreamRow,
+  hasNumbersFor,
   livingHead,
   putHead,
   putStreamRow,
@@ -87,11 +88,12 @@ interface Ground {
 function apply(context: ApplyContext, command: AppendStream): CommandResult {
   const ground = findGround(context, command);
   if ('kind' in ground) return ground;
-  const { name, lineage, messages, parts, maxBytes } = command;
+  const { name, messages, parts, maxBytes } = command;
   const { timeMs } = context.state;
   const base = ground.living ?? newHead(ground.former, command, timeMs);
   const count = countOfMessages(messages);
-  const head = count === 0 ? base : continued(base, lineage);
+  const head = count === 0 ? base : continued(base, command);
+  if (!hasNumbersFor(head, count)) return streamResult('noNumbers', ground.living);
   const unmet = unmetCondition(command, head);
   // Who expected another number learns the one that would be given, which after a rebuild is not the end of the stream.
   if (unmet !== undefined) return streamResult(unmet, unmet === 'expected' ? head : ground.living);
@@ -165,14 +167,19 @@ function hasSettings({ settings, isClosed }: StreamHead, wanted: StreamSettings 
 }
 
 /** Goes on counting where an earlier stream of the name has ended. */
-function newHead(former: StreamHead | undefined, { create, lineage }: AppendStream, timeMs: number): StreamHead {
+function newHead(
+  former: StreamHead | undefined,
+  { create, lineage, rebuilds }: AppendStream,
+  timeMs: number,
+): StreamHead {
   const settings = create ?? { contentType: '', ttlSeconds: undefined, expiresAtMs: undefined, startsClosed: false };
-  const counted = former === undefined ? undefined : continued(former, lineage);
+  const counted = former === undefined ? undefined : continued(former, { lineage, rebuilds });
   const next = counted?.next ?? 1;
   return {
     settings,
     incarnation: (former?.incarnation ?? 0) + 1,
     lineage,
+    rebuilds,
     first: next,
     next,
     isDeleted: false,
@@ -204,6 +211,7 @@ function write(writer: ByteWriter, command: AppendStream): void {
   writeColdSight(writer, command.coldProducer);
   writeOptional(writer, command.parts, ({ id, bytes }) => writer.text(id).varint(bytes));
   writeColdSight(writer, command.coldParts);
+  writeOptionalNumber(writer, command.rebuilds);
 }
 
 function read(reader: ByteReader): AppendStream {
@@ -227,6 +235,7 @@ function read(reader: ByteReader): AppendStream {
     coldProducer: readColdSight(reader),
     parts: readOptional(reader, () => ({ id: reader.text(), bytes: reader.varint() })),
     coldParts: readColdSight(reader),
+    rebuilds: readOptionalNumber(reader),
   };
 }
 

@@ -10,7 +10,7 @@ import { decodeStreamHead, encodeStreamHead, headAt } from '../../rows/stream-he
 import type { StreamHead } from '../../rows/stream-head.ts';
 import { indexRowsOf } from '../../rows/stream-index.ts';
 import { streamBatchKey, streamHeadKey } from '../../rows/stream-keys.ts';
-import { numbersAfterRewind } from '../../rows/stream-retention.ts';
+import { numberAfter } from '../../rows/stream-retention.ts';
 import { findRow, NewRows, putRow, removeRow } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
 import type { ColdSight } from '../base/cold-sight.ts';
@@ -82,11 +82,20 @@ export function putHead(
   }
 }
 
-/** Returns the head as the cluster of this lineage goes on with it. */
-export function continued(head: StreamHead, lineage: number): StreamHead {
+/** Returns the head as this cluster goes on with it: past the numbers of each cluster since, whether that has left a head or not. */
+export function continued(
+  head: StreamHead,
+  { lineage, rebuilds }: Pick<StreamHead, 'lineage' | 'rebuilds'>,
+): StreamHead {
   if (head.lineage === lineage) return head;
-  const rewinds = [{ lineage: head.lineage, next: head.next }, ...head.rewinds];
-  return { ...head, lineage, next: head.next + numbersAfterRewind, rewinds };
+  const jumps = (rebuilds ?? 0) - (head.rebuilds ?? 0);
+  const rewind = { lineage: head.lineage, next: head.next, jumps: jumps > 1 ? jumps : undefined };
+  return { ...head, lineage, rebuilds, next: numberAfter(rewind), rewinds: [rewind, ...head.rewinds] };
+}
+
+/** Returns whether offsets and positions can still name the end of the stream after so many more messages. */
+export function hasNumbersFor({ next }: StreamHead, count: number): boolean {
+  return next + count < Number.MAX_SAFE_INTEGER;
 }
 
 export function streamResult(

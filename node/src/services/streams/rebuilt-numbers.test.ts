@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+import { utf8 } from '@shortlink/common/bytes.ts';
+import { expect, it } from 'vitest';
+import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
+import { followNews, readNews } from './stream-news.ts';
+import { newStreamService } from './streams.ts';
+import type { Append } from './streams.ts';
+
+const options = { timeoutMs: 1000, consistency: 'linearizable' } as const;
+const create = { contentType: 'text/plain', ttlSeconds: undefined, expiresAtMs: undefined, startsClosed: false };
+const jump = 2 ** 40;
+
+/** The stream `a` has one message from before the first rebuild. */
+async function afterRebuilds(rebuilds: number) {
+  const shards = new FakeShards();
+  const streams = newStreamService(fakeDependencies(shards));
+  const append = async (more: Partial<Append> = {}, name = 'a') =>
+    streams.append(name, { messages: [{ headers: [], value: utf8('x') }], create, ...more }, options);
+  const rebuild = (count: number): void => {
+    shards.clusterId = `cluster ${count}`;
+    shards.rebuilt = { origin: 'first', count };
+  };
+  await append();
+  rebuild(rebuilds);
+  return { streams, append, rebuild };
+}
+
+it('numbers jump once for each rebuild since the head was written', async () => {
+  const { streams, append, rebuild } = await afterRebuilds(2);
+  expect((await append()).first).toBe(2 + 2 * jump);
+  expect((await append({}, 'new')).first).toBe(1);
+  rebuild(3);
+  expect((await append()).first).toBe(3 + 3 * jump);
+  expect((await append({}, 'new')).first).toBe(2 + jump);
+  await streams.change('a', { action: 'delete' }, options);
+  rebuild(5);
+  expect((await append()).first).toBe(4 + 5 * jump);
+});
+
+it('the numbers of a cluster that left no head are lost ones, and count for no limit', async () => {
+  const { streams, append } = await afterRebuilds(2);
+  await append();
+  expect((await readNews(streams, 'a', 3 + jump, options)).gone?.rewoundTo).toBe(2);
+  const retention = { messages: 2, seconds: undefined, bytes: undefined };
+  expect((await streams.change('a', { action: 'keep', retention }, options)).first).toBe(1);
+  await streams.change('a', { action: 'trim', number: 2 + 2 * jump }, options);
+  expect((await readNews(streams, 'a', 2, options)).gone?.areSomeMissed).toBe(false);
+});
+
+it('a name whose numbers would pass the safe integers is read, and takes no more', async () => {
+  const { streams, append, rebuild } = await afterRebuilds(8191);
+  expect((await append()).first).toBe(2 + 8191 * jump);
+  rebuild(8192);
+  expect((await append({ expected: 1 })).verdict).toBe('noNumbers');
+  expect((await streams.read('a', 0, options))?.messages).toHaveLength(2);
+  await streams.change('a', { action: 'delete' }, options);
+  expect((await append({ messages: [] })).verdict).toBe('noNumbers');
+  expect((await append({}, 'new')).first).toBe(1);
+});
+
+it('a close may expect the number that the next message would get, also when it is repeated', async () => {
+  const { append } = await afterRebuilds(1);
+  const close = async (expected: number) => (await append({ messages: [], closes: true, expected })).verdict;
+  expect([await close(3), await close(2 + jump), await close(2 + jump)]).toEqual(['expected', 'done', 'done']);
+});
+
+it('a follower that begins at the number of the next message is not rewound', async () => {
+  const { streams, append } = await afterRebuilds(2);
+  const read = async (from: number) => streams.read('a', from, options);
+  const followed = {
+    read,
+    readEarlier: read,
+    changed: async () => void (await append({ closes: true })),
+    close: () => {},
+  };
+  const told: unknown[] = [];
+  for await (const { gone, page } of followNews(followed, 2 + 2 * jump, () => false))
+    told.push(gone ?? page.messages.map(({ number }) => number));
+  expect(told).toEqual([[], [2 + 2 * jump]]);
+});
