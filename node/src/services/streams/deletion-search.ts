@@ -1,22 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the deletions that the head of a stream names no more, page by page, by the holes in the batches behind a reader.
+import { enclosing } from '../../core/statemachine/rows/stream-deletions.ts';
+import type { NumberRange } from '../../core/statemachine/rows/stream-deletions.ts';
 import type { StreamPage } from './stream-page.ts';
 
-/** The numbers [from, end) are still to be searched. */
-export interface DeletionSearch {
-  readonly from: number;
-  readonly end: number;
-  /** More deletions were missed meanwhile, so another search follows this one. */
-  readonly repeats: boolean;
+/** What is still to be searched: nothing, the range that is under way, or that and the next one. */
+export type DeletionSearch = readonly NumberRange[];
+
+/** Adds a range. One that is under way goes on as it is, or it might never reach its end. */
+export function searchWith([current, next]: DeletionSearch, range: NumberRange): DeletionSearch {
+  return current === undefined ? [range] : [current, enclosing(next ?? range, range)];
 }
 
-/** Returns the search of a reader at `place` that has missed deletions. One that is under way goes on, or it might never reach its end. */
-export function searchForMissed(search: DeletionSearch | undefined, place: number): DeletionSearch {
-  return search === undefined ? { from: 0, end: place, repeats: false } : { ...search, repeats: true };
+/** Returns the part of a search that lies behind a reader. */
+export function searchBefore(search: DeletionSearch, place: number): DeletionSearch {
+  return search.map(({ from, end }) => ({ from, end: Math.min(end, place) })).filter(({ from, end }) => from < end);
 }
 
-/** Returns what is left of a search after one of its pages, for a reader that is at `place` by now. */
-export function searchAfter(search: DeletionSearch, page: StreamPage, place: number): DeletionSearch | undefined {
-  if (page.next < search.end && !page.isAtEnd) return { ...search, from: page.next };
-  return search.repeats ? searchForMissed(undefined, place) : undefined;
+/** Returns what is left of a search after its first page. */
+export function searchAfter([current, ...rest]: DeletionSearch, page: StreamPage): DeletionSearch {
+  const isDone = current === undefined || page.next >= current.end || page.isAtEnd;
+  return isDone ? rest : [{ from: page.next, end: current.end }, ...rest];
 }

@@ -135,7 +135,7 @@ it('a reader of lost messages is rewound to the end of the backup, before and af
   await append(1);
   const told = await read(position);
   expect(told).toMatchObject({ numbers: [], gone: { rewoundTo: 4 } });
-  expect(await read(position.number)).toEqual(told);
+  expect(await read(position.number)).toMatchObject({ page: told.page, gone: told.gone, position: { number: 4 } });
   expect(await read(told.position)).toMatchObject({ numbers: [4 + 2 ** 40], gone: undefined });
   await change({ action: 'trim', number: 4 + 2 ** 40 });
   expect((await read(told.position)).gone?.areSomeMissed).toBe(false);
@@ -168,4 +168,26 @@ it('a follower passes over a shared page that is older than what it knows', asyn
   const told: unknown[] = [];
   for await (const { gone } of followNews(followed, 0, () => false)) told.push(gone);
   expect(told).toEqual([undefined, undefined]);
+});
+
+it('a burst of deletions near the end is found without a search of the messages before', async () => {
+  const { append, erase, read } = await streamWith(40);
+  for (let i = 0; i < 20; i++) await append(40);
+  await erase(1, 600);
+  await erase(721, 80);
+  const { position } = await read();
+  await erase(801, 20);
+  const told = await read(position);
+  expect(told.gone?.deleted.slice(-20)).toEqual(range(801, 20));
+  expect(told.gone?.deleted[0]).toBeGreaterThan(720);
+});
+
+it('after a rebuild, deletions are told whose count a reader has from the lost cluster', async () => {
+  const [lost, rebuilt] = [await streamWith(200), await streamWith(200)];
+  await lost.erase(1, 64);
+  await lost.append(1);
+  rebuilt.shards.clusterId = 'new';
+  await rebuilt.erase(101, 100);
+  const rewound = await rebuilt.read((await lost.read()).position);
+  expect((await rebuilt.read(rewound.position)).gone?.deleted).toEqual(range(101, 100));
 });

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Works out what a reader of a stream has to be told: new messages, and what has become of those that it has.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { deletedSince, noDeletions } from '../../core/statemachine/rows/stream-deletions.ts';
+import { deletedSince, noDeletions, rangeDeletedSince } from '../../core/statemachine/rows/stream-deletions.ts';
 import type { StreamHead } from '../../core/statemachine/rows/stream-head.ts';
 import type { QueryOptions } from '../shared/dependencies.ts';
-import { searchAfter, searchForMissed } from './deletion-search.ts';
+import { searchAfter, searchBefore, searchWith } from './deletion-search.ts';
+import type { DeletionSearch } from './deletion-search.ts';
 import { firstLost, isOvertaken } from './stream-offset.ts';
 import type { StreamPage } from './stream-page.ts';
 import type { StreamPosition } from './stream-position.ts';
@@ -90,13 +91,13 @@ export function isLast({ page }: StreamNews): boolean {
 
 /** The progress of a search counts, so that a reader whose connections are short comes to its end. */
 export function isWorthTelling(news: StreamNews): boolean {
-  return news.page.messages.length > 0 || news.gone !== undefined || news.position.search !== undefined || isLast(news);
+  return news.page.messages.length > 0 || news.gone !== undefined || news.position.search.length > 0 || isLast(news);
 }
 
 function newsOf(page: StreamPage, start: ReadStart): StreamNews {
-  const { head } = page;
+  const { head, clusterLineage: countedBy = 0 } = page;
   const { lineage, incarnation, first, deletions = noDeletions } = head;
-  const now = { number: Math.min(page.next, head.next), lineage, incarnation, first, deletions };
+  const now = { number: Math.min(page.next, head.next), lineage, incarnation, first, deletions, countedBy, search: [] };
   const known: StreamPosition =
     typeof start === 'number' ? { ...now, number: start || first, first: start || first } : start;
   const place = typeof start === 'number' ? { number: start, lineage: undefined } : start;
@@ -106,24 +107,31 @@ function newsOf(page: StreamPage, start: ReadStart): StreamNews {
   // Nodes judge the age of messages by their own clocks, so the next one may still show what the reader knows to be gone.
   const position = typeof start === 'number' ? now : { ...now, first: Math.max(first, known.first) };
   const named = first < known.number ? deletedSince(deletions, known.deletions) : [];
-  const search = named === undefined ? searchForMissed(known.search, known.number) : known.search;
+  const search = named === undefined ? searchForMissed(known, page) : known.search;
   return { page, gone: goneSince(known, head, named ?? []), position: { ...position, search } };
+}
+
+function searchForMissed(known: StreamPosition, { head, clusterLineage }: StreamPage): DeletionSearch {
+  // A lost cluster may have counted other deletions.
+  const isSameCount = known.countedBy === clusterLineage;
+  const range = isSameCount ? rangeDeletedSince(head.deletions ?? noDeletions, known.deletions.count) : undefined;
+  return searchBefore(searchWith(known.search, range ?? { from: 0, end: known.number }), known.number);
 }
 
 /** Adds one page of the reader's search, if it has one. `read` must give no older page than that of the news. */
 async function searched(news: StreamNews, read: FollowedStream['read']): Promise<StreamNews> {
   const { page, position, gone = nothingGone } = news;
-  if (position.search === undefined) return news;
-  const earlier = await read(position.search.from);
+  if (position.search[0] === undefined) return news;
+  const { from, end } = position.search[0];
+  const earlier = await read(from);
   if (earlier?.head.incarnation !== position.incarnation) throw notFound('the stream was deleted');
-  const { end } = position.search;
   const deleted = [...new Set([...gone.deleted, ...earlier.holes.filter((number) => number < end)])];
   // What was cut off between the two reads shows no holes.
   const first = Math.max(position.first, Math.min(earlier.head.first, end));
   const deletedBefore = first > position.first ? first : gone.deletedBefore;
-  const search = searchAfter(position.search, earlier, position.number);
+  const search = searchAfter(position.search, earlier);
   return {
-    page: search === undefined ? page : { ...page, isAtEnd: false },
+    page: search.length === 0 ? page : { ...page, isAtEnd: false },
     gone: deleted.length > 0 || deletedBefore > 0 ? { ...gone, deleted, deletedBefore } : news.gone,
     position: { ...position, first, search },
   };
@@ -139,11 +147,19 @@ async function earlierPage(followed: FollowedStream, from: number, head: StreamH
 function rewound(head: StreamHead, known: StreamPosition, number: number): StreamNews {
   const { lineage, incarnation, deletions = noDeletions } = head;
   const first = Math.min(known.first, head.first, number);
-  const search = known.search && { ...known.search, end: Math.min(known.search.end, number) };
+  const search = searchBefore(known.search, number);
   return {
     page: { head, messages: [], holes: [], next: number, isAtEnd: false },
     gone: { ...nothingGone, rewoundTo: number },
-    position: { number, lineage, incarnation, first, deletions: number === 1 ? deletions : known.deletions, search },
+    position: {
+      number,
+      lineage,
+      incarnation,
+      first,
+      deletions: number === 1 ? deletions : known.deletions,
+      countedBy: known.countedBy,
+      search,
+    },
   };
 }
 

@@ -11,6 +11,8 @@ export interface NumberedMessage extends NewMessage {
 
 export interface StreamPage {
   readonly head: StreamHead;
+  /** Of the cluster that has answered, in pages for clients. The head has that of the last append. */
+  readonly clusterLineage?: number;
   /** In the order of their numbers. Numbers in between were deleted. */
   readonly messages: readonly NumberedMessage[];
   /** Numbers of the messages of this page that were deleted one by one. */

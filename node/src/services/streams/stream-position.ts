@@ -13,22 +13,33 @@ export interface StreamPosition {
   readonly first: number;
   /** The reader was told these, except for those that its search has yet to find. */
   readonly deletions: DeletionMark;
-  readonly search?: DeletionSearch | undefined;
+  /** Lineage of the cluster that has counted these deletions. */
+  readonly countedBy: number;
+  readonly search: DeletionSearch;
 }
 
-export function formatPosition({ number, lineage, incarnation, first, deletions, search }: StreamPosition): string {
-  const progress = search === undefined ? [] : [search.from, search.end, Number(search.repeats)];
-  return [number, lineage, incarnation, first, deletions.count, deletions.digest, ...progress].join('-');
+export function formatPosition({
+  number,
+  lineage,
+  incarnation,
+  first,
+  deletions,
+  countedBy,
+  search,
+}: StreamPosition): string {
+  const progress = search.flatMap(({ from, end }) => [from, end]);
+  return [number, lineage, incarnation, first, deletions.count, deletions.digest, countedBy, ...progress].join('-');
 }
 
 /** Returns undefined for a text that is no position. */
 export function parsePosition(text: string): StreamPosition | undefined {
-  if (!/^\d{1,16}(?:-\d{1,16}){5}(?:-\d{1,16}-\d{1,16}-[01])?$/.test(text)) return undefined;
+  if (!/^\d{1,16}(?:-\d{1,16}){5}(?:-\d{1,16}(?:-\d{1,16}-\d{1,16}){0,2})?$/.test(text)) return undefined;
   const fields = text.split('-').map(Number);
   if (fields.some((field) => field >= Number.MAX_SAFE_INTEGER)) return undefined;
-  const [number = 0, lineage = 0, incarnation = 0, first = 0, count = 0, digest = 0, from, end = 0, repeats] = fields;
-  const search = from === undefined ? undefined : { from, end, repeats: repeats === 1 };
-  return { number, lineage, incarnation, first, deletions: { count, digest }, search };
+  const [number = 0, lineage = 0, incarnation = 0, first = 0, count = 0, digest = 0, countedBy = 0, ...progress] =
+    fields;
+  const search = progress.flatMap((from, i) => (i % 2 === 0 ? [{ from, end: progress[i + 1] ?? 0 }] : []));
+  return { number, lineage, incarnation, first, deletions: { count, digest }, countedBy, search };
 }
 
 /** @throws ServiceError invalid */

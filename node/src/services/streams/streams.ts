@@ -139,7 +139,7 @@ export function newStreamService(dependencies: ServiceDependencies): StreamServi
     nextNumber: (head) => nextNumber(dependencies, head),
     read: async (name, from, options) => {
       const found = await read(name, from, options);
-      return found && pageOf(found, from);
+      return found && { ...pageOf(found, from), clusterLineage: thisCluster(dependencies).lineage };
     },
     list: async (query, options) => listAllStreams(dependencies, query, options),
   };

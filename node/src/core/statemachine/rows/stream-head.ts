@@ -2,7 +2,7 @@
 // Encodes the head of a stream: how far its numbers have come, and what was decided about it.
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter, varintSize } from '@shortlink/common/byte-writer.ts';
-import type { Deletions } from './stream-deletions.ts';
+import type { Deletions, DeletionSpan } from './stream-deletions.ts';
 import { firstKept } from './stream-retention.ts';
 import type { LeftOut, Retention, StreamMark } from './stream-retention.ts';
 import { expectVersion } from './wire-fields.ts';
@@ -79,6 +79,7 @@ const tags = {
   partsOf: 10,
   deletions: 11,
   rebuilds: 12,
+  deletionSpans: 13,
 } as const;
 
 export function encodeStreamHead(head: StreamHead): Uint8Array {
@@ -101,7 +102,10 @@ export function encodeStreamHead(head: StreamHead): Uint8Array {
   for (const mark of head.marks) writeMark(writer.varint(tags.mark), mark);
   if (head.partsOf !== undefined)
     tagged(tags.partsOf, new ByteWriter().text(head.partsOf.stream).varint(head.partsOf.number).finish());
-  if (head.deletions !== undefined) tagged(tags.deletions, encodeDeletions(head.deletions));
+  if (head.deletions !== undefined) {
+    tagged(tags.deletions, encodeDeletions(head.deletions));
+    tagged(tags.deletionSpans, encodeSpans(head.deletions.spans));
+  }
   if (head.rebuilds !== undefined) tagged(tags.rebuilds, number(head.rebuilds));
   return writer.finish();
 }
@@ -161,7 +165,7 @@ export function decodeStreamHead(bytes: Uint8Array): StreamHead {
       bytes: number(tags.keptBytes),
     },
     marks,
-    ...(deletions === undefined ? {} : { deletions: readDeletions(deletions) }),
+    ...(deletions === undefined ? {} : { deletions: readDeletions(deletions, found.get(tags.deletionSpans)) }),
     ...(owner === undefined ? {} : { partsOf: readOwner(owner) }),
   };
 }
@@ -172,12 +176,25 @@ function encodeDeletions({ count, digest, last }: Deletions): Uint8Array {
   return writer.finish();
 }
 
-function readDeletions(value: Uint8Array): Deletions {
+function readDeletions(value: Uint8Array, spans: Uint8Array | undefined): Deletions {
   const reader = new ByteReader(value);
   const mark = { count: reader.varint(), digest: reader.varint() };
   const last: number[] = [];
   while (reader.remaining > 0) last.push(reader.varint());
-  return { ...mark, last };
+  return { ...mark, last, spans: spans === undefined ? [] : readSpans(spans) };
+}
+
+function encodeSpans(spans: readonly DeletionSpan[]): Uint8Array {
+  const writer = new ByteWriter();
+  for (const { count, from, end } of spans) writer.varint(count).varint(from).varint(end);
+  return writer.finish();
+}
+
+function readSpans(value: Uint8Array): readonly DeletionSpan[] {
+  const reader = new ByteReader(value);
+  const spans: DeletionSpan[] = [];
+  while (reader.remaining > 0) spans.push({ count: reader.varint(), from: reader.varint(), end: reader.varint() });
+  return spans;
 }
 
 function readOwner(value: Uint8Array): PartsOwner {

@@ -59,7 +59,14 @@ export const streamHead: fc.Arbitrary<StreamHead> = fc.record({
   rewinds: fc.array(fc.record({ lineage: number, next: number, jumps: orUndefined(number) }), { maxLength: 3 }),
   retention,
   marks: fc.array(fc.record({ number, timeMs: number, bytes: number }), { maxLength: 3 }),
-  deletions: orUndefined(fc.record({ count: number, digest: number, last: fc.array(number, { maxLength: 3 }) })),
+  deletions: orUndefined(
+    fc.record({
+      count: number,
+      digest: number,
+      last: fc.array(number, { maxLength: 3 }),
+      spans: fc.array(fc.record({ count: number, from: number, end: number }), { maxLength: 3 }),
+    }),
+  ),
   partsOf: orUndefined(fc.record({ stream: streamName, number })),
 });
 
@@ -67,8 +74,8 @@ const append = {
   type: fc.constant('appendStream' as const),
   dedup,
   name: streamName,
-  lineage: number,
-  rebuilds: orUndefined(number),
+  lineage: fc.nat(2 ** 32 - 1),
+  rebuilds: orUndefined(fc.integer({ min: 1, max: 2 ** 21 - 1 })),
   create: orUndefined(settings),
   onlyCreates: fc.boolean(),
   closes: fc.boolean(),

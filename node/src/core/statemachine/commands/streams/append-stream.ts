@@ -193,9 +193,12 @@ function newHead(
   };
 }
 
+/** In the log, the count of rebuilds lies above the 32 bits of the lineage. */
+const lineages = 2 ** 32;
+
 function write(writer: ByteWriter, command: AppendStream): void {
   writeDedup(writer, command.dedup);
-  writer.text(command.name).varint(command.lineage);
+  writer.text(command.name).varint(command.lineage + lineages * (command.rebuilds ?? 0));
   writeOptional(writer, command.create, (settings) => writeSettings(writer, settings));
   writeFlag(writer, command.onlyCreates);
   writer.bytes(command.messages);
@@ -211,15 +214,18 @@ function write(writer: ByteWriter, command: AppendStream): void {
   writeColdSight(writer, command.coldProducer);
   writeOptional(writer, command.parts, ({ id, bytes }) => writer.text(id).varint(bytes));
   writeColdSight(writer, command.coldParts);
-  writeOptionalNumber(writer, command.rebuilds);
 }
 
 function read(reader: ByteReader): AppendStream {
+  const dedup = readDedup(reader);
+  const name = reader.text();
+  const cluster = reader.varint();
   return {
     type: 'appendStream',
-    dedup: readDedup(reader),
-    name: reader.text(),
-    lineage: reader.varint(),
+    dedup,
+    name,
+    lineage: cluster % lineages,
+    rebuilds: cluster < lineages ? undefined : Math.floor(cluster / lineages),
     create: readOptional(reader, () => readSettings(reader)),
     onlyCreates: readFlag(reader),
     messages: reader.bytes(),
@@ -235,7 +241,6 @@ function read(reader: ByteReader): AppendStream {
     coldProducer: readColdSight(reader),
     parts: readOptional(reader, () => ({ id: reader.text(), bytes: reader.varint() })),
     coldParts: readColdSight(reader),
-    rebuilds: readOptionalNumber(reader),
   };
 }
 
