@@ -6,7 +6,7 @@ import { Keys } from './keys.ts';
 import { Links } from './links.ts';
 import { Producer } from './producer.ts';
 import { Stream } from './stream.ts';
-import { issueToken } from './tokens.ts';
+import { denyToken, issueToken } from './tokens.ts';
 import type { NewToken, SignedToken } from './tokens.ts';
 import { Transport } from './transport.ts';
 import type { ConnectOptions } from './transport.ts';
@@ -37,6 +37,8 @@ export interface Shortlink {
   stream<T>(name: string): Stream<T>;
   /** Gets a token that ends by itself, for a browser. */
   issueToken(wish: NewToken): Promise<SignedToken>;
+  /** Ends a signed token now, with its watches. For its issuer, an admin, or the token itself. */
+  denyToken(id: string): Promise<void>;
 }
 
 /** Connects with nothing yet: each call finds a node that answers. */
@@ -51,5 +53,6 @@ export function connect(options: ConnectOptions): Shortlink {
     watch: (watched) => watch(new Transport(options, transport.turn), watched),
     stream: <T>(name: string) => new Stream<T>(transport, producer, name),
     issueToken: async (wish) => issueToken(transport, wish),
+    denyToken: async (id) => denyToken(transport, id),
   };
 }

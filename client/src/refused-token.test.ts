@@ -28,7 +28,12 @@ function start(statusFor: (token: string, node: string) => number, options: Part
     return new Response(body, { status: statusFor(token, origin) });
   });
   let issued = 0;
-  const ask = vi.fn<() => Promise<SignedToken>>(async () => ({ token: `${++issued}`, expiresAt: '', ttlSeconds: 900 }));
+  const ask = vi.fn<() => Promise<SignedToken>>(async () => ({
+    id: '',
+    token: `${++issued}`,
+    expiresAt: '',
+    ttlSeconds: 900,
+  }));
   const nodes = [first, second];
   return { sent, ask, shortlink: connect({ nodes, live: nodes, token: renewedToken(ask), ...options }) };
 }

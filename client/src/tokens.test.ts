@@ -26,9 +26,19 @@ it('a page works with tokens that its server gets for it, each for three quarter
 });
 
 it('asks again after a failure', async () => {
-  const issued = { token: 'a', expiresAt: '', ttlSeconds: 60 };
+  const issued = { id: '', token: 'a', expiresAt: '', ttlSeconds: 60 };
   const ask = vi.fn<() => Promise<SignedToken>>(async () => issued).mockRejectedValueOnce(new Error('away'));
   const token = renewedToken(ask);
   await expect(token()).rejects.toThrow('away');
   expect(await token()).toBe('a');
+});
+
+it('denies a token by its id', async () => {
+  await using stack = new AsyncDisposableStack();
+  const api = await startApi();
+  stack.defer(async () => api.server.close());
+  const server = connect({ nodes: [api.origin], token: 'api-token' });
+  const { id } = await server.issueToken({ grants: ['read key=a'] });
+  await server.denyToken(id);
+  expect(api.shards.adminRequests).toMatchObject([{ type: 'denyTokens', ids: [id], actor: 'app' }]);
 });

@@ -10,6 +10,8 @@ export interface NewToken {
 }
 
 export interface SignedToken {
+  /** For `denyToken`. */
+  readonly id: string;
   readonly token: string;
   readonly expiresAt: string;
   /** How long it still counted when it was issued. */
@@ -25,6 +27,10 @@ export async function issueToken(transport: Transport, wish: NewToken): Promise<
     body: JSON.stringify(wish),
   });
   return (await response.json()) as SignedToken;
+}
+
+export async function denyToken(transport: Transport, id: string): Promise<void> {
+  await transport.ask({ method: 'DELETE', path: `/api/v1/tokens/${encodeURIComponent(id)}` });
 }
 
 /** A token is renewed when this part of its time is over. */

@@ -14,6 +14,7 @@ const serverToken = 'token-of-the-server';
 const line = `api ${createHash('sha256').update(serverToken).digest('hex')} server\n`;
 
 interface Issued {
+  readonly id: string;
   readonly token: string;
   readonly expiresAt: string;
 }
@@ -34,7 +35,7 @@ async function issue(node: TestNode, ttlSeconds: number): Promise<Issued> {
   return issued ?? expect.fail('no token');
 }
 
-it('an EventSource stays over the end of its node and of two tokens, and ends with its right', async () => {
+it('an EventSource stays over the end of its node and of two tokens and the denial of another, and ends with its right', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'shortlink-tokens-'));
   using _ = { [Symbol.dispose]: () => rmSync(folder, { recursive: true }) };
   const tokensFile = join(folder, 'tokens');
@@ -78,6 +79,17 @@ it('an EventSource stays over the end of its node and of two tokens, and ends wi
   await isOver(cookies[0] ?? inQuery);
   await tellsNews();
   expect([page.count('closed'), page.count('reset')]).toEqual([0, 0]);
+
+  const denied = await issue(third, 900);
+  using deniedPage = new BrowserWatch(`${second.live}/api/v1/watch?prefix=k&access_token=${denied.token}`);
+  await eventually('the second page to watch', () => deniedPage.count('mark') > 0);
+  // Its cookie ends with the token that has asked for it.
+  deniedPage.renew(denied.token);
+  await eventually('its cookie', () => deniedPage.count('renewed') === 1);
+  await renew();
+  expect((await ask('DELETE', `${third.api}/api/v1/tokens/${denied.id}`, undefined)).status).toBe(204);
+  await eventually('the page of the denied token to be refused', () => deniedPage.count('closed') === 1);
+  await tellsNews();
 
   const seen = [first, second, third].map(({ log }) => log);
   for (const { ops } of [second, third]) seen.push(await (await fetch(`${ops}/metrics`)).text());

@@ -11,6 +11,7 @@ import { parseObjectStoreUrl } from '@shortlink/common/object-store-url.ts';
 import { CredentialsFile } from '../../node/src/adapters/object-store/s3-credentials.ts';
 import { loadConfig } from '../../node/src/config/load.ts';
 import { options } from '../../node/src/config/options.ts';
+import { parseTokenId } from '../../node/src/core/cluster/token-id.ts';
 import { parseTimestamp } from '../../node/src/servers/http/timestamp.ts';
 import { messagesOf } from '../../node/src/servers/live/streams/messages.ts';
 import { RequestReader } from '../../node/src/servers/redirect/request-reader.ts';
@@ -50,6 +51,7 @@ function readRequests(text: string): void {
 
 const hash = 'ab'.repeat(32);
 const signedToken = signToken(generateKeyPairSync('ed25519').privateKey, {
+  id: 'of-the-page',
   name: 'page',
   issuerId: 'line:page',
   grants: ['watch code=hello'],
@@ -91,6 +93,7 @@ const ofNode: readonly Target[] = [
   }),
   textTarget('tokens-file', [`# tokens\napi ${hash} ci\nadmin ${hash} ada\n`], parseTokens, ['Error']),
   textTarget('signed-token', [signedToken], (text) => readSignedToken(text, () => true)),
+  textTarget('token-id', ['aaaaaaaaaaaaaaaa.mywpiww0.mywq27c0.aaaaaaaaaaaa'], parseTokenId),
   textTarget('admin-token', ['secret\n'], parseAdminToken, ['Error']),
   textTarget(
     's3-credentials',
@@ -134,7 +137,7 @@ const ofNode: readonly Target[] = [
     (text) => decodeWatchToken(watched, text),
   ),
   textTarget('stream-offset', [formatPlace({ number: 12, lineage: 3 })], parsePlace),
-  textTarget('stream-position', ['12-3-1-4-2-77', '12-3-1-4-2-77-5-9-1'], parsePosition),
+  textTarget('stream-position', ['12-3-1-4-2-77', '12-3-1-4-2-77-3-5-9-1-7'], parsePosition),
   textTarget('stream-type', ['text/plain; charset=UTF-8', 'application/json;a="b;c"'], contentTypeOf, ['ServiceError']),
   textTarget(
     'stream-messages',

@@ -93,6 +93,7 @@ describe('the level of a cluster', () => {
       await cluster.run(200);
     };
     await raise(signedTokenLevel - 1);
+    expect(await ask(cluster, { type: 'denyTokens', ids: [], nowMs: 0 })).toMatchObject({ type: 'unavailable' });
     expect(keys()).toEqual(Array(3).fill(Array(3).fill(undefined)));
     await raise(signedTokenLevel);
     expect(keys()).toEqual([0, 1, 2].map(() => ['key 0', 'key 1', 'key 2']));

@@ -18,6 +18,8 @@ type AdminAction =
   | { readonly type: 'takeOperatorEpoch' }
   /** Raises the feature level of the cluster. Refused while a member does not support it. */
   | { readonly type: 'raiseLevel'; readonly to: number }
+  /** Ends signed tokens early. `nowMs` is the time at the node that was asked. */
+  | { readonly type: 'denyTokens'; readonly ids: readonly string[]; readonly nowMs: number }
   /** Executed only with the newest operator epoch. */
   | { readonly type: 'order'; readonly operatorEpoch: number; readonly order: OperatorOrder }
   /**

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { denyTokens } from './apply-denials.ts';
 import { raiseLevel } from './apply-level.ts';
 import { markBack, markOut, putNode, removeNode, setNodeState } from './apply-nodes.ts';
 import { obey, takeOperatorEpoch } from './apply-orders.ts';
@@ -31,6 +32,8 @@ export function applyMetaCommand(before: MetaState, command: MetaCommand, timeMs
       return markBack(state, map, { ...command, why });
     case 'raiseLevel':
       return raiseLevel(state, map, { ...command, why });
+    case 'denyTokens':
+      return denyTokens(state, map, command);
     case 'takeOperatorEpoch':
       return takeOperatorEpoch(state, map);
     case 'order':

@@ -97,6 +97,18 @@ export interface ClusterMap {
   readonly meta: readonly ReplicaInfo[];
   /** Sorted by their ranges, which cover all keys without gaps or overlaps. */
   readonly shards: readonly ShardInfo[];
+  /** Undefined until a signed token is denied. */
+  readonly deniedTokens?: readonly DeniedTokens[] | undefined;
+}
+
+/** The signed tokens of one issuer that were ended early. */
+export interface DeniedTokens {
+  readonly issuer: string;
+  readonly ids: readonly string[];
+  /** Stands for the ids that had no room: all tokens that were issued up to then have ended. 0: none. */
+  readonly issuedUpToMs: number;
+  /** When the last of the denied tokens would have ended. */
+  readonly endsAtMs: number;
 }
 
 export function levelOf(map: Pick<ClusterMap, 'level'> | undefined): number {

@@ -13,7 +13,7 @@ import {
   isWithin,
 } from '@shortlink/common/shape.ts';
 import type { Shape } from '@shortlink/common/shape.ts';
-import type { ClusterMap, ClusterPolicy, NodeDescription, Rebuilt, ReplicaInfo } from './cluster-map.ts';
+import type { ClusterMap, ClusterPolicy, DeniedTokens, NodeDescription, Rebuilt, ReplicaInfo } from './cluster-map.ts';
 import { initialShardsMax, streamShardsMax } from './initial-splits.ts';
 import type { InitialShards } from './initial-splits.ts';
 import type { FormationRecord, MetaCommand, MetaMutation, OperatorOrder } from './meta-commands.ts';
@@ -53,6 +53,11 @@ export const isClusterMap: Shape<ClusterMap> = hasFields<ClusterMap>({
     hasFields<ClusterMap['nodes'][number]>({ ...description, state: isOneOf('active', 'draining'), isOut: isFlag }),
   ),
   meta: isListOf(isReplica),
+  deniedTokens: isOptional(
+    isListOf(
+      hasFields<DeniedTokens>({ issuer: isText, ids: isListOf(isText), issuedUpToMs: isCount, endsAtMs: isCount }),
+    ),
+  ),
   shards: isListOf(
     hasFields<ClusterMap['shards'][number]>({
       id: isCount,
@@ -100,6 +105,7 @@ const isMutation = isVariant<'type', MetaMutation>('type', {
   markOut: hasFields<FieldsOf<'markOut'>>({ nodeId: isText, ringEpoch: isCount }),
   markBack: ofNode,
   raiseLevel: hasFields<FieldsOf<'raiseLevel'>>({ to: isCount, members: isListOf(isText) }),
+  denyTokens: hasFields<FieldsOf<'denyTokens'>>({ ids: isListOf(isText), nowMs: isCount }),
   takeOperatorEpoch: hasFields<object>({}),
   order: hasFields<FieldsOf<'order'>>({ operatorEpoch: isCount, order: isOrder }),
   addReplica: hasFields<FieldsOf<'addReplica'>>({ shard: isCount, nodeId: isText }),

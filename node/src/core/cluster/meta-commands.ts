@@ -55,6 +55,8 @@ export type MetaMutation =
    * members are others by now.
    */
   | { readonly type: 'raiseLevel'; readonly to: number; readonly members: readonly NodeId[] }
+  /** Ends signed tokens early. `nowMs` is the time at the node that was asked. */
+  | { readonly type: 'denyTokens'; readonly ids: readonly string[]; readonly nowMs: number }
   | { readonly type: 'takeOperatorEpoch' }
   /** Obeyed only under the current epoch. An operator that takes a later epoch replaces the previous one. */
   | { readonly type: 'order'; readonly operatorEpoch: number; readonly order: OperatorOrder }

@@ -2,7 +2,8 @@
 // Answers requests of administrators and operators: status, removing a node, moving a leadership, raising the feature
 // level.
 import { metaShardId } from '@shortlink/common/ids.ts';
-import { actorLevel, nodesBelow, releaseFor } from '@shortlink/common/levels.ts';
+import { actorLevel, nodesBelow, releaseFor, signedTokenLevel } from '@shortlink/common/levels.ts';
+import { noDenialsYet } from '../../core/cluster/apply-denials.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { readShape } from '../../core/cluster/map-codec.ts';
@@ -70,6 +71,11 @@ export class Admin {
       }
       case 'raiseLevel':
         return this.#raiseLevel(request.to, actor);
+      case 'denyTokens':
+        // Replicas of older releases cannot apply the command.
+        return levelOf(this.#parts.volume.map) < signedTokenLevel
+          ? { type: 'unavailable', message: noDenialsYet }
+          : this.#propose(request);
       case 'order':
         return this.#obey(request);
       case 'removeNode':

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId } from '@shortlink/common/ids.ts';
+import { signedTokenLevel } from '@shortlink/common/levels.ts';
 import { expect, it, vi } from 'vitest';
 import { decodeJson, encodeJson } from '../../core/cluster/map-codec.ts';
 import { FakeGroups } from '../../core/cluster/testing/fake-groups.ts';
@@ -145,4 +146,17 @@ it('asks for no quorum while there is nothing to remove', async () => {
   driven.onObserve = (order) => void orders.push(order);
   await driven.driver.attempt();
   expect(orders).toEqual(groups.shards().map(() => ({ type: 'observe' })));
+});
+
+it.each([
+  [{ type: 'denyTokens', ids: ['aaaaaaaaaaaaaaaa.1.2.aaaaaaaaaaaa'], nowMs: 0 }, 3],
+  [{ type: 'putNode', node: nodeInfo('n2'), supportedLevel: signedTokenLevel }, 0],
+] as const)('a new map ends a round only if its members are others: %#', async (command, count) => {
+  const groups = growing();
+  groups.state = run(groups.state, { type: 'raiseLevel', to: signedTokenLevel, members: ['n0', 'n1'] });
+  const { epoch } = groups.map;
+  const driven = new Driven(groups);
+  driven.onObserve = () => void (groups.state = run(groups.state, command));
+  await driven.driver.attempt();
+  expect([groups.map.epoch, driven.sent.length]).toEqual([epoch + 1, count]);
 });

@@ -73,9 +73,9 @@ export class MembershipDriver {
     try {
       const shards = [metaShardId, ...current.shards.map((shard) => shard.id)];
       const observations = await Promise.all(shards.map((shard) => this.#observe(shard)));
-      // If there is a newer map by now, the observations do not fit it.
+      // If the map has other members by now, the observations do not fit it.
       const view = leadership();
-      if (map()?.epoch !== current.epoch || view === undefined || view.term !== term) return;
+      if (!hasSameMembers(map(), current) || view === undefined || view.term !== term) return;
       const heard = view.liveness;
       const known = observations.filter((observation) => observation !== undefined);
       const waiting = await this.#uploadBeforeDrains({ map: current, observations: known, liveness: heard });
@@ -163,4 +163,10 @@ export class MembershipDriver {
 
 function removesOneOf(nodes: ReadonlySet<NodeId>, { action }: PlannedAction): boolean {
   return action.type === 'meta' && action.command.type === 'removeNode' && nodes.has(action.command.nodeId);
+}
+
+/** Denied tokens may raise the epoch in every round, and must not hold up repairs. A command keeps the lists that it does not change. */
+function hasSameMembers(now: ClusterMap | undefined, before: ClusterMap): boolean {
+  if (now?.epoch === before.epoch) return true;
+  return now?.nodes === before.nodes && now.meta === before.meta && now.shards === before.shards;
 }

@@ -21,12 +21,14 @@ import { endResponse } from '../shared/end-response.ts';
 import type { SignedTokens } from '../shared/holders.ts';
 import { HttpListener } from '../shared/http-listener.ts';
 import { requestTarget } from '../shared/request-target.ts';
+import { TokenDenier } from '../shared/token-denier.ts';
 import { authorize, credentialsOf } from './authorize.ts';
 import { readJsonBody } from './body.ts';
 import type { JsonBody } from './body.ts';
 import { changesRoute } from './changes-route.ts';
 import { chunkRoutes } from './chunk-routes.ts';
 import { clusterRoutes } from './cluster-routes.ts';
+import { denyTokenRoute } from './deny-token-route.ts';
 import { HttpError, problemAnswer } from './error-body.ts';
 import { keysRoutes } from './keys-routes.ts';
 import { linksRoutes } from './links-routes.ts';
@@ -97,6 +99,7 @@ export function apiRoutes({
     ...upkeepRoutes(upkeep),
     watchRedirect(live),
     tokensRoute(issuer),
+    denyTokenRoute({ ...issuer, denier: new TokenDenier(admin, issuer.signed.clock) }),
   ];
   routes.push({
     method: 'GET',

@@ -3,6 +3,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import type { LifecycleCommand } from '../../core/statemachine/commands/table.ts';
 import { chunkObject } from '../../core/statemachine/testing/lifecycle.ts';
+import { issuerOf } from '../shared/issue-token.ts';
 import { adminToken, forApp, pageToken, startApi } from '../testing/api-fixture.ts';
 import type { ApiFixture, AskOptions } from '../testing/api-fixture.ts';
 import { asArray, asObject, schemaProblems } from '../testing/json-schema.ts';
@@ -286,12 +287,21 @@ describe('the code keeps what the document says', () => {
     ]);
   });
 
+  const deniedPath = `/api/v1/tokens/${issuerOf({ id: forApp.issuerId })}.1.2.abcdefghijkl`;
+
   test('signed tokens', async () => {
     const body = { grants: ['watch code=c'] };
     await expectAnswer('issueToken', 422, { body: { grants: ['fly'] } });
     const token = api.signed.keys.sign({ ...forApp, ...body, endsAtMs: Date.now() + 60_000 });
     await expectAnswer('issueToken', 403, { token, body: { grants: ['write code=c'] } });
     await expectAnswer('issueToken', 200, { token, body: { ...body, cookie: true } });
+    const path = deniedPath;
+    await expectAnswer('denyToken', 204, { path, token: adminToken });
+    await expectAnswer('denyToken', 422, { path: '/api/v1/tokens/1' });
+    await expectAnswer('denyToken', 400, { path: '/api/v1/tokens/%ff' });
+    api.shards.adminResponse = { type: 'refused', message: 'too many issuers' };
+    await expectAnswer('denyToken', 412, { path });
+    api.shards.adminResponse = undefined;
   });
 
   test('every operation with a body refuses what is no JSON, what is too large and what has another type', async () => {
@@ -325,7 +335,7 @@ describe('the code keeps what the document says', () => {
     for (const { path: template, operation } of operations()) {
       const id = String(operation['operationId']);
       if (asArray(operation['security']).length === 0) continue;
-      const path = template
+      const path = (id === 'denyToken' ? deniedPath : template)
         .replace(/\{(?:code|key|stream)\}/, 'd')
         .replace('{number}', '1')
         .replace('{id}', template.includes('/shards/') ? '1' : node);

@@ -17,6 +17,7 @@ test('a token is issued for 15 minutes, which ends by itself', async () => {
   const { status, headers, body } = await api.ask('POST', path, { body: { grants } });
   expect([status, headers.get('set-cookie')]).toEqual([200, null]);
   expect(body).toEqual({
+    id: expect.any(String),
     token: expect.stringMatching(/^[\w-]+\.[\w-]+\.[\w-]+$/),
     expiresAt: expect.any(String),
     ttlSeconds: expect.any(Number),
@@ -31,7 +32,7 @@ test('scripts cannot read the token of a cookie, and browsers send it to this si
   expect(headers.get('set-cookie')).toMatch(
     /^shortlink-token=[\w.-]+; Path=\/; Max-Age=864(?:5\d|60); HttpOnly; SameSite=Strict$/,
   );
-  expect(Object.keys(body as object)).toEqual(['expiresAt', 'ttlSeconds']);
+  expect(Object.keys(body as object)).toEqual(['id', 'expiresAt', 'ttlSeconds']);
 });
 
 test('a page over TLS gets a cookie for TLS alone, also for other sites when it is of one', async () => {

@@ -55,11 +55,12 @@ export async function answerWithToken(
     ttlSeconds: fields.optionalInteger('ttlSeconds') ?? signedTokenLimits.defaultTtlSeconds,
   });
   const nowMs = signed.clock.nowMs();
-  const end = {
+  const about = {
+    id: issued.id,
     expiresAt: formatTimestamp(issued.endsAtMs),
     ttlSeconds: Math.floor((issued.endsAtMs - nowMs) / 1000),
   };
-  if (fields.optionalBoolean('cookie') !== true) return { status: 200, body: { token: issued.token, ...end } };
+  if (fields.optionalBoolean('cookie') !== true) return { status: 200, body: { token: issued.token, ...about } };
   const cookie = tokenCookie(issued, { header: request.header, isTls: request.isTls, nowMs });
-  return { status: 200, headers: { 'set-cookie': cookie }, body: end };
+  return { status: 200, headers: { 'set-cookie': cookie }, body: about };
 }

@@ -69,3 +69,17 @@ test('a cookie is not good for further tokens', async () => {
   });
   expect(answer.status).toBe(401);
 });
+
+test('a page signs out with its cookie, which is removed; pages of other origins cannot do that for it', async () => {
+  live = await startLive({ origins: ['*', app] });
+  const issued = await askForCookie(app);
+  const { id } = (await issued.json()) as { readonly id: string };
+  const cookie = issued.headers.get('set-cookie')?.split(';')[0] ?? '';
+  const signOut = async (origin: string): Promise<Response> =>
+    fetch(new URL(`/api/v1/tokens/${id}`, live.url), { method: 'DELETE', headers: { origin, cookie } });
+  expect((await signOut('https://other.example')).status).toBe(401);
+  const answer = await signOut(app);
+  expect(answer.status).toBe(204);
+  expect(answer.headers.get('set-cookie')).toMatch(/^shortlink-token=; Path=\/; Max-Age=0;/);
+  expect(live.shards.adminRequests).toMatchObject([{ type: 'denyTokens', ids: [id] }]);
+});

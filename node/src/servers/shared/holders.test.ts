@@ -2,10 +2,10 @@
 import { createHash, generateKeyPairSync } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { testKeys } from '../testing/api-fixture.ts';
-import { newAuthenticator, parseAdminToken, parseTokens } from './auth.ts';
+import { namesOfLine, newAuthenticator, parseAdminToken, parseTokens } from './auth.ts';
 import type { AuthResult } from './auth.ts';
 import type { Right } from './grants.ts';
-import { issueToken } from './issue-token.ts';
+import { issuerOf, issueToken } from './issue-token.ts';
 import { publicKeyText } from './signed-token.ts';
 import { TokenKeys } from './token-keys.ts';
 
@@ -154,4 +154,27 @@ test('rights are checked again without a walk through all tokens, and end with t
   expect(looks).toBe(0);
   tokens = tokens.slice(1);
   expect(check()).toEqual(['unauthenticated', 'unauthenticated']);
+});
+
+test('a denied token is refused for good, in an open request too, with those that it has asked for and no others', () => {
+  const { issue, ask, signed, authenticator, of } = fixture();
+  const grants = ['read prefix=colour/'];
+  const [{ id, token, endsAtMs }, neighbour] = [issue('a', grants), issue('a', grants)];
+  const open = of(issue(token, grants).token);
+  expect(authenticator.authorize(open, [colour]).kind).toBe('granted');
+  signed.keys.useDenials([{ issuer: issuerOf(namesOfLine('shop')), ids: [id], issuedUpToMs: 0, endsAtMs }]);
+  expect(ask(token, colour)).toEqual({ kind: 'unauthenticated' });
+  expect(authenticator.authorize(open, [colour])).toEqual({ kind: 'unauthenticated' });
+  expect(ask(neighbour.token, colour).kind).toBe('granted');
+});
+
+test('a full list ends the older tokens of its issuer, which new ones mend', () => {
+  const { issue, ask, signed, clock } = fixture();
+  const grants = ['read prefix=colour/'];
+  const [{ token, endsAtMs }, ofOther] = [issue('a', grants), issue('b', grants)];
+  const issuedUpToMs = clock.now++;
+  const exchanged = issue(token, grants).token;
+  signed.keys.useDenials([{ issuer: issuerOf(namesOfLine('shop')), ids: [], issuedUpToMs, endsAtMs }]);
+  for (const old of [token, exchanged]) expect(ask(old, colour)).toEqual({ kind: 'unauthenticated', hasEnded: true });
+  for (const good of [ofOther, issue('a', grants, 5)]) expect(ask(good.token, colour).kind).toBe('granted');
 });

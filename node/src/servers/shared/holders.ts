@@ -14,6 +14,8 @@ export interface Holder {
   readonly name: string;
   /** Of the same token; unlike names, ids do not collide. */
   readonly id: string;
+  /** Of the signed token itself; undefined for all others. */
+  readonly signedId?: string;
   /** Public keys with each of which it ends; none unless the token is signed. */
   readonly keys: readonly string[];
   /** Undefined: only what `may` allows. */
@@ -68,7 +70,7 @@ export function newHolders(options: HolderOptions): (credentials: Credentials) =
     const known = read.get(credentials) ?? signed.keys.read(token);
     if (known === undefined || !signed.keys.areKnown(known.keys)) return holderOfUnknown(token, signed);
     read.set(credentials, known);
-    return holderOfSigned(known, issuersOf(known, options), signed.clock.nowMs());
+    return holderOfSigned(known, issuersOf(known, options), signed);
   };
 }
 
@@ -86,13 +88,15 @@ function issuersOf({ issuerId }: SignedToken, { tokens, acceptsCertificates }: H
 }
 
 function holderOfSigned(
-  { name, issuerId, keys, grants, endsAtMs }: SignedToken,
+  { id, name, issuerId, keys, grants, endsAtMs }: SignedToken,
   issuers: readonly Holder[],
-  nowMs: number,
+  signed: SignedTokens,
 ): Holder | undefined {
-  if (issuers.length === 0 || endsAtMs + rememberedMs <= nowMs) return undefined;
+  const nowMs = signed.clock.nowMs();
+  if (signed.keys.isDenied(id) || issuers.length === 0 || endsAtMs + rememberedMs <= nowMs) return undefined;
   const may = (right: Right): boolean => isGranted(grants, right) && issuers.some((issuer) => issuer.may(right));
-  return { name, id: issuerId, keys, scope: undefined, may, endsAtMs, hasEnded: endsAtMs <= nowMs };
+  const hasEnded = endsAtMs <= nowMs || signed.keys.hasEndedEarly(id);
+  return { name, id: issuerId, signedId: id, keys, scope: undefined, may, endsAtMs, hasEnded };
 }
 
 /**

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Issues signed tokens, with at most the rights and the time of who asks.
+import { hash, randomBytes } from 'node:crypto';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { formatTokenId } from '../../core/cluster/token-id.ts';
 import { parseGrant } from './grants.ts';
 import type { Holder, SignedTokens } from './holders.ts';
 import { signedTokenMaxLength } from './signed-token.ts';
@@ -17,6 +19,7 @@ export interface TokenWish {
 }
 
 export interface IssuedToken {
+  readonly id: string;
   readonly token: string;
   readonly endsAtMs: number;
 }
@@ -41,10 +44,18 @@ export function issueToken({ keys, clock }: SignedTokens, asker: Holder, wish: T
   if (!rights.every(asker.may)) throw new ServiceError('forbidden', 'you may not do all that these grants name');
   // The claims of a token have whole seconds.
   const endsAtMs = Math.floor(Math.min(asker.endsAtMs, clock.nowMs() + ttlSeconds * 1000) / 1000) * 1000;
-  const token = keys.sign({ name: asker.name, issuerId: asker.id, earlierKeys: asker.keys, grants, endsAtMs });
+  const parts = { issuer: issuerOf(asker), issuedAtMs: clock.nowMs(), endsAtMs };
+  // With an id of its own, a token would outlive the denial of the one that has asked for it.
+  const id = asker.signedId ?? formatTokenId(parts, randomBytes(9).toString('base64url'));
+  const token = keys.sign({ id, name: asker.name, issuerId: asker.id, earlierKeys: asker.keys, grants, endsAtMs });
   if (token.length > signedTokenMaxLength)
     throw new ServiceError('tooLarge', `the token would have more than ${signedTokenMaxLength} characters: name less`, {
       field: 'grants',
     });
-  return { token, endsAtMs };
+  return { id, token, endsAtMs };
+}
+
+/** Returns how the ids of signed tokens name this issuer. */
+export function issuerOf({ id }: Pick<Holder, 'id'>): string {
+  return hash('sha256', id, 'base64url').slice(0, 16);
 }

@@ -5,6 +5,7 @@ import { publicKeyText, readSignedToken, signToken } from './signed-token.ts';
 
 const { privateKey, publicKey } = generateKeyPairSync('ed25519');
 const claims = {
+  id: 'one',
   name: 'Ann’s page',
   issuerId: 'line:a',
   grants: ['watch code=hello', 'read stream=news.*'],
@@ -15,6 +16,7 @@ const knowsAll = () => true;
 
 test('what was signed is read again', () => {
   expect(readSignedToken(token, (key) => key === publicKeyText(publicKey))).toEqual({
+    id: 'one',
     name: 'Ann’s page',
     grants: [
       { action: 'watch', item: 'code', value: 'hello' },

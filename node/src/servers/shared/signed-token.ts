@@ -7,6 +7,8 @@ import { parseGrant } from './grants.ts';
 import type { Right } from './grants.ts';
 
 export interface SignedToken {
+  /** By which it is denied; the same as that of the signed token that it stems from. */
+  readonly id: string;
   /** Name of the token for which it was issued. */
   readonly name: string;
   /** Id of that token. */
@@ -18,6 +20,7 @@ export interface SignedToken {
 }
 
 export interface TokenClaims {
+  readonly id: string;
   readonly name: string;
   readonly issuerId: string;
   /** Keys of the signed token that asks for this one. Else an exchange would let a token outlive its key. */
@@ -39,10 +42,10 @@ export function publicKeyText(key: KeyObject): string {
 }
 
 export function signToken(key: KeyObject, wanted: TokenClaims): string {
-  const { name, issuerId, earlierKeys = [], grants, endsAtMs } = wanted;
+  const { id, name, issuerId, earlierKeys = [], grants, endsAtMs } = wanted;
   const header = { alg: 'EdDSA', typ: 'JWT', kid: publicKeyText(key) };
   const via = earlierKeys.filter((earlier) => earlier !== header.kid);
-  const claims = { sub: name, iss: issuerId, via, grants, exp: Math.floor(endsAtMs / 1000) };
+  const claims = { jti: id, sub: name, iss: issuerId, via, grants, exp: Math.floor(endsAtMs / 1000) };
   const text = `${encode(header)}.${encode(claims)}`;
   return `${text}.${sign(null, Buffer.from(text), key).toString('base64url')}`;
 }
@@ -82,12 +85,12 @@ function fits(key: string, text: string, signature: string): boolean {
 
 /** What a node has signed is well-formed, unless a later release says more: then the token does not count here. */
 function claimsOf(claims: Readonly<Record<string, unknown>>, key: string): SignedToken | undefined {
-  const { sub, iss, via, grants, exp } = claims;
-  if (typeof iss !== 'string' || !isTexts(via)) return undefined;
+  const { jti, sub, iss, via, grants, exp } = claims;
+  if (typeof jti !== 'string' || typeof iss !== 'string' || !isTexts(via)) return undefined;
   if (typeof sub !== 'string' || typeof exp !== 'number' || !Array.isArray(grants)) return undefined;
   const rights = grants.map((grant) => (typeof grant === 'string' ? parseGrant(grant) : undefined));
   if (!rights.every((right) => right !== undefined)) return undefined;
-  return { name: sub, issuerId: iss, grants: rights, endsAtMs: exp * 1000, keys: [key, ...via] };
+  return { id: jti, name: sub, issuerId: iss, grants: rights, endsAtMs: exp * 1000, keys: [key, ...via] };
 }
 
 function encode(value: unknown): string {

@@ -14,7 +14,10 @@ export interface CookieTarget {
 }
 
 /** Returns the value of the header `Set-Cookie`. */
-export function tokenCookie({ token, endsAtMs }: IssuedToken, { header, isTls, nowMs }: CookieTarget): string {
+export function tokenCookie(
+  { token, endsAtMs }: Omit<IssuedToken, 'id'>,
+  { header, isTls, nowMs }: CookieTarget,
+): string {
   // Where a proxy speaks TLS for the node, a page over TLS shows it: browsers let such pages ask no other servers.
   const isSecure = isTls || header('origin')?.startsWith('https:') === true;
   // Browsers send cookies without this to other sites of the same owner only.
@@ -29,6 +32,11 @@ export function tokenCookie({ token, endsAtMs }: IssuedToken, { header, isTls, n
     ...(isSecure ? ['Secure'] : []),
     ...(isForOtherSite ? ['SameSite=None', 'Partitioned'] : ['SameSite=Strict']),
   ].join('; ');
+}
+
+/** Returns the value of a header `Set-Cookie` that removes the cookie. */
+export function noTokenCookie(target: CookieTarget): string {
+  return tokenCookie({ token: '', endsAtMs: -rememberedMs }, target);
 }
 
 export function tokenOfCookie({ cookie = '' }: IncomingHttpHeaders): string | undefined {

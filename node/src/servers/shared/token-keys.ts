@@ -3,7 +3,8 @@
 import type { KeyObject } from 'node:crypto';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { signedTokenLevel } from '@shortlink/common/levels.ts';
-import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
+import type { ClusterMap, DeniedTokens } from '../../core/cluster/cluster-map.ts';
+import { parseTokenId } from '../../core/cluster/token-id.ts';
 import { publicKeyText, readSignedToken, readUnverifiedToken, signToken } from './signed-token.ts';
 import type { SignedToken, TokenClaims } from './signed-token.ts';
 
@@ -11,14 +12,33 @@ export class TokenKeys {
   readonly #openKey: () => KeyObject;
   #own: KeyObject | undefined;
   #known: ReadonlySet<string> = new Set();
+  #denied: ReadonlySet<string> = new Set();
+  #issuedUpToMs: ReadonlyMap<string, number> = new Map();
 
   /** `openKey` returns the private key of this node. It is called when the first token is signed. */
   constructor(openKey: () => KeyObject) {
     this.#openKey = openKey;
   }
 
-  useMap({ nodes }: Pick<ClusterMap, 'nodes'>): void {
+  useMap({ nodes, deniedTokens = [] }: Pick<ClusterMap, 'nodes' | 'deniedTokens'>): void {
     this.useKeys(nodes.flatMap(({ tokenKey }) => tokenKey ?? []));
+    this.useDenials(deniedTokens);
+  }
+
+  useDenials(lists: readonly DeniedTokens[]): void {
+    this.#denied = new Set(lists.flatMap(({ ids }) => ids));
+    const overflown = lists.filter(({ issuedUpToMs }) => issuedUpToMs > 0);
+    this.#issuedUpToMs = new Map(overflown.map(({ issuer, issuedUpToMs }) => [issuer, issuedUpToMs]));
+  }
+
+  isDenied(id: string): boolean {
+    return this.#denied.has(id);
+  }
+
+  /** Whether a token is as old as a denied one of its issuer for whose id there is no room. */
+  hasEndedEarly(id: string): boolean {
+    const token = this.#issuedUpToMs.size === 0 ? undefined : parseTokenId(id);
+    return token !== undefined && token.issuedAtMs <= (this.#issuedUpToMs.get(token.issuer) ?? -1);
   }
 
   useKeys(publicKeys: readonly string[]): void {

@@ -50,7 +50,7 @@ export const testTokens: readonly TokenEntry[] = [
 ];
 
 /** What a token says that was signed for the app. */
-export const forApp = { name: 'app', issuerId: namesOfLine('app').id } as const;
+export const forApp = { id: 'of-the-app', name: 'app', issuerId: namesOfLine('app').id } as const;
 
 /** Keys of a cluster with one node. */
 export function testKeys(): TokenKeys {

@@ -21,6 +21,8 @@ export interface AdminService {
   takeOperatorEpoch(options: WriteOptions): Promise<number>;
   /** Raises the feature level of the cluster, for good. Refused while a node does not support it. */
   raiseLevel(to: number, options: WriteOptions): Promise<void>;
+  /** Ends the signed tokens of these ids at every node. Each call changes the cluster map. */
+  denyTokens(ids: readonly string[], nowMs: number, options: WriteOptions): Promise<void>;
   /** Refused unless `operatorEpoch` is the newest epoch that was taken. */
   order(order: OperatorOrder, operatorEpoch: number, options: WriteOptions): Promise<void>;
   /** Starts to move the node's replicas to other nodes; then the cluster forgets the node. Poll `status`. */
@@ -67,6 +69,7 @@ export function newAdminService(shards: Shards): AdminService {
     order: async (what, operatorEpoch, options) => {
       await order({ type: 'order', operatorEpoch, order: { ...what, nodeId: checkNodeId(what.nodeId) } }, options);
     },
+    denyTokens: (ids, nowMs, options) => order({ type: 'denyTokens', ids, nowMs }, options),
     removeNode: (nodeId, options) => order({ type: 'removeNode', nodeId: checkNodeId(nodeId) }, options),
     cancelRemoveNode: (nodeId, options) => order({ type: 'cancelRemoveNode', nodeId: checkNodeId(nodeId) }, options),
     transferLeadership: (shard, toNodeId, options) => {

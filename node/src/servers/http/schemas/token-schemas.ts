@@ -26,10 +26,14 @@ export const tokenSchemas = {
   ),
   Token: object(
     {
+      id: {
+        type: 'string',
+        description: 'By which it is denied. A token that a signed one asks for has the id of that one.',
+      },
       token: { type: 'string', description: 'Missing when it is in the cookie.' },
       expiresAt: timestamp,
       ttlSeconds: { type: 'integer', description: 'Time until then, for clients whose clock is wrong.' },
     },
-    ['expiresAt', 'ttlSeconds'],
+    ['id', 'expiresAt', 'ttlSeconds'],
   ),
 } as const;

@@ -3,9 +3,10 @@ import { SystemRandom } from '../../../adapters/system/system-random.ts';
 import { LocalMetrics } from '../../../telemetry/local-metrics.ts';
 import { newAuthenticator } from '../../shared/auth.ts';
 import type { TokenEntry } from '../../shared/credentials.ts';
+import { TokenDenier } from '../../shared/token-denier.ts';
 import { apiToken, fakeServices, forApp, testTokens } from '../../testing/api-fixture.ts';
 import { LiveServer } from '../live-server.ts';
-import { tokenRoute } from '../token-route.ts';
+import { signOutRoute, tokenRoute } from '../token-route.ts';
 import { watchPath, watchRoute } from '../watch/watch-route.ts';
 import { EventReader } from './event-reader.ts';
 
@@ -36,8 +37,9 @@ export async function startLive(options: LiveFixtureOptions = {}) {
   const tokens = options.isOpen === true ? undefined : (options.tokens ?? (() => testTokens));
   const authenticator = newAuthenticator(tokens, false, signed);
   const origins = options.origins ?? ['*'];
+  const access = { authenticator, signed, origins, denier: new TokenDenier(services.admin, signed.clock) };
   const server = new LiveServer({
-    routes: [route, tokenRoute({ authenticator, signed, origins })],
+    routes: [route, tokenRoute(access), signOutRoute(access, 5000)],
     authenticator,
     origins,
     maxConnections: 1000,

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+// Keeps the ids of denied tokens in the cluster map, in bounded room and without forgetting a denial (ADR 0041).
+import { signedTokenLevel } from '@shortlink/common/levels.ts';
+import { levelOf } from './cluster-map.ts';
+import type { ClusterMap, DeniedTokens } from './cluster-map.ts';
+import { changed, refused, unchanged } from './meta-state.ts';
+import type { MetaState, Outcome } from './meta-state.ts';
+import { parseTokenId } from './token-id.ts';
+
+/** All replicas must apply the same, so other numbers need a feature level. */
+export const denialLimits = {
+  idsOfIssuer: 256,
+  ids: 1024,
+  /** About twice the lines of a tokens file. */
+  issuers: 2048,
+  /** A denial outlasts its token, for nodes whose clocks are behind. */
+  marginMs: 5 * 60_000,
+} as const;
+
+export const noDenialsYet = `signed tokens need level ${signedTokenLevel} of the cluster`;
+
+export function denyTokens(
+  state: MetaState,
+  map: ClusterMap,
+  { ids, nowMs }: { readonly ids: readonly string[]; readonly nowMs: number },
+): Outcome {
+  if (levelOf(map) < signedTokenLevel) return refused(state, noDenialsYet);
+  // One clock that is ahead must not end a denial.
+  const overMs = Math.min(state.timeMs, nowMs) - denialLimits.marginMs;
+  const before = map.deniedTokens ?? [];
+  const lists = withIds(before, ids)
+    .filter(({ endsAtMs }) => endsAtMs > overMs)
+    .map((list) => withoutEnded(list, overMs));
+  if (lists.length > denialLimits.issuers)
+    return refused(state, `tokens of ${denialLimits.issuers} issuers are denied; take the line out of the tokens file`);
+  let room: number = denialLimits.idsOfIssuer;
+  while (countWithin(lists, room) > denialLimits.ids) room--;
+  const deniedTokens = lists.map((list) => shortened(list, room));
+  if (JSON.stringify(deniedTokens) === JSON.stringify(before)) return unchanged(state, map);
+  return changed(state, { ...map, deniedTokens }, undefined);
+}
+
+function withIds(before: readonly DeniedTokens[], ids: readonly string[]): readonly DeniedTokens[] {
+  const lists = new Map(before.map((list) => [list.issuer, list]));
+  for (const id of ids) {
+    const token = parseTokenId(id);
+    if (token === undefined) continue;
+    const { issuer, endsAtMs } = token;
+    const list = lists.get(issuer) ?? { issuer, ids: [], issuedUpToMs: 0, endsAtMs };
+    if (!list.ids.includes(id))
+      lists.set(issuer, { ...list, ids: [...list.ids, id], endsAtMs: Math.max(list.endsAtMs, endsAtMs) });
+  }
+  return [...lists.values()];
+}
+
+function withoutEnded(list: DeniedTokens, overMs: number): DeniedTokens {
+  return { ...list, ids: list.ids.filter((id) => (parseTokenId(id)?.endsAtMs ?? 0) > overMs) };
+}
+
+function countWithin(lists: readonly DeniedTokens[], room: number): number {
+  return lists.reduce((sum, { ids }) => sum + Math.min(ids.length, room), 0);
+}
+
+/** Replaces the oldest ids by the time up to which they were issued. */
+function shortened(list: DeniedTokens, room: number): DeniedTokens {
+  if (list.ids.length <= room) return list;
+  const newestFirst = list.ids.map(issuedAtMsOf).toSorted((a, b) => b - a);
+  const issuedUpToMs = Math.max(list.issuedUpToMs, newestFirst[room] ?? 0);
+  return { ...list, issuedUpToMs, ids: list.ids.filter((id) => issuedAtMsOf(id) > issuedUpToMs) };
+}
+
+function issuedAtMsOf(id: string): number {
+  return parseTokenId(id)?.issuedAtMs ?? 0;
+}

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, test } from 'vitest';
+import { denialLimits } from '../../core/cluster/apply-denials.ts';
+import { formatTokenId } from '../../core/cluster/token-id.ts';
+import { holderOfAll } from './holders.ts';
+import type { Holder } from './holders.ts';
+import { issuerOf } from './issue-token.ts';
+import { TokenDenier } from './token-denier.ts';
+
+const admin = holderOfAll({ name: 'root', id: 'line:root' });
+const shop: Holder = { ...admin, name: 'shop', id: 'line:shop', scope: 'api' };
+const idOf = (issuedAtMs: number): string =>
+  formatTokenId({ issuer: issuerOf(shop), issuedAtMs, endsAtMs: 900_000 }, 'r'.repeat(12));
+const page = (i: number): Holder => ({ ...shop, scope: undefined, signedId: idOf(i) });
+
+function fixture() {
+  const batches: (readonly string[])[] = [];
+  const clock = { nowMs: () => 0, monotonicMs: () => 0 };
+  const denier = new TokenDenier({ denyTokens: async (ids) => void batches.push(ids) }, clock);
+  return { batches, deny: async (asker: Holder, id: string) => denier.deny(asker, id, 1000) };
+}
+
+test('a token is denied by its issuer, an admin and itself, and by nobody else', async () => {
+  const { deny, batches } = fixture();
+  for (const other of [page(2), { ...shop, id: 'line:other' }])
+    await expect(deny(other, idOf(1))).rejects.toMatchObject({ kind: 'forbidden' });
+  await Promise.all([shop, admin, page(1)].map(async (asker) => deny(asker, idOf(1))));
+  expect(batches).toEqual([[idOf(1)], [idOf(1)], [idOf(1)]]);
+});
+
+test.each(['', 'a.b', idOf(1e12)])('no node has issued %j', async (id) => {
+  await expect(fixture().deny(admin, id)).rejects.toMatchObject({ kind: 'invalid' });
+});
+
+test('pages that sign out together change the map once, and too many do not keep their server from denying', async () => {
+  const { deny, batches } = fixture();
+  const waiting = Array.from({ length: denialLimits.idsOfIssuer }, async (_, i) => deny(page(i), idOf(i)));
+  await expect(deny(page(999), idOf(999))).rejects.toMatchObject({ kind: 'overloaded' });
+  await Promise.all([...waiting, deny(shop, idOf(999))]);
+  expect(batches.map(({ length }) => length)).toEqual([denialLimits.idsOfIssuer, 1]);
+});
