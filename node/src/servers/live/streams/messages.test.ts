@@ -33,8 +33,19 @@ it('takes one level of an array apart only, and keeps numbers as they were writt
 });
 
 it('refuses what is not JSON in UTF-8', () => {
-  for (const body of [utf8('{ a }'), utf8('[1,]'), utf8('\u{feff}1'), Uint8Array.of(0x22, 0xff, 0x22)])
+  for (const body of [
+    utf8('{ a }'),
+    utf8('[1,]'),
+    utf8('\u{feff}'),
+    utf8('[\u{feff}1]'),
+    Uint8Array.of(0x22, 0xff, 0x22),
+  ])
     expect(() => messagesOf(json, body)).toThrow('not JSON');
+});
+
+it('drops a byte order mark before JSON, as the HTTP API does, and no other', () => {
+  expect(split('\u{feff}[1,\r\n"\u{feff}"]\r\n')).toEqual(['1', '"\u{feff}"']);
+  expect(messagesOf('text/plain', utf8('\u{feff}1'))).toEqual([utf8('\u{feff}1')]);
 });
 
 it('a body of another type is one message', () => {

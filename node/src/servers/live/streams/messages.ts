@@ -7,7 +7,7 @@ import type { StreamPage } from '../../../services/streams/stream-page.ts';
 import { Refusal } from './answer.ts';
 import type { StreamTools } from './tools.ts';
 
-const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+const decoder = new TextDecoder('utf-8', { fatal: true });
 /** A string, or a character that nests or separates values. */
 const jsonToken = /"[^"\\]*(?:\\.[^"\\]*)*"|[[\]{},]/g;
 
