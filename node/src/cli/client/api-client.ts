@@ -51,6 +51,11 @@ export async function callApi(api: Api, request: ApiRequest): Promise<unknown> {
   throw new CliError('unavailable', `the cluster does not answer: ${reply.failure}`);
 }
 
+/** Whether `callApi` has failed because the token lacks the right. */
+export function isForbidden(error: unknown): error is CliError {
+  return error instanceof CliError && isRecord(error.cause) && error.cause['status'] === 403;
+}
+
 /** Orders to the cluster, such as an upload, are safe to repeat, but a repetition costs work. */
 function isOrder({ method, headers }: ApiRequest): boolean {
   return method === 'POST' && headers?.['idempotency-key'] === undefined;
@@ -104,7 +109,7 @@ async function attempt({ url, api, request, signal }: Attempt): Promise<{ readon
   if (response.ok) return { answer: body };
   const message = problemText(response.status, body);
   if (retriedStatuses.has(response.status)) return { failure: `${url}: ${message}`, isRefused: false };
-  throw new CliError(exitOf(response.status), message);
+  throw new CliError(exitOf(response.status), message, { cause: { status: response.status } });
 }
 
 function headersOf(api: Api, request: ApiRequest): Record<string, string> {

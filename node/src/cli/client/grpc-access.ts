@@ -4,6 +4,7 @@ import { Client, credentials, Metadata } from '@grpc/grpc-js';
 import type { ClientOptions } from '@grpc/grpc-js';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { textOf } from '@shortlink/common/cli/json.ts';
+import { isForbidden } from './api-client.ts';
 import type { Api } from './api-client.ts';
 import { tokenOf } from './client-flags.ts';
 import { readCluster } from './read-cluster.ts';
@@ -29,7 +30,10 @@ export function metadataOf(flags: Pick<GrpcFlags, 'token'>): Metadata {
 /** Returns the addresses that were given, or those that the cluster names. @throws CliError */
 export async function grpcAddresses(given: readonly string[], api: Api): Promise<readonly string[]> {
   if (given.length > 0) return given;
-  const { nodes } = await readCluster(api);
+  const { nodes } = await readCluster(api).catch((cause: unknown) => {
+    if (!isForbidden(cause)) throw cause;
+    throw new CliError('failed', `the nodes cannot be looked up (${cause.message}): name them with --grpc`, { cause });
+  });
   const addresses = nodes.flatMap((node) => textOf(node.addresses['grpc']) ?? []);
   if (addresses.length === 0) throw new CliError('unavailable', 'the cluster names no gRPC address');
   return addresses;

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createReadStream } from 'node:fs';
 import { create } from '@bufbuild/protobuf';
 import type { Client, ClientWritableStream, Metadata } from '@grpc/grpc-js';
-import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import { CliError, systemFailure } from '@shortlink/common/cli/exit-codes.ts';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import { AppendLargeRequestSchema, ReadValueRequestSchema, StreamService } from '@shortlink/proto/streams.ts';
 import type {
@@ -40,7 +40,10 @@ export async function appendFile(flags: GrpcFlags, request: AppendRequest, path:
       // A node that refuses the message says so while the file is read, and that ends the reading.
       if (!isAnswered) {
         call.cancel();
-        throw error;
+        const reason = systemFailure(error);
+        if (reason === undefined) throw error;
+        const name = path === '-' ? 'the standard input' : path;
+        throw new CliError('failed', `${name} cannot be read: ${reason}`, { cause: error });
       }
     }
     return response;

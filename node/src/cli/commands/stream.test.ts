@@ -9,6 +9,7 @@ import type { GrpcFixture } from '../../servers/grpc/testing/grpc-fixture.ts';
 import { apiToken } from '../../servers/testing/api-fixture.ts';
 import { startCli } from '../testing/endless-cli.ts';
 import { runCli } from '../testing/fake-io.ts';
+import { apiWith } from '../testing/test-api.ts';
 
 // The command loads its client first, which takes a while on a busy machine.
 vi.setConfig({ expect: { poll: { timeout: 15_000 } } });
@@ -70,6 +71,7 @@ test('a file of any size is one message, and comes back as it is', async () => {
     err: expect.stringContaining('a message has at most'),
   });
   expect(await stream('append', 'films', '--file', join(folder, 'none'))).toMatchObject({ exitCode: 1, out: '' });
+  expect((await stream('append', 'films', '--file', folder)).err).toContain(`${folder} cannot be read`);
   expect((await stream('append', 'films', 'text', '--file', note)).exitCode).toBe(2);
   expect((await stream('get', 'films', '3')).exitCode).toBe(3);
   rmSync(folder, { recursive: true });
@@ -224,4 +226,10 @@ test('follow says what is deleted or lost, and ends when the stream is closed', 
   await stream('append', 'news', '--close');
   expect(await ended).toBe(0);
   expect(err.slice(-2)).toEqual(['shortlink: the messages before 2 are deleted', 'shortlink: message 3 is deleted']);
+});
+
+test('a token that may not ask which nodes there are is told of --grpc', async () => {
+  const api = await apiWith({ status: 403, body: { title: 'The API token lacks the scope' } });
+  const ran = await runCli(['stream', 'read', 'news', '--api', api.url], {});
+  expect(ran).toMatchObject({ exitCode: 1, err: expect.stringMatching(/lacks the scope.*--grpc/) });
 });
