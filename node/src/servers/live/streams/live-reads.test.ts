@@ -121,7 +121,7 @@ it('a client that takes nothing causes no more reads', async () => {
   await served;
 });
 
-it('a browser is told to come back while a stream cannot be read, and other clients get the status', async () => {
+it('a reader of events is told to come back while a stream cannot be read, and other requests get the status', async () => {
   for (const { id } of fixture.shards.map()?.shards ?? [])
     fixture.shards.failures.set(id, new ServiceError('unavailable', 'no leader'));
   const read = 'a?offset=-1&live=sse';
@@ -129,7 +129,8 @@ it('a browser is told to come back while a stream cannot be read, and other clie
   const answer = await fixture.ask('GET', read, { headers: accept });
   expect([answer.status, answer.headers.get('content-type')]).toEqual([200, 'text/event-stream']);
   expect(await answer.text()).toMatch(/^: no leader\nretry: \d+\n\n$/);
-  expect((await fixture.ask('GET', read)).status).toBe(503);
-  expect((await fixture.ask('GET', read, { headers: { ...accept, authorization: 'Bearer x' } })).status).toBe(503);
-  expect((await fixture.ask('POST', 'a', { headers: { ...text, ...accept }, body: 'x' })).status).toBe(503);
+  expect((await fixture.ask('GET', read)).status).toBe(200);
+  expect((await fixture.ask('GET', read, { headers: { ...accept, authorization: 'Bearer x' } })).status).toBe(200);
+  expect((await fixture.ask('GET', 'a?offset=-1&live=long-poll')).status).toBe(503);
+  expect((await fixture.ask('POST', 'a?live=sse', { headers: { ...text, ...accept }, body: 'x' })).status).toBe(503);
 });

@@ -5,7 +5,7 @@ import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
 import type { Caller } from '../../../services/shared/dependencies.ts';
 import { StreamUses } from '../../../services/streams/stream-uses.ts';
 import { endResponse } from '../../shared/end-response.ts';
-import { comeBack, isEventSource } from '../event-source.ts';
+import { comeBack } from '../event-source.ts';
 import type { LiveRequest, LiveRoute } from '../live-route.ts';
 import { failureAnswer, Refusal } from './answer.ts';
 import type { StreamAnswer } from './answer.ts';
@@ -45,7 +45,8 @@ export function newStreamRoute(options: StreamRouteOptions): LiveRoute {
 }
 
 async function serve(tools: StreamTools, request: LiveRequest): Promise<void> {
-  const { message, response } = request;
+  const { message, response, query } = request;
+  const wantsEvents = message.method === 'GET' && new URLSearchParams(query).get('live') === 'sse';
   let answer: StreamAnswer | undefined;
   try {
     const asked = requestOf(request);
@@ -55,7 +56,7 @@ async function serve(tools: StreamTools, request: LiveRequest): Promise<void> {
     if (!(error instanceof ServiceError) && !(error instanceof Refusal)) throw error;
     // Events that have begun just end: the client connects again, and learns the reason then.
     if (response.headersSent) response.end();
-    else if (error instanceof ServiceError && errorKinds[error.kind].retryable && isEventSource(message))
+    else if (error instanceof ServiceError && errorKinds[error.kind].retryable && wantsEvents)
       comeBack(response, { reason: error.message, retryMs: retryMinMs + tools.random.int(retrySpreadMs) });
     else answer = failureAnswer(error);
   }
