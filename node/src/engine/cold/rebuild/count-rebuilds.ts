@@ -2,29 +2,74 @@
 // Finds out how many rebuilds came before this one, so that streams give no number of a lost cluster again (ST-I1).
 import type { ClusterId } from '@shortlink/common/ids.ts';
 import type { ClusterMap, Rebuilt } from '../../../core/cluster/cluster-map.ts';
+import { isClusterMap } from '../../../core/cluster/map-shapes.ts';
+import { ObjectStoreError } from '../../../ports/object-store.ts';
 import { clustersIn } from '../backup/find-clusters.ts';
 import { supersededBy } from '../object-store/supersession.ts';
 import { readMap } from './read-backup.ts';
 import type { RebuildContext } from './rebuild-context.ts';
 
+/** A stream has numbers for 8,191 rebuilds, which a bucket full of foreign clusters must not use up. */
+const guessesMax = 16;
+/** A higher count would not fit beside the lineage in the log. */
+const countMax = 2 ** 20;
+
 /**
  * The count of the backup is not enough: it may have been rebuilt before, by a cluster that left nothing but its first manifest.
- * @throws ObjectStoreError
+ * A cluster that cannot be read stops no recovery. It may be such a one, so it counts as one more, and is named in `problems`.
+ * @throws ObjectStoreError when a listing has failed that may succeed later.
  */
-export async function countRebuilds(context: RebuildContext, old: ClusterMap, newId: ClusterId): Promise<Rebuilt> {
+export async function countRebuilds(
+  context: RebuildContext,
+  old: ClusterMap,
+  newId: ClusterId,
+): Promise<{ readonly rebuilt: Rebuilt; readonly problems: readonly string[] }> {
   const { origin, count } = rebuiltOf(old);
   let highest = count;
-  for (const store of new Set([context.from, context.to])) {
-    for await (const id of clustersIn(store.objects)) {
-      const map = await readMap({ ...context, from: store }, id);
-      const other = map && rebuiltOf(map);
-      if (other?.origin !== origin) continue;
-      // The cluster that has replaced it may lie in an object store that this rebuild does not see.
-      const by = await supersededBy(store.objects, id, (bytes) => store.codec.sha256Of(bytes));
-      highest = Math.max(highest, other.count + (by === undefined || by === newId ? 0 : 1));
+  const unread = new Map<string, string>();
+  for (const from of new Set([context.from, context.to])) {
+    const ids = new Set(from === context.from ? [old.clusterId] : []);
+    try {
+      for await (const id of clustersIn(from.objects)) ids.add(id);
+    } catch (error) {
+      if (!(error instanceof ObjectStoreError) || error.retryable) throw error;
+      unread.set('the list of clusters', error.message);
+    }
+    for (const id of ids) {
+      const found = await countOf({ ...context, from }, id, { origin, newId });
+      highest = Math.max(highest, found.count);
+      if (found.problem !== undefined) unread.set(`cluster ${id}`, found.problem);
     }
   }
-  return { origin, count: highest + 1 };
+  const problems = [...unread]
+    .slice(0, guessesMax)
+    .map(
+      ([what, why]) => `${what} cannot be read, and counts as one earlier rebuild for the numbers of streams: ${why}`,
+    );
+  return { rebuilt: { origin, count: highest + problems.length + 1 }, problems };
+}
+
+/** Returns the highest count that the objects of a cluster show for this origin. */
+async function countOf(
+  context: RebuildContext,
+  id: ClusterId,
+  { origin, newId }: { readonly origin: ClusterId; readonly newId: ClusterId },
+): Promise<{ readonly count: number; readonly problem?: string }> {
+  const { objects, codec } = context.from;
+  let count = 0;
+  try {
+    const map = await readMap(context, id);
+    const other = isClusterMap(map) ? rebuiltOf(map) : undefined;
+    if (other === undefined || other.count > countMax) return { count, problem: 'it has no manifest that can be used' };
+    if (other.origin !== origin) return { count };
+    count = other.count;
+    // The cluster that has replaced it may lie in an object store that this rebuild does not see.
+    const by = await supersededBy(objects, id, (bytes) => codec.sha256Of(bytes));
+    return { count: by === undefined || by === newId ? count : count + 1 };
+  } catch (error) {
+    if (!(error instanceof ObjectStoreError)) throw error;
+    return { count, problem: error.message };
+  }
 }
 
 function rebuiltOf({ clusterId, policy }: ClusterMap): Rebuilt {

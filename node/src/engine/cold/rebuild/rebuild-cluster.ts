@@ -87,7 +87,8 @@ export async function rebuildCluster(context: RebuildContext, options: RebuildOp
   const backup = await readBackup(context, from);
   assertManifests(backup, options);
   const damaged = await bringChunks(context, backup, options, clusterId);
-  const policy = { ...options.policy, rebuilt: await countRebuilds(context, backup.map, clusterId) };
+  const { rebuilt, problems } = await countRebuilds(context, backup.map, clusterId);
+  const policy = { ...options.policy, rebuilt };
   const volumes = new NewVolumes(await options.openVolumes(), options.nodes, context.random);
   const state = newState(backup, { clusterId, from, nodes: volumes.nodes, policy });
   const map = defined(state.map, 'map of a new cluster');
@@ -116,7 +117,7 @@ export async function rebuildCluster(context: RebuildContext, options: RebuildOp
     adopted: options.adopt,
     shards,
     damaged: [...damaged].map(([name, problem]) => ({ name, problem })),
-    problems: backup.problems,
+    problems: [...backup.problems, ...problems],
   };
 }
 
