@@ -64,3 +64,10 @@ it('refuses an issuer too many, and forgets none', () => {
   expect(full.lists.filter(({ issuedUpToMs }) => issuedUpToMs === 1)).toHaveLength(denialLimits.issuers);
   expect(deny(full.state, idsOf(denialLimits.issuers, 1))).toMatchObject({ result: { ok: false }, lists: full.lists });
 });
+
+it('tokens that a full list has ended stay so, also those that would outlive all denied ones', () => {
+  const { state } = deny(empty, idsOf(1, denialLimits.idsOfIssuer + 1));
+  const dayMs = 86_400_000;
+  expect(deny(state, [], dayMs).lists).toMatchObject([{ ids: [], issuedUpToMs: 1 }]);
+  expect(deny(state, [], 1 + dayMs + denialLimits.marginMs).lists).toEqual([]);
+});

@@ -15,6 +15,8 @@ export const denialLimits = {
   issuers: 2048,
   /** A denial outlasts its token, for nodes whose clocks are behind. */
   marginMs: 5 * 60_000,
+  /** No token lives longer. */
+  tokenLifeMs: 24 * 60 * 60_000,
 } as const;
 
 export const noDenialsYet = `signed tokens need level ${signedTokenLevel} of the cluster`;
@@ -66,7 +68,9 @@ function shortened(list: DeniedTokens, room: number): DeniedTokens {
   if (list.ids.length <= room) return list;
   const newestFirst = list.ids.map(issuedAtMsOf).toSorted((a, b) => b - a);
   const issuedUpToMs = Math.max(list.issuedUpToMs, newestFirst[room] ?? 0);
-  return { ...list, issuedUpToMs, ids: list.ids.filter((id) => issuedAtMsOf(id) > issuedUpToMs) };
+  // Those that end with them must not come back: their holders cannot sign out meanwhile.
+  const endsAtMs = Math.max(list.endsAtMs, issuedUpToMs + denialLimits.tokenLifeMs);
+  return { ...list, issuedUpToMs, endsAtMs, ids: list.ids.filter((id) => issuedAtMsOf(id) > issuedUpToMs) };
 }
 
 function issuedAtMsOf(id: string): number {

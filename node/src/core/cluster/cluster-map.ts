@@ -107,7 +107,7 @@ export interface DeniedTokens {
   readonly ids: readonly string[];
   /** Stands for the ids that had no room: all tokens that were issued up to then have ended. 0: none. */
   readonly issuedUpToMs: number;
-  /** When the last of the denied tokens would have ended. */
+  /** By then, all of these tokens would have ended anyway. */
   readonly endsAtMs: number;
 }
 

@@ -2,6 +2,7 @@
 // Issues signed tokens, with at most the rights and the time of who asks.
 import { hash, randomBytes } from 'node:crypto';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { denialLimits } from '../../core/cluster/apply-denials.ts';
 import { formatTokenId } from '../../core/cluster/token-id.ts';
 import { parseGrant } from './grants.ts';
 import type { Holder, SignedTokens } from './holders.ts';
@@ -9,7 +10,7 @@ import { signedTokenMaxLength } from './signed-token.ts';
 
 export const signedTokenLimits = {
   defaultTtlSeconds: 15 * 60,
-  maxTtlSeconds: 24 * 60 * 60,
+  maxTtlSeconds: denialLimits.tokenLifeMs / 1000,
   maxGrants: 100,
 } as const;
 
