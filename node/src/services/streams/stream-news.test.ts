@@ -191,3 +191,34 @@ it('after a rebuild, deletions are told whose count a reader has from the lost c
   const rewound = await rebuilt.read((await lost.read()).position);
   expect((await rebuilt.read(rewound.position)).gone?.deleted).toEqual(range(101, 100));
 });
+
+it('a position that a client has made up leads to the end, and no message that is there is told as gone', async () => {
+  const { append, change, erase, read } = await streamWith(10);
+  for (let i = 0; i < 4; i++) await append(10);
+  await erase(15, 20);
+  await change({ action: 'trim', number: 5 });
+  const real = await read();
+  const number = fc.oneof(fc.nat(60), fc.constantFrom(2 ** 40 + 51, Number.MAX_SAFE_INTEGER - 1));
+  const lineage = fc.constantFrom(0, real.position.lineage);
+  const madeUp = fc.record({
+    number,
+    lineage,
+    incarnation: fc.constantFrom(1, 1, 2),
+    first: number,
+    deletions: fc.record({ count: number, digest: number }),
+    countedBy: lineage,
+    search: fc.array(fc.record({ from: number, end: number }), { maxLength: 2 }),
+  });
+  await fc.assert(
+    fc.asyncProperty(madeUp, async (position) => {
+      let told = await read(position, 1);
+      for (let pages = 0; !told.page.isAtEnd || told.gone !== undefined; pages++) {
+        const { deletedBefore = 0, deleted = [] } = told.gone ?? {};
+        expect(real.numbers.filter((one) => one < deletedBefore || deleted.includes(one))).toEqual([]);
+        expect(pages).toBeLessThan(15);
+        told = await read(told.position, 1);
+      }
+    }),
+    { numRuns: 500 },
+  );
+});

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+import { once } from 'node:events';
+import { create } from '@bufbuild/protobuf';
+import { status } from '@grpc/grpc-js';
+import { utf8 } from '@shortlink/common/bytes.ts';
+import { signedTokenLevel } from '@shortlink/common/levels.ts';
+import { serviceClient } from '@shortlink/proto/grpc-service.ts';
+import { FollowRequestSchema, StreamService } from '@shortlink/proto/streams.ts';
+import { AddWatchSchema, WatchRequestSchema, WatchService } from '@shortlink/proto/watch.ts';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { SystemRandom } from '../adapters/system/system-random.ts';
+import { systemTimers } from '../adapters/system/system-timers.ts';
+import { formed, mapOf, run } from '../core/cluster/testing/maps.ts';
+import { startGrpc, withToken } from './grpc/testing/grpc-fixture.ts';
+import type { GrpcFixture } from './grpc/testing/grpc-fixture.ts';
+import { LiveServer } from './live/live-server.ts';
+import { newStreamRoute } from './live/streams/stream-route.ts';
+import { newAuthenticator } from './shared/auth.ts';
+import { holderOfAll } from './shared/holders.ts';
+import { issueToken } from './shared/issue-token.ts';
+import { fakeServices, forApp, testTokens } from './testing/api-fixture.ts';
+
+const settings = { contentType: 'text/plain', ttlSeconds: undefined, expiresAtMs: undefined, startsClosed: false };
+
+/** Two signed tokens of one issuer for the stream `a`. */
+async function start() {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const { signed } = fakeServices();
+  const authenticator = newAuthenticator(() => testTokens, false, signed);
+  const grpc = await startGrpc({ authenticator });
+  onTestFinished(async () => grpc.close());
+  const append = async (text: string, closes = false) =>
+    grpc.streams.append(
+      'a',
+      { messages: [{ headers: [], value: utf8(text) }], create: settings, closes },
+      { timeoutMs: 5000 },
+    );
+  await append('one');
+  const app = holderOfAll({ name: forApp.name, id: forApp.issuerId });
+  const issue = () => issueToken(signed, app, { grants: ['read stream=a', 'watch stream=a'], ttlSeconds: 900 });
+  const [denied, other] = [issue(), issue()];
+  const deny = (): void => {
+    const raised = run(formed({ nodes: 1, shards: 1 }), { type: 'raiseLevel', to: signedTokenLevel, members: ['n0'] });
+    signed.keys.useDenials(mapOf(run(raised, { type: 'denyTokens', ids: [denied.id], nowMs: 0 })).deniedTokens ?? []);
+    vi.advanceTimersByTime(5000);
+  };
+  return { grpc, authenticator, append, deny, denied: denied.token, other: other.token };
+}
+
+function watch({ client }: GrpcFixture, token: string) {
+  const call = serviceClient(WatchService, client).watch(withToken(token));
+  const value = create(AddWatchSchema, { streams: ['a'] });
+  call.write(create(WatchRequestSchema, { watchId: 1n, request: { case: 'add', value } }));
+  return call;
+}
+
+function follow({ client }: GrpcFixture, token: string) {
+  return serviceClient(StreamService, client).follow(create(FollowRequestSchema, { stream: 'a' }), withToken(token));
+}
+
+it.each([
+  ['watch', watch],
+  ['follower', follow],
+] as const)('a denial ends a gRPC %s, and that of another token goes on', async (_, open) => {
+  const { grpc, append, deny, denied, other } = await start();
+  const [ending, staying] = [open(grpc, denied), open(grpc, other)];
+  await Promise.all([once(ending, 'data'), once(staying, 'data')]);
+  deny();
+  expect(await once(ending, 'error')).toMatchObject([{ code: status.UNAUTHENTICATED }]);
+  await Promise.all([once(staying, 'data'), append('two')]);
+  staying.cancel();
+  expect(await once(staying, 'error')).toMatchObject([{ code: status.CANCELLED }]);
+});
+
+it('a denial ends an idle follower over HTTP, and that of another token goes on', async () => {
+  const { grpc, authenticator, append, deny, denied, other } = await start();
+  const tools = { clock: grpc.signed.clock, timers: systemTimers, random: new SystemRandom(), timeoutMs: 5000 };
+  const server = new LiveServer({
+    routes: [newStreamRoute({ ...grpc, ...tools, tails: grpc.streamTails })],
+    authenticator,
+    origins: ['*'],
+    maxConnections: 10,
+    idleTimeoutMs: 60_000,
+    onError: (error) => void grpc.errors.push(error),
+  });
+  const { port } = await server.listen({ host: '127.0.0.1', port: 0 });
+  onTestFinished(async () => server.close());
+  const open = async (token: string) =>
+    fetch(`http://127.0.0.1:${port}/streams/a?offset=-1&live=sse&access_token=${token}`);
+  const [ending, staying] = [await open(denied), await open(other)];
+  deny();
+  expect(await ending.text()).toContain('one');
+  expect((await open(denied)).status).toBe(401);
+  await append('two', true);
+  expect(await staying.text()).toContain('two');
+  expect(grpc.errors).toEqual([]);
+});
