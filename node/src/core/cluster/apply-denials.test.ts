@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { signedTokenLevel } from '@shortlink/common/levels.ts';
+import { denialLimits, formatTokenId } from '@shortlink/common/token-id.ts';
 import { expect, it } from 'vitest';
-import { denialLimits } from './apply-denials.ts';
 import { applyMetaCommand } from './apply-meta.ts';
 import { decodeMap, encodeJson } from './map-codec.ts';
 import type { MetaState } from './meta-state.ts';
 import { formed, mapOf, run } from './testing/maps.ts';
-import { formatTokenId } from './token-id.ts';
 
 const old = formed({ nodes: 1, shards: 1 });
 const empty = run(old, { type: 'raiseLevel', to: signedTokenLevel, members: ['n0'] });

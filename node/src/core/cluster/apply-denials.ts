@@ -1,23 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Keeps the ids of denied tokens in the cluster map, in bounded room and without forgetting a denial (ADR 0041).
 import { signedTokenLevel } from '@shortlink/common/levels.ts';
+import { denialLimits, parseTokenId } from '@shortlink/common/token-id.ts';
 import { levelOf } from './cluster-map.ts';
 import type { ClusterMap, DeniedTokens } from './cluster-map.ts';
 import { changed, refused, unchanged } from './meta-state.ts';
 import type { MetaState, Outcome } from './meta-state.ts';
-import { parseTokenId } from './token-id.ts';
-
-/** All replicas must apply the same, so other numbers need a feature level. */
-export const denialLimits = {
-  idsOfIssuer: 256,
-  ids: 1024,
-  /** About twice the lines of a tokens file. */
-  issuers: 2048,
-  /** A denial outlasts its token, for nodes whose clocks are behind. */
-  marginMs: 5 * 60_000,
-  /** No token lives longer. */
-  tokenLifeMs: 24 * 60 * 60_000,
-} as const;
 
 export const noDenialsYet = `signed tokens need level ${signedTokenLevel} of the cluster`;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Ends a signed token before its time.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { tokenIdPattern } from '../../core/cluster/token-id.ts';
+import { tokenIdPattern } from '@shortlink/common/token-id.ts';
 import type { Credentials } from '../shared/credentials.ts';
 import { noTokenCookie } from '../shared/token-cookie.ts';
 import type { TokenDenier } from '../shared/token-denier.ts';

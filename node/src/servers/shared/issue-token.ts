@@ -2,8 +2,7 @@
 // Issues signed tokens, with at most the rights and the time of who asks.
 import { hash, randomBytes } from 'node:crypto';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { denialLimits } from '../../core/cluster/apply-denials.ts';
-import { formatTokenId } from '../../core/cluster/token-id.ts';
+import { denialLimits, formatTokenId } from '@shortlink/common/token-id.ts';
 import { parseGrant } from './grants.ts';
 import type { Holder, SignedTokens } from './holders.ts';
 import { signedTokenMaxLength } from './signed-token.ts';

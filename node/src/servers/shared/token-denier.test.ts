@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import { denialLimits, formatTokenId } from '@shortlink/common/token-id.ts';
 import { expect, test } from 'vitest';
-import { denialLimits } from '../../core/cluster/apply-denials.ts';
-import { formatTokenId } from '../../core/cluster/token-id.ts';
 import { holderOfAll } from './holders.ts';
 import type { Holder } from './holders.ts';
 import { issuerOf } from './issue-token.ts';

@@ -2,8 +2,7 @@
 // Decides who may deny a signed token, and sends denials to the meta group in batches.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { denialLimits } from '../../core/cluster/apply-denials.ts';
-import { parseTokenId } from '../../core/cluster/token-id.ts';
+import { denialLimits, parseTokenId } from '@shortlink/common/token-id.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { AdminService } from '../../services/admin/nodes.ts';
 import type { Holder } from './holders.ts';

@@ -3,8 +3,8 @@
 import type { KeyObject } from 'node:crypto';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { signedTokenLevel } from '@shortlink/common/levels.ts';
+import { parseTokenId } from '@shortlink/common/token-id.ts';
 import type { ClusterMap, DeniedTokens } from '../../core/cluster/cluster-map.ts';
-import { parseTokenId } from '../../core/cluster/token-id.ts';
 import { publicKeyText, readSignedToken, readUnverifiedToken, signToken } from './signed-token.ts';
 import type { SignedToken, TokenClaims } from './signed-token.ts';
 

@@ -8,6 +8,18 @@ export interface TokenId {
   readonly endsAtMs: number;
 }
 
+/** All replicas must apply the same, so other numbers need a feature level. */
+export const denialLimits = {
+  idsOfIssuer: 256,
+  ids: 1024,
+  /** About twice the lines of a tokens file. */
+  issuers: 2048,
+  /** A denial outlasts its token, for nodes whose clocks are behind. */
+  marginMs: 5 * 60_000,
+  /** No token lives longer. */
+  tokenLifeMs: 24 * 60 * 60_000,
+} as const;
+
 export const tokenIdPattern = /^([\w-]{16})\.([0-9a-z]{1,9})\.([0-9a-z]{1,9})\.[\w-]{12}$/;
 
 export function formatTokenId({ issuer, issuedAtMs, endsAtMs }: TokenId, random: string): string {
