@@ -11,6 +11,8 @@ export interface Visits {
   readonly slowestMs: number;
 }
 
+export const visitorThread = 'visitor';
+
 /** Follows one link again and again. It has a thread of its own, so that what else the benchmark does is no part of its times. */
 export class Visitor {
   readonly #thread: Worker;
@@ -21,7 +23,7 @@ export class Visitor {
 
   /** Resolves after its first visits, which do not count. */
   static async start(url: string): Promise<Visitor> {
-    const thread = new Worker(new URL('visitor-thread.ts', import.meta.url), { workerData: url });
+    const thread = new Worker(new URL('visitor-thread.ts', import.meta.url), { workerData: url, name: visitorThread });
     await once(thread, 'message');
     thread.unref();
     return new Visitor(thread);

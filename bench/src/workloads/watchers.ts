@@ -17,7 +17,7 @@ import { livePortOf, startDevCluster } from '../shortlink/dev-cluster.ts';
 import type { NodeOfCluster } from '../shortlink/dev-cluster.ts';
 import { createTarget } from '../shortlink/targets.ts';
 import { measureComeBack } from '../watching/come-back.ts';
-import type { ComeBack, RedirectTimes } from '../watching/come-back.ts';
+import type { ComeBack, ComeBackTimes } from '../watching/come-back.ts';
 import { IdleClients } from '../watching/idle-clients.ts';
 import type { BenchPlan } from './plan.ts';
 
@@ -118,19 +118,17 @@ export async function benchWatchers(plan: WatchersPlan, processes: Processes): P
   );
   progress('all of them come back at once');
   await clients.open(watchers);
-  const comeBack = await measureComeBack(node, await startBystander(plan, processes), clients, plan.rounds);
+  const comeBack = await measureComeBack(node, clients, plan.rounds);
   clients.close();
   const result = { watchers, without, withWatchers, bytesPerWatcher, fanOutMs, comeBack };
   return { ...result, text: render(result) };
 }
 
-async function startBystander({ folder, basePort }: WatchersPlan, processes: Processes): Promise<NodeOfCluster> {
-  const plan = { folder: join(folder, 'bystander'), nodes: 1, basePort: basePort + 1, settings: [] };
-  return defined((await startDevCluster(processes, plan)).nodes[0], 'a node');
-}
-
-function riseOf({ p99BeforeMs: before, p99MeanwhileMs: meanwhile }: RedirectTimes): string {
-  return `${meanwhile.toFixed(1)} ms, before: ${before.toFixed(1)} ms, ratio ${(meanwhile / before).toFixed(1)}`;
+function comeBackLine(times: ComeBackTimes | undefined): string {
+  if (times === undefined) return 'not measured, since it needs taskset and two cores';
+  const { markedMs, p99BeforeMs: before, p99MeanwhileMs: meanwhile } = times;
+  const rise = `${meanwhile.toFixed(1)} ms, before: ${before.toFixed(1)} ms, ratio ${(meanwhile / before).toFixed(1)}`;
+  return `the last mark after ${(markedMs / 1000).toFixed(1)} s; p99 of redirects meanwhile: ${rise}`;
 }
 
 function ownBytes(pid: number): number {
@@ -173,9 +171,8 @@ function render(result: WatchersResult): string {
     [
       `memory of the node for each: ${(bytesPerWatcher / 1000).toFixed(1)} kB`,
       `a change has reached all of them after ${median(fanOutMs).toFixed(0)} ms, at most ${Math.max(...fanOutMs).toFixed(0)} ms`,
-      `all have their next mark ${(comeBack.markedMs / 1000).toFixed(1)} s after they came back at once`,
-      `p99 of redirects meanwhile: ${riseOf(comeBack.redirects)}`,
-      `the same of a node that nobody watches: ${riseOf(comeBack.bystanderRedirects)}`,
+      `all come back at once: ${comeBackLine(comeBack.onSharedCores)}`,
+      `the same with a core for redirects alone: ${comeBackLine(comeBack.onOwnCore)}`,
       `memory of the node a minute later: ${(comeBack.bytesAfter / 1e6).toFixed(0)} MB, before: ${(comeBack.bytesBefore / 1e6).toFixed(0)} MB`,
     ].join('\n'),
   ].join('\n\n');
