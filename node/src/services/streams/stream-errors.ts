@@ -18,7 +18,10 @@ const errors: Readonly<Record<Refusal, (result: StreamResult) => ServiceError>> 
   gap: ({ sequence }) =>
     new ServiceError('preconditionFailed', `the producer has left out a batch: the next sequence is ${sequence}`),
   partsGone: () => new ServiceError('unavailable', 'the message took too long and was given up: send it again'),
-  notJson: () => new ServiceError('invalid', 'the messages of this stream are JSON values', { field: 'messages' }),
+  notJson: () =>
+    new ServiceError('invalid', 'the messages of this stream are JSON values, in UTF-8 without a byte order mark', {
+      field: 'messages',
+    }),
   full: () =>
     new ServiceError(
       'tooLarge',
