@@ -21,7 +21,7 @@ import { shardsOfRange, withinShard } from '../kv/kv-range.ts';
 import { checkCreatorId } from '../links/link-fields.ts';
 import { shardOfCode, shardOfKey } from '../shared/find-shard.ts';
 import { pointOfCode, pointOfKey } from './changes.ts';
-import { isPattern, matchesPattern } from './stream-pattern.ts';
+import { isPattern, matchesPattern, patternProblem } from './stream-pattern.ts';
 
 /** Keys in [gte, lt); without `lt` to the last key. */
 export interface KeyBounds {
@@ -69,7 +69,7 @@ export function checkInterest({ codes, keys, ranges, creators = [], streams = []
       throw new ServiceError('invalid', `"${code.slice(0, 50)}" is not a link code`, { field: 'code' });
   for (const creator of creators) checkCreatorId(creator);
   for (const name of streams) {
-    const problem = streamNameProblem(name);
+    const problem = streamNameProblem(name) ?? patternProblem(name);
     if (problem !== undefined) throw new ServiceError('invalid', problem, { field: 'stream' });
   }
   for (const key of keys) checkKey(key, 'key');

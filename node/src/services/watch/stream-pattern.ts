@@ -12,6 +12,12 @@ export function isPattern(text: string): boolean {
   return segmentsOf(text).some((segment) => segment === '*' || segment === '>');
 }
 
+export function patternProblem(text: string): string | undefined {
+  return segmentsOf(text).slice(0, -1).includes('>')
+    ? '> stands only at the end of a pattern: write * for one segment'
+    : undefined;
+}
+
 /** Hidden streams match no pattern. */
 export function matchesPattern(pattern: string, name: string): boolean {
   if (isPartsName(name)) return false;
