@@ -2,6 +2,7 @@
 // Sends and fetches the value of a message in pieces, so that it may be larger than memory.
 import { once } from 'node:events';
 import { createReadStream } from 'node:fs';
+import { stat } from 'node:fs/promises';
 import { create } from '@bufbuild/protobuf';
 import type { Client, ClientWritableStream, Metadata } from '@grpc/grpc-js';
 import { CliError, systemFailure } from '@shortlink/common/cli/exit-codes.ts';
@@ -25,6 +26,9 @@ const pieceBytes = 256 * 1024;
 
 /** Appends what is in a file as one message, all or nothing. `-`: standard input. @throws CliError */
 export async function appendFile(flags: GrpcFlags, request: AppendRequest, path: string): Promise<AppendLargeResponse> {
+  // What is wrong with the file shows when it is read.
+  const stats = path === '-' ? undefined : await stat(path, { bigint: true }).catch(() => undefined);
+  const expectedSize = stats?.isFile() === true ? stats.size : 0n;
   return withNode(flags, async (client, metadata) => {
     const { call, response } = serviceClient(StreamService, client).appendLarge({ metadata });
     const file = path === '-' ? process.stdin : createReadStream(path, { highWaterMark: pieceBytes });
@@ -35,7 +39,7 @@ export async function appendFile(flags: GrpcFlags, request: AppendRequest, path:
     };
     const answered = response.then(stop, stop);
     try {
-      await sendPieces(call, request, { file, answered });
+      await sendPieces(call, request, { file, expectedSize, answered });
     } catch (error) {
       // A node that refuses the message says so while the file is read, and that ends the reading.
       if (!isAnswered) {
@@ -52,6 +56,8 @@ export async function appendFile(flags: GrpcFlags, request: AppendRequest, path:
 
 interface Sending {
   readonly file: AsyncIterable<unknown>;
+  /** 0: not known. */
+  readonly expectedSize: bigint;
   /** Resolves when the node wants no more. */
   readonly answered: Promise<void>;
 }
@@ -59,13 +65,13 @@ interface Sending {
 async function sendPieces(
   call: ClientWritableStream<AppendLargeRequest>,
   request: AppendRequest,
-  { file, answered }: Sending,
+  { file, expectedSize, answered }: Sending,
 ): Promise<void> {
   const send = async (part: AppendLargeRequest['part']): Promise<void> => {
     if (!call.write(create(AppendLargeRequestSchema, { part }))) await Promise.race([once(call, 'drain'), answered]);
   };
   let length = 0;
-  await send({ case: 'append', value: request });
+  call.write(create(AppendLargeRequestSchema, { part: { case: 'append', value: request }, expectedSize }));
   for await (const piece of file) {
     length += (piece as Uint8Array).length;
     await send({ case: 'piece', value: piece as Uint8Array });

@@ -68,7 +68,8 @@ test('a file of any size is one message, and comes back as it is', async () => {
   expect((await stream('read', 'films')).out).toContain('3145729 bytes');
   expect(await stream('append', 'films', '--file', long)).toMatchObject({
     exitCode: 2,
-    err: expect.stringContaining('a message has at most'),
+    // A node knows the whole size only where it is told before the first piece.
+    err: expect.stringContaining('a message has at most 8388608 bytes (streams.maxMessageBytes), not 20971520'),
   });
   expect(await stream('append', 'films', '--file', join(folder, 'none'))).toMatchObject({ exitCode: 1, out: '' });
   expect((await stream('append', 'films', '--file', folder)).err).toContain(`${folder} cannot be read`);

@@ -34,10 +34,13 @@ afterEach(async () => {
   await fixture.close();
 });
 
-function open(append: MessageInitShape<typeof AppendRequestSchema>) {
+function open(append: MessageInitShape<typeof AppendRequestSchema>, expectedSize = 0n) {
   const { call, response } = client.appendLarge(asApp);
   call.write(
-    create(AppendLargeRequestSchema, { part: { case: 'append', value: create(AppendRequestSchema, append) } }),
+    create(AppendLargeRequestSchema, {
+      part: { case: 'append', value: create(AppendRequestSchema, append) },
+      expectedSize,
+    }),
   );
   const send = (piece: Uint8Array): void =>
     void call.write(create(AppendLargeRequestSchema, { part: { case: 'piece', value: piece } }));
@@ -80,6 +83,14 @@ it('refuses what is too large, and what begins with a value', async () => {
   call.write(create(AppendLargeRequestSchema, { part: { case: 'piece', value: new Uint8Array(1) } }));
   call.end();
   await expect(response).rejects.toThrow('append is missing');
+});
+
+it('refuses before the first piece what is expected to be too large', async () => {
+  await expect(open(newStream, BigInt(8 * mib + 1)).response).rejects.toThrow('a message has at most');
+  const { response, send, end } = open(newStream, BigInt(8 * mib));
+  send(Buffer.alloc(1));
+  end(1);
+  expect(await response).toMatchObject({ firstNumber: 1n });
 });
 
 it.each([2 * mib, 10])('refuses a value of %s bytes that is not all there', async (size) => {

@@ -15,6 +15,7 @@ import type { AppendRequest, AppendResponse } from '@shortlink/proto/streams.ts'
 import type { StreamResult } from '../../core/statemachine/results/stream-result.ts';
 import type { Pieces } from '../../services/streams/large/cut-parts.ts';
 import type { LargeMessages } from '../../services/streams/large/large-messages.ts';
+import { tooLarge } from '../../services/streams/large/write-parts.ts';
 import { written } from '../../services/streams/stream-errors.ts';
 import type { StreamService } from '../../services/streams/streams.ts';
 import { actorOf } from './authorization.ts';
@@ -75,6 +76,8 @@ async function appendFrom(
   const [message] = messages;
   if (message === undefined || messages.length > 1 || message.value.length > 0)
     throw new ServiceError('invalid', 'append has one message, whose value comes after it', { field: 'append' });
+  const { expectedSize } = first.value;
+  if (expectedSize > largeMessages.maxBytes) throw tooLarge(largeMessages.maxBytes, expectedSize);
   const options = { timeoutMs, actor: actorOf(call), idempotencyKey: textOf(request.idempotencyKey) };
   const value = await largeMessages.receive(piecesOf(requests), limits.streamMessageMaxBytes);
   const { headers } = message;

@@ -148,7 +148,10 @@ it('one that is too long is refused, and frees what it has sent', async () => {
 
 it('JSON streams take none, since nobody could check it before its end', async () => {
   await streams.append('json', { create: { ...create, contentType: 'application/json' }, messages: [] }, options);
-  await expect(appendTo('json', pieces(2 * mib))).rejects.toMatchObject({ kind: 'tooLarge' });
+  await expect(appendTo('json', pieces(2 * mib))).rejects.toMatchObject({
+    kind: 'tooLarge',
+    message: expect.stringContaining('of a JSON stream'),
+  });
 });
 
 it('a repeated one is written once: by its producer, and by its idempotency key', async () => {

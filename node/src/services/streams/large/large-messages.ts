@@ -16,7 +16,7 @@ import type { Pieces } from './cut-parts.ts';
 import { freeHidden } from './hidden-streams.ts';
 import { readParts } from './read-parts.ts';
 import { beforeLong, steadyPieces } from './steady-pieces.ts';
-import { newPartsId, tooLarge, writeParts } from './write-parts.ts';
+import { newPartsId, writeParts } from './write-parts.ts';
 import type { PartsTools } from './write-parts.ts';
 
 export interface LargeMessage {
@@ -88,7 +88,8 @@ async function appendLarge(
     return streamResult('closed', head);
   // Always named: somebody else may create the stream meanwhile, for JSON.
   const contentType = append.contentType ?? head?.settings.contentType ?? append.create?.contentType ?? '';
-  if (isJson(contentType)) throw tooLarge(limits.streamMessageMaxBytes);
+  if (isJson(contentType))
+    throw new ServiceError('tooLarge', `a message of a JSON stream has at most ${limits.streamMessageMaxBytes} bytes`);
   const id = newPartsId(tools);
   const free = (): void => void freeHidden(tools, partsName(stream, id), actor).catch(() => undefined);
   let parts: MessageParts;

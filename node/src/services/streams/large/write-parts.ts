@@ -53,8 +53,9 @@ export function newPartsId({ random }: ServiceDependencies): string {
   return toHex(random.bytes(16));
 }
 
-export function tooLarge(maxBytes: number): ServiceError {
-  return new ServiceError('tooLarge', `a message has at most ${maxBytes} bytes (streams.maxMessageBytes)`);
+export function tooLarge(maxBytes: number, bytes?: bigint): ServiceError {
+  const limit = `a message has at most ${maxBytes} bytes (streams.maxMessageBytes)`;
+  return new ServiceError('tooLarge', bytes === undefined ? limit : `${limit}, not ${bytes}`);
 }
 
 class PartsOnTheirWay {
