@@ -5,11 +5,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { BrowserWatch } from '../harness/browser-watch.ts';
+import { startBrowser } from '../harness/browser.ts';
 import { TcpProxy } from '../harness/tcp-proxy.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
 import type { TestNode } from '../harness/test-node.ts';
 import { eventually } from '../harness/wait.ts';
+import { startWebSite } from '../harness/web-site.ts';
 
+const grants = ['watch prefix=k'];
 const serverToken = 'token-of-the-server';
 const line = `api ${createHash('sha256').update(serverToken).digest('hex')} server\n`;
 
@@ -28,28 +31,37 @@ async function ask(method: string, url: string, body: unknown): Promise<Response
 async function issue(node: TestNode, ttlSeconds: number): Promise<Issued> {
   let issued: Issued | undefined;
   await eventually('a signed token', async () => {
-    const answer = await ask('POST', `${node.api}/api/v1/tokens`, { grants: ['watch prefix=k'], ttlSeconds });
+    const answer = await ask('POST', `${node.api}/api/v1/tokens`, { grants, ttlSeconds });
     if (answer.ok) issued = (await answer.json()) as Issued;
     return answer.ok;
   });
   return issued ?? expect.fail('no token');
 }
 
-it('an EventSource stays over the end of its node and of two tokens and the denial of another, and ends with its right', async () => {
+it('an EventSource stays over the end of its node and of two tokens and the denial of another, and ends with its right', async ({
+  skip,
+}) => {
+  await using browser = await startBrowser(skip);
+  using site = await startWebSite();
   const folder = mkdtempSync(join(tmpdir(), 'shortlink-tokens-'));
   using _ = { [Symbol.dispose]: () => rmSync(folder, { recursive: true }) };
   const tokensFile = join(folder, 'tokens');
   writeFileSync(tokensFile, line);
-  const set = ['shutdown.lameDuckMs=500', `auth.tokensFile=${tokensFile}`, 'log.level=trace'];
+  const set = [
+    'shutdown.lameDuckMs=500',
+    `auth.tokensFile=${tokensFile}`,
+    `live.origins=${site.origin}`,
+    'log.level=trace',
+  ];
   await using cluster = await TestCluster.start({ nodes: 3, shards: 2, set });
   const [first, second, third] = [cluster.node(0), cluster.node(1), cluster.node(2)];
   const portOf = ({ live }: TestNode): number => Number(new URL(live).port);
   await using balancer = await TcpProxy.open({ host: '127.0.0.1', port: portOf(first) });
+  const watch = async (url: string) => BrowserWatch.open(await site.open(browser), url, { withCredentials: true });
 
   // Each token is signed by another node than the one that checks it.
   const inQuery = await issue(third, 15);
-  const url = `http://127.0.0.1:${balancer.port}/api/v1/watch?prefix=k&access_token=${inQuery.token}`;
-  using page = new BrowserWatch(url);
+  const page = await watch(`http://127.0.0.1:${balancer.port}/api/v1/watch?prefix=k&access_token=${inQuery.token}`);
   let written = 0;
   const tellsNews = async (): Promise<void> => {
     const key = `k${written++}`;
@@ -64,9 +76,8 @@ it('an EventSource stays over the end of its node and of two tokens and the deni
   const renew = async (): Promise<void> => {
     // It outlives the token before it by more than a page may need to come back twice.
     const next = await issue(third, 23);
-    page.renew(next.token);
+    await page.renew(next.token, grants);
     cookies.push(next);
-    await eventually('the cookie', () => page.count('renewed') === cookies.length);
   };
   const isOver = async ({ expiresAt }: Issued): Promise<void> =>
     eventually('the token to end', () => Date.now() > Date.parse(expiresAt));
@@ -81,11 +92,10 @@ it('an EventSource stays over the end of its node and of two tokens and the deni
   expect([page.count('closed'), page.count('reset')]).toEqual([0, 0]);
 
   const denied = await issue(third, 900);
-  using deniedPage = new BrowserWatch(`${second.live}/api/v1/watch?prefix=k&access_token=${denied.token}`);
+  const deniedPage = await watch(`${second.live}/api/v1/watch?prefix=k&access_token=${denied.token}`);
   await eventually('the second page to watch', () => deniedPage.count('mark') > 0);
   // Its cookie ends with the token that has asked for it.
-  deniedPage.renew(denied.token);
-  await eventually('its cookie', () => deniedPage.count('renewed') === 1);
+  await deniedPage.renew(denied.token, grants);
   await renew();
   expect((await ask('DELETE', `${third.api}/api/v1/tokens/${denied.id}`, undefined)).status).toBe(204);
   await eventually('the page of the denied token to be refused', () => deniedPage.count('closed') === 1);

@@ -3,8 +3,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { connect } from '../../client/src/index.ts';
+import { startBrowser } from '../harness/browser.ts';
 import { root } from '../harness/program.ts';
 import { streamsReady } from '../harness/streams-ready.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
@@ -19,28 +21,25 @@ beforeAll(async () => {
 }, timeout);
 afterAll(async () => cluster[Symbol.asyncDispose](), timeout);
 
-function startNode(...args: string[]) {
+function start(name: string, ...args: string[]) {
   const env = { ...process.env, PORT: '0', SHORTLINK_NODES: cluster.nodes.map(({ api }) => api).join(',') };
-  const program = spawn(join(root, 'tools/bin/node24'), args, { env });
+  const program = spawn(join(root, 'tools/bin/node24'), [join(root, 'docs/guides', `${name}.js`), ...args], { env });
   const lines: string[] = [];
   const errors: string[] = [];
   createInterface({ input: program.stdout }).on('line', (line) => lines.push(line));
   createInterface({ input: program.stderr }).on('line', (line) => errors.push(line));
   const ended = once(program, 'close').then(([code]) => ({ code: code as number | null, errors }));
-  return { lines, errors, ended, input: program.stdin, [Symbol.dispose]: () => void program.kill() };
+  return { lines, errors, ended, [Symbol.dispose]: () => void program.kill() };
 }
 
-const start = (name: string, ...args: string[]) => startNode(join(root, 'docs/guides', `${name}.js`), ...args);
 const run = async (name: string, ...args: string[]) => expect(await start(name, ...args).ended).toEqual(done);
 
-/** Runs the script of a page, and prints its list whenever that is drawn. A date in the input sets its clock. */
-async function open(address = '') {
-  const [, script = ''] = /<script type="module">(.*)<\/script>/s.exec(await (await fetch(address)).text()) ?? [];
-  const browser = `
-    const list = { replaceChildren: (...items) => console.log(items.map((item) => item.textContent).sort().join(', ')) };
-    const document = { createElement: () => ({}), querySelector: () => list };
-    process.stdin.on('data', (date) => (Date.now = () => Date.parse(date)));`;
-  return startNode('--experimental-eventsource', '--input-type=module', '--eval', browser + script);
+async function open(browser: Browser, address = '') {
+  const page = await browser.newPage();
+  await page.goto(address);
+  const shows = async (...lines: string[]) =>
+    expect.poll(async () => (await page.locator('li').allTextContents()).sort(), { timeout: 60_000 }).toEqual(lines);
+  return { clock: page.clock, shows };
 }
 
 it('a worker of the order queue waits for the first order', { timeout }, async () => {
@@ -87,7 +86,8 @@ it('the shared document refuses a change that is based on an older version', { t
   expect(reader.lines).toEqual(['0: (empty)', `${revision}: buy tea`, expect.stringMatching(/^\d+: buy milk$/)]);
 });
 
-it('the page of links hides those that expire or are deleted, and outlives its node', { timeout }, async () => {
+it('the page of links hides those that expire or are deleted, and outlives its node', { timeout }, async ({ skip }) => {
+  await using browser = await startBrowser(skip);
   const { links } = connect({ nodes: cluster.nodes.map(({ api }) => api), timeoutMs: 60_000 });
   const [url, newUrl] = ['https://example.com/', 'https://example.com/new'];
   const expiresAt = new Date(Date.now() + 86_400_000).toISOString();
@@ -95,17 +95,17 @@ it('the page of links hides those that expire or are deleted, and outlives its n
   await links.create({ code: 'spring', url });
   using server = start('links-page', 'sale', 'spring');
   await eventually('the server', () => server.lines.length === 1);
-  using page = await open(server.lines[0]);
-  await eventually('both links', () => page.lines.at(-1) === `sale → ${url}, spring → ${url}`);
+  const page = await open(browser, server.lines[0]);
+  await page.shows(`sale → ${url}`, `spring → ${url}`);
   // Only for the page, so that no node tells it.
-  page.input.write(expiresAt);
-  await eventually('a link to expire', () => page.lines.at(-1) === `spring → ${url}`);
+  await page.clock.setFixedTime(expiresAt);
+  await page.shows(`spring → ${url}`);
 
   await cluster.node(0).kill();
   await links.update('spring', { url: newUrl });
-  await eventually('the new URL', () => page.lines.at(-1) === `spring → ${newUrl}`, 60_000);
-  using later = await open(server.lines[0]);
-  await eventually('a later page', () => later.lines.at(-1) === `sale → ${url}, spring → ${newUrl}`);
+  await page.shows(`spring → ${newUrl}`);
+  const later = await open(browser, server.lines[0]);
+  await later.shows(`sale → ${url}`, `spring → ${newUrl}`);
   await links.delete('spring');
-  await eventually('an empty list', () => page.lines.at(-1) === '');
+  await page.shows();
 });

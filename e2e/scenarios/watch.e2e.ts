@@ -1,17 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, it } from 'vitest';
 import { BrowserWatch } from '../harness/browser-watch.ts';
+import { startBrowser } from '../harness/browser.ts';
 import { KeysApi } from '../harness/keys-api.ts';
 import { TcpProxy } from '../harness/tcp-proxy.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
 import { eventually } from '../harness/wait.ts';
+import { startWebSite } from '../harness/web-site.ts';
 
-it('an EventSource whose node is shut down goes on at another one, and misses nothing', async () => {
+it('an EventSource whose node is shut down goes on at another one, and misses nothing', async ({ skip }) => {
+  await using browser = await startBrowser(skip);
+  using site = await startWebSite();
   await using cluster = await TestCluster.start({ nodes: 3, shards: 2, set: ['shutdown.lameDuckMs=500'] });
   const [first, second, third] = [0, 1, 2].map((i) => cluster.node(i));
   const portOf = (url = ''): number => Number(new URL(url).port);
   await using balancer = await TcpProxy.open({ host: '127.0.0.1', port: portOf(first?.live) });
-  using watch = new BrowserWatch(`http://127.0.0.1:${balancer.port}/api/v1/watch?prefix=k`);
+  const watch = await BrowserWatch.open(
+    await site.open(browser),
+    `http://127.0.0.1:${balancer.port}/api/v1/watch?prefix=k`,
+  );
   using keys = new KeysApi(third?.grpc ?? '');
   const written: string[] = [];
   /** Each key is written once, so each of them must be told. */

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+// Starts Chromium: the one that CHROMIUM names, that of the PATH, or that of the Linux distribution.
+import { globSync } from 'node:fs';
+import { join } from 'node:path';
+import { chromium } from 'playwright-core';
+import type { Browser, LaunchOptions } from 'playwright-core';
+import type { TestContext } from 'vitest';
+import { findOnPath, unpackPackage } from './debian-package.ts';
+
+const onlyThisMachine = '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1';
+
+async function findChromium(): Promise<LaunchOptions | { readonly why: string }> {
+  const executablePath = process.env['CHROMIUM'] ?? findOnPath('chromium');
+  if (executablePath !== undefined) return { executablePath };
+  const unpacked = await unpackPackage('chromium-headless-shell');
+  if ('why' in unpacked) return unpacked;
+  const { folder } = unpacked;
+  const libraries = globSync('{usr/,}lib/*-linux-gnu{,/pulseaudio}', { cwd: folder }).map((path) => join(folder, path));
+  return {
+    executablePath: join(folder, 'usr/lib/chromium/chromium-headless-shell'),
+    env: { ...process.env, LD_LIBRARY_PATH: libraries.join(':') },
+  };
+}
+
+// On import, so that the download takes none of the time of a test.
+const found = await findChromium();
+
+/** Skips the test, with the reason, where there is no Chromium. */
+export async function startBrowser(skip: TestContext['skip']): Promise<Browser> {
+  if ('why' in found) return skip(found.why);
+  return chromium.launch({ ...found, args: [onlyThisMachine] });
+}

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+// Gets programs from the Linux distribution. They are unpacked below node_modules, so nothing is installed and no special rights are needed.
+import { execFile, spawnSync } from 'node:child_process';
+import { existsSync, globSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
+import { root } from './program.ts';
+
+const run = promisify(execFile);
+const downloadTimeoutMs = 3 * 60_000;
+
+export function findOnPath(program: string): string | undefined {
+  const { status, stdout } = spawnSync('sh', ['-c', 'command -v "$1"', 'sh', program], { encoding: 'utf8' });
+  return status === 0 ? stdout.trim() : undefined;
+}
+
+/** Downloads a package once, with those that it needs and the machine lacks. Their files lie in `folder` as they would in `/`. */
+export async function unpackPackage(name: string): Promise<{ readonly folder: string } | { readonly why: string }> {
+  const folder = join(root, 'node_modules', '.cache', name);
+  if (existsSync(folder)) return { folder };
+  mkdirSync(dirname(folder), { recursive: true });
+  const work = mkdtempSync(`${folder}-`);
+  try {
+    await download(name, work);
+    for (const archive of globSync('*.deb', { cwd: work }))
+      await run('dpkg-deb', ['--extract', archive, 'unpacked'], { cwd: work });
+    renameSync(join(work, 'unpacked'), folder);
+    return { folder };
+  } catch (error) {
+    // Another test may have been quicker.
+    if (existsSync(folder)) return { folder };
+    return { why: `${name} is not on the PATH, and apt-get could not download it: ${String(error).split('\n')[0]}` };
+  } finally {
+    rmSync(work, { recursive: true, force: true });
+  }
+}
+
+/** Downloads with the machine's package lists, or with new ones where those are missing or outdated. */
+async function download(name: string, folder: string): Promise<void> {
+  const apt = async (...args: readonly string[]): Promise<string> =>
+    (await run('apt-get', ['--quiet', ...args], { cwd: folder, timeout: downloadTimeoutMs })).stdout;
+  const downloadWith = async (options: readonly string[]): Promise<void> => {
+    const plan = await apt(...options, '--simulate', '--no-install-recommends', 'install', name);
+    await apt(...options, 'download', ...new Set([name, ...(plan.match(/(?<=^Inst )\S+/gm) ?? [])]));
+  };
+  try {
+    await downloadWith([]);
+  } catch {
+    for (const archive of globSync('*.deb', { cwd: folder })) rmSync(join(folder, archive));
+    const own = ['-o', `Dir::State::Lists=${join(folder, 'lists')}`, '-o', `Dir::Cache=${join(folder, 'cache')}`];
+    mkdirSync(join(folder, 'lists', 'partial'), { recursive: true });
+    mkdirSync(join(folder, 'cache', 'archives', 'partial'), { recursive: true });
+    await apt(...own, 'update');
+    await downloadWith(own);
+  }
+}
