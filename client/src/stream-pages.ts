@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads a stream page by page, through other nodes when one fails.
 import { UsageError } from './errors.ts';
+import { sleep } from './transport.ts';
 import type { Transport } from './transport.ts';
+import { beginWait, mayWait } from './waiting.ts';
 
 /** One message, and where it stands. */
 export interface Message<T> {
@@ -44,6 +46,8 @@ interface Page<T> extends Omit<Messages<T>, 'next'> {
 
 /** Followers wait for as long as it takes, and a long poll waits 15 s for messages. */
 const following = { endMs: Infinity, silenceMs: 25_000 };
+/** For followers that may not keep a connection. */
+const askEveryMs = 500;
 
 /** Ends at the end of the stream, or with `isLive` when it is closed. */
 export async function* pages<T>(
@@ -53,14 +57,17 @@ export async function* pages<T>(
   isLive: boolean,
 ): AsyncGenerator<Messages<T>> {
   for (let next = String(from); ;) {
-    const query = `position=${encodeURIComponent(next)}${isLive ? '&live=long-poll' : ''}`;
-    const page = await readPage<T>(transport, `${path}?${query}`, signal, isLive);
+    const isLongPoll = isLive && mayWait(transport.maxWaiting);
+    const query = `position=${encodeURIComponent(next)}${isLongPoll ? '&live=long-poll' : ''}`;
+    const endWait = isLongPoll ? beginWait() : undefined;
+    const page = await readPage<T>(transport, `${path}?${query}`, signal, isLive).finally(endWait);
     if (page === undefined) return;
     if (!page.isJson) throw new UsageError('the messages of this stream are not JSON');
     const { messages, gone } = page;
     next = page.position;
     if (messages.length > 0 || gone !== undefined) yield { messages, gone, next };
     if (page.isAtEnd && (!isLive || page.isClosed)) return;
+    if (page.isAtEnd && !isLongPoll) await sleep(askEveryMs, signal);
   }
 }
 

@@ -38,6 +38,27 @@ it('a follower gets numbers, is told what is deleted behind it, and ends with th
   ]);
 });
 
+it('followers beyond maxWaiting ask again and again, and wait once there is room', async () => {
+  const { url, stream } = await start('a');
+  const nodes = [new URL(url).origin];
+  const limited = connect({ nodes, live: nodes, maxWaiting: 1 }).stream<string>('a');
+  const stop = new AbortController();
+  const [first, second] = [limited.follow({ signal: stop.signal }), limited.follow()];
+  await Promise.all([take(first), take(second)]);
+  const waits: boolean[] = [];
+  vi.stubGlobal('fetch', async (address: string, init: RequestInit) => {
+    if (init.method === 'GET') waits.push(address.includes('long-poll'));
+    return realFetch(address, init);
+  });
+  const [ended, told] = [first.next(), take(second)];
+  await expect.poll(() => waits.slice(0, 3), { timeout: 10_000 }).toEqual([true, false, false]);
+  stop.abort();
+  await ended;
+  await expect.poll(() => waits.at(-1), { timeout: 10_000 }).toBe(true);
+  await stream.append('b');
+  expect((await told).messages).toMatchObject([{ value: 'b' }]);
+});
+
 it('a follower that was away is told each of many deletions', async () => {
   const deleted = Array.from({ length: 40 }, (_, i) => i + 2);
   const { stream, streams } = await start('stays', ...deleted.map(String));

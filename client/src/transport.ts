@@ -16,6 +16,11 @@ export interface ConnectOptions {
   readonly token?: TokenSource | undefined;
   /** How long a request may take with all its attempts; 10 s by default. */
   readonly timeoutMs?: number | undefined;
+  /**
+   * When this many watches and followers of the program keep a connection, further followers ask twice a second instead. By default 3 in a
+   * browser, and no limit elsewhere.
+   */
+  readonly maxWaiting?: number | undefined;
 }
 
 export interface Request {
@@ -60,6 +65,10 @@ export class Transport {
   /** How long a request may take with all its attempts. */
   get timeoutMs(): number {
     return this.#options.timeoutMs ?? usualTimeoutMs;
+  }
+
+  get maxWaiting(): number | undefined {
+    return this.#options.maxWaiting;
   }
 
   /** Counts the changes of the node. */

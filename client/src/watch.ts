@@ -6,6 +6,7 @@ import type { ServerEvent } from './event-reader.ts';
 import type { Link } from './links.ts';
 import { forwardAbort, pauseMs, sleep } from './transport.ts';
 import type { Transport } from './transport.ts';
+import { beginWait } from './waiting.ts';
 
 /** How far a stream has come. */
 export interface StreamState {
@@ -110,6 +111,7 @@ async function* connection(transport: Transport, token: CallToken, wish: Wish): 
   const release = forwardAbort(signal, silence);
   const headers: Record<string, string> = from === undefined ? {} : { 'last-event-id': from };
   let timer = setTimeout(() => silence.abort(), silenceMs);
+  const endWait = beginWait();
   try {
     const response = await transport.send(
       { method: 'GET', path, headers, isLive: true, signal: silence.signal },
@@ -125,6 +127,7 @@ async function* connection(transport: Transport, token: CallToken, wish: Wish): 
     }
   } finally {
     clearTimeout(timer);
+    endWait();
     release();
     silence.abort();
   }

@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+import { createHash } from 'node:crypto';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Browser, JSHandle } from 'playwright-core';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { connect } from '../../client/src/index.ts';
+import type { ConnectOptions, Shortlink } from '../../client/src/index.ts';
+import { startBrowser } from '../harness/browser.ts';
+import { TestCluster } from '../harness/test-cluster.ts';
+import { eventually } from '../harness/wait.ts';
+import { startWebSite } from '../harness/web-site.ts';
+import type { WebSite } from '../harness/web-site.ts';
+
+const token = 'token-of-the-page';
+const stack = new AsyncDisposableStack();
+let site: WebSite;
+let cluster: TestCluster;
+
+beforeAll(async () => {
+  const folder = stack.adopt(mkdtempSync(join(tmpdir(), 'shortlink-page-')), (path) =>
+    rmSync(path, { recursive: true }),
+  );
+  const tokensFile = join(folder, 'tokens');
+  writeFileSync(tokensFile, `api ${createHash('sha256').update(token).digest('hex')} page\n`);
+  site = stack.use(await startWebSite());
+  const set = [`auth.tokensFile=${tokensFile}`, `live.origins=${site.origin}`];
+  cluster = stack.use(await TestCluster.start({ nodes: 3, shards: 2, set }));
+  for (const { api } of cluster.nodes) {
+    const stream = connect({ nodes: [api], token }).stream('first');
+    await eventually('a node to take streams', async () => stream.append(0).then(Boolean, () => false));
+  }
+}, 300_000);
+afterAll(async () => stack.disposeAsync(), 300_000);
+
+async function connectPage(
+  browser: Browser,
+  options: Partial<ConnectOptions> = {},
+  from = site,
+): Promise<JSHandle<Shortlink>> {
+  const [nodes, live] = [cluster.nodes.map((node) => node.api), cluster.nodes.map((node) => node.live)];
+  const all = JSON.stringify({ nodes, live, token, timeoutMs: 30_000, ...options });
+  return (await from.open(browser)).evaluateHandle(`import('/index.ts').then(({ connect }) => connect(${all}))`);
+}
+
+/** Returns a function that tells what the follower has got, and the error that has ended it. */
+async function follow(client: JSHandle<Shortlink>, stream: string) {
+  const got = await client.evaluateHandle((shortlink, name) => {
+    const values: unknown[] = [];
+    (async () => {
+      for await (const { messages } of shortlink.stream(name).follow())
+        values.push(...messages.map(({ value }) => value));
+    })().catch((error: unknown) => values.push(String(error)));
+    return values;
+  }, stream);
+  return async () => got.jsonValue();
+}
+
+const patiently = { timeout: 60_000 };
+
+it('a page of a named origin uses links, keys and streams, and reads what it has written', async ({ skip }) => {
+  await using browser = await startBrowser(skip);
+  const client = await connectPage(browser);
+  const seen = await client.evaluate(async ({ links, keys, stream }) => {
+    await links.create({ code: 'hello', url: 'https://example.com/' });
+    await links.get('hello');
+    await links.update('hello', { url: 'https://example.com/new' });
+    await keys.set('grüße/1', '👋');
+    const log = stream('{hello}.log');
+    const numbers = await log.appendAll(['a', 'b', 'c', 'd']);
+    await log.trim(2);
+    await log.deleteMessage(3);
+    await log.keep({ messages: 10 });
+    const refusal = await log.set(1, 'e').catch((error: unknown) => (error as { status: number }).status);
+    await log.close();
+    const values = [];
+    for await (const value of log.read({ from: 2 })) values.push(value);
+    await log.delete();
+    return { link: await links.get('hello'), key: await keys.get('grüße/1'), numbers, refusal, values };
+  });
+  expect(seen).toMatchObject({
+    link: { url: 'https://example.com/new' },
+    key: { value: '👋' },
+    numbers: { firstNumber: 1, nextNumber: 5 },
+    refusal: 412,
+    values: ['b', 'd'],
+  });
+});
+
+it('a page of another origin changes nothing', async ({ skip }) => {
+  await using browser = await startBrowser(skip);
+  using other = await startWebSite();
+  const client = await connectPage(browser, { timeoutMs: 3000 }, other);
+  await expect(client.evaluate(async ({ keys }) => keys.set('foreign', 'x'))).rejects.toThrow('Failed to fetch');
+  expect(await connect({ nodes: [cluster.node(0).api], token }).keys.get('foreign')).toBeUndefined();
+});
+
+it.for([
+  [{ live: undefined }, 'name the addresses for watches and streams'],
+  [{ token: 'wrong' }, 'ShortlinkError'],
+] as const)('a page learns what is wrong with %o', async ([options, cause], { skip }) => {
+  await using browser = await startBrowser(skip);
+  const client = await connectPage(browser, options);
+  await expect(client.evaluate(async (shortlink) => shortlink.watch({ keys: ['k'] }).next())).rejects.toThrow(cause);
+});
+
+it('a page learns that a message is too large', async ({ skip }) => {
+  await using browser = await startBrowser(skip);
+  const client = await connectPage(browser);
+  await expect(client.evaluate(async ({ stream }) => stream('first').append('x'.repeat(2e7)))).rejects.toThrow(
+    'at most',
+  );
+});
+
+it('a page with more watches and followers than its browser has connections can still append', async ({ skip }) => {
+  await using browser = await startBrowser(skip);
+  const { api, live } = cluster.node(0);
+  // Less than a long poll lasts.
+  const client = await connectPage(browser, { nodes: [api], live: [live], timeoutMs: 10_000 });
+  for (const key of ['a', 'b', 'c']) {
+    const watch = await client.evaluateHandle((shortlink, one) => shortlink.watch({ keys: [one] }), key);
+    await watch.evaluate(async (changes) => changes.next());
+  }
+  const names = Array.from({ length: 12 }, (_, i) => `room.${i}`);
+  const followers = [];
+  for (const name of names) {
+    await client.evaluate(async ({ stream }, one) => stream(one).append(1), name);
+    const got = await follow(client, name);
+    await expect.poll(got, patiently).toEqual([1]);
+    followers.push(got);
+  }
+  await client.evaluate(async ({ stream }, all) => Promise.all(all.map(async (one) => stream(one).append(2))), names);
+  for (const got of followers) await expect.poll(got, patiently).toEqual([1, 2]);
+});
+
+it('a page outlives its node, and neither misses nor repeats a message', async ({ skip }) => {
+  await using browser = await startBrowser(skip);
+  const client = await connectPage(browser);
+  const append = async (value: number) =>
+    client.evaluate(async ({ stream }, one) => stream('orders').append(one), value);
+  await append(0);
+  const got = await follow(client, 'orders');
+  const watch = await client.evaluateHandle((shortlink) => shortlink.watch({ streams: ['orders'] }));
+  await watch.evaluate(async (changes) => changes.next());
+  const values = Array.from({ length: 20 }, (_, i) => i);
+  for (const value of values.slice(1))
+    await Promise.all([append(value), value === 10 ? cluster.node(0).kill() : undefined]);
+  await expect.poll(got, patiently).toEqual(values);
+  await expect
+    .poll(async () => watch.evaluate(async (changes) => JSON.stringify(await changes.next())), patiently)
+    .toContain('"nextNumber":21');
+});
