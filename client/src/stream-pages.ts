@@ -57,7 +57,8 @@ export async function* pages<T>(
   isLive: boolean,
 ): AsyncGenerator<Messages<T>> {
   for (let next = String(from); ;) {
-    const isLongPoll = isLive && mayWait(transport.maxWaiting);
+    // A long poll from a number is answered at once, and unlike a read it tells when the number lies beyond the end.
+    const isLongPoll = isLive && (/^\d+$/.test(next) || mayWait(transport.maxWaiting));
     const query = `position=${encodeURIComponent(next)}${isLongPoll ? '&live=long-poll' : ''}`;
     const endWait = isLongPoll ? beginWait() : undefined;
     const page = await readPage<T>(transport, `${path}?${query}`, signal, isLive).finally(endWait);

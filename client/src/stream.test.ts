@@ -59,6 +59,12 @@ it('followers beyond maxWaiting ask again and again, and wait once there is room
   expect((await told).messages).toMatchObject([{ value: 'b' }]);
 });
 
+it.each([0, Infinity])('a follower beyond the end is told where it goes on, with maxWaiting %s', async (maxWaiting) => {
+  const nodes = [new URL((await start('a')).url).origin];
+  const stream = connect({ nodes, live: nodes, maxWaiting }).stream<string>('a');
+  expect((await take(stream.follow({ from: 100 }))).gone?.rewoundTo).toBe(2);
+});
+
 it('a follower that was away is told each of many deletions', async () => {
   const deleted = Array.from({ length: 40 }, (_, i) => i + 2);
   const { stream, streams } = await start('stays', ...deleted.map(String));

@@ -17,7 +17,7 @@ export interface ConnectOptions {
   /** How long a request may take with all its attempts; 10 s by default. */
   readonly timeoutMs?: number | undefined;
   /**
-   * When this many watches and followers of the program keep a connection, further followers ask twice a second instead. By default 3 in a
+   * When this many watches and followers of the program keep a connection, further followers ask twice a second instead. By default 2 in a
    * browser, and no limit elsewhere.
    */
   readonly maxWaiting?: number | undefined;

@@ -108,10 +108,10 @@ interface Wish {
 async function* connection(transport: Transport, token: CallToken, wish: Wish): AsyncGenerator<Told> {
   const { path, from, signal, onRetry } = wish;
   const silence = new AbortController();
+  silence.signal.addEventListener('abort', beginWait());
   const release = forwardAbort(signal, silence);
   const headers: Record<string, string> = from === undefined ? {} : { 'last-event-id': from };
   let timer = setTimeout(() => silence.abort(), silenceMs);
-  const endWait = beginWait();
   try {
     const response = await transport.send(
       { method: 'GET', path, headers, isLive: true, signal: silence.signal },
@@ -127,7 +127,6 @@ async function* connection(transport: Transport, token: CallToken, wish: Wish): 
     }
   } finally {
     clearTimeout(timer);
-    endWait();
     release();
     silence.abort();
   }

@@ -29,7 +29,9 @@ export async function unpackPackage(name: string): Promise<{ readonly folder: st
   } catch (error) {
     // Another test may have been quicker.
     if (existsSync(folder)) return { folder };
-    return { why: `${name} is not on the PATH, and apt-get could not download it: ${String(error).split('\n')[0]}` };
+    return {
+      why: `${name} is not on the PATH, and apt-get could not download it: ${String(error).trim().split('\n').at(-1)}`,
+    };
   } finally {
     rmSync(work, { recursive: true, force: true });
   }

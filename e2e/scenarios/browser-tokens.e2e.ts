@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { BrowserWatch } from '../harness/browser-watch.ts';
 import { startBrowser } from '../harness/browser.ts';
@@ -57,11 +58,16 @@ it('an EventSource stays over the end of its node and of two tokens and the deni
   const [first, second, third] = [cluster.node(0), cluster.node(1), cluster.node(2)];
   const portOf = ({ live }: TestNode): number => Number(new URL(live).port);
   await using balancer = await TcpProxy.open({ host: '127.0.0.1', port: portOf(first) });
-  const watch = async (url: string) => BrowserWatch.open(await site.open(browser), url, { withCredentials: true });
+  // Before the time of the first token runs.
+  const [tab, otherTab] = [await site.open(browser), await site.open(browser)];
+  const watch = async (page: Page, url: string) => BrowserWatch.open(page, url, { withCredentials: true });
 
   // Each token is signed by another node than the one that checks it.
   const inQuery = await issue(third, 15);
-  const page = await watch(`http://127.0.0.1:${balancer.port}/api/v1/watch?prefix=k&access_token=${inQuery.token}`);
+  const page = await watch(
+    tab,
+    `http://127.0.0.1:${balancer.port}/api/v1/watch?prefix=k&access_token=${inQuery.token}`,
+  );
   let written = 0;
   const tellsNews = async (): Promise<void> => {
     const key = `k${written++}`;
@@ -92,7 +98,7 @@ it('an EventSource stays over the end of its node and of two tokens and the deni
   expect([page.count('closed'), page.count('reset')]).toEqual([0, 0]);
 
   const denied = await issue(third, 900);
-  const deniedPage = await watch(`${second.live}/api/v1/watch?prefix=k&access_token=${denied.token}`);
+  const deniedPage = await watch(otherTab, `${second.live}/api/v1/watch?prefix=k&access_token=${denied.token}`);
   await eventually('the second page to watch', () => deniedPage.count('mark') > 0);
   // Its cookie ends with the token that has asked for it.
   await deniedPage.renew(denied.token, grants);

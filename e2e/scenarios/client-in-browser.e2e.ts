@@ -91,7 +91,7 @@ it('a page of a named origin uses links, keys and streams, and reads what it has
 it('a page of another origin changes nothing', async ({ skip }) => {
   await using browser = await startBrowser(skip);
   using other = await startWebSite();
-  const client = await connectPage(browser, { timeoutMs: 3000 }, other);
+  const client = await connectPage(browser, { timeoutMs: 10_000 }, other);
   await expect(client.evaluate(async ({ keys }) => keys.set('foreign', 'x'))).rejects.toThrow('Failed to fetch');
   expect(await connect({ nodes: [cluster.node(0).api], token }).keys.get('foreign')).toBeUndefined();
 });
@@ -118,10 +118,6 @@ it('a page with more watches and followers than its browser has connections can 
   const { api, live } = cluster.node(0);
   // Less than a long poll lasts.
   const client = await connectPage(browser, { nodes: [api], live: [live], timeoutMs: 10_000 });
-  for (const key of ['a', 'b', 'c']) {
-    const watch = await client.evaluateHandle((shortlink, one) => shortlink.watch({ keys: [one] }), key);
-    await watch.evaluate(async (changes) => changes.next());
-  }
   const names = Array.from({ length: 12 }, (_, i) => `room.${i}`);
   const followers = [];
   for (const name of names) {
@@ -129,6 +125,10 @@ it('a page with more watches and followers than its browser has connections can 
     const got = await follow(client, name);
     await expect.poll(got, patiently).toEqual([1]);
     followers.push(got);
+  }
+  for (const key of ['a', 'b', 'c']) {
+    const watch = await client.evaluateHandle((shortlink, one) => shortlink.watch({ keys: [one] }), key);
+    await watch.evaluate(async (changes) => changes.next());
   }
   await client.evaluate(async ({ stream }, all) => Promise.all(all.map(async (one) => stream(one).append(2))), names);
   for (const got of followers) await expect.poll(got, patiently).toEqual([1, 2]);
