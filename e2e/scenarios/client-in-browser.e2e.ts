@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 import { createHash } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, JSHandle } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { connect } from '../../client/src/index.ts';
 import type { ConnectOptions, Shortlink } from '../../client/src/index.ts';
+import { compileClient } from '../../tools/package/client.ts';
 import { startBrowser } from '../harness/browser.ts';
+import { root } from '../harness/program.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
 import { eventually } from '../harness/wait.ts';
 import { startWebSite } from '../harness/web-site.ts';
@@ -15,6 +17,7 @@ import type { WebSite } from '../harness/web-site.ts';
 
 const token = 'token-of-the-page';
 const stack = new AsyncDisposableStack();
+const scripts = new Map<string, Buffer>();
 let site: WebSite;
 let cluster: TestCluster;
 
@@ -24,7 +27,9 @@ beforeAll(async () => {
   );
   const tokensFile = join(folder, 'tokens');
   writeFileSync(tokensFile, `api ${createHash('sha256').update(token).digest('hex')} page\n`);
-  site = stack.use(await startWebSite());
+  compileClient(root, folder);
+  for (const file of globSync('*.js', { cwd: folder })) scripts.set(`/${file}`, readFileSync(join(folder, file)));
+  site = stack.use(await startWebSite(scripts));
   const set = [`auth.tokensFile=${tokensFile}`, `live.origins=${site.origin}`];
   cluster = stack.use(await TestCluster.start({ nodes: 3, shards: 2, set }));
   for (const { api } of cluster.nodes) {
@@ -41,7 +46,7 @@ async function connectPage(
 ): Promise<JSHandle<Shortlink>> {
   const [nodes, live] = [cluster.nodes.map((node) => node.api), cluster.nodes.map((node) => node.live)];
   const all = JSON.stringify({ nodes, live, token, timeoutMs: 30_000, ...options });
-  return (await from.open(browser)).evaluateHandle(`import('/index.ts').then(({ connect }) => connect(${all}))`);
+  return (await from.open(browser)).evaluateHandle(`import('/index.js').then(({ connect }) => connect(${all}))`);
 }
 
 /** Returns a function that tells what the follower has got, and the error that has ended it. */
@@ -90,7 +95,7 @@ it('a page of a named origin uses links, keys and streams, and reads what it has
 
 it('a page of another origin changes nothing', async ({ skip }) => {
   await using browser = await startBrowser(skip);
-  using other = await startWebSite();
+  using other = await startWebSite(scripts);
   const client = await connectPage(browser, { timeoutMs: 10_000 }, other);
   await expect(client.evaluate(async ({ keys }) => keys.set('foreign', 'x'))).rejects.toThrow('Failed to fetch');
   expect(await connect({ nodes: [cluster.node(0).api], token }).keys.get('foreign')).toBeUndefined();
