@@ -20,12 +20,14 @@ import { listOf, namesOf } from '../entry.ts';
 import type { Entry } from '../entry.ts';
 import type { JsonSchema } from '../schema-entry.ts';
 import { valuesEntry } from './charts.ts';
+import { clientEntry } from './client.ts';
 import { clusterObjects } from './cluster-objects.ts';
 import { programEntry } from './commands.ts';
 import { conditionsEntry } from './conditions.ts';
 import { errorsEntry, exitCodesEntry } from './errors.ts';
 import { healthEntry } from './health.ts';
 import { apiDocument, httpEntry } from './http.ts';
+import { liveEntry } from './live.ts';
 import { alertsEntry, metricsEntry } from './monitoring.ts';
 import { objectsEntry } from './objects.ts';
 import type { NamedObject } from './objects.ts';
@@ -41,6 +43,8 @@ const plugin = pluginProgram(() => {
 /** Reads each interface of the present code that programs rely on. A release stores each one in a file of this name. */
 export const interfaces: Readonly<Record<string, () => Entry | Promise<Entry>>> = {
   http: () => httpEntry(apiDocument()),
+  live: liveEntry,
+  client: clientEntry,
   health: healthEntry,
   errors: () => errorsEntry(errorKinds),
   options: () => ({
