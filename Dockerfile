@@ -73,7 +73,7 @@ ENV PATH=/usr/local/bin:/usr/bin:/bin NODE_ENV=production
 WORKDIR /opt/shortlink
 
 FROM runtime AS node
-ARG VERSION=0.2.0-dev
+ARG VERSION=0.3.0-dev
 ARG REVISION=unknown
 ARG BUILD=local
 LABEL org.opencontainers.image.title="shortlink node" \
@@ -99,7 +99,7 @@ ENTRYPOINT ["shortlink"]
 CMD ["--help"]
 
 FROM runtime AS operator
-ARG VERSION=0.2.0-dev
+ARG VERSION=0.3.0-dev
 ARG REVISION=unknown
 ARG BUILD=local
 LABEL org.opencontainers.image.title="shortlink operator" \

@@ -6,8 +6,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.2.0-dev
-    helm.sh/chart: shortlink-operator-0.2.0-dev
+    app.kubernetes.io/version: 0.3.0-dev
+    helm.sh/chart: shortlink-operator-0.3.0-dev
     team: links
   name: shortlink-system-shortlink-operator
 rules: several
@@ -20,8 +20,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.2.0-dev
-    helm.sh/chart: shortlink-operator-0.2.0-dev
+    app.kubernetes.io/version: 0.3.0-dev
+    helm.sh/chart: shortlink-operator-0.3.0-dev
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     team: links
@@ -47,8 +47,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.2.0-dev
-    helm.sh/chart: shortlink-operator-0.2.0-dev
+    app.kubernetes.io/version: 0.3.0-dev
+    helm.sh/chart: shortlink-operator-0.3.0-dev
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-view: "true"
@@ -74,8 +74,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.2.0-dev
-    helm.sh/chart: shortlink-operator-0.2.0-dev
+    app.kubernetes.io/version: 0.3.0-dev
+    helm.sh/chart: shortlink-operator-0.3.0-dev
     team: links
   name: shortlink-system-shortlink-operator
 roleRef:
@@ -97,8 +97,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.2.0-dev
-    helm.sh/chart: shortlink-operator-0.2.0-dev
+    app.kubernetes.io/version: 0.3.0-dev
+    helm.sh/chart: shortlink-operator-0.3.0-dev
     team: links
   name: shortlinkclusters.shortlink.dev
 spec: as in crds
@@ -111,8 +111,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.2.0-dev
-    helm.sh/chart: shortlink-operator-0.2.0-dev
+    app.kubernetes.io/version: 0.3.0-dev
+    helm.sh/chart: shortlink-operator-0.3.0-dev
     team: links
   name: shortlink-operator
   namespace: shortlink-system
@@ -292,8 +292,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.2.0-dev
-    helm.sh/chart: shortlink-operator-0.2.0-dev
+    app.kubernetes.io/version: 0.3.0-dev
+    helm.sh/chart: shortlink-operator-0.3.0-dev
     team: links
   name: shortlink-operator
   namespace: shortlink-system
@@ -313,8 +313,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.2.0-dev
-    helm.sh/chart: shortlink-operator-0.2.0-dev
+    app.kubernetes.io/version: 0.3.0-dev
+    helm.sh/chart: shortlink-operator-0.3.0-dev
     team: links
   name: shortlink-operator-leader-election
   namespace: shortlink-system
@@ -328,8 +328,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.2.0-dev
-    helm.sh/chart: shortlink-operator-0.2.0-dev
+    app.kubernetes.io/version: 0.3.0-dev
+    helm.sh/chart: shortlink-operator-0.3.0-dev
     team: links
   name: shortlink-operator-leader-election
   namespace: shortlink-system
@@ -350,8 +350,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.2.0-dev
-    helm.sh/chart: shortlink-operator-0.2.0-dev
+    app.kubernetes.io/version: 0.3.0-dev
+    helm.sh/chart: shortlink-operator-0.3.0-dev
     team: links
   name: shortlink-operator
   namespace: shortlink-system
@@ -376,8 +376,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.2.0-dev
-    helm.sh/chart: shortlink-operator-0.2.0-dev
+    app.kubernetes.io/version: 0.3.0-dev
+    helm.sh/chart: shortlink-operator-0.3.0-dev
     team: links
   name: shortlink-operator
   namespace: shortlink-system

@@ -6,8 +6,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.2.0-dev
-    helm.sh/chart: shortlink-operator-0.2.0-dev
+    app.kubernetes.io/version: 0.3.0-dev
+    helm.sh/chart: shortlink-operator-0.3.0-dev
   name: shortlink-operator
   namespace: shortlink-system
 spec:
@@ -29,7 +29,7 @@ spec:
       automountServiceAccountToken: true
       containers:
         - args:
-            - --node.image=shortlink/node:0.2.0-dev
+            - --node.image=shortlink/node:0.3.0-dev
             - --lease.namespace=shortlink-system
             - --lease.name=shortlink-operator
             - --watch.namespaces=links-a
@@ -42,7 +42,7 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
-          image: shortlink/operator:0.2.0-dev
+          image: shortlink/operator:0.3.0-dev
           imagePullPolicy: Never
           livenessProbe:
             failureThreshold: 3
@@ -143,7 +143,7 @@ spec:
           value: as in the roles
         - name: NODE_EXTRA_CA_CERTS
           value: /var/run/secrets/kubernetes.io/serviceaccount/ca.crt
-      image: shortlink/operator:0.2.0-dev
+      image: shortlink/operator:0.3.0-dev
       imagePullPolicy: Never
       name: check
       resources:
@@ -185,8 +185,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.2.0-dev
-    helm.sh/chart: shortlink-operator-0.2.0-dev
+    app.kubernetes.io/version: 0.3.0-dev
+    helm.sh/chart: shortlink-operator-0.3.0-dev
   name: shortlink-operator
   namespace: links-a
 rules: several
@@ -199,8 +199,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.2.0-dev
-    helm.sh/chart: shortlink-operator-0.2.0-dev
+    app.kubernetes.io/version: 0.3.0-dev
+    helm.sh/chart: shortlink-operator-0.3.0-dev
   name: shortlink-operator-leader-election
   namespace: shortlink-system
 rules: several
@@ -213,8 +213,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.2.0-dev
-    helm.sh/chart: shortlink-operator-0.2.0-dev
+    app.kubernetes.io/version: 0.3.0-dev
+    helm.sh/chart: shortlink-operator-0.3.0-dev
   name: shortlink-operator
   namespace: links-a
 roleRef:
@@ -234,8 +234,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.2.0-dev
-    helm.sh/chart: shortlink-operator-0.2.0-dev
+    app.kubernetes.io/version: 0.3.0-dev
+    helm.sh/chart: shortlink-operator-0.3.0-dev
   name: shortlink-operator-leader-election
   namespace: shortlink-system
 roleRef:
@@ -255,8 +255,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.2.0-dev
-    helm.sh/chart: shortlink-operator-0.2.0-dev
+    app.kubernetes.io/version: 0.3.0-dev
+    helm.sh/chart: shortlink-operator-0.3.0-dev
   name: shortlink-operator
   namespace: shortlink-system
 spec:
@@ -278,7 +278,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.2.0-dev
-    helm.sh/chart: shortlink-operator-0.2.0-dev
+    app.kubernetes.io/version: 0.3.0-dev
+    helm.sh/chart: shortlink-operator-0.3.0-dev
   name: shortlink-operator
   namespace: shortlink-system
