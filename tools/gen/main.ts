@@ -4,8 +4,6 @@ import { readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { generateProto, orphanFiles, staleFiles, writeFiles } from './base/generated.ts';
 import type { Generated } from './base/generated.ts';
-import { capabilitiesPage } from './capabilities/capabilities-page.ts';
-import { levels } from './capabilities/questions.ts';
 import { chartCrd } from './chart-crd.ts';
 import { chartReadme } from './chart-readme.ts';
 import { chartRules } from './chart-rules.ts';
@@ -23,7 +21,6 @@ import { dashboardFile } from './dashboards/dashboard.ts';
 import { nodeDashboard } from './dashboards/node-dashboard.ts';
 import { operatorDashboard } from './dashboards/operator-dashboard.ts';
 import { errorsPage } from './errors-page.ts';
-import { filesPage } from './files-page.ts';
 import { metricsPage, operatorMetricsPage } from './metrics-page.ts';
 import { operatorPage } from './operator-page.ts';
 
@@ -33,13 +30,11 @@ const crd = readCrd(root);
 const leastCluster = readFileSync(join(root, 'crds', 'fixtures', 'minimal.yaml'), 'utf8');
 
 const files: readonly Generated[] = [
-  { path: 'docs/reference/capabilities.md', text: capabilitiesPage(levels) },
   { path: 'docs/reference/cli.md', text: cliPage() },
   { path: 'docs/reference/kubectl-plugin.md', text: pluginPage() },
   { path: 'docs/reference/conditions.md', text: conditionsPage() },
   { path: 'docs/reference/configuration.md', text: configurationPage() },
   { path: 'docs/reference/errors.md', text: errorsPage() },
-  { path: 'docs/reference/files.md', text: filesPage() },
   { path: 'docs/reference/metrics.md', text: metricsPage() },
   { path: 'docs/reference/operator-metrics.md', text: operatorMetricsPage() },
   { path: 'docs/reference/operator.md', text: operatorPage() },
