@@ -15,6 +15,7 @@ WORKDIR /opt/shortlink
 COPY package.json package-lock.json ./
 COPY client/package.json client/
 COPY common/package.json common/
+COPY console/package.json console/
 COPY proto/package.json proto/
 COPY node/package.json node/
 COPY operator/package.json operator/

@@ -10,6 +10,7 @@ export const allowed: Readonly<
 > = {
   // Runs in browsers.
   client: { values: [] },
+  console: { values: ['client'] },
   common: { values: [] },
   proto: { values: [] },
   core: { values: ['common'] },
