@@ -7,7 +7,7 @@ import type { NodeId } from './ids.ts';
 export const firstLevel = 1;
 
 /** The highest level that this program supports. */
-export const newestLevel = 3;
+export const newestLevel = 4;
 
 /** From this level on, the cluster map has the keys by which nodes check the tokens that others have signed. */
 export const signedTokenLevel = 3;
@@ -27,6 +27,9 @@ export const streamLevel = 3;
 /** From this level on, commands in the log name the tokens that sent them. */
 export const actorLevel = 3;
 
+/** From this level on, shards store records, and links have attributes and a history. */
+export const recordLevel = 4;
+
 /** A cluster that was formed so lately has no older release to go back to, and is raised at once. */
 export const newClusterMs = 60_000;
 
@@ -35,6 +38,7 @@ export const levels: Readonly<Record<number, { readonly release: string; readonl
   1: { release: '0.1', adds: 'everything that release 0.1 reads and writes' },
   2: { release: '0.2', adds: 'redirects from memory, by read leases; quicker writes of keys' },
   3: { release: '0.2', adds: 'streams; changes of several things at once; names of tokens in the log' },
+  4: { release: '0.3', adds: 'link titles, tags, notes and history; API keys' },
 };
 
 /** Returns what a node needs for a level, for messages: "release 0.2 or later". */

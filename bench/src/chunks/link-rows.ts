@@ -3,8 +3,8 @@ import { concatBytes, utf8 } from '@shortlink/common/bytes.ts';
 import type { ChunkRow } from '../../../node/src/core/chunk/format/chunk-row.ts';
 import { encodeIndexRow } from '../../../node/src/core/statemachine/rows/index-row.ts';
 import { creatorIndexSuffix, linkSuffix, namespaces } from '../../../node/src/core/statemachine/rows/keys.ts';
-import type { Link } from '../../../node/src/core/statemachine/rows/link-in-answers.ts';
 import { encodeLiveLink } from '../../../node/src/core/statemachine/rows/link-row.ts';
+import type { Link } from '../../../node/src/core/statemachine/rows/link.ts';
 
 export function linkKey(code: string): Uint8Array {
   return concatBytes(Uint8Array.of(namespaces.link), linkSuffix(code));

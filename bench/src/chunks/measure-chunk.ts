@@ -13,7 +13,7 @@ import type { Block } from '../../../node/src/core/chunk/format/block.ts';
 import { describeStateRow } from '../../../node/src/core/chunk/rows/describe-state-row.ts';
 import { verifyChunk } from '../../../node/src/core/chunk/verify-chunk.ts';
 import { namespaces } from '../../../node/src/core/statemachine/rows/keys.ts';
-import type { Link } from '../../../node/src/core/statemachine/rows/link-in-answers.ts';
+import type { Link } from '../../../node/src/core/statemachine/rows/link.ts';
 import { linkKey, sortedRows } from './link-rows.ts';
 
 export interface ChunkSizes {

@@ -5,7 +5,7 @@ import { chownSync, existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { finished } from 'node:stream/promises';
-import type { Link } from '../../../node/src/core/statemachine/rows/link-in-answers.ts';
+import type { Link } from '../../../node/src/core/statemachine/rows/link.ts';
 import { findProgram, programVersion, waitUntilReady } from '../machine/processes.ts';
 import type { Processes } from '../machine/processes.ts';
 

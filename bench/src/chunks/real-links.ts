@@ -2,7 +2,7 @@
 import { seededRandom } from '@shortlink/common/seeded-random.ts';
 import { fetchTarball, packageFiles } from '../../../e2e/load-real/input/packages.ts';
 import { urlsOf } from '../../../e2e/load-real/input/url-stream.ts';
-import type { Link } from '../../../node/src/core/statemachine/rows/link-in-answers.ts';
+import type { Link } from '../../../node/src/core/statemachine/rows/link.ts';
 
 const seed = 20_261_128;
 const creators = 10_000;

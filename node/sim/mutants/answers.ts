@@ -101,7 +101,7 @@ export const answerMutants: readonly Mutant[] = [
     seed: 1,
     source: [
       {
-        file: 'core/statemachine/reads/execute-read.ts',
+        file: 'core/statemachine/reads/specs/kv-reads.ts',
         from: "{ kind: 'kv', row: readKey(tiers, operation.key),",
         to: "{ kind: 'kv', row: ((row) => row && { ...row, revision: state.revision })(readKey(tiers, operation.key)),",
       },

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { KvRow } from '../../src/core/statemachine/reads/reads.ts';
-import type { Link } from '../../src/core/statemachine/rows/link-in-answers.ts';
+import type { Link } from '../../src/core/statemachine/rows/link.ts';
 import type { FromEngine, ToEngine } from '../../src/engine/client/channel.ts';
 import { serveEngine } from '../../src/engine/client/engine-server.ts';
 import { LeasedLinks } from '../../src/engine/client/leased-links.ts';

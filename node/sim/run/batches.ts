@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { Link } from '../../src/core/statemachine/rows/link-in-answers.ts';
+import type { Link } from '../../src/core/statemachine/rows/link.ts';
 import type { NewLink } from '../../src/services/links/link-fields.ts';
 import type { CreateOutcome } from '../../src/services/links/propose-links.ts';
 

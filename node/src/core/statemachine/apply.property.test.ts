@@ -7,7 +7,7 @@ import { applyEntry } from './apply.ts';
 import type { CommittedEntry } from './apply.ts';
 import { encodeEntry } from './entry-codec.ts';
 import { rebaseKey } from './rows/keys.ts';
-import type { Link } from './rows/link-in-answers.ts';
+import type { Link } from './rows/link.ts';
 import { decodeShardState, encodeShardState } from './state/shard-state.ts';
 import { StateTx } from './state/state-tx.ts';
 import { coldHistory, history } from './testing/histories.ts';

@@ -5,7 +5,7 @@ import { decodeCommand, encodeCommand } from './command-codec.ts';
 import type { Command } from './commands/table.ts';
 import type { CommandResult } from './results/command-result.ts';
 import { decodeResult, encodeResult } from './results/result-codec.ts';
-import type { Link } from './rows/link-in-answers.ts';
+import type { Link } from './rows/link.ts';
 import { encodeShardState } from './state/shard-state.ts';
 import {
   createLink,

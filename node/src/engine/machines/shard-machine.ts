@@ -19,9 +19,9 @@ import type { PrepareContext } from '../../core/statemachine/prepare.ts';
 import { ColdOverlay } from '../../core/statemachine/reads/cold-overlay.ts';
 import type { ColdFound } from '../../core/statemachine/reads/cold-overlay.ts';
 import { executeHotRead, executeRead } from '../../core/statemachine/reads/execute-read.ts';
-import { linkBeside } from '../../core/statemachine/reads/link-beside.ts';
 import { ownersNote } from '../../core/statemachine/reads/link-owners.ts';
 import { decodeReadOp, encodeReadResult } from '../../core/statemachine/reads/read-codec.ts';
+import { linkBeside } from '../../core/statemachine/reads/table.ts';
 import type { CommandResult } from '../../core/statemachine/results/command-result.ts';
 import { encodeResult } from '../../core/statemachine/results/result-codec.ts';
 import {
@@ -50,10 +50,10 @@ import type { Fullness } from './full-shard.ts';
 import type {
   AppliedEntry,
   BuiltEntry,
+  ColdCheck,
   EntryContext,
   EntryResults,
   KnownCold,
-  ColdCheck,
   Machine,
   MachineStatus,
   ReadOutcome,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Encodes the gRPC answers that have a link. They are the most frequent ones, and the general encoder takes eight times as long.
 import { varintSize } from '@shortlink/common/byte-writer.ts';
-import type { Link } from '../../core/statemachine/rows/link-in-answers.ts';
+import type { Link } from '../../core/statemachine/rows/link.ts';
 
 /** The wire types of Protobuf that a link needs. */
 const varintType = 0;

@@ -4,7 +4,7 @@ import { create } from '@bufbuild/protobuf';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { LinkSchema } from '@shortlink/proto/links.ts';
 import type { Link as LinkMessage, NewLink as NewLinkMessage, UpdateLinkRequest } from '@shortlink/proto/links.ts';
-import type { Link } from '../../core/statemachine/rows/link-in-answers.ts';
+import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { LinkChanges } from '../../services/links/change-links.ts';
 import type { NewLink } from '../../services/links/link-fields.ts';
 import { millisecondsOf, numberOf, textOf, timestampOf } from './values.ts';

@@ -27,7 +27,7 @@ import type {
   ReadResponse,
   UpdateLinkRequest,
 } from '@shortlink/proto/links.ts';
-import type { Link } from '../../core/statemachine/rows/link-in-answers.ts';
+import type { Link } from '../../core/statemachine/rows/link.ts';
 import { pageMaxBytes } from '../../services/links/answer-size.ts';
 import type { LinksService } from '../../services/links/links.ts';
 import type { CreateOutcome, CreateRequest } from '../../services/links/propose-links.ts';

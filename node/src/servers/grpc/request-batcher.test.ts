@@ -2,7 +2,7 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, test } from 'vitest';
-import type { Link } from '../../core/statemachine/rows/link-in-answers.ts';
+import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { CreateMany, CreateOutcome, CreateRequest } from '../../services/links/propose-links.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
 import type { Exchange } from './pipeline.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { Link } from '../../core/statemachine/rows/link-in-answers.ts';
+import type { Link } from '../../core/statemachine/rows/link.ts';
 import { formatTimestamp } from './timestamp.ts';
 
 /** Makes the JSON object of a link, as all answers have it. */

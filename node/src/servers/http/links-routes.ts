@@ -2,7 +2,7 @@
 // Defines the HTTP routes that create, read, change, delete and list links.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import type { Link } from '../../core/statemachine/rows/link-in-answers.ts';
+import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { NewLink } from '../../services/links/link-fields.ts';
 import type { LinksService } from '../../services/links/links.ts';
 import type { CreateOutcome } from '../../services/links/propose-links.ts';

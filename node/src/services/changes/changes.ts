@@ -3,6 +3,7 @@
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
+import { streamLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { encodeCommand } from '../../core/statemachine/command-codec.ts';
 import { liesWithFirst } from '../../core/statemachine/commands/atomic-change.ts';
@@ -18,9 +19,9 @@ import type { MutationOptions, ServiceDependencies } from '../shared/dependencie
 import { requestDedup, requestKey } from '../shared/idempotency-keys.ts';
 import type { Keyed } from '../shared/idempotency-keys.ts';
 import { proposeCommand } from '../shared/propose-command.ts';
+import { requireLevel } from '../shared/require-level.ts';
 import { failureOf } from '../shared/result-errors.ts';
 import { refusalOf } from '../streams/stream-errors.ts';
-import { demandStreamLevel } from '../streams/stream-level.ts';
 import { appendCommand, canonicalOf, changeCommand, noDedup } from '../streams/streams.ts';
 import type { Append, StreamChange } from '../streams/streams.ts';
 
@@ -63,7 +64,7 @@ export function newChangeService(dependencies: ServiceDependencies, policy: Link
   const context = { ...dependencies, policy };
   return {
     change: async (parts, options) => {
-      await demandStreamLevel(dependencies, options);
+      await requireLevel(dependencies, { level: streamLevel, feature: 'transactions' }, options);
       const command = commandOf(context, parts, options);
       const result = await proposeCommand(dependencies.shards, command, options);
       if (result.kind === 'atomicChangeRefused') throw errorOfPart(result.part, failureOfPart(result.reason));

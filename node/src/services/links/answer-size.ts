@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Estimates how large links are in answers over gRPC, to limit pages.
 import { utf8 } from '@shortlink/common/bytes.ts';
-import type { Link } from '../../core/statemachine/rows/link-in-answers.ts';
+import type { Link } from '../../core/statemachine/rows/link.ts';
 
 /** Most bytes of the links in a page over gRPC: clients take messages of 4 MiB by default, and the page token needs space too. */
 export const pageMaxBytes: number = 4 * 1024 * 1024 - 64 * 1024;

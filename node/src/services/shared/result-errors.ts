@@ -3,7 +3,7 @@
 import { InvariantError } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { CommandResult } from '../../core/statemachine/results/command-result.ts';
-import type { DeadReason } from '../../core/statemachine/rows/link-in-answers.ts';
+import type { DeadReason } from '../../core/statemachine/rows/link.ts';
 
 /** Returns the error that a result stands for. These results mean the same for every command. */
 export function failureOf(result: CommandResult): ServiceError {

@@ -3,6 +3,7 @@
 import { assert } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { areJsonValues, isJson } from '@shortlink/common/json-type.ts';
+import { streamLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { encodeCommand } from '../../core/statemachine/command-codec.ts';
 import type { Dedup } from '../../core/statemachine/commands/base/dedup.ts';
@@ -22,12 +23,12 @@ import type { MutationOptions, QueryOptions, ServiceDependencies } from '../shar
 import { currentMap, shardOfKey } from '../shared/find-shard.ts';
 import { ownDedup, requestDedup } from '../shared/idempotency-keys.ts';
 import { proposeCommand } from '../shared/propose-command.ts';
+import { requireLevel } from '../shared/require-level.ts';
 import { failureOf } from '../shared/result-errors.ts';
 import { timeLeft } from '../shared/time-left.ts';
 import { closerMarks } from './closer-marks.ts';
 import { listAllStreams } from './list-streams.ts';
 import type { StreamNames } from './list-streams.ts';
-import { demandStreamLevel } from './stream-level.ts';
 import { lineageOf } from './stream-offset.ts';
 import { pageOf } from './stream-page.ts';
 import type { StreamPage } from './stream-page.ts';
@@ -99,7 +100,7 @@ export function newStreamService(dependencies: ServiceDependencies): StreamServi
     options: MutationOptions,
     canonical: Command = command,
   ): Promise<StreamResult> => {
-    await demandStreamLevel(dependencies, options);
+    await requireLevel(dependencies, { level: streamLevel, feature: 'streams' }, options);
     const dedup =
       options.idempotencyKey === undefined
         ? ownDedup(dependencies)
@@ -110,7 +111,7 @@ export function newStreamService(dependencies: ServiceDependencies): StreamServi
   };
   /** Adds the marks that new limits need, as far as they are found in half of the time. */
   const marked = async (command: ChangeStream, { timeoutMs }: MutationOptions): Promise<ChangeStream> => {
-    await demandStreamLevel(dependencies, { timeoutMs });
+    await requireLevel(dependencies, { level: streamLevel, feature: 'streams' }, { timeoutMs });
     const left = timeLeft(dependencies.clock, { timeoutMs: timeoutMs / 2, consistency: 'linearizable' } as const);
     const head = (await read(command.name, undefined, { ...left(), timeoutMs }))?.head;
     if (head === undefined) return command;

@@ -6,7 +6,7 @@ import type { Revision } from '@shortlink/common/ids.ts';
 import type { KvRow, ReadResult } from '../../core/statemachine/reads/reads.ts';
 import { namespaces } from '../../core/statemachine/rows/keys.ts';
 import type { PointRow } from '../../core/statemachine/rows/keys.ts';
-import type { Link } from '../../core/statemachine/rows/link-in-answers.ts';
+import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { StreamHead } from '../../core/statemachine/rows/stream-head.ts';
 import { foreseenEndMs } from '../../core/statemachine/rows/stream-index.ts';
 import { nameOfHead } from '../../core/statemachine/rows/stream-keys.ts';

@@ -5,8 +5,8 @@ import { encodeIndexRow, indexTombstone } from '../../statemachine/rows/index-ro
 import { creatorIndexSuffix, expiryIndexSuffix, linkSuffix, namespaces } from '../../statemachine/rows/keys.ts';
 import type { Namespace } from '../../statemachine/rows/keys.ts';
 import { encodeKvValue } from '../../statemachine/rows/kv-row.ts';
-import type { Link } from '../../statemachine/rows/link-in-answers.ts';
 import { encodeDeadLink, encodeLiveLink } from '../../statemachine/rows/link-row.ts';
+import type { Link } from '../../statemachine/rows/link.ts';
 import type { ChunkRow } from '../format/chunk-row.ts';
 import { sortedRows } from './chunks.ts';
 

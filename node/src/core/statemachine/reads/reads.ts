@@ -2,7 +2,7 @@
 // Defines the reads that a shard answers (a link, a creator's links, a key, a range of keys) and their results.
 import type { Revision } from '@shortlink/common/ids.ts';
 import type { LifecycleView } from '../../lifecycle/view.ts';
-import type { DeadReason, Link } from '../rows/link-in-answers.ts';
+import type { DeadReason, Link } from '../rows/link.ts';
 import type { StreamHead } from '../rows/stream-head.ts';
 import type { ChangedPoint, Changes } from './change-log.ts';
 
@@ -94,3 +94,6 @@ export type ReadResult =
   | { readonly kind: 'links'; readonly links: readonly Link[]; readonly nextRevision: Revision | undefined }
   | { readonly kind: 'kv'; readonly row: KvRow | undefined; readonly shardRevision: Revision }
   | ({ readonly kind: 'kvRange'; readonly shardRevision: Revision } & RangePage);
+
+export type ReadOpOf<Type extends ReadOp['type']> = Extract<ReadOp, { readonly type: Type }>;
+export type ReadResultOf<Kind extends ReadResult['kind']> = Extract<ReadResult, { readonly kind: Kind }>;

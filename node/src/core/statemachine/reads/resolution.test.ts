@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, it } from 'vitest';
-import type { Link } from '../rows/link-in-answers.ts';
+import type { Link } from '../rows/link.ts';
 import { resolutionAt, resolutionOf } from './resolution.ts';
 
 const link: Link = {

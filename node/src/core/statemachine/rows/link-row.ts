@@ -3,7 +3,7 @@
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
-import type { DeadReason, Link } from './link-in-answers.ts';
+import type { DeadReason, Link } from './link.ts';
 import type { NewLinkRow } from './new-link-rows.ts';
 import { expectVersion } from './wire-fields.ts';
 

@@ -7,8 +7,8 @@ import { decodeShardState, encodeShardState, initialShardState, newGeneration } 
 import * as arbitraries from '../testing/arbitraries.ts';
 import { decodeIndexRow, encodeIndexRow, indexTombstone } from './index-row.ts';
 import { decodeKvValue, encodeKvValue } from './kv-row.ts';
-import type { Link } from './link-in-answers.ts';
 import { decodeLinkRow, encodeDeadLink, encodeLiveLink, isExpired } from './link-row.ts';
+import type { Link } from './link.ts';
 
 const halfSafe = fc.integer({ min: 0, max: 2 ** 52 });
 const storedLink: fc.Arbitrary<Link> = fc

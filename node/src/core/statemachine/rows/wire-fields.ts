@@ -48,3 +48,25 @@ export function expectVersion(reader: ByteReader, known: number | readonly numbe
   if (![known].flat().includes(actual)) throw new DecodeError(`${what} of unknown version ${actual}`);
   return actual;
 }
+
+export function writeList<T>(
+  writer: ByteWriter,
+  items: readonly T[],
+  write: (writer: ByteWriter, item: T) => void,
+): void {
+  writer.varint(items.length);
+  for (const item of items) write(writer, item);
+}
+
+export function readList<T>(reader: ByteReader, read: (reader: ByteReader) => T): T[] {
+  const items: T[] = [];
+  const count = reader.varint();
+  for (let i = 0; i < count; i++) items.push(read(reader));
+  return items;
+}
+
+export function readPositive(reader: ByteReader, field: string): number {
+  const value = reader.varint();
+  if (value === 0) throw new DecodeError(`${field} is 0`);
+  return value;
+}

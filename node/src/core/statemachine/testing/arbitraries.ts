@@ -8,7 +8,7 @@ import { kvWriteVerdicts } from '../results/command-result.ts';
 import type { CommandResult, SingleResult } from '../results/command-result.ts';
 import { pointNamespaces } from '../rows/keys.ts';
 import type { PointRow } from '../rows/keys.ts';
-import type { Link } from '../rows/link-in-answers.ts';
+import type { Link } from '../rows/link.ts';
 import { newLinkRows, packCodes } from './commands.ts';
 import {
   appendStream,

@@ -12,7 +12,7 @@ import type { CreateLinks } from '../commands/links/create-links.ts';
 import type { DeleteLink } from '../commands/links/delete-link.ts';
 import type { UpdateLink } from '../commands/links/update-link.ts';
 import type { CommandResult } from '../results/command-result.ts';
-import type { Link } from '../rows/link-in-answers.ts';
+import type { Link } from '../rows/link.ts';
 import { writeNewLink } from '../rows/new-link-rows.ts';
 import type { NewLinkFields } from '../rows/new-link-rows.ts';
 

@@ -4,7 +4,7 @@ import type { CreateLink } from '../commands/links/create-link.ts';
 import type { CreateLinks } from '../commands/links/create-links.ts';
 import type { UpdateLink } from '../commands/links/update-link.ts';
 import type { CommandResult, LinkNotCreated } from '../results/command-result.ts';
-import type { Link } from '../rows/link-in-answers.ts';
+import type { Link } from '../rows/link.ts';
 import { NewLinkReader } from '../rows/new-link-rows.ts';
 import type { NewLinkFields } from '../rows/new-link-rows.ts';
 import type { HistoryCommand } from './histories.ts';

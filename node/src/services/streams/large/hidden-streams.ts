@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Appends to the hidden streams that hold the parts of large messages, reads them, and frees them.
+import { streamLevel } from '@shortlink/common/levels.ts';
 import { freedPartsMax } from '../../../core/statemachine/commands/streams/free-parts.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
 import type { StreamResult } from '../../../core/statemachine/results/stream-result.ts';
@@ -11,8 +12,8 @@ import type { Caller, QueryOptions, ServiceDependencies } from '../../shared/dep
 import { currentMap, shardOfKey } from '../../shared/find-shard.ts';
 import { ownDedup } from '../../shared/idempotency-keys.ts';
 import { proposeCommand } from '../../shared/propose-command.ts';
+import { requireLevel } from '../../shared/require-level.ts';
 import { failureOf } from '../../shared/result-errors.ts';
-import { demandStreamLevel } from '../stream-level.ts';
 import { lineageOf } from '../stream-offset.ts';
 import { pageOf } from '../stream-page.ts';
 import type { StreamPage } from '../stream-page.ts';
@@ -100,7 +101,7 @@ async function propose(
   actor: Caller | undefined,
   command: Command,
 ): Promise<StreamResult> {
-  await demandStreamLevel(dependencies, { timeoutMs });
+  await requireLevel(dependencies, { level: streamLevel, feature: 'streams' }, { timeoutMs });
   const result = await proposeCommand(dependencies.shards, command, { timeoutMs, actor });
   if (result.kind !== 'stream') throw failureOf(result);
   return result;

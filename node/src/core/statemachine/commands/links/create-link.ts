@@ -6,7 +6,7 @@ import { utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { routingPoint } from '../../codes/routing-point.ts';
 import type { CommandResult } from '../../results/command-result.ts';
-import { freshLink } from '../../rows/link-in-answers.ts';
+import { freshLink } from '../../rows/link.ts';
 import {
   readFlag,
   readOptional,

@@ -4,7 +4,7 @@ import { utf8 } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { CommandResult } from '../../results/command-result.ts';
-import type { Link } from '../../rows/link-in-answers.ts';
+import type { Link } from '../../rows/link.ts';
 import {
   readFlag,
   readOptional,

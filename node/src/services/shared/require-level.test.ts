@@ -2,8 +2,8 @@
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { beforeEach, expect, it } from 'vitest';
 import type { LevelReport } from '../../ports/ring-report.ts';
-import { FakeShards, fakeDependencies, fakeRing } from '../testing/fake-shards.ts';
-import { newStreamService } from './streams.ts';
+import { newStreamService } from '../streams/streams.ts';
+import { fakeDependencies, fakeRing, FakeShards } from '../testing/fake-shards.ts';
 
 const append = { messages: [{ headers: [], value: utf8('hello') }] };
 let shards: FakeShards;

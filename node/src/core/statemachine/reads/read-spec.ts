@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+// Declares what each type of read and each kind of result must specify. They are listed in `table.ts`.
+import type { ByteReader } from '@shortlink/common/byte-reader.ts';
+import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import type { ShardId } from '@shortlink/common/ids.ts';
+import type { HotTier } from '../state/generations.ts';
+import type { ShardState } from '../state/shard-state.ts';
+import type { StateReader } from '../state/state-reader.ts';
+import type { ChangeLog } from './change-log.ts';
+import type { ColdOverlay } from './cold-overlay.ts';
+import type { ReadOp, ReadResult } from './reads.ts';
+import type { Tiers } from './tiers.ts';
+
+export interface ReadContext {
+  readonly reader: StateReader;
+  readonly shard: ShardId;
+  readonly slot: number;
+  /** `timeMs`: max(shard time, the reader's clock within its bound), which decides what has expired. */
+  readonly state: Pick<HotTier, 'generations'> & Pick<ShardState, 'revision' | 'timeMs'>;
+  /** Reads the chunk set that belongs to `state`; undefined when there are no chunks. */
+  readonly cold: ColdOverlay | undefined;
+  /** Undefined where nobody asks for changes. */
+  readonly log?: ChangeLog | undefined;
+}
+
+export interface ReadSpec<Operation> {
+  /** Identifies the type on the wire. Never change or reuse a number. */
+  readonly number: number;
+  /** The feature level that a node must support to receive this read. */
+  readonly level: number;
+  write(writer: ByteWriter, operation: Operation): void;
+  /** @throws DecodeError, also for an operation that exceeds a limit. */
+  read(reader: ByteReader): Operation;
+  /**
+   * Returns the code of the link whose changes the result can reveal; true for any link, false for none. The read waits until those
+   * changes are released (docs/spec/read-leases.md). A transaction changes a link together with the key and streams of the same name.
+   */
+  linkBeside(operation: Operation): string | boolean;
+  /** `executeHot` runs a nested read without the chunks. */
+  execute(
+    operation: Operation,
+    tiers: Tiers,
+    context: ReadContext,
+    executeHot: (operation: ReadOp, context: ReadContext) => ReadResult,
+  ): ReadResult;
+}
+
+export interface ResultSpec<Result> {
+  /** Identifies the kind on the wire. Never change or reuse a number. */
+  readonly number: number;
+  write(writer: ByteWriter, result: Result, encodeNested: (result: ReadResult) => Uint8Array): void;
+  /** @throws DecodeError */
+  read(reader: ByteReader, decodeNested: (bytes: Uint8Array) => ReadResult): Result;
+}

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+// Specifies the reads that report what has changed since a log index.
+import { defined } from '@shortlink/common/assert.ts';
+import { DecodeError } from '@shortlink/common/byte-reader.ts';
+import type { ByteReader } from '@shortlink/common/byte-reader.ts';
+import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import { watchReadLevel } from '@shortlink/common/levels.ts';
+import { readTexts, writeTexts } from '../../../lifecycle/fields-codec.ts';
+import { pointNamespaces, shardStateKey } from '../../rows/keys.ts';
+import {
+  readFlag,
+  readList,
+  readOptional,
+  readOptionalNumber,
+  writeFlag,
+  writeList,
+  writeOptional,
+  writeOptionalNumber,
+} from '../../rows/wire-fields.ts';
+import { decodeShardState } from '../../state/shard-state.ts';
+import type { ChangedPoint } from '../change-log.ts';
+import { readChangedRows } from '../changed-rows.ts';
+import type { ReadContext, ReadSpec, ResultSpec } from '../read-spec.ts';
+import type { ChangedRow, ReadOp, ReadOpOf, ReadResult, ReadResultOf } from '../reads.ts';
+
+export const changesRead: ReadSpec<ReadOpOf<'changes'>> = {
+  number: 6,
+  level: watchReadLevel,
+  write(writer, { after, withOwners }) {
+    writeOptionalNumber(writer, after);
+    writeFlag(writer, withOwners);
+  },
+  read: (reader) => ({ type: 'changes', after: readOptionalNumber(reader), withOwners: readFlag(reader) }),
+  linkBeside: () => false,
+  execute: ({ after, withOwners }, _tiers, { log }) => ({
+    kind: 'changes',
+    ...defined(log, 'log of the replica').after(after, withOwners),
+  }),
+};
+
+export const changesResult: ResultSpec<ReadResultOf<'changes'>> = {
+  number: 8,
+  write(writer, result) {
+    writer.varint(result.index).varint(result.revision);
+    writeFlag(writer, result.isWhole);
+    writeOptional(writer, result.points, (points) => writeList(writer, points, writePoint));
+  },
+  read: (reader) => ({
+    kind: 'changes',
+    index: reader.varint(),
+    revision: reader.varint(),
+    isWhole: readFlag(reader),
+    points: readOptional(reader, () => readList(reader, readPoint)),
+  }),
+};
+
+export const changedRowsRead: ReadSpec<ReadOpOf<'changedRows'>> = {
+  number: 9,
+  level: watchReadLevel,
+  write: (writer, { after, withOwners }) => writeFlag(writer.varint(after), withOwners),
+  read: (reader) => ({ type: 'changedRows', after: reader.varint(), withOwners: readFlag(reader) }),
+  linkBeside: () => true,
+  execute(operation, _tiers, context, executeHot) {
+    const log = defined(context.log, 'log of the replica');
+    const read = (one: ReadOp): ReadResult => executeHot(one, context);
+    return readChangedRows({ log, read, seesAll: () => isNewest(context) }, operation);
+  },
+};
+
+export const changedRowsResult: ResultSpec<ReadResultOf<'changedRows'>> = {
+  number: 12,
+  write(writer, { index, rows }, encodeNested) {
+    writeFlag(writer.varint(index), rows !== undefined);
+    if (rows === undefined) return;
+    writeList(writer, rows, (_, { point, result }) => {
+      writePoint(writer, point);
+      writer.bytes(encodeNested(result));
+    });
+  },
+  read(reader, decodeNested) {
+    const readRow = (): ChangedRow => {
+      const point = readPoint(reader);
+      const bytes = reader.bytes();
+      if (bytes[1] === changedRowsResult.number) throw new DecodeError('changed rows within a changed row');
+      return { point, result: decodeNested(bytes) };
+    };
+    return { kind: 'changedRows', index: reader.varint(), rows: readOptional(reader, () => readList(reader, readRow)) };
+  },
+};
+
+/** Returns whether the replica still writes to the newest generation of the state that is read. */
+function isNewest({ reader, shard, slot, state }: ReadContext): boolean {
+  const row = reader.get(shardStateKey({ shard, slot }));
+  return row !== undefined && decodeShardState(row).generations[0]?.id === state.generations[0]?.id;
+}
+
+function writePoint(writer: ByteWriter, { namespace, suffix, owners }: ChangedPoint): void {
+  writer.uint8(namespace).bytes(suffix);
+  writeOptional(writer, owners, (names) => writeTexts(writer, names));
+}
+
+function readPoint(reader: ByteReader): ChangedPoint {
+  const namespace = reader.uint8();
+  const known = pointNamespaces.find((one) => one === namespace);
+  if (known === undefined) throw new DecodeError(`changed row of an unknown kind ${namespace}`);
+  const point = { namespace: known, suffix: reader.bytes() };
+  const owners = readOptional(reader, () => readTexts(reader));
+  return owners === undefined ? point : { ...point, owners };
+}

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+// Lists all reads and results. To add one, declare its type in `reads.ts`, specify it in `specs`, and add a line here.
+import { assert } from '@shortlink/common/assert.ts';
+import type { ReadSpec, ResultSpec } from './read-spec.ts';
+import type { ReadOp, ReadOpOf, ReadResult, ReadResultOf } from './reads.ts';
+import { changedRowsRead, changedRowsResult, changesRead, changesResult } from './specs/change-reads.ts';
+import { kvGetRead, kvRangeRead, kvRangeResult, kvResult } from './specs/kv-reads.ts';
+import { goneResult, linkRead, linkResult, linksRead, linksResult } from './specs/link-reads.ts';
+import { coldResult, lifecycleRead, lifecycleResult, notFoundResult } from './specs/shard-reads.ts';
+import { streamRead, streamReadResult, streamsRead, streamsResult } from './specs/stream-reads.ts';
+
+const reads: { readonly [Type in ReadOp['type']]: ReadSpec<ReadOpOf<Type>> } = {
+  link: linkRead,
+  links: linksRead,
+  kvGet: kvGetRead,
+  kvRange: kvRangeRead,
+  stream: streamRead,
+  streams: streamsRead,
+  lifecycle: lifecycleRead,
+  changes: changesRead,
+  changedRows: changedRowsRead,
+};
+
+const results: { readonly [Kind in ReadResult['kind']]: ResultSpec<ReadResultOf<Kind>> } = {
+  link: linkResult,
+  gone: goneResult,
+  links: linksResult,
+  kv: kvResult,
+  kvRange: kvRangeResult,
+  streamRead: streamReadResult,
+  streams: streamsResult,
+  lifecycle: lifecycleResult,
+  notFound: notFoundResult,
+  cold: coldResult,
+  changes: changesResult,
+  changedRows: changedRowsResult,
+};
+
+export const readSpecsByNumber: ReadonlyMap<number, ReadSpec<ReadOp>> = byNumber(Object.values(reads));
+export const resultSpecsByNumber: ReadonlyMap<number, ResultSpec<ReadResult>> = byNumber(Object.values(results));
+
+export function specOfRead(operation: ReadOp): ReadSpec<ReadOp> {
+  return reads[operation.type];
+}
+
+export function specOfResult(result: ReadResult): ResultSpec<ReadResult> {
+  return results[result.kind];
+}
+
+/** See `ReadSpec.linkBeside`. */
+export function linkBeside(operation: ReadOp): string | boolean {
+  return specOfRead(operation).linkBeside(operation);
+}
+
+function byNumber<Spec extends { readonly number: number }>(specs: readonly Spec[]): Map<number, Spec> {
+  const map = new Map(specs.map((spec) => [spec.number, spec]));
+  assert(map.size === specs.length, 'two reads or results have the same number');
+  return map;
+}

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+// Rejects a request that needs a higher feature level, and reports whether to retry or to raise the level.
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { newClusterMs } from '@shortlink/common/levels.ts';
+import { levelOf } from '../../core/cluster/cluster-map.ts';
+import type { RingReport } from '../../ports/ring-report.ts';
+import type { CallOptions } from '../../ports/shards.ts';
+import type { ServiceDependencies } from './dependencies.ts';
+import { currentMap } from './find-shard.ts';
+
+const retryAfterMs = 1000;
+
+export interface LevelRequirement {
+  readonly level: number;
+  /** A plural noun for error messages, such as "streams". */
+  readonly feature: string;
+}
+
+/** @throws ServiceError unless the cluster has reached the level. */
+export async function requireLevel(
+  { shards, clock }: Pick<ServiceDependencies, 'shards' | 'clock'>,
+  { level, feature }: LevelRequirement,
+  { timeoutMs }: CallOptions,
+): Promise<void> {
+  if (levelOf(currentMap(shards)) >= level) return;
+  const response = await shards.admin({ type: 'ring' }, { timeoutMs });
+  if (response.type !== 'ring')
+    throw new ServiceError('unavailable', `cannot determine whether the cluster supports ${feature}; try again`);
+  if (isRisingTo(level, response.report, clock.nowMs())) {
+    const message = `the cluster is new and will support ${feature} in a few seconds; try again`;
+    throw new ServiceError('unavailable', message, { retryAfterMs });
+  }
+  const message = `${feature} require feature level ${level}; upgrade all nodes, then run: npx shortlink level --raise ${level}`;
+  throw new ServiceError('preconditionFailed', message);
+}
+
+/** A new cluster is raised automatically once every node has reported the level it supports. */
+function isRisingTo(wanted: number, { level, events }: RingReport, nowMs: number): boolean {
+  if (level === undefined || level.newest < wanted) return false;
+  // This node has not received the new map yet.
+  if (level.current >= wanted) return true;
+  const isOld = level.behind.some((node) => node.level !== undefined && node.level < wanted);
+  const formedMs = events.find(({ kind }) => kind === 'formed')?.timeMs ?? -Infinity;
+  return !isOld && nowMs - formedMs < newClusterMs;
+}
