@@ -30,10 +30,10 @@ import { appliedCommands } from './engine/storage/log-commands.ts';
 import { formedCluster } from './engine/testing/engine-client.ts';
 import type { TestCluster } from './engine/testing/test-cluster.ts';
 import { noColdTier } from './ports/cold-tier.ts';
+import { newAuthenticator } from './servers/auth/authenticator.ts';
 import { GrpcServer } from './servers/grpc/grpc-server.ts';
 import { asAdmin, asApp, hear } from './servers/grpc/testing/grpc-fixture.ts';
 import { ApiServer } from './servers/http/api-server.ts';
-import { newAuthenticator } from './servers/shared/auth.ts';
 import { adminToken, apiToken, servicesOver, testKeys, testTokens } from './servers/testing/api-fixture.ts';
 import { noMetrics } from './telemetry/sink.ts';
 

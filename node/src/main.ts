@@ -9,8 +9,8 @@ import { apiConnections, fitToComponents, opsConnections } from './config/compon
 import { liveAddresses } from './config/live-addresses.ts';
 import type { Config } from './config/options.ts';
 import { Fence, waitWhileFenced } from './fence.ts';
+import type { Authenticator } from './servers/auth/authenticator.ts';
 import { OpsServer } from './servers/ops-server.ts';
-import type { Authenticator } from './servers/shared/auth.ts';
 import { exposureProblem } from './servers/shared/listen.ts';
 import { shutDown, stopSignal } from './shutdown.ts';
 import type { StopReasons } from './shutdown.ts';

@@ -11,13 +11,13 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { SystemRandom } from '../adapters/system/system-random.ts';
 import { systemTimers } from '../adapters/system/system-timers.ts';
 import { formed, mapOf, run } from '../core/cluster/testing/maps.ts';
+import { newAuthenticator } from './auth/authenticator.ts';
+import { issueToken } from './auth/issue-token.ts';
+import { holderOfAll } from './auth/principals.ts';
 import { startGrpc, withToken } from './grpc/testing/grpc-fixture.ts';
 import type { GrpcFixture } from './grpc/testing/grpc-fixture.ts';
 import { LiveServer } from './live/live-server.ts';
 import { newStreamRoute } from './live/streams/stream-route.ts';
-import { newAuthenticator } from './shared/auth.ts';
-import { holderOfAll } from './shared/holders.ts';
-import { issueToken } from './shared/issue-token.ts';
 import { fakeServices, forApp, testTokens } from './testing/api-fixture.ts';
 
 const settings = { contentType: 'text/plain', ttlSeconds: undefined, expiresAtMs: undefined, startsClosed: false };

@@ -8,11 +8,11 @@ import type { FollowEvents } from '../adapters/system/followed-files.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { openTokenKey } from '../adapters/system/token-key.ts';
 import type { Config } from '../config/options.ts';
-import { newAuthenticator, parseAdminToken, parseTokens } from '../servers/shared/auth.ts';
-import type { Authenticator } from '../servers/shared/auth.ts';
-import type { TokenEntry } from '../servers/shared/credentials.ts';
-import type { SignedTokens } from '../servers/shared/holders.ts';
-import { TokenKeys } from '../servers/shared/token-keys.ts';
+import { newAuthenticator, parseAdminToken, parseTokens } from '../servers/auth/authenticator.ts';
+import type { Authenticator } from '../servers/auth/authenticator.ts';
+import type { TokenEntry } from '../servers/auth/credentials.ts';
+import type { SignedTokens } from '../servers/auth/principals.ts';
+import { TokenKeys } from '../servers/auth/token-keys.ts';
 import { followTls } from './tls-files.ts';
 
 /** The certificate that a port shows to clients. It follows its files. */

@@ -28,7 +28,7 @@ import { noColdTier } from '../ports/cold-tier.ts';
 import type { ColdTier } from '../ports/cold-tier.ts';
 import { StoreCorruptError, StoreFailedError } from '../ports/kv-engine.ts';
 import type { PeerHandler } from '../ports/peers.ts';
-import { publicKeyText } from '../servers/shared/signed-token.ts';
+import { publicKeyText } from '../servers/auth/signed-token.ts';
 import { formationGuard } from './check-free-place.ts';
 import { limitPeerConnections } from './connection-budget.ts';
 import { shortageOf } from './disk-shortage.ts';

@@ -5,11 +5,11 @@ import { systemClock } from '../adapters/system/system-clock.ts';
 import { SystemRandom } from '../adapters/system/system-random.ts';
 import { systemTimers } from '../adapters/system/system-timers.ts';
 import { liveAddresses } from '../config/live-addresses.ts';
+import { TokenRevoker } from '../servers/auth/token-revoker.ts';
 import { LiveServer } from '../servers/live/live-server.ts';
 import { newStreamRoute } from '../servers/live/streams/stream-route.ts';
 import { signOutRoute, tokenRoute } from '../servers/live/token-route.ts';
 import { watchRoute } from '../servers/live/watch/watch-route.ts';
-import { TokenDenier } from '../servers/shared/token-denier.ts';
 import { stuckAfterMs } from '../services/watch/watch.ts';
 import { openClientAccess } from './client-access.ts';
 import { limitConnections } from './connection-budget.ts';
@@ -39,7 +39,7 @@ root.run(async () => {
   const onError = (error: unknown): void => logger.error({ err: error }, 'a watch or a stream failed by a defect');
   const random = new SystemRandom();
   const tools = { clock: systemClock, timers: systemTimers, random };
-  const tokens = { ...access, origins: config.live.origins, denier: new TokenDenier(services.admin, systemClock) };
+  const tokens = { ...access, origins: config.live.origins, revoker: new TokenRevoker(services.admin, systemClock) };
   const routes = [
     watchRoute({
       watches,

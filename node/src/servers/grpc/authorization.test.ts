@@ -10,7 +10,7 @@ import type { AppendLargeRequest } from '@shortlink/proto/streams.ts';
 import { AddWatchSchema, WatchRequestSchema, WatchService } from '@shortlink/proto/watch.ts';
 import type { WatchRequest, WatchResponse } from '@shortlink/proto/watch.ts';
 import { afterEach, expect, it, vi } from 'vitest';
-import { newAuthenticator } from '../shared/auth.ts';
+import { newAuthenticator } from '../auth/authenticator.ts';
 import { apiToken, pageEntry, pageToken, testTokens } from '../testing/api-fixture.ts';
 import { asApp, hear, startGrpc, withToken } from './testing/grpc-fixture.ts';
 

@@ -4,11 +4,11 @@ import { ServerInterceptingCall } from '@grpc/grpc-js';
 import type { Metadata, ServerInterceptingCallInterface, ServerInterceptor } from '@grpc/grpc-js';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
-import { anonymousCaller, recheckMs } from '../shared/auth.ts';
-import type { Authenticator } from '../shared/auth.ts';
-import type { Credentials, Scope } from '../shared/credentials.ts';
+import { anonymousCaller, recheckMs } from '../auth/authenticator.ts';
+import type { Authenticator } from '../auth/authenticator.ts';
+import type { Credentials, Scope } from '../auth/credentials.ts';
 import { asPublicError, statusOf } from './grpc-errors.ts';
-import { methodRights } from './method-rights.ts';
+import { methodRights } from './method-permissions.ts';
 
 /** The clients of open calls. */
 const actors = new WeakMap<Metadata, Caller>();

@@ -3,7 +3,7 @@
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
-import type { Authenticator } from '../shared/auth.ts';
+import type { Authenticator } from '../auth/authenticator.ts';
 import { asPublicError } from './grpc-errors.ts';
 import type { GrpcLimits } from './grpc-limits.ts';
 

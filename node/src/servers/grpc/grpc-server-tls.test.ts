@@ -10,7 +10,7 @@ import { AdminService, GetStatusRequestSchema } from '@shortlink/proto/admin.ts'
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import { GetRequestSchema, KvService } from '@shortlink/proto/kv.ts';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { newAuthenticator } from '../shared/auth.ts';
+import { newAuthenticator } from '../auth/authenticator.ts';
 import { testTokens } from '../testing/api-fixture.ts';
 import { asAdmin, asApp, startGrpc } from './testing/grpc-fixture.ts';
 import type { GrpcFixture } from './testing/grpc-fixture.ts';

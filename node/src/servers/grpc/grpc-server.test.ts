@@ -23,7 +23,7 @@ import * as linksProto from '@shortlink/proto/links.ts';
 import { Consistency } from '@shortlink/proto/types.ts';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { noMetrics } from '../../telemetry/sink.ts';
-import { newAuthenticator } from '../shared/auth.ts';
+import { newAuthenticator } from '../auth/authenticator.ts';
 import { adminToken, apiToken, fakeServices, testTokens } from '../testing/api-fixture.ts';
 import { fieldTrailer, kindTrailer } from './grpc-errors.ts';
 import { GrpcServer } from './grpc-server.ts';

@@ -8,13 +8,13 @@ import type { AddWatch, WatchResponse, WatchService as WatchContract } from '@sh
 import { stuckAfterMs } from '../../services/watch/watch.ts';
 import type { Watch } from '../../services/watch/watch.ts';
 import type { WatchService } from '../../services/watch/watches.ts';
-import { recheckMs } from '../shared/auth.ts';
-import type { Credentials } from '../shared/credentials.ts';
+import { recheckMs } from '../auth/authenticator.ts';
+import type { Credentials } from '../auth/credentials.ts';
 import { credentialsOfCall, noToken } from './authorization.ts';
 import { countAnswer, publicError } from './call-context.ts';
 import type { GrpcContext, OpenStream } from './call-context.ts';
 import { errorMessage, statusOf } from './grpc-errors.ts';
-import { rightsForWatch } from './method-rights.ts';
+import { rightsForWatch } from './method-permissions.ts';
 import { decodeMessage, encodeMessage } from './raw-service.ts';
 import type { RawHandlers } from './raw-service.ts';
 import { Turns } from './turns.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, it, onTestFinished } from 'vitest';
 import { noMetrics } from '../../telemetry/sink.ts';
-import { newAuthenticator } from '../shared/auth.ts';
+import { newAuthenticator } from '../auth/authenticator.ts';
 import { apiToken, fakeServices } from '../testing/api-fixture.ts';
 import { ApiServer } from './api-server.ts';
 import type { ApiServerOptions } from './api-server.ts';

@@ -14,14 +14,14 @@ import type { LinksService } from '../../services/links/links.ts';
 import { StreamUses } from '../../services/streams/stream-uses.ts';
 import type { StreamService } from '../../services/streams/streams.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
-import type { Authenticator } from '../shared/auth.ts';
+import type { Authenticator } from '../auth/authenticator.ts';
+import type { SignedTokens } from '../auth/principals.ts';
+import { TokenRevoker } from '../auth/token-revoker.ts';
 import { apiCorsHeaders, preflightHeaders } from '../shared/cors.ts';
 import { withDeadline } from '../shared/deadline.ts';
 import { endResponse } from '../shared/end-response.ts';
-import type { SignedTokens } from '../shared/holders.ts';
 import { HttpListener } from '../shared/http-listener.ts';
 import { requestTarget } from '../shared/request-target.ts';
-import { TokenDenier } from '../shared/token-denier.ts';
 import { authorize, credentialsOf } from './authorize.ts';
 import { readJsonBody } from './body.ts';
 import type { JsonBody } from './body.ts';
@@ -99,7 +99,7 @@ export function apiRoutes({
     ...upkeepRoutes(upkeep),
     watchRedirect(live),
     tokensRoute(issuer),
-    denyTokenRoute({ ...issuer, denier: new TokenDenier(admin, issuer.signed.clock) }),
+    denyTokenRoute({ ...issuer, revoker: new TokenRevoker(admin, issuer.signed.clock) }),
   ];
   routes.push({
     method: 'GET',

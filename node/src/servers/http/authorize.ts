@@ -4,9 +4,9 @@ import type { IncomingMessage } from 'node:http';
 import { TLSSocket } from 'node:tls';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
-import type { Authenticator } from '../shared/auth.ts';
+import type { Authenticator } from '../auth/authenticator.ts';
+import type { Credentials } from '../auth/credentials.ts';
 import { isFromOtherHost } from '../shared/cors.ts';
-import type { Credentials } from '../shared/credentials.ts';
 import type { Route, UnnamedRequest } from './route.ts';
 
 /** Returns the client; undefined where no token is needed. @throws ServiceError unauthenticated or forbidden */

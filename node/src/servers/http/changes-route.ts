@@ -5,9 +5,9 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { isJson } from '@shortlink/common/json-type.ts';
 import type { Change, ChangeResult, ChangeService } from '../../services/changes/changes.ts';
 import type { Append } from '../../services/streams/streams.ts';
+import { allPermissions, keyText, permissionsForNewLinks } from '../auth/grants.ts';
+import type { Permissions } from '../auth/grants.ts';
 import { contentTypeOf } from '../shared/content-type.ts';
-import { allRights, keyText, rightsForNewLinks } from '../shared/grants.ts';
-import type { Rights } from '../shared/grants.ts';
 import { bytesOf } from './bytes-fields.ts';
 import { Fields } from './fields.ts';
 import { compactJson, fieldOf, itemsOf } from './json-source.ts';
@@ -21,7 +21,7 @@ export function changesRoute(changes: ChangeService): Route {
     method: 'POST',
     path: '/api/v1/changes',
     scope: 'api',
-    rights: async (request) => allRights(partsOf(await request.json()).map(rightsFor)),
+    rights: async (request) => allPermissions(partsOf(await request.json()).map(rightsFor)),
     operation: {
       id: 'change',
       tag: 'changes',
@@ -66,10 +66,10 @@ function withWrittenMessages(parts: readonly Change[], text: string): readonly C
   });
 }
 
-function rightsFor(change: Change): Rights {
+function rightsFor(change: Change): Permissions {
   switch (change.type) {
     case 'createLink':
-      return rightsForNewLinks([change.link]);
+      return permissionsForNewLinks([change.link]);
     case 'updateLink':
     case 'deleteLink':
       return [{ action: 'write', item: 'code', value: change.code }];

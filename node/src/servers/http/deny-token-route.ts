@@ -2,15 +2,15 @@
 // Ends a signed token before its time.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { tokenIdPattern } from '@shortlink/common/token-id.ts';
-import type { Credentials } from '../shared/credentials.ts';
+import type { Credentials } from '../auth/credentials.ts';
+import type { TokenRevoker } from '../auth/token-revoker.ts';
 import { noTokenCookie } from '../shared/token-cookie.ts';
-import type { TokenDenier } from '../shared/token-denier.ts';
 import type { ApiRequest, ApiResponse, Route } from './route.ts';
 import { tokensPath } from './tokens-route.ts';
 import type { TokenIssuer } from './tokens-route.ts';
 
 export interface DenialParts extends TokenIssuer {
-  readonly denier: TokenDenier;
+  readonly revoker: TokenRevoker;
 }
 
 export function denyTokenRoute(parts: DenialParts): Route {
@@ -41,15 +41,15 @@ export function denyTokenRoute(parts: DenialParts): Route {
 
 /** @throws ServiceError */
 export async function answerDenial(
-  { authenticator, signed, denier }: DenialParts,
+  { authenticator, signed, revoker }: DenialParts,
   { params: [id = ''], header, isTls, timeoutMs }: Pick<ApiRequest, 'params' | 'header' | 'isTls' | 'timeoutMs'>,
   credentials: readonly Credentials[],
 ): Promise<ApiResponse> {
-  const holders = credentials.flatMap((one) => authenticator.holderOf(one) ?? []);
+  const holders = credentials.flatMap((one) => authenticator.principalOf(one) ?? []);
   const itself = holders.find(({ signedId }) => signedId === id);
   const asker = itself ?? holders[0];
   if (asker === undefined) throw new ServiceError('unauthenticated', 'send Authorization: Bearer and a valid token');
-  await denier.deny(asker, id, timeoutMs);
+  await revoker.deny(asker, id, timeoutMs);
   if (itself === undefined) return { status: 204 };
   return { status: 204, headers: { 'set-cookie': noTokenCookie({ header, isTls, nowMs: signed.clock.nowMs() }) } };
 }

@@ -5,7 +5,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { KvRow } from '../../core/statemachine/reads/reads.ts';
 import type { KvService } from '../../services/kv/kv.ts';
-import { keyText } from '../shared/grants.ts';
+import { keyText } from '../auth/grants.ts';
 import { bytesFields, bytesOf } from './bytes-fields.ts';
 import { Fields } from './fields.ts';
 import { checkQueryNames, limitOf } from './query-parameters.ts';

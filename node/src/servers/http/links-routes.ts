@@ -6,7 +6,7 @@ import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { NewLink } from '../../services/links/link-fields.ts';
 import type { LinksService } from '../../services/links/links.ts';
 import type { CreateOutcome } from '../../services/links/propose-links.ts';
-import { rightsForNewLinks } from '../shared/grants.ts';
+import { permissionsForNewLinks } from '../auth/grants.ts';
 import { problemOfError } from './error-body.ts';
 import { Fields } from './fields.ts';
 import { linkJson } from './link-json.ts';
@@ -58,7 +58,7 @@ function createRoute(links: LinksService): Route {
     method: 'POST',
     path: '/api/v1/links',
     scope: 'api',
-    rights: async (request) => rightsForNewLinks([readNewLink(await request.json(), '')]),
+    rights: async (request) => permissionsForNewLinks([readNewLink(await request.json(), '')]),
     operation: {
       id: 'createLink',
       tag: 'links',
@@ -87,7 +87,7 @@ function batchRoute(links: LinksService): Route {
     method: 'POST',
     path: '/api/v1/links:batch',
     scope: 'api',
-    rights: async (request) => rightsForNewLinks(newLinksOf(await request.json())),
+    rights: async (request) => permissionsForNewLinks(newLinksOf(await request.json())),
     operation: {
       id: 'createLinks',
       tag: 'links',

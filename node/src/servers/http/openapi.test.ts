@@ -3,7 +3,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import type { LifecycleCommand } from '../../core/statemachine/commands/table.ts';
 import { chunkObject } from '../../core/statemachine/testing/lifecycle.ts';
-import { issuerOf } from '../shared/issue-token.ts';
+import { issuerOf } from '../auth/issue-token.ts';
 import { adminToken, forApp, pageToken, startApi } from '../testing/api-fixture.ts';
 import type { ApiFixture, AskOptions } from '../testing/api-fixture.ts';
 import { asArray, asObject, schemaProblems } from '../testing/json-schema.ts';

@@ -3,8 +3,8 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ErrorKind } from '@shortlink/common/errors.ts';
 import type { Consistency, ReadOptions } from '../../ports/shards.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
-import type { Credentials, Scope } from '../shared/credentials.ts';
-import type { Rights } from '../shared/grants.ts';
+import type { Credentials, Scope } from '../auth/credentials.ts';
+import type { Permissions } from '../auth/grants.ts';
 import { readWithAge } from '../shared/read-with-age.ts';
 import { ageHeader } from './error-body.ts';
 import type { HttpProblemKind } from './error-body.ts';
@@ -80,7 +80,7 @@ export interface Route {
    * What a client needs whose token lacks the scope. Undefined, or a result that is: grants are not enough. It must look nothing up, so that a refusal
    * tells nothing.
    */
-  readonly rights?: ((request: UnnamedRequest) => Promise<Rights>) | undefined;
+  readonly rights?: ((request: UnnamedRequest) => Promise<Permissions>) | undefined;
   readonly operation: OpenApiOperation;
   readonly handle: (request: ApiRequest) => Promise<ApiResponse>;
 }

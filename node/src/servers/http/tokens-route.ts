@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the HTTP route that issues signed tokens, as JSON or as a cookie.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import type { Authenticator } from '../shared/auth.ts';
-import type { SignedTokens } from '../shared/holders.ts';
-import { issueToken, signedTokenLimits } from '../shared/issue-token.ts';
+import type { Authenticator } from '../auth/authenticator.ts';
+import { issueToken, signedTokenLimits } from '../auth/issue-token.ts';
+import type { SignedTokens } from '../auth/principals.ts';
 import { tokenCookie } from '../shared/token-cookie.ts';
 import { Fields } from './fields.ts';
 import type { ApiRequest, ApiResponse, Route } from './route.ts';
@@ -46,7 +46,7 @@ export async function answerWithToken(
   { authenticator, signed }: TokenIssuer,
   request: TokenRequest,
 ): Promise<ApiResponse> {
-  const asker = authenticator.holderOf(request.credentials);
+  const asker = authenticator.principalOf(request.credentials);
   if (asker === undefined) throw new ServiceError('unauthenticated', 'send Authorization: Bearer and a valid token');
   const fields = new Fields(await request.json(), ['grants', 'ttlSeconds', 'cookie']);
   const grants = fields.array('grants').map((grant) => (typeof grant === 'string' ? grant : ''));

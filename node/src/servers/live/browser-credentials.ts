@@ -3,11 +3,11 @@
 import type { IncomingMessage } from 'node:http';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
+import type { Authenticator } from '../auth/authenticator.ts';
+import type { Credentials } from '../auth/credentials.ts';
+import type { Permission } from '../auth/grants.ts';
 import { credentialsOf } from '../http/authorize.ts';
-import type { Authenticator } from '../shared/auth.ts';
 import { mayUseCookies } from '../shared/cors.ts';
-import type { Credentials } from '../shared/credentials.ts';
-import type { Right } from '../shared/grants.ts';
 import { tokenOfCookie } from '../shared/token-cookie.ts';
 
 /** The token was good, and the client may have a new one soon. */
@@ -32,7 +32,7 @@ export function browserCredentials(
 export function checkAny(
   authenticator: Authenticator,
   credentials: readonly Credentials[],
-  wanted: readonly Right[],
+  wanted: readonly Permission[],
 ): Caller {
   const results = credentials.map((one) => authenticator.authorize(one, wanted));
   const granted = results.find(({ kind }) => kind === 'granted');

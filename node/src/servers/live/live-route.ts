@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Caller } from '../../services/shared/dependencies.ts';
-import type { Right } from '../shared/grants.ts';
+import type { Permission } from '../auth/grants.ts';
 
 /** A request whose client has a token that counts. */
 export interface LiveRequest {
@@ -12,7 +12,7 @@ export interface LiveRequest {
   /** The same, without the question mark. */
   readonly query: string;
   /** To be called before anything is looked up. Returns the client. @throws ServiceError forbidden when the client may not do all of this */
-  readonly demand: (...rights: readonly Right[]) => Caller;
+  readonly demand: (...rights: readonly Permission[]) => Caller;
   /** Returns whether the client may still do what was demanded: a token can be taken back while an answer goes on. */
   readonly isAllowed: () => boolean;
 }

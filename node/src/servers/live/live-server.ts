@@ -5,11 +5,11 @@ import type { SecureContextOptions, TlsOptions } from 'node:tls';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { HostPort } from '@shortlink/common/host-port.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
+import type { Authenticator } from '../auth/authenticator.ts';
+import type { Permission } from '../auth/grants.ts';
 import { HttpError, problemAnswer } from '../http/error-body.ts';
-import type { Authenticator } from '../shared/auth.ts';
 import { corsHeaders, originsWithoutTokens, preflightHeaders } from '../shared/cors.ts';
 import { endResponse } from '../shared/end-response.ts';
-import type { Right } from '../shared/grants.ts';
 import { HttpListener } from '../shared/http-listener.ts';
 import { requestTarget } from '../shared/request-target.ts';
 import { browserCredentials, checkAny, EndedToken } from './browser-credentials.ts';
@@ -112,9 +112,9 @@ export class LiveServer {
     }
     const { authenticator, origins } = this.#options;
     const credentials = browserCredentials(message, query, origins);
-    const wanted: Right[] = [];
+    const wanted: Permission[] = [];
     const check = (): Caller => checkAny(authenticator, credentials, wanted);
-    const demand = (...rights: readonly Right[]): Caller => {
+    const demand = (...rights: readonly Permission[]): Caller => {
       wanted.push(...rights);
       return check();
     };

@@ -8,10 +8,10 @@ import { join } from 'node:path';
 import { hasOpenssl, makePair } from '@shortlink/common/testing/certificates.ts';
 import { expect, it, onTestFinished } from 'vitest';
 import { noMetrics } from '../../telemetry/sink.ts';
+import { newAuthenticator } from '../auth/authenticator.ts';
 import { ApiServer } from '../http/api-server.ts';
 import { LiveServer } from '../live/live-server.ts';
 import { fakeServices } from '../testing/api-fixture.ts';
-import { newAuthenticator } from './auth.ts';
 
 const named = 'https://a.example';
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Gives browsers a token as a cookie, and reads it from their requests.
 import type { IncomingHttpHeaders } from 'node:http';
-import { rememberedMs } from './holders.ts';
-import type { IssuedToken } from './issue-token.ts';
+import type { IssuedToken } from '../auth/issue-token.ts';
+import { rememberedMs } from '../auth/principals.ts';
 
 const cookieName = 'shortlink-token';
 

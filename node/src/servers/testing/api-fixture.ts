@@ -17,13 +17,13 @@ import { FakeShards, fakeDependencies } from '../../services/testing/fake-shards
 import { ShardFeeds } from '../../services/watch/shard-feeds.ts';
 import { newWatchService } from '../../services/watch/watches.ts';
 import { noMetrics } from '../../telemetry/sink.ts';
+import { namesOfLine, newAuthenticator } from '../auth/authenticator.ts';
+import type { TokenEntry } from '../auth/credentials.ts';
+import { parseGrants } from '../auth/grants.ts';
+import { publicKeyText } from '../auth/signed-token.ts';
+import { TokenKeys } from '../auth/token-keys.ts';
 import { ApiServer } from '../http/api-server.ts';
 import type { LiveTarget } from '../http/watch-redirect.ts';
-import { namesOfLine, newAuthenticator } from '../shared/auth.ts';
-import type { TokenEntry } from '../shared/credentials.ts';
-import { parseGrants } from '../shared/grants.ts';
-import { publicKeyText } from '../shared/signed-token.ts';
-import { TokenKeys } from '../shared/token-keys.ts';
 import { FakeUpkeep } from './fake-upkeep.ts';
 
 const linkPolicy = {

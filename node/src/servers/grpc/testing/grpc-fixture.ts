@@ -2,7 +2,7 @@
 import { Client, credentials, Metadata } from '@grpc/grpc-js';
 import type { ChannelCredentials, ClientDuplexStream, ServiceError as GrpcError } from '@grpc/grpc-js';
 import { noMetrics } from '../../../telemetry/sink.ts';
-import { newAuthenticator } from '../../shared/auth.ts';
+import { newAuthenticator } from '../../auth/authenticator.ts';
 import { adminToken, apiToken, fakeServices, testTokens } from '../../testing/api-fixture.ts';
 import { GrpcServer } from '../grpc-server.ts';
 import type { GrpcServerOptions } from '../grpc-server.ts';

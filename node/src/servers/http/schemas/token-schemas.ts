@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the JSON Schemas of signed tokens in the HTTP API.
-import { signedTokenLimits } from '../../shared/issue-token.ts';
+import { signedTokenLimits } from '../../auth/issue-token.ts';
 import { list, object, timestamp } from './schema-parts.ts';
 
 const grant = { type: 'string', description: 'Such as watch code=hello or read stream=news.*' } as const;

@@ -6,7 +6,7 @@ import { followerWaitMs } from '../../../services/streams/stream-news.ts';
 import { isOvertaken } from '../../../services/streams/stream-offset.ts';
 import type { StreamPage } from '../../../services/streams/stream-page.ts';
 import type { FollowedStream } from '../../../services/streams/stream-tails.ts';
-import { recheckMs } from '../../shared/auth.ts';
+import { recheckMs } from '../../auth/authenticator.ts';
 import { noStream } from './answer.ts';
 import { checkPlace } from './offset.ts';
 import type { Start } from './offset.ts';

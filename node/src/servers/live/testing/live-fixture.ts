@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { SystemRandom } from '../../../adapters/system/system-random.ts';
 import { LocalMetrics } from '../../../telemetry/local-metrics.ts';
-import { newAuthenticator } from '../../shared/auth.ts';
-import type { TokenEntry } from '../../shared/credentials.ts';
-import { TokenDenier } from '../../shared/token-denier.ts';
+import { newAuthenticator } from '../../auth/authenticator.ts';
+import type { TokenEntry } from '../../auth/credentials.ts';
+import { TokenRevoker } from '../../auth/token-revoker.ts';
 import { apiToken, fakeServices, forApp, testTokens } from '../../testing/api-fixture.ts';
 import { LiveServer } from '../live-server.ts';
 import { signOutRoute, tokenRoute } from '../token-route.ts';
@@ -37,7 +37,7 @@ export async function startLive(options: LiveFixtureOptions = {}) {
   const tokens = options.isOpen === true ? undefined : (options.tokens ?? (() => testTokens));
   const authenticator = newAuthenticator(tokens, false, signed);
   const origins = options.origins ?? ['*'];
-  const access = { authenticator, signed, origins, denier: new TokenDenier(services.admin, signed.clock) };
+  const access = { authenticator, signed, origins, revoker: new TokenRevoker(services.admin, signed.clock) };
   const server = new LiveServer({
     routes: [route, tokenRoute(access), signOutRoute(access, 5000)],
     authenticator,

@@ -4,12 +4,12 @@ import { fromUtf8, isUtf8, prefixEnd } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { checkInterest } from '../../../services/watch/interest.ts';
 import type { Interest, KeyBounds } from '../../../services/watch/interest.ts';
-import type { Right } from '../../shared/grants.ts';
+import type { Permission } from '../../auth/grants.ts';
 
 export interface WatchQuery {
   readonly interest: Interest;
   /** That a client needs for it. */
-  readonly rights: readonly Right[];
+  readonly rights: readonly Permission[];
   /** Where to go on. */
   readonly from: string | undefined;
 }
@@ -23,7 +23,7 @@ export function readWatchQuery(query: string): WatchQuery {
   const ranges: KeyBounds[] = [];
   const creators: string[] = [];
   const streams: string[] = [];
-  const rights: Right[] = [];
+  const rights: Permission[] = [];
   let from: string | undefined;
   for (const { name, value } of parametersOf(query)) {
     const right = rightFor(name, value);
@@ -44,7 +44,7 @@ export function readWatchQuery(query: string): WatchQuery {
   return { interest, rights, from: from === '' ? undefined : from };
 }
 
-function rightFor(name: string, value: Uint8Array): Right | undefined {
+function rightFor(name: string, value: Uint8Array): Permission | undefined {
   const bytes = Buffer.from(value);
   if (name === 'key' || name === 'prefix') return { action: 'watch', item: name, value: bytes.toString('latin1') };
   if (name === 'code' || name === 'creatorId' || name === 'stream')

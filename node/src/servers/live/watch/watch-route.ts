@@ -6,7 +6,7 @@ import type { Random } from '../../../ports/random.ts';
 import type { Watch, WatchEvent } from '../../../services/watch/watch.ts';
 import type { WatchService } from '../../../services/watch/watches.ts';
 import type { MetricsSink } from '../../../telemetry/sink.ts';
-import { recheckMs } from '../../shared/auth.ts';
+import { recheckMs } from '../../auth/authenticator.ts';
 import type { LiveRequest, LiveRoute } from '../live-route.ts';
 import { EventWriter } from './event-text.ts';
 import { readWatchQuery } from './watch-query.ts';

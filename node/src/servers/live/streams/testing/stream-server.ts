@@ -11,7 +11,7 @@ import type { StreamService } from '../../../../services/streams/streams.ts';
 import { newStreamService } from '../../../../services/streams/streams.ts';
 import { fakeDependencies, FakeShards } from '../../../../services/testing/fake-shards.ts';
 import { ShardFeeds } from '../../../../services/watch/shard-feeds.ts';
-import type { Right } from '../../../shared/grants.ts';
+import type { Permission } from '../../../auth/grants.ts';
 import type { LiveRoute } from '../../live-route.ts';
 import { newStreamRoute } from '../stream-route.ts';
 
@@ -25,7 +25,7 @@ export interface StreamFixture extends AsyncDisposable {
   /** Sends a request for a stream, whose name may have a query behind it. */
   readonly ask: (method: string, name: string, init?: Ask) => Promise<Response>;
   /** The rights that requests have needed so far. */
-  readonly demanded: Right[];
+  readonly demanded: Permission[];
   /** Takes all rights away. */
   readonly forbid: () => void;
 }
@@ -49,7 +49,7 @@ export async function serveStreams(
   const largeMessages = newLargeMessages({ ...tools, newSha256, maxMessageBytes }, streams);
   const tails = new StreamTails({ ...tools, streams, feeds: new ShardFeeds(tools) });
   const route = newStreamRoute({ ...tools, ...limits, streams, largeMessages, tails, timeoutMs: 1000 });
-  const demanded: Right[] = [];
+  const demanded: Permission[] = [];
   let isAllowed = true;
   const server = createServer((message, response) => {
     const [path = '', query = ''] = (message.url ?? '').split('?');

@@ -10,7 +10,7 @@ import * as linksProto from '@shortlink/proto/links.ts';
 import * as streamsProto from '@shortlink/proto/streams.ts';
 import { AddWatchSchema, WatchRequestSchema, WatchService } from '@shortlink/proto/watch.ts';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { newAuthenticator } from '../shared/auth.ts';
+import { newAuthenticator } from '../auth/authenticator.ts';
 import { pageEntry, pageToken } from '../testing/api-fixture.ts';
 import { hear, startGrpc, withToken } from './testing/grpc-fixture.ts';
 import type { GrpcFixture } from './testing/grpc-fixture.ts';

@@ -4,7 +4,7 @@ import { createPublicKey, sign, verify } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
 import { isListOf, isText } from '@shortlink/common/shape.ts';
 import { parseGrant } from './grants.ts';
-import type { Right } from './grants.ts';
+import type { Permission } from './grants.ts';
 
 export interface SignedToken {
   /** By which it is denied; the same as that of the signed token that it stems from. */
@@ -13,7 +13,7 @@ export interface SignedToken {
   readonly name: string;
   /** Id of that token. */
   readonly issuerId: string;
-  readonly grants: readonly Right[];
+  readonly grants: readonly Permission[];
   readonly endsAtMs: number;
   /** The public key that its signature fits, then those of the signed tokens that it stems from. */
   readonly keys: readonly string[];

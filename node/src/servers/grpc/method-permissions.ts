@@ -11,16 +11,16 @@ import { StreamService } from '@shortlink/proto/streams.ts';
 import type { AppendRequest } from '@shortlink/proto/streams.ts';
 import { WatchService } from '@shortlink/proto/watch.ts';
 import type { AddWatch } from '@shortlink/proto/watch.ts';
-import { allRights, keyText, rightsForNewLinks } from '../shared/grants.ts';
-import type { Right, Rights } from '../shared/grants.ts';
+import { allPermissions, keyText, permissionsForNewLinks } from '../auth/grants.ts';
+import type { Permission, Permissions } from '../auth/grants.ts';
 import { decodeMessage } from './raw-service.ts';
 
 type RightsOf<S extends DescService> = {
-  readonly [K in keyof S['method']]: (request: MessageShape<S['method'][K]['input']>) => Rights;
+  readonly [K in keyof S['method']]: (request: MessageShape<S['method'][K]['input']>) => Permissions;
 };
 
 /** By the path of the method. Those that are missing are for tokens of a scope only. */
-export const methodRights: ReadonlyMap<string, (bytes: Uint8Array) => Rights> = new Map([
+export const methodRights: ReadonlyMap<string, (bytes: Uint8Array) => Permissions> = new Map([
   ...entriesOf(LinksService, {
     createLink: ({ link }) => rightsForLinks([link]),
     batchCreateLinks: ({ links }) => rightsForLinks(links),
@@ -72,27 +72,27 @@ export const methodRights: ReadonlyMap<string, (bytes: Uint8Array) => Rights> = 
     setRetention: ({ stream }) => [streamRight('write', stream)],
     listStreams: () => [streamRight('read', '>')],
   }),
-  ...entriesOf(ChangeService, { change: ({ parts }) => allRights(parts.map(rightsForPart)) }),
+  ...entriesOf(ChangeService, { change: ({ parts }) => allPermissions(parts.map(rightsForPart)) }),
   // A call has many watches, and each of them ends with its own rights: watch-handlers.ts asks for them.
   ...entriesOf(WatchService, { watch: () => [] }),
 ]);
 
-export function rightsForWatch({ codes, keys, prefixes, ranges, creators, streams }: AddWatch): readonly Right[] {
+export function rightsForWatch({ codes, keys, prefixes, ranges, creators, streams }: AddWatch): readonly Permission[] {
   return [
-    ...codes.map((value): Right => ({ action: 'watch', item: 'code', value })),
+    ...codes.map((value): Permission => ({ action: 'watch', item: 'code', value })),
     ...keys.map((key) => keyRight('watch', { key })),
-    ...prefixes.map((key): Right => ({ action: 'watch', item: 'prefix', value: keyText(key) })),
+    ...prefixes.map((key): Permission => ({ action: 'watch', item: 'prefix', value: keyText(key) })),
     ...ranges.map((range) => rangeRight('watch', range)),
-    ...creators.map((value): Right => ({ action: 'watch', item: 'creatorId', value })),
+    ...creators.map((value): Permission => ({ action: 'watch', item: 'creatorId', value })),
     ...streams.map((value) => streamRight('watch', value)),
   ];
 }
 
-function rightsForLinks(links: readonly (NewLink | undefined)[]): Rights {
-  return rightsForNewLinks(links.map((link) => link ?? {}));
+function rightsForLinks(links: readonly (NewLink | undefined)[]): Permissions {
+  return permissionsForNewLinks(links.map((link) => link ?? {}));
 }
 
-function rightsForPart({ part: { case: kind, value } }: Part): Rights {
+function rightsForPart({ part: { case: kind, value } }: Part): Permissions {
   switch (kind) {
     case undefined:
       return [];
@@ -113,38 +113,41 @@ function rightsForPart({ part: { case: kind, value } }: Part): Rights {
   }
 }
 
-function rightsForBatch({ operations }: BatchRequest): readonly Right[] {
+function rightsForBatch({ operations }: BatchRequest): readonly Permission[] {
   return operations.map((operation) => keyRight('write', operation));
 }
 
-function keyRight(action: Right['action'], { key }: Pick<GetRequest | PutRequest | DeleteRequest, 'key'>): Right {
+function keyRight(
+  action: Permission['action'],
+  { key }: Pick<GetRequest | PutRequest | DeleteRequest, 'key'>,
+): Permission {
   return { action, item: 'key', value: keyText(key) };
 }
 
-function rangeRight(action: Right['action'], { gte, lt }: Pick<RangeRequest, 'gte' | 'lt'>): Right {
+function rangeRight(action: Permission['action'], { gte, lt }: Pick<RangeRequest, 'gte' | 'lt'>): Permission {
   return { action, item: 'range', value: keyText(gte), end: lt.length === 0 ? undefined : keyText(lt) };
 }
 
-function streamRight(action: Right['action'], value: string): Right {
+function streamRight(action: Permission['action'], value: string): Permission {
   return { action, item: 'stream', value };
 }
 
 /** Nobody can append to a stream that is closed, so that is more than an append. */
-function appendRight({ stream, close }: Pick<AppendRequest, 'stream' | 'close'>): Right {
+function appendRight({ stream, close }: Pick<AppendRequest, 'stream' | 'close'>): Permission {
   return streamRight(close ? 'write' : 'append', stream);
 }
 
-type Entry = readonly [string, (bytes: Uint8Array) => Rights];
+type Entry = readonly [string, (bytes: Uint8Array) => Permissions];
 
 /** Does not compile when a method is missing. */
 function entriesOf<S extends DescService>(service: S, rights: RightsOf<S>): readonly Entry[];
 function entriesOf(
   service: DescService,
-  rights: Readonly<Record<string, (request: never) => Rights>>,
+  rights: Readonly<Record<string, (request: never) => Permissions>>,
 ): readonly Entry[] {
   return service.methods.map((method: DescMethod) => {
     const rightsFor = rights[method.localName] ?? (() => undefined);
-    const read = (bytes: Uint8Array): Rights => rightsFor(decodeMessage(method.input, bytes) as never);
+    const read = (bytes: Uint8Array): Permissions => rightsFor(decodeMessage(method.input, bytes) as never);
     return [`/${service.typeName}/${method.name}`, read];
   });
 }

@@ -6,9 +6,9 @@ import type { Caller } from '../../services/shared/dependencies.ts';
 import { scopes } from './credentials.ts';
 import type { Credentials, Scope, TokenEntry } from './credentials.ts';
 import { parseGrants } from './grants.ts';
-import type { Right } from './grants.ts';
-import { holderOfAll, newHolders } from './holders.ts';
-import type { Holder, SignedTokens } from './holders.ts';
+import type { Permission } from './grants.ts';
+import { holderOfAll, newHolders } from './principals.ts';
+import type { Principal, SignedTokens } from './principals.ts';
 
 export type AuthResult =
   | { readonly kind: 'granted'; readonly actor: Caller }
@@ -21,9 +21,9 @@ export interface Authenticator {
   readonly isConfigured: boolean;
   authenticate(credentials: Credentials, wanted: Scope): AuthResult;
   /** Decides whether the client may do all of this. */
-  authorize(credentials: Credentials, wanted: readonly Right[]): AuthResult;
+  authorize(credentials: Credentials, wanted: readonly Permission[]): AuthResult;
   /** Undefined: the credentials do not count. */
-  holderOf(credentials: Credentials): Holder | undefined;
+  principalOf(credentials: Credentials): Principal | undefined;
 }
 
 const maxTokens = 1000;
@@ -90,7 +90,7 @@ export function parseAdminToken(text: string): TokenEntry {
 }
 
 /** Who has only grants must neither learn of the idempotency keys of others nor use them up. */
-function callerOf({ name, id, scope }: Holder): Caller {
+function callerOf({ name, id, scope }: Principal): Caller {
   return { name, keySpace: scope === undefined ? id : undefined };
 }
 
@@ -114,12 +114,12 @@ export function newAuthenticator(
       isConfigured: false,
       authenticate: () => anonymous,
       authorize: () => anonymous,
-      holderOf: () => holder,
+      principalOf: () => holder,
     };
   }
-  const holderOf = newHolders({ tokens: tokens ?? (() => []), acceptsCertificates, signed });
-  const decide = (credentials: Credentials, isEnough: (holder: Holder) => boolean): AuthResult => {
-    const holder = holderOf(credentials);
+  const principalOf = newHolders({ tokens: tokens ?? (() => []), acceptsCertificates, signed });
+  const decide = (credentials: Credentials, isEnough: (holder: Principal) => boolean): AuthResult => {
+    const holder = principalOf(credentials);
     if (holder === undefined) return { kind: 'unauthenticated' };
     if (holder.hasEnded) return { kind: 'unauthenticated', hasEnded: true };
     return isEnough(holder) ? { kind: 'granted', actor: callerOf(holder) } : { kind: 'forbidden' };
@@ -129,8 +129,8 @@ export function newAuthenticator(
     authenticate: (credentials, wanted) =>
       decide(credentials, ({ scope }) => scope === 'admin' || (scope === 'api' && wanted === 'api')),
     authorize: (credentials, wanted) => decide(credentials, ({ may }) => wanted.every(may)),
-    holderOf: (credentials) => {
-      const holder = holderOf(credentials);
+    principalOf: (credentials) => {
+      const holder = principalOf(credentials);
       return holder?.hasEnded === true ? undefined : holder;
     },
   };

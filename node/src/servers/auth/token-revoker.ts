@@ -5,8 +5,8 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { denialLimits, parseTokenId } from '@shortlink/common/token-id.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { AdminService } from '../../services/admin/nodes.ts';
-import type { Holder } from './holders.ts';
 import { issuerOf, signedTokenLimits } from './issue-token.ts';
+import type { Principal } from './principals.ts';
 
 interface Batch {
   readonly ids: Set<string>;
@@ -18,7 +18,7 @@ const gatherMs = 500;
 /** The longest life of a token, and as much again for the clock of the node that has signed it. */
 const aheadMaxMs = 2 * signedTokenLimits.maxTtlSeconds * 1000;
 
-export class TokenDenier {
+export class TokenRevoker {
   readonly #admin: Pick<AdminService, 'denyTokens'>;
   readonly #clock: Clock;
   /** By who asks, so that pages fill neither the batch of their server nor those of others. */
@@ -30,7 +30,7 @@ export class TokenDenier {
   }
 
   /** Resolves when the meta group has committed the denial. @throws ServiceError */
-  async deny(asker: Holder, id: string, timeoutMs: number): Promise<void> {
+  async deny(asker: Principal, id: string, timeoutMs: number): Promise<void> {
     const token = parseTokenId(id);
     if (token === undefined || Math.max(token.issuedAtMs, token.endsAtMs) > this.#clock.nowMs() + aheadMaxMs)
       throw new ServiceError('invalid', 'this is not the id of a signed token', { field: 'id' });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Names what clients show, and what the tokens file says of a token.
-import type { Right } from './grants.ts';
+import type { Permission } from './grants.ts';
 
 export const scopes = ['api', 'admin'] as const;
 /** `admin` includes `api`. */
@@ -9,7 +9,7 @@ export type Scope = (typeof scopes)[number];
 export interface TokenEntry {
   /** `limited`: only what `grants` has. */
   readonly scope: Scope | 'limited';
-  readonly grants?: readonly Right[];
+  readonly grants?: readonly Permission[];
   /** SHA-256 of the token: the file does not give the token away. */
   readonly hash: Buffer;
   /** For people and for the log, which keeps it with what the token writes. */

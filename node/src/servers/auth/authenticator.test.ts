@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { newAuthenticator, parseAdminToken, parseTokens } from './auth.ts';
-import type { Right } from './grants.ts';
-import { exposureProblem } from './listen.ts';
+import { exposureProblem } from '../shared/listen.ts';
+import { newAuthenticator, parseAdminToken, parseTokens } from './authenticator.ts';
+import type { Permission } from './grants.ts';
 
 const hash = (token: string) => createHash('sha256').update(token).digest('hex');
 const file = `# tokens\napi ${hash('a')} the app\r\n\nadmin ${hash('b').toUpperCase()} root # on call\n`;
@@ -94,7 +94,7 @@ test.each(['limited', 'live'])('a token of scope %s is for its grants alone', (s
     'watch code=hello, watch prefix=colour/, watch creatorId=ann, read stream=news.*, append stream=news.ann, write code=new';
   const authenticator = newAuthenticator(() => parseTokens(`${scope} ${hash('a')} Ann’s page | ${grants}`));
   const credentials = { authorization: 'Bearer a', hasClientCertificate: false };
-  const may = (action: Right['action'], item: Right['item'], value: string): boolean =>
+  const may = (action: Permission['action'], item: Permission['item'], value: string): boolean =>
     authenticator.authorize(credentials, [{ action, item, value }]).kind === 'granted';
   const granted = [
     may('watch', 'code', 'hello'),

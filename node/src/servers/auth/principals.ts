@@ -4,12 +4,12 @@ import { createHash } from 'node:crypto';
 import type { Clock } from '../../ports/clock.ts';
 import type { Credentials, Scope, TokenEntry } from './credentials.ts';
 import { isGranted } from './grants.ts';
-import type { Right } from './grants.ts';
+import type { Permission } from './grants.ts';
 import { signedTokenMaxLength } from './signed-token.ts';
 import type { SignedToken } from './signed-token.ts';
 import type { TokenKeys } from './token-keys.ts';
 
-export interface Holder {
+export interface Principal {
   /** Of the token in the tokens file; for a signed token, of the one for which it was issued. */
   readonly name: string;
   /** Of the same token; unlike names, ids do not collide. */
@@ -20,7 +20,7 @@ export interface Holder {
   readonly keys: readonly string[];
   /** Undefined: only what `may` allows. */
   readonly scope: Scope | undefined;
-  readonly may: (right: Right) => boolean;
+  readonly may: (right: Permission) => boolean;
   /** `Infinity` for what ends only when its line or file is changed. */
   readonly endsAtMs: number;
   readonly hasEnded: boolean;
@@ -51,12 +51,12 @@ export const rememberedMs = 24 * 60 * 60_000;
 const certificateHolder = holderOfAll({ name: 'client certificate', id: 'certificate' });
 
 /** Somebody who may do everything. */
-export function holderOfAll({ name, id }: Pick<Holder, 'name' | 'id'>): Holder {
+export function holderOfAll({ name, id }: Pick<Principal, 'name' | 'id'>): Principal {
   return { name, id, keys: [], scope: 'admin', may: () => true, endsAtMs: Number.POSITIVE_INFINITY, hasEnded: false };
 }
 
 /** Returns a function that finds the holder of credentials; undefined: they do not count. */
-export function newHolders(options: HolderOptions): (credentials: Credentials) => Holder | undefined {
+export function newHolders(options: HolderOptions): (credentials: Credentials) => Principal | undefined {
   const { tokens, acceptsCertificates, signed } = options;
   // A signature is checked once for a request, however long it goes on.
   const read = new WeakMap<Credentials, SignedToken>();
@@ -74,14 +74,14 @@ export function newHolders(options: HolderOptions): (credentials: Credentials) =
   };
 }
 
-function holderOfEntry({ name, id, scope, grants }: TokenEntry): Holder {
+function holderOfEntry({ name, id, scope, grants }: TokenEntry): Principal {
   const all = holderOfAll({ name, id });
   if (scope !== 'limited') return { ...all, scope };
   return { ...all, scope: undefined, may: (right) => isGranted(grants ?? [], right) };
 }
 
 /** Those whose rights a signed token has a part of. They may have lost some, or all, since it was issued. */
-function issuersOf({ issuerId }: SignedToken, { tokens, acceptsCertificates }: HolderOptions): readonly Holder[] {
+function issuersOf({ issuerId }: SignedToken, { tokens, acceptsCertificates }: HolderOptions): readonly Principal[] {
   const entries = indexOf(tokens()).byId.get(issuerId) ?? [];
   const certificates = acceptsCertificates && issuerId === certificateHolder.id ? [certificateHolder] : [];
   return [...entries.map(holderOfEntry), ...certificates];
@@ -89,12 +89,12 @@ function issuersOf({ issuerId }: SignedToken, { tokens, acceptsCertificates }: H
 
 function holderOfSigned(
   { id, name, issuerId, keys, grants, endsAtMs }: SignedToken,
-  issuers: readonly Holder[],
+  issuers: readonly Principal[],
   signed: SignedTokens,
-): Holder | undefined {
+): Principal | undefined {
   const nowMs = signed.clock.nowMs();
   if (signed.keys.isDenied(id) || issuers.length === 0 || endsAtMs + rememberedMs <= nowMs) return undefined;
-  const may = (right: Right): boolean => isGranted(grants, right) && issuers.some((issuer) => issuer.may(right));
+  const may = (right: Permission): boolean => isGranted(grants, right) && issuers.some((issuer) => issuer.may(right));
   const hasEnded = endsAtMs <= nowMs || signed.keys.hasEndedEarly(id);
   return { name, id: issuerId, signedId: id, keys, scope: undefined, may, endsAtMs, hasEnded };
 }
@@ -103,7 +103,7 @@ function holderOfSigned(
  * A key may have been replaced, or its node removed, or this node does not have the cluster map that names it yet. A new token
  * mends that, so the client is told what it would be told at the end of the token.
  */
-function holderOfUnknown(token: string, { keys, clock }: SignedTokens): Holder | undefined {
+function holderOfUnknown(token: string, { keys, clock }: SignedTokens): Principal | undefined {
   const endsAtMs = keys.endOfUnknown(token);
   if (endsAtMs === undefined || endsAtMs + rememberedMs <= clock.nowMs()) return undefined;
   return { name: 'unknown', id: 'unknown', keys: [], scope: undefined, may: () => false, endsAtMs, hasEnded: true };

@@ -4,7 +4,7 @@ import { prefixEnd } from '@shortlink/common/bytes.ts';
 import { coversPattern } from '../../services/watch/stream-pattern.ts';
 
 /** What is asked for or granted, with the names that the query of a watch has. Keys are Latin-1, a character for each byte. */
-export interface Right {
+export interface Permission {
   /** `read` includes `watch`, and `write`, which is every change, includes `append`. */
   readonly action: 'append' | 'read' | 'watch' | 'write';
   /** No grant has `range`: the keys from `value` on and before `end`. */
@@ -17,16 +17,16 @@ export interface Right {
 const form = /^(?:(read|watch|write) (code|creatorId|key|prefix|stream)|(append) (stream))=(\S*)$/;
 
 /** Reads grants such as `watch code=hello, read stream=news.*`. Values are percent-encoded where they must be. Undefined: there is a mistake. */
-export function parseGrants(text: string): readonly Right[] | undefined {
+export function parseGrants(text: string): readonly Permission[] | undefined {
   const rights = text.split(',').map(parseGrant);
   return rights.every((right) => right !== undefined) ? rights : undefined;
 }
 
 /** Reads one grant. Undefined: there is a mistake. */
-export function parseGrant(text: string): Right | undefined {
+export function parseGrant(text: string): Permission | undefined {
   const [, verb, object, append, stream, encoded = ''] = form.exec(text.trim()) ?? [];
-  const action = (verb ?? append) as Right['action'] | undefined;
-  const item = (object ?? stream) as Right['item'] | undefined;
+  const action = (verb ?? append) as Permission['action'] | undefined;
+  const item = (object ?? stream) as Permission['item'] | undefined;
   if (action === undefined || item === undefined) return undefined;
   try {
     const value = decodeURIComponent(encoded);
@@ -37,17 +37,17 @@ export function parseGrant(text: string): Right | undefined {
   }
 }
 
-export function isGranted(grants: readonly Right[], wanted: Right): boolean {
+export function isGranted(grants: readonly Permission[], wanted: Permission): boolean {
   return grants.some((grant) => includes(grant.action, wanted.action) && covers(grant, wanted));
 }
 
-function includes(granted: Right['action'], wanted: Right['action']): boolean {
+function includes(granted: Permission['action'], wanted: Permission['action']): boolean {
   return (
     granted === wanted || (granted === 'read' && wanted === 'watch') || (granted === 'write' && wanted === 'append')
   );
 }
 
-function covers(grant: Right, { item, value, end }: Right): boolean {
+function covers(grant: Permission, { item, value, end }: Permission): boolean {
   if (grant.item === 'prefix' && (item === 'key' || item === 'prefix')) return value.startsWith(grant.value);
   if (grant.item === 'prefix' && item === 'range') return value.startsWith(grant.value) && endsWithin(grant.value, end);
   if (grant.item !== item) return false;
@@ -67,9 +67,9 @@ export function keyText(key: Uint8Array): string {
 }
 
 /** What a request needs; undefined: no grants are enough. */
-export type Rights = readonly Right[] | undefined;
+export type Permissions = readonly Permission[] | undefined;
 
-export function allRights(parts: readonly Rights[]): Rights {
+export function allPermissions(parts: readonly Permissions[]): Permissions {
   return parts.every((part) => part !== undefined) ? parts.flat() : undefined;
 }
 
@@ -79,14 +79,14 @@ interface NewLinkPlace {
 }
 
 /** No grants are enough for a link that has neither: nobody knows a generated code before. */
-export function rightsForNewLinks(links: readonly NewLinkPlace[]): Rights {
-  const parts = links.map(({ code = '', creatorId = '' }): Rights => {
-    const all: readonly Right[] = [
+export function permissionsForNewLinks(links: readonly NewLinkPlace[]): Permissions {
+  const parts = links.map(({ code = '', creatorId = '' }): Permissions => {
+    const all: readonly Permission[] = [
       { action: 'write', item: 'code', value: code },
       { action: 'write', item: 'creatorId', value: creatorId },
     ];
     const wanted = all.filter(({ value }) => value !== '');
     return wanted.length === 0 ? undefined : wanted;
   });
-  return allRights(parts);
+  return allPermissions(parts);
 }

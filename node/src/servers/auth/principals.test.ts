@@ -2,9 +2,9 @@
 import { createHash, generateKeyPairSync } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { testKeys } from '../testing/api-fixture.ts';
-import { namesOfLine, newAuthenticator, parseAdminToken, parseTokens } from './auth.ts';
-import type { AuthResult } from './auth.ts';
-import type { Right } from './grants.ts';
+import { namesOfLine, newAuthenticator, parseAdminToken, parseTokens } from './authenticator.ts';
+import type { AuthResult } from './authenticator.ts';
+import type { Permission } from './grants.ts';
 import { issuerOf, issueToken } from './issue-token.ts';
 import { publicKeyText } from './signed-token.ts';
 import { TokenKeys } from './token-keys.ts';
@@ -19,16 +19,17 @@ function fixture(keys = testKeys()) {
   const authenticator = newAuthenticator(() => parseTokens(file.text), false, signed);
   const of = (token: string) => ({ authorization: `Bearer ${token}`, hasClientCertificate: false });
   const issue = (asker: string, grants: readonly string[], ttlSeconds = 900) => {
-    const holder = authenticator.holderOf(of(asker));
+    const holder = authenticator.principalOf(of(asker));
     if (holder === undefined) throw new Error('the asker has no token that counts');
     return issueToken(signed, holder, { grants, ttlSeconds });
   };
-  const ask = (token: string, ...wanted: readonly Right[]): AuthResult => authenticator.authorize(of(token), wanted);
+  const ask = (token: string, ...wanted: readonly Permission[]): AuthResult =>
+    authenticator.authorize(of(token), wanted);
   return { clock, file, signed, authenticator, of, issue, ask };
 }
 
-const colour: Right = { action: 'read', item: 'key', value: 'colour/red' };
-const shape: Right = { action: 'read', item: 'key', value: 'shape' };
+const colour: Permission = { action: 'read', item: 'key', value: 'colour/red' };
+const shape: Permission = { action: 'read', item: 'key', value: 'shape' };
 
 test('a signed token has its grants, the name of its issuer, and no scope', () => {
   const { issue, ask, authenticator, of } = fixture();
@@ -69,7 +70,7 @@ test('it ends with the key of its node, also within a request', () => {
   expect(authenticator.authorize(credentials, [colour]).kind).toBe('granted');
   signed.keys.useKeys([]);
   expect(authenticator.authorize(credentials, [colour]).kind).toBe('unauthenticated');
-  expect(authenticator.holderOf(credentials)).toBeUndefined();
+  expect(authenticator.principalOf(credentials)).toBeUndefined();
   expect(() =>
     issueToken(signed, { ...fixtureHolder, endsAtMs: 0 }, { grants: ['read key=a'], ttlSeconds: 1 }),
   ).toThrow('the cluster map does not have the key');

@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 import { denialLimits, formatTokenId } from '@shortlink/common/token-id.ts';
 import { expect, test } from 'vitest';
-import { holderOfAll } from './holders.ts';
-import type { Holder } from './holders.ts';
 import { issuerOf } from './issue-token.ts';
-import { TokenDenier } from './token-denier.ts';
+import { holderOfAll } from './principals.ts';
+import type { Principal } from './principals.ts';
+import { TokenRevoker } from './token-revoker.ts';
 
 const admin = holderOfAll({ name: 'root', id: 'line:root' });
-const shop: Holder = { ...admin, name: 'shop', id: 'line:shop', scope: 'api' };
+const shop: Principal = { ...admin, name: 'shop', id: 'line:shop', scope: 'api' };
 const idOf = (issuedAtMs: number): string =>
   formatTokenId({ issuer: issuerOf(shop), issuedAtMs, endsAtMs: 900_000 }, 'r'.repeat(12));
-const page = (i: number): Holder => ({ ...shop, scope: undefined, signedId: idOf(i) });
+const page = (i: number): Principal => ({ ...shop, scope: undefined, signedId: idOf(i) });
 
 function fixture() {
   const batches: (readonly string[])[] = [];
   const clock = { nowMs: () => 0, monotonicMs: () => 0 };
-  const denier = new TokenDenier({ denyTokens: async (ids) => void batches.push(ids) }, clock);
-  return { batches, deny: async (asker: Holder, id: string) => denier.deny(asker, id, 1000) };
+  const revoker = new TokenRevoker({ denyTokens: async (ids) => void batches.push(ids) }, clock);
+  return { batches, deny: async (asker: Principal, id: string) => revoker.deny(asker, id, 1000) };
 }
 
 test('a token is denied by its issuer, an admin and itself, and by nobody else', async () => {

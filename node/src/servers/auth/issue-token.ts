@@ -4,7 +4,7 @@ import { hash, randomBytes } from 'node:crypto';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { denialLimits, formatTokenId } from '@shortlink/common/token-id.ts';
 import { parseGrant } from './grants.ts';
-import type { Holder, SignedTokens } from './holders.ts';
+import type { Principal, SignedTokens } from './principals.ts';
 import { signedTokenMaxLength } from './signed-token.ts';
 
 export const signedTokenLimits = {
@@ -25,7 +25,7 @@ export interface IssuedToken {
 }
 
 /** @throws ServiceError */
-export function issueToken({ keys, clock }: SignedTokens, asker: Holder, wish: TokenWish): IssuedToken {
+export function issueToken({ keys, clock }: SignedTokens, asker: Principal, wish: TokenWish): IssuedToken {
   const { defaultTtlSeconds, maxTtlSeconds, maxGrants } = signedTokenLimits;
   const { grants, ttlSeconds } = wish;
   if (ttlSeconds < 1 || ttlSeconds > maxTtlSeconds)
@@ -56,6 +56,6 @@ export function issueToken({ keys, clock }: SignedTokens, asker: Holder, wish: T
 }
 
 /** Returns how the ids of signed tokens name this issuer. */
-export function issuerOf({ id }: Pick<Holder, 'id'>): string {
+export function issuerOf({ id }: Pick<Principal, 'id'>): string {
   return hash('sha256', id, 'base64url').slice(0, 16);
 }
