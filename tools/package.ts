@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Makes the npm package: package.ts [--pack] [--platforms linux-x64,linux-arm64] [--bindings FOLDER]. Without --pack it only compiles what
-// the package has into `lib`, as an installation from Git needs it. See docs/install.md.
+// the package has into `lib`, as an installation from Git needs it. See docs/quickstart.md#install-with-npm.
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { packClient } from './package/client.ts';
