@@ -11,7 +11,7 @@ import { encodeList } from '../../node/src/engine/wire/shard-payload.ts';
 import { sampled } from '../base/target.ts';
 import type { Target } from '../base/target.ts';
 
-const kinds = ['write', 'read', 'control', 'map', 'copy'] as const;
+const kinds = ['write', 'read', 'control', 'map', 'copy', 'search'] as const;
 const node = nodeInfo('n7');
 
 /** Kind and shard, then the payload. */

@@ -5,7 +5,7 @@ import type { EngineApi } from '../../src/engine/contract/engine-api.ts';
 export function changedEngine(engine: EngineApi, changed: Partial<EngineApi>): EngineApi {
   return {
     submit: (request, answer) => engine.submit(request, answer),
-    askForChunkCopy: (node, question, answer) => engine.askForChunkCopy(node, question, answer),
+    askNode: (node, request, answer) => engine.askNode(node, request, answer),
     setHeartbeatFacts: (facts, counts) => engine.setHeartbeatFacts(facts, counts),
     admin: (request, answer) => engine.admin(request, answer),
     onMap: (listener) => engine.onMap(listener),

@@ -6,6 +6,7 @@ import type { FormationGuard } from '../ports/formation-guard.ts';
 import type { KvEngine } from '../ports/kv-engine.ts';
 import type { Peers, Shortage } from '../ports/peers.ts';
 import type { Random } from '../ports/random.ts';
+import type { SearchEndpoint } from '../ports/search-index.ts';
 import type { EngineObserver } from './contract/engine-observer.ts';
 import type { LeaseBoard } from './contract/lease-board.ts';
 import type { LinkVersions } from './contract/link-versions.ts';
@@ -26,6 +27,8 @@ export interface EngineDeps {
   readonly coldTier: ColdTier;
   /** This node's copies of chunks, which other nodes may read. */
   readonly chunkCopies: ChunkCopies;
+  /** This node's search index, which other nodes may query. */
+  readonly search?: SearchEndpoint | undefined;
   /** Undefined when the cluster has no object store. */
   readonly formationGuard?: FormationGuard | undefined;
   readonly observer: EngineObserver;

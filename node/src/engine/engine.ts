@@ -16,13 +16,7 @@ import { OwnDescription } from './cluster/own-description.ts';
 import { PeerAddresses } from './cluster/peer-addresses.ts';
 import { RingWatch } from './cluster/ring-watch.ts';
 import { Volume } from './cluster/volume.ts';
-import type {
-  EngineApi,
-  BarrierOutcome,
-  ClientRequest,
-  ChunkCopyQuestion,
-  EngineHealth,
-} from './contract/engine-api.ts';
+import type { EngineApi, BarrierOutcome, ClientRequest, NodeRequest, EngineHealth } from './contract/engine-api.ts';
 import type { EngineConfig } from './contract/engine-config.ts';
 import type { EngineDeps } from './engine-deps.ts';
 import { engineHealth } from './health.ts';
@@ -190,9 +184,9 @@ export class Engine implements EngineApi, PeerHandler {
     this.#barrier.released(shard, timeoutMs, answer);
   }
 
-  askForChunkCopy(node: NodeId, { payload, timeoutMs }: ChunkCopyQuestion, answer: Answer): void {
+  askNode(node: NodeId, request: NodeRequest, answer: Answer): void {
     const hops = limits.forwardMaxHops;
-    this.router.askNode(node, { kind: 'copy', shard: metaShardId, payload, timeoutMs, hops }, answer);
+    this.router.askNode(node, { ...request, shard: metaShardId, hops }, answer);
   }
 
   setHeartbeatFacts(facts: NodeFacts, counts: ChunkCounts): void {

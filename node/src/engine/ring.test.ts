@@ -284,7 +284,7 @@ describe('a sick node', () => {
     await fleet.cluster.until('all nodes to know', () => leader.ring.isSilent(sick.nodeId), outTicks);
     const statuses: string[] = [];
     const payload = encodeChunkCopyRange({ name: 'one', offset: 0, length: 1 });
-    leader.askForChunkCopy(sick.nodeId, { payload, timeoutMs: 1500 }, (status) => void statuses.push(status));
+    leader.askNode(sick.nodeId, { kind: 'copy', payload, timeoutMs: 1500 }, (status) => void statuses.push(status));
     expect(statuses).toEqual(['unavailable']);
   });
 

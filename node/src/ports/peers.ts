@@ -14,8 +14,8 @@ export interface GroupLease {
   readonly message: LeaseMessage;
 }
 
-/** `copy` reads a range of the copy of a chunk that the asked node has on its disk. */
-export type ForwardKind = 'write' | 'read' | 'map' | 'control' | 'copy';
+/** `copy` reads a range of a chunk copy on the receiver's disk; `search` queries the receiver's search index. */
+export type ForwardKind = 'write' | 'read' | 'map' | 'control' | 'copy' | 'search';
 
 /** A request that this node passes on to another one: the leader of a shard, or a node that holds a replica. */
 export interface ForwardRequest {

@@ -7,7 +7,7 @@ import type { WireReader } from './wire-reader.ts';
 import type { WireWriter } from './wire-writer.ts';
 
 /** Each at the index that is its number in peer.proto. */
-const kinds: readonly (ForwardKind | undefined)[] = [undefined, 'write', 'read', 'map', 'control', 'copy'];
+const kinds: readonly (ForwardKind | undefined)[] = [undefined, 'write', 'read', 'map', 'control', 'copy', 'search'];
 const statuses: readonly (ForwardStatus | undefined)[] = [
   undefined,
   'ok',

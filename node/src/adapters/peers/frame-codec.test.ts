@@ -187,7 +187,7 @@ it('gives each type, kind and status the number that has its name in the contrac
     expect(nameOf(EntryTypeSchema, 'ENTRY_TYPE_', generated.messages[0]?.entries[0]?.type)).toBe(type.toLowerCase());
   }
   const payload = new Uint8Array(0);
-  for (const kind of ['write', 'read', 'map', 'control'] as const) {
+  for (const kind of ['write', 'read', 'map', 'control', 'copy', 'search'] as const) {
     const generated = generatedOf(frameOf({ requests: [{ id: 1, hops: 0, shard: 1, kind, timeoutMs: 1, payload }] }));
     expect(nameOf(ForwardKindSchema, 'FORWARD_KIND_', generated.requests[0]?.kind)).toBe(kind);
   }

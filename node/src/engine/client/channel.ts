@@ -5,14 +5,14 @@ import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { AdminRequest, AdminResponse } from '../../ports/admin.ts';
 import type { AnswerNotes, ForwardStatus, NodeFacts } from '../../ports/peers.ts';
 import type { ChunkCounts } from '../../ports/ring-report.ts';
-import type { BarrierOutcome, ClientRequest, ChunkCopyQuestion } from '../contract/engine-api.ts';
+import type { BarrierOutcome, ClientRequest, NodeRequest } from '../contract/engine-api.ts';
 
 /** Requests of a serving thread. The answer has the same `id`. */
 export type ToEngine =
   | ({ readonly type: 'submit'; readonly id: number } & { readonly request: ClientRequest })
   | { readonly type: 'barrier'; readonly id: number; readonly shard: ShardId; readonly timeoutMs: number }
   | { readonly type: 'released'; readonly id: number; readonly shard: ShardId; readonly timeoutMs: number }
-  | { readonly type: 'chunkCopy'; readonly id: number; readonly node: NodeId; readonly question: ChunkCopyQuestion }
+  | { readonly type: 'askNode'; readonly id: number; readonly node: NodeId; readonly request: NodeRequest }
   | {
       readonly type: 'heartbeatFacts';
       readonly id: number;

@@ -14,10 +14,14 @@ export class EngineChunkPeers implements ChunkPeers {
 
   async read(node: NodeId, range: ChunkCopyRange, timeoutMs: number): Promise<CopyAnswer> {
     return new Promise((resolve) => {
-      this.#engine.askForChunkCopy(node, { payload: encodeChunkCopyRange(range), timeoutMs }, (status, payload) => {
-        if (status === 'timeout') resolve('late');
-        else resolve(status === 'ok' && payload.length === range.length ? payload : undefined);
-      });
+      this.#engine.askNode(
+        node,
+        { kind: 'copy', payload: encodeChunkCopyRange(range), timeoutMs },
+        (status, payload) => {
+          if (status === 'timeout') resolve('late');
+          else resolve(status === 'ok' && payload.length === range.length ? payload : undefined);
+        },
+      );
     });
   }
 }

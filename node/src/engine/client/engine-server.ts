@@ -30,8 +30,8 @@ function handle(engine: EngineApi, message: ToEngine, reply: (message: FromEngin
       return engine.released(message.shard, message.timeoutMs, (isReleased) =>
         reply({ type: 'released', id, isReleased }),
       );
-    case 'chunkCopy':
-      return engine.askForChunkCopy(message.node, message.question, (status, payload) =>
+    case 'askNode':
+      return engine.askNode(message.node, message.request, (status, payload) =>
         reply({ type: 'answer', id, status, payload: compact(payload) }),
       );
     case 'heartbeatFacts':

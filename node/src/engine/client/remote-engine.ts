@@ -6,7 +6,7 @@ import type { AdminRequest, AdminResponse } from '../../ports/admin.ts';
 import type { Timers } from '../../ports/clock.ts';
 import type { NodeFacts } from '../../ports/peers.ts';
 import type { ChunkCounts } from '../../ports/ring-report.ts';
-import type { BarrierOutcome, ClientRequest, ChunkCopyQuestion, EngineApi } from '../contract/engine-api.ts';
+import type { BarrierOutcome, ClientRequest, NodeRequest, EngineApi } from '../contract/engine-api.ts';
 import type { Answer } from '../wire/answer.ts';
 import { BatchingPoster } from './channel.ts';
 import type { Channel, FromEngine, ToEngine } from './channel.ts';
@@ -68,10 +68,10 @@ export class RemoteEngine implements EngineApi {
     this.#ask({ type: 'released', id, shard, timeoutMs }, timeoutMs);
   }
 
-  askForChunkCopy(node: NodeId, question: ChunkCopyQuestion, answer: Answer): void {
+  askNode(node: NodeId, request: NodeRequest, answer: Answer): void {
     const id = this.#nextId++;
     this.#answersById.set(id, answer);
-    this.#poster.post({ type: 'chunkCopy', id, node, question });
+    this.#poster.post({ type: 'askNode', id, node, request });
   }
 
   setHeartbeatFacts(facts: NodeFacts, counts: ChunkCounts): void {

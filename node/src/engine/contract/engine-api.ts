@@ -28,8 +28,9 @@ export interface ClientRequest {
   readonly timeoutMs: number;
 }
 
-export interface ChunkCopyQuestion {
-  /** An encoded ChunkCopyRange. */
+export interface NodeRequest {
+  readonly kind: 'copy' | 'search';
+  /** An encoded ChunkCopyRange or IndexRequest. */
   readonly payload: Uint8Array;
   readonly timeoutMs: number;
 }
@@ -54,8 +55,8 @@ export interface EngineApi {
    * changing waits for this before it shows the link.
    */
   released(shard: ShardId, timeoutMs: number, answer: (isReleased: boolean) => void): void;
-  /** Asks another node for a range of its copy of a chunk; answered by the deadline. */
-  askForChunkCopy(node: NodeId, question: ChunkCopyQuestion, answer: Answer): void;
+  /** Reads from a chunk copy or the search index of another node. Always responds by the deadline. */
+  askNode(node: NodeId, request: NodeRequest, answer: Answer): void;
   /** Sets what heartbeats say of the chunks on this node, and what reports of the ring say of all chunks. */
   setHeartbeatFacts(facts: NodeFacts, counts: ChunkCounts): void;
   admin(request: AdminRequest, answer: (response: AdminResponse) => void): void;

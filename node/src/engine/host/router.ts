@@ -12,6 +12,7 @@ import type { Clock } from '../../ports/clock.ts';
 import type { ColdTier } from '../../ports/cold-tier.ts';
 import type { ForwardKind, ForwardRequest, ForwardStatus, Peers } from '../../ports/peers.ts';
 import type { Random } from '../../ports/random.ts';
+import type { SearchEndpoint } from '../../ports/search-index.ts';
 import type { EngineEvent, EngineObserver } from '../contract/engine-observer.ts';
 import { explain } from '../wire/answer.ts';
 import type { Answer } from '../wire/answer.ts';
@@ -66,6 +67,7 @@ export interface RouterOptions {
   readonly control: Control;
   readonly coldTier: ColdTier;
   readonly chunkCopies: ChunkCopies;
+  readonly search?: SearchEndpoint | undefined;
 }
 
 const forwardEvents = {
@@ -109,6 +111,7 @@ export class Router {
 
   route(request: RoutedRequest, answer: Answer): void {
     if (request.kind === 'copy') return this.#readCopy(request.payload, answer);
+    if (request.kind === 'search') return void this.#search(request, answer);
     if (request.kind === 'map') return answer('ok', encodeJson(this.#options.map() ?? null));
     const replica = this.#options.replicas.byShard.get(request.shard);
     if (request.kind === 'read') return this.#read(replica, request, answer);
@@ -150,6 +153,12 @@ export class Router {
     const { kind, shard, payload, timeoutMs, hops } = request;
     this.#options.forwarder.forward(node, { kind, shard, payload, timeoutMs, hops }, answer);
     this.#options.replicas.wake();
+  }
+
+  async #search({ payload, timeoutMs }: RoutedRequest, answer: Answer): Promise<void> {
+    const response = await this.#options.search?.(payload, timeoutMs);
+    if (response === undefined) answer('unavailable', explain('this node has no usable search index'));
+    else answer('ok', response);
   }
 
   #readCopy(payload: Uint8Array, answer: Answer): void {

@@ -110,7 +110,7 @@ const request: fc.Arbitrary<ForwardRequest> = fc.record({
   id: counter,
   hops: fc.nat({ max: 10 }),
   shard: uint32,
-  kind: fc.constantFrom('write', 'read', 'map', 'control'),
+  kind: fc.constantFrom('write', 'read', 'map', 'control', 'copy', 'search'),
   timeoutMs: fc.nat({ max: 600_000 }),
   payload: bytes,
 });

@@ -17,6 +17,8 @@ export interface BatchRow {
 export type ReadOp =
   | { readonly type: 'link'; readonly code: string }
   | { readonly type: 'links'; readonly creatorId: string; readonly afterRevision: Revision; readonly limit: number }
+  /** Links in code order, starting after the code `after`; '' starts at the first. */
+  | { readonly type: 'linkRange'; readonly after: string; readonly limit: number }
   | { readonly type: 'kvGet'; readonly key: Uint8Array }
   | {
       readonly type: 'stream';
@@ -92,6 +94,8 @@ export type ReadResult =
   | { readonly kind: 'gone'; readonly reason: DeadReason }
   /** `nextRevision`: pass it as `afterRevision` for the next page; undefined at the end. */
   | { readonly kind: 'links'; readonly links: readonly Link[]; readonly nextRevision: Revision | undefined }
+  /** `next`: pass it as `after` for the next page, even if this one is empty; undefined at the end. */
+  | { readonly kind: 'linkRange'; readonly links: readonly Link[]; readonly next: string | undefined }
   | { readonly kind: 'kv'; readonly row: KvRow | undefined; readonly shardRevision: Revision }
   | ({ readonly kind: 'kvRange'; readonly shardRevision: Revision } & RangePage);
 

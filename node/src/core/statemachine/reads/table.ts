@@ -5,6 +5,7 @@ import type { ReadSpec, ResultSpec } from './read-spec.ts';
 import type { ReadOp, ReadOpOf, ReadResult, ReadResultOf } from './reads.ts';
 import { changedRowsRead, changedRowsResult, changesRead, changesResult } from './specs/change-reads.ts';
 import { kvGetRead, kvRangeRead, kvRangeResult, kvResult } from './specs/kv-reads.ts';
+import { linkRangeRead, linkRangeResult } from './specs/link-range-reads.ts';
 import { goneResult, linkRead, linkResult, linksRead, linksResult } from './specs/link-reads.ts';
 import { coldResult, lifecycleRead, lifecycleResult, notFoundResult } from './specs/shard-reads.ts';
 import { streamRead, streamReadResult, streamsRead, streamsResult } from './specs/stream-reads.ts';
@@ -12,6 +13,7 @@ import { streamRead, streamReadResult, streamsRead, streamsResult } from './spec
 const reads: { readonly [Type in ReadOp['type']]: ReadSpec<ReadOpOf<Type>> } = {
   link: linkRead,
   links: linksRead,
+  linkRange: linkRangeRead,
   kvGet: kvGetRead,
   kvRange: kvRangeRead,
   stream: streamRead,
@@ -25,6 +27,7 @@ const results: { readonly [Kind in ReadResult['kind']]: ResultSpec<ReadResultOf<
   link: linkResult,
   gone: goneResult,
   links: linksResult,
+  linkRange: linkRangeResult,
   kv: kvResult,
   kvRange: kvRangeResult,
   streamRead: streamReadResult,

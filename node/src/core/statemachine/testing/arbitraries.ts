@@ -230,6 +230,7 @@ const revision = number.map((any) => Math.min(any, Number.MAX_SAFE_INTEGER - 1))
 export const readOp: fc.Arbitrary<ReadOp> = fc.oneof(
   fc.record({ type: fc.constant('link' as const), code }),
   fc.record({ type: fc.constant('links' as const), creatorId: text, afterRevision: revision, limit: positive }),
+  fc.record({ type: fc.constant('linkRange' as const), after: code, limit: positive }),
   fc.record({ type: fc.constant('kvGet' as const), key: bytes(0, 30) }),
   fc.record({ type: fc.constant('lifecycle' as const), knownVersion: number }),
   fc.record({ type: fc.constant('changes' as const), after: orUndefined(number), withOwners: fc.boolean() }),
@@ -294,6 +295,11 @@ export const readResult: fc.Arbitrary<ReadResult> = fc.oneof(
     kind: fc.constant('streams' as const),
     names: fc.array(streamName, { maxLength: 3 }),
     next: orUndefined(streamName),
+  }),
+  fc.record({
+    kind: fc.constant('linkRange' as const),
+    links: fc.array(link, { maxLength: 3 }),
+    next: orUndefined(code),
   }),
   fc.record({
     kind: fc.constant('links' as const),

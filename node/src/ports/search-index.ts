@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+// Declares the search index: a disposable, node-local view of all links that is derived from the shards.
+import type { ShardId } from '@shortlink/common/ids.ts';
+import type { Link } from '../core/statemachine/rows/link.ts';
+
+/** A link matches if it satisfies every field that is set. */
+export interface LinkFilter {
+  /** Words as a user typed them. There is no query syntax. */
+  readonly text?: string | undefined;
+  readonly tags?: readonly string[] | undefined;
+  readonly creatorId?: string | undefined;
+  readonly url?: string | undefined;
+  readonly disabled?: boolean | undefined;
+}
+
+/** Identifies a link and its position in search results, which is the same on every node. */
+export type SearchHit = Pick<Link, 'createdAtMs' | 'createRevision' | 'code'>;
+
+export interface TagCount {
+  readonly tag: string;
+  readonly count: number;
+}
+
+export interface ShardProgress {
+  /** All changes up to this log index have been indexed. */
+  readonly logIndex: number;
+  /** The scan of existing links continues after this code; undefined when it has finished. */
+  readonly scanAfter: string | undefined;
+}
+
+/** Codes in [gte, lt); without `lt`, up to the last code. */
+export interface CodeRange {
+  readonly gte: string;
+  readonly lt: string | undefined;
+}
+
+export interface IndexUpdate {
+  readonly shard: ShardId;
+  readonly progress: ShardProgress;
+  /** Links to add or replace. */
+  readonly links: readonly Link[];
+  readonly removedCodes: readonly string[];
+}
+
+/** After any method has thrown, the index must be discarded. */
+export interface SearchIndex {
+  readonly linkCount: number;
+  /** True once old links were evicted to stay within the size limit. */
+  readonly isTruncated: boolean;
+  progress(shard: ShardId): ShardProgress | undefined;
+  /** Visible to queries immediately. A crash may undo the latest updates, but never part of one. */
+  update(update: IndexUpdate): void;
+  /** Writes pending updates to disk. */
+  commit(): void;
+  codesIn(range: CodeRange): readonly string[];
+  expiredCodes(range: CodeRange, nowMs: number, limit: number): readonly string[];
+  /** Returns matches that follow `after`, newest first. */
+  find(filter: LinkFilter, limit: number, after?: SearchHit): readonly SearchHit[];
+  /** Returns the most used tags of one creator, or of all. */
+  countTags(creatorId: string | undefined, limit: number): readonly TagCount[];
+  /** Drops updates that were not committed. */
+  close(): void;
+}
+
+export interface SearchStorage {
+  /** Opens or creates the index. @throws Error if it is damaged, or was built from another `source`. */
+  open(source: string): SearchIndex;
+  /** Deletes the index, which must be closed. */
+  remove(): void;
+  /** False while the remaining disk space is needed for primary data. */
+  hasSpace(): boolean;
+}
+
+/** Sends an encoded request to an index on another thread or node. Resolves with undefined if that is unreachable. */
+export type SearchEndpoint = (request: Uint8Array, timeoutMs: number) => Promise<Uint8Array | undefined>;
