@@ -465,6 +465,11 @@ spec:
                   description: Rules for links.
                   default: {}
                   properties:
+                    publicUrl:
+                      type: string
+                      description: Base URL of short links as visitors see it, such as `https://go.example.com`. The console uses it for short URLs and QR codes. Requires release 0.3 on the nodes.
+                      maxLength: 512
+                      pattern: ^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?(/[A-Za-z0-9._~/-]*)?$
                     ownHosts:
                       type: array
                       description: Hosts of this service, as `HOST` or `HOST:PORT`. Links to them are refused, because they could redirect in a circle.

@@ -100,22 +100,25 @@ function checkOf(spec: OptionSpec | undefined): (text: string) => string | undef
 }
 
 describe('a text that the API server admits', () => {
-  test.each(['spec.objectStore.url', 'spec.objectStore.region', 'spec.links.ownHosts', 'spec.links.schemes'] as const)(
-    'as %s, a node admits',
-    (path) => {
-      const schema = schemaAt(path);
-      const { pattern = '', maxLength } = schema.items ?? schema;
-      const check = checkOf(specs[nodeOptions[path]]);
-      const texts = fc
-        .stringMatching(new RegExp(pattern), { size: 'medium' })
-        .filter((text) => text.length <= (maxLength ?? 0));
-      fc.assert(
-        fc.property(texts, (text) => {
-          expect(check(text), text).toBeUndefined();
-        }),
-      );
-    },
-  );
+  test.each([
+    'spec.objectStore.url',
+    'spec.objectStore.region',
+    'spec.links.publicUrl',
+    'spec.links.ownHosts',
+    'spec.links.schemes',
+  ] as const)('as %s, a node admits', (path) => {
+    const schema = schemaAt(path);
+    const { pattern = '', maxLength } = schema.items ?? schema;
+    const check = checkOf(specs[nodeOptions[path]]);
+    const texts = fc
+      .stringMatching(new RegExp(pattern), { size: 'medium' })
+      .filter((text) => text.length <= (maxLength ?? 0));
+    fc.assert(
+      fc.property(texts, (text) => {
+        expect(check(text), text).toBeUndefined();
+      }),
+    );
+  });
 
   test.each(['https://s3.example.com', 'http://10.0.0.1:7070/', 'http://minio', 'http://[fd00::1]:9000'])(
     'as an endpoint, such as %s, a node admits',

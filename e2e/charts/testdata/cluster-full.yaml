@@ -140,6 +140,7 @@ spec:
     ownHosts:
       - go.example.com
       - links.example.com:8443
+    publicUrl: https://go.example.com
     reuseDeadCodes: true
     schemes:
       - https

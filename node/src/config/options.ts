@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the options of a node, with their defaults, limits and descriptions.
-import { limits } from '@shortlink/common/limits.ts';
 import type { Nested, OptionTable, RawValues, Values } from '@shortlink/common/options.ts';
 import { checkListenAddress, checkNamedAddress, checkOptionalAddress, checkReachableAddress } from './addresses.ts';
 import { chunkOptions } from './chunk-options.ts';
+import { linkOptions } from './link-options.ts';
 import { liveOptions } from './live-options.ts';
 import { nodeOptions } from './node-options.ts';
 import { objectStoreOptions } from './object-store-options.ts';
@@ -14,14 +14,6 @@ const mib = 2 ** 20;
 const gib = 2 ** 30;
 const minuteMs = 60_000;
 const dayMs = 24 * 60 * minuteMs;
-
-function checkHost(text: string): string | undefined {
-  return /^[A-Za-z0-9](?:[A-Za-z0-9.-]{0,252})(?::\d{1,5})?$/.test(text) ? undefined : 'not host or host:port';
-}
-
-function checkScheme(text: string): string | undefined {
-  return /^[a-z][a-z0-9+.-]{0,31}$/.test(text) ? undefined : 'not the scheme of a URL in lower case';
-}
 
 /**
  * Every option of a node. Flags, environment variables, keys of the file and the reference page are made from this
@@ -296,35 +288,7 @@ export const options = {
   ...chunkOptions,
   ...streamOptions,
 
-  'links.ownHosts': {
-    kind: 'list',
-    default: [],
-    maxItems: 64,
-    unit: 'host or host:port',
-    check: checkHost,
-    help: 'Host names of this service. Links to them are refused, because they could redirect in circles.',
-  },
-  'links.codeLength': {
-    kind: 'int',
-    default: 8,
-    min: limits.generatedCodeMinLength,
-    max: limits.generatedCodeMaxLength,
-    unit: 'characters',
-    help: 'Length of generated codes.',
-  },
-  'links.reuseDeadCodes': {
-    kind: 'bool',
-    default: false,
-    help: 'Whether the code of a deleted or expired link may be used again. Only read when the cluster is formed, and then kept in its policy.',
-  },
-  'links.schemes': {
-    kind: 'list',
-    default: ['http', 'https'],
-    maxItems: 16,
-    unit: 'scheme',
-    check: checkScheme,
-    help: 'Schemes that the URLs of links may have.',
-  },
+  ...linkOptions,
   'idempotency.windowMs': {
     kind: 'durationMs',
     default: 10 * minuteMs,

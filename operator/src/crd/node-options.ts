@@ -31,6 +31,7 @@ export const nodeOptions = {
   'spec.ring.downAfter': 'ring.downAfterMs',
   'spec.ring.outAfter': 'ring.outAfterMs',
   'spec.ring.brakePercent': 'ring.brakePercent',
+  'spec.links.publicUrl': 'links.publicUrl',
   'spec.links.ownHosts': 'links.ownHosts',
   'spec.links.codeLength': 'links.codeLength',
   'spec.links.reuseDeadCodes': 'links.reuseDeadCodes',
@@ -69,6 +70,7 @@ export const nodeOptions = {
  */
 export const optionReleases: Readonly<Partial<Record<string, string>>> = {
   'connections.idleTimeoutMs': '0.2',
+  'links.publicUrl': '0.3',
   'redirect.leases': '0.2',
   'shards.streams': '0.2',
   'streams.eraseWithinMs': '0.2',

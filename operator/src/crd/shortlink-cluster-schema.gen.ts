@@ -357,6 +357,11 @@ export const shortLinkClusterSchema: Schema = {
           "type": "object",
           "default": {},
           "properties": {
+            "publicUrl": {
+              "type": "string",
+              "pattern": "^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?(/[A-Za-z0-9._~/-]*)?$",
+              "maxLength": 512
+            },
             "ownHosts": {
               "type": "array",
               "default": [],

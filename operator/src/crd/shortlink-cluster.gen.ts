@@ -294,6 +294,11 @@ export interface RingSpec {
 /** Rules for links. */
 export interface LinksSpec {
   /**
+   * Base URL of short links as visitors see it, such as `https://go.example.com`. The console uses it for short URLs
+   * and QR codes. Requires release 0.3 on the nodes.
+   */
+  readonly publicUrl?: string;
+  /**
    * Hosts of this service, as `HOST` or `HOST:PORT`. Links to them are refused, because they could redirect in a
    * circle.
    */

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+import { limits } from '@shortlink/common/limits.ts';
+import type { OptionTable } from '@shortlink/common/options.ts';
+
+/** The `links.*` options of a node. */
+export const linkOptions = {
+  'links.publicUrl': {
+    kind: 'string',
+    default: '',
+    unit: 'URL',
+    check: checkPublicUrl,
+    help: 'Base URL of short links as visitors see it, such as https://go.example.com. The console uses it for short URLs and QR codes. If empty, the console uses redirect.address.',
+  },
+  'links.ownHosts': {
+    kind: 'list',
+    default: [],
+    maxItems: 64,
+    unit: 'host or host:port',
+    check: checkHost,
+    help: 'Host names of this service. Links to them are refused, because they could redirect in circles.',
+  },
+  'links.codeLength': {
+    kind: 'int',
+    default: 8,
+    min: limits.generatedCodeMinLength,
+    max: limits.generatedCodeMaxLength,
+    unit: 'characters',
+    help: 'Length of generated codes.',
+  },
+  'links.reuseDeadCodes': {
+    kind: 'bool',
+    default: false,
+    help: 'Whether the code of a deleted or expired link may be used again. Only read when the cluster is formed, and then kept in its policy.',
+  },
+  'links.schemes': {
+    kind: 'list',
+    default: ['http', 'https'],
+    maxItems: 16,
+    unit: 'scheme',
+    check: checkScheme,
+    help: 'Schemes that the URLs of links may have.',
+  },
+} as const satisfies OptionTable;
+
+/** Validates `links.publicUrl`. Returns the problem, or undefined if the value is valid or unset. */
+export function checkPublicUrl(text: string): string | undefined {
+  // Same pattern as in the CRD: a node must start with every value that Kubernetes accepts.
+  const pattern = /^https?:\/\/([A-Za-z0-9][A-Za-z0-9.-]*|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?(\/[A-Za-z0-9._~/-]*)?$/;
+  if (text === '' || pattern.test(text)) return undefined;
+  return 'not an ASCII http or https URL without credentials, query or fragment, such as https://go.example.com';
+}
+
+function checkHost(text: string): string | undefined {
+  return /^[A-Za-z0-9](?:[A-Za-z0-9.-]{0,252})(?::\d{1,5})?$/.test(text) ? undefined : 'not host or host:port';
+}
+
+function checkScheme(text: string): string | undefined {
+  return /^[a-z][a-z0-9+.-]{0,31}$/.test(text) ? undefined : 'not the scheme of a URL in lower case';
+}
