@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-// Gets the token for each attempt of a call, and decides whether a new one may mend a failure.
+// Supplies the token for each attempt of a call, and decides whether to renew it after a failure.
 import { isFinal, ShortlinkError } from './errors.ts';
 
-/** `refused`: a token of this function that a node has just answered with 401. */
+/** A token, or a function that returns one. Its argument is the previous token if a node rejected it with 401. */
 export type TokenSource = string | ((refused?: string) => string | Promise<string>);
 
-/** A 401 may pass: the node that signed the token was removed, or the one that is asked does not know the keys yet. */
+/** A 401 can be temporary: the signing node was removed, or the receiving node does not have the keys yet. */
 const maxRenewals = 5;
 
 export class CallToken {
   readonly #source: TokenSource | undefined;
   #last: string | undefined;
-  /** Until there is a new token. */
+  /** The last 401, kept until a new token is obtained. */
   #refusal: ShortlinkError | undefined;
   #renewals = 0;
 
@@ -26,17 +26,17 @@ export class CallToken {
     return this.#last;
   }
 
-  /** A node has taken the token. */
+  /** Records that a node accepted the token. */
   accepted(): void {
     this.#renewals = 0;
   }
 
-  /** Takes the failure of an attempt. @throws what ends the call, when it is pointless to ask again */
+  /** Records a failed attempt. @throws the error that ends the call, if it is not retryable */
   failed(error: unknown): void {
     if (typeof this.#source === 'function' && error instanceof ShortlinkError && error.status === 401)
       this.#refusal = error;
     else if (isFinal(error)) throw error;
-    // A renewal that fails counts too: who has lost the right may get no token at all.
+    // Failed renewals count too, because a user who has lost access may not get a token at all.
     if (this.#refusal !== undefined && ++this.#renewals > maxRenewals) throw this.#refusal;
   }
 }

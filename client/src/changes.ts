@@ -3,23 +3,23 @@ import { mutationHeaders } from './links.ts';
 import type { IfRevision, Link, LinkChanges, NewLink } from './links.ts';
 import type { Transport } from './transport.ts';
 
-/** The messages that an append adds to a stream of JSON values, and its conditions. */
+/** Messages to append to a JSON stream, with optional conditions. */
 export interface Append {
   readonly stream: string;
   readonly messages: readonly unknown[];
-  /** Creates the stream if there is none. */
+  /** Creates the stream if it does not exist. */
   readonly create?: boolean;
-  /** The number that the first message must get. */
+  /** The number that the first message must be assigned. */
   readonly expectedNumber?: number;
-  /** The fence that the stream must have. */
+  /** The fencing token that the stream must have. */
   readonly fence?: string;
-  /** Lets the stream refuse batches that it has already: number those of an epoch from 0. */
+  /** Enables deduplication of retried batches. `sequence` starts at 0 in each epoch. */
   readonly producer?: { readonly id: string; readonly epoch: number; readonly sequence: number };
-  /** Takes no messages after these. */
+  /** Closes the stream after these messages. */
   readonly close?: boolean;
 }
 
-/** One thing that is changed together with others. */
+/** One operation of a transaction. */
 export type Part =
   | { readonly createLink: NewLink & { readonly code: string } }
   | { readonly updateLink: LinkChanges & IfRevision & { readonly code: string } }
@@ -31,7 +31,7 @@ export type Part =
   | { readonly deleteStream: { readonly stream: string } }
   /** Deletes the messages before a number. */
   | { readonly trimStream: { readonly stream: string; readonly before: number } }
-  /** From now on, appends that name a fence must name this one. */
+  /** Sets the fencing token. Later appends that specify a different one are rejected. */
   | { readonly setFence: { readonly stream: string; readonly fence?: string } };
 
 export interface Written {
@@ -40,7 +40,7 @@ export interface Written {
   readonly existed: boolean;
 }
 
-/** Numbers of the first message that was appended or is kept, and of the next one. */
+/** The number of the first appended (or retained) message, and the number that the next message will get. */
 export interface Numbers {
   readonly firstNumber: number;
   readonly nextNumber: number;
@@ -55,7 +55,7 @@ type ResultOf<P> = P extends { readonly createLink: unknown } | { readonly updat
       : Numbers;
 
 export interface Changed<Parts extends readonly Part[]> {
-  /** Of everything that was changed. */
+  /** The revision shared by everything that the transaction changed. */
   readonly revision: number;
   readonly results: { readonly [Place in keyof Parts]: ResultOf<Parts[Place]> };
 }

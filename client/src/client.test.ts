@@ -86,7 +86,7 @@ it('says why it cannot go on', async () => {
   await expect(wrong.keys.get('a')).rejects.toMatchObject({ status: 401 });
   const away = connect({ nodes: ['http://127.0.0.1:1'], timeoutMs: 300 });
   await expect(away.keys.get('a')).rejects.toThrow('fetch failed');
-  expect(() => connect({ nodes: [] })).toThrow('name at least one node');
+  expect(() => connect({ nodes: [] })).toThrow('at least one URL');
 });
 
 it('a code or a number is no path', async () => {
@@ -94,9 +94,9 @@ it('a code or a number is no path', async () => {
   await links.create({ url: 'https://example.com/', code: 'spared' });
   await keys.set('spared', 'yes');
   for (const code of ['a/../spared', './spared', '../keys/spared', '..']) {
-    await expect(links.delete(code)).rejects.toThrow('steps in the path');
-    await expect(links.get(code)).rejects.toThrow('steps in the path');
-    await expect(links.update(code, { disabled: true })).rejects.toThrow('steps in the path');
+    await expect(links.delete(code)).rejects.toThrow('relative path segments');
+    await expect(links.get(code)).rejects.toThrow('relative path segments');
+    await expect(links.update(code, { disabled: true })).rejects.toThrow('relative path segments');
   }
   // Programs without types pass on what their users have typed.
   const number = JSON.parse('"../../../keys/spared"') as number;

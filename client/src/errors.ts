@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/** What the API answers instead of a result. */
+/** An error response from the API or from a proxy. */
 export class ShortlinkError extends Error {
   override readonly name = 'ShortlinkError';
   /** HTTP status. */
   readonly status: number;
-  /** Stable name of the kind of error, such as `not-found`. */
+  /** Stable error identifier, such as `not-found`. Empty if the response did not come from a node. */
   readonly kind: string;
-  /** The field of the request that is wrong. */
+  /** The invalid request field, if any. */
   readonly field: string | undefined;
   /** Whether the same request may succeed later. */
   readonly isRetryable: boolean;
-  /** Trying again earlier is pointless; undefined where the server does not say. */
+  /** The server's `Retry-After` value, if it sent one. */
   readonly retryAfterMs: number | undefined;
 
   constructor(
@@ -29,29 +29,53 @@ export class ShortlinkError extends Error {
   }
 }
 
-/** The program uses the client in a way that cannot work. `fetch` throws a plain TypeError when the network fails. */
+/** A mistake by the caller. A separate class, because `fetch` throws a plain TypeError for network failures. */
 export class UsageError extends TypeError {}
 
-/** Returns whether it is pointless to ask again. */
+/** Whether retrying cannot help. */
 export function isFinal(error: unknown): boolean {
   return error instanceof UsageError || (error instanceof ShortlinkError && !error.isRetryable);
 }
 
-/** Returns whether a status, which may be that of a proxy, means "not now". */
+/** Whether a status, possibly from a proxy, indicates a temporary failure. */
 export function isTransient(status: number): boolean {
   return status >= 500 || status === 408 || status === 429;
 }
 
-/** Reads the error of an answer that is no success. */
+/** Converts an error response to a ShortlinkError. */
 export async function errorOf(response: Response): Promise<ShortlinkError> {
   const text = await response.text().catch(() => '');
   const problem = parse(text);
-  const { type = '', detail = text.slice(0, 200), field, retryable = isTransient(response.status) } = problem;
+  const { type = '', detail, field, retryable = isTransient(response.status) } = problem;
   const kind = type.slice(type.lastIndexOf('/') + 1);
-  const message = detail === '' ? `the server answered with status ${response.status}` : detail;
+  // An unknown path or a foreign error page usually means a wrong base URL, so show the URL.
+  const isForeign = detail === undefined || kind === 'no-such-resource';
+  const excerpt = detail ?? text.replaceAll(/\s+/g, ' ').trim().slice(0, 200);
+  const message = isForeign ? `${urlOf(response)} returned status ${response.status}${excerpt && `: ${excerpt}`}` : detail;
   const seconds = Number(response.headers.get('retry-after') ?? Number.NaN);
   const retryAfterMs = Number.isNaN(seconds) ? undefined : 1000 * seconds;
   return new ShortlinkError(message, { status: response.status, kind, field, isRetryable: retryable, retryAfterMs });
+}
+
+/** For a 2xx response with HTML, such as a sign-in or maintenance page served in place of the API. */
+export async function webPageError(response: Response): Promise<ShortlinkError> {
+  await response.body?.cancel();
+  const message = `${urlOf(response)} returned a web page instead of an API response; check the URL and the proxy`;
+  return new ShortlinkError(message, { status: response.status, kind: '', field: undefined, isRetryable: true });
+}
+
+/** Whether a node reported that the item does not exist. A 404 from a proxy or for an unknown path does not count. */
+export function isNotFound(error: unknown): boolean {
+  return error instanceof ShortlinkError && error.status === 404 && error.kind === 'not-found';
+}
+
+/** Like `isNotFound`, but also accepts the untyped problem that the Durable Streams routes return. */
+export function isStreamNotFound(error: unknown): boolean {
+  return isNotFound(error) || (error instanceof ShortlinkError && error.status === 404 && error.kind === 'about:blank');
+}
+
+function urlOf({ url }: Response): string {
+  return url === '' ? 'the server' : url.replace(/\?.*/, '');
 }
 
 interface Problem {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads server-sent events from the body of an answer.
+// Parses server-sent events from a response body.
 
 export interface ServerEvent {
   readonly name: string;
@@ -8,7 +8,7 @@ export interface ServerEvent {
   readonly id: string;
 }
 
-/** Ends when the body does. An event that was cut off is left out. `onRetry` is given the time of each `retry:`. */
+/** Yields events until the body ends, dropping an incomplete last event. `onRetry` receives each `retry:` value. */
 export async function* readEvents(
   body: ReadableStream<Uint8Array>,
   onRetry?: (ms: number) => void,
@@ -23,7 +23,7 @@ export async function* readEvents(
     for (;;) {
       const { done, value } = await reader.read();
       if (done) return;
-      // The end of a line may be of two characters, of which the second one is still to come.
+      // A trailing CR is held back because it may be the first half of a CRLF.
       const text = rest + decoder.decode(value, { stream: true });
       const lines = text.split(/\r\n|\n|\r(?!$)/);
       rest = lines.pop() ?? '';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The client of a Shortlink cluster for browsers and Node.js: links, keys, watches and streams.
+// The Shortlink client for browsers and Node.js: links, keys, watches and streams.
 import { change } from './changes.ts';
 import type { Changed, Part } from './changes.ts';
 import { Keys } from './keys.ts';
@@ -18,7 +18,7 @@ export type { Append, Changed, Numbers, Part, Written } from './changes.ts';
 export type { IfRevision, Link, LinkChanges, Links, NewLink } from './links.ts';
 export type { Key, Keys } from './keys.ts';
 export type { AppendOptions, Kept, Stream } from './stream.ts';
-export type { Gone, Message, Messages, ReadOptions } from './stream-pages.ts';
+export type { FollowOptions, Gone, Message, Messages, ReadOptions } from './stream-pages.ts';
 export type { Change, Changes, StreamState, WatchOptions } from './watch.ts';
 export { renewedToken } from './tokens.ts';
 export type { NewToken, SignedToken } from './tokens.ts';
@@ -28,20 +28,21 @@ export interface Shortlink {
   readonly links: Links;
   readonly keys: Keys;
   /**
-   * Makes all changes or none, in their order. Link `hello`, key `hello` and the streams with `{hello}` in their names can be changed together.
+   * Applies the operations in order as one transaction. The link `hello`, the key `hello` and streams with `{hello}` in
+   * their names are always on the same shard, so they can be combined.
    */
   change<const Parts extends readonly Part[]>(parts: Parts): Promise<Changed<Parts>>;
-  /** Tells how links, keys and streams are, and then each change, for ever. */
+  /** Yields the current state of links, keys and streams, and then their changes, until aborted. */
   watch(options: WatchOptions): AsyncGenerator<Changes>;
-  /** A stream of JSON values, which the first append creates. */
+  /** Returns a handle for a JSON stream. The first append creates the stream. */
   stream<T>(name: string): Stream<T>;
-  /** Gets a token that ends by itself, for a browser. */
-  issueToken(wish: NewToken): Promise<SignedToken>;
-  /** Ends a signed token now, with its watches. For its issuer, an admin, or the token itself. */
+  /** Issues a short-lived signed token, typically for a browser. */
+  issueToken(request: NewToken): Promise<SignedToken>;
+  /** Revokes a signed token and closes its subscriptions. Allowed for its issuer, an admin or the token itself. */
   denyToken(id: string): Promise<void>;
 }
 
-/** Connects with nothing yet: each call finds a node that answers. */
+/** Creates a client. It connects lazily. @throws TypeError if a URL is invalid */
 export function connect(options: ConnectOptions): Shortlink {
   const transport = new Transport(options);
   const producer = new Producer();
@@ -49,10 +50,10 @@ export function connect(options: ConnectOptions): Shortlink {
     links: new Links(transport),
     keys: new Keys(transport),
     change: async (parts) => change(transport, parts),
-    // A watch changes nodes at its own pace.
+    // A watch fails over independently of other calls.
     watch: (watched) => watch(new Transport(options, transport.turn), watched),
     stream: <T>(name: string) => new Stream<T>(transport, producer, name),
-    issueToken: async (wish) => issueToken(transport, wish),
+    issueToken: async (request) => issueToken(transport, request),
     denyToken: async (id) => denyToken(transport, id),
   };
 }

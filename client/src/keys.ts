@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { change } from './changes.ts';
 import type { Written } from './changes.ts';
-import { ShortlinkError } from './errors.ts';
+import { isNotFound } from './errors.ts';
 import { conditionHeaders, mutationHeaders } from './links.ts';
 import type { IfRevision } from './links.ts';
 import { isDotSegment, segmentOf } from './paths.ts';
@@ -9,7 +9,7 @@ import type { Transport } from './transport.ts';
 
 export interface Key {
   readonly key: string;
-  /** Missing where the value is no text. */
+  /** Absent if the value is not valid UTF-8; see `valueBase64`. */
   readonly value?: string;
   readonly valueBase64?: string;
   readonly revision: number;
@@ -17,7 +17,7 @@ export interface Key {
   readonly version: number;
 }
 
-/** No path can name the keys `.` and `..`, so they go by routes that have the key in the query or the body. */
+/** The key-value store. The keys `.` and `..` cannot appear in a URL path, so they are sent in the query or body. */
 export class Keys {
   readonly #transport: Transport;
 
@@ -25,7 +25,7 @@ export class Keys {
     this.#transport = transport;
   }
 
-  /** Returns undefined when there is no such key. */
+  /** Returns undefined if the key does not exist. */
   async get(key: string): Promise<Key | undefined> {
     if (isDotSegment(key)) {
       const path = `/api/v1/keys?prefix=${key}&limit=1`;
@@ -35,7 +35,7 @@ export class Keys {
     try {
       return await this.#json<Key>({ method: 'GET', path: pathOf(key) });
     } catch (error) {
-      if (error instanceof ShortlinkError && error.status === 404) return undefined;
+      if (isNotFound(error)) return undefined;
       throw error;
     }
   }
@@ -55,7 +55,7 @@ export class Keys {
     return this.#json({ method: 'DELETE', path: pathOf(key), headers });
   }
 
-  /** All keys that begin with a text, in the order of their bytes. */
+  /** Lists all keys with a prefix, in byte order. */
   async *list(prefix = ''): AsyncGenerator<Key> {
     let cursor: string | null = null;
     do {

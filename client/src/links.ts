@@ -16,7 +16,7 @@ export interface Link {
 
 export interface NewLink {
   readonly url: string;
-  /** Generated when it is left out. */
+  /** Generated if omitted. */
   readonly code?: string;
   readonly codeLength?: number;
   readonly expiresAt?: string;
@@ -30,7 +30,7 @@ export interface LinkChanges {
   readonly disabled?: boolean;
 }
 
-/** A change is refused unless the link has this revision. */
+/** Makes a write conditional on the current revision. */
 export interface IfRevision {
   readonly ifRevision?: number;
 }
@@ -59,7 +59,7 @@ export class Links {
     await this.#transport.ask({ method: 'DELETE', path: `/api/v1/links${pathOf(code)}`, headers });
   }
 
-  /** All links of a creator, in the order of their creation. */
+  /** Lists a creator's links in creation order. */
   async *list(creatorId: string): AsyncGenerator<Link> {
     let cursor: string | null = null;
     do {
@@ -88,7 +88,7 @@ function pathOf(code: string): string {
   return `/${code.split('/').map(segmentOf).join('/')}`;
 }
 
-/** With the same key a repeated request has no second effect. */
+/** Returns a new idempotency key, which makes a request safe to retry. */
 export function mutationHeaders(): Record<string, string> {
   return { 'idempotency-key': randomId() };
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Puts names into the paths of URLs, so that none leads to another thing.
+// Encodes names as URL path segments, so that a name cannot address a different resource.
 import { UsageError } from './errors.ts';
 
-/** URLs take these for steps in the path, however they are encoded. */
+/** URL parsers resolve these as relative segments, even when percent-encoded. */
 export function isDotSegment(name: string): boolean {
   return name === '.' || name === '..';
 }
@@ -10,6 +10,6 @@ export function isDotSegment(name: string): boolean {
 /** @throws UsageError for `.` and `..` */
 export function segmentOf(name: string | number): string {
   if (isDotSegment(String(name)))
-    throw new UsageError(`no URL can name "${name}": URLs take "." and ".." for steps in the path`);
+    throw new UsageError(`"${name}" cannot be used in a URL because "." and ".." are relative path segments; choose another name`);
   return encodeURIComponent(name);
 }

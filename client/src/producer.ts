@@ -2,13 +2,13 @@
 import { randomId } from './random-id.ts';
 
 /**
- * Lets streams recognize an append that was repeated because its answer was lost. A stream keeps a row for each producer for as long as it
- * exists, so a client is one producer for all streams.
+ * Lets a stream deduplicate an append that is retried after a lost response. A stream stores one row per producer for
+ * its whole lifetime, so a client uses a single producer ID.
  */
 export class Producer {
   readonly #id = randomId();
   #epoch = 0;
-  /** The last append to each stream that has some under way. */
+  /** The most recent pending append to each stream. */
   readonly #last = new Map<string, Promise<unknown>>();
 
   /** Runs an append after the earlier ones to this stream. */
@@ -23,8 +23,8 @@ export class Producer {
   }
 
   /**
-   * For all attempts of the append whose turn it is. Each append is an epoch of its own: so no sequence must be kept for a stream, and one that
-   * has failed is neither taken for the next one nor written behind it.
+   * Returns the headers for all attempts of the next append. Each append uses a new epoch, so the client needs no
+   * per-stream sequence, and a failed append can neither be mistaken for the next one nor be written after it.
    */
   nextHeaders(): Record<string, string> {
     return { 'producer-id': this.#id, 'producer-epoch': String(this.#epoch++), 'producer-seq': '0' };

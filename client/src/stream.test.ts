@@ -98,7 +98,7 @@ it('a name is no path', async () => {
   const { shortlink, streams } = await start('a');
   await shortlink.stream('x/../a').append('other');
   expect((await streams.list({ prefix: '' }, options)).names).toEqual(['a', 'x/../a']);
-  expect(() => shortlink.stream('..')).toThrow('no URL can name');
+  expect(() => shortlink.stream('..')).toThrow('cannot be used in a URL');
 });
 
 it('a stream that is not of JSON cannot be followed', async () => {
@@ -190,4 +190,19 @@ it('an append that failed is not written behind a later one', async () => {
   await Promise.all([expect(stream.append('late')).rejects.toMatchObject({ status: 400 }), stream.append('b')]);
   expect((await realFetch(...(await late.promise))).status).toBe(403);
   expect(await Array.fromAsync(stream.read())).toEqual(['a', 'b']);
+});
+
+it('a consumer can start before the stream exists, and still fails when it is deleted', async () => {
+  const stream = (await start('a')).shortlink.stream<string>('later');
+  await expect(stream.follow().next()).rejects.toMatchObject({ status: 404 });
+  vi.stubGlobal('fetch', async (url: string, init: RequestInit) => {
+    vi.unstubAllGlobals();
+    const notFound = await realFetch(url, init);
+    await stream.append('first');
+    return notFound;
+  });
+  const following = stream.follow({ from: 'now', waitForCreation: true });
+  expect((await take(following)).messages).toMatchObject([{ value: 'first' }]);
+  await stream.delete();
+  await expect(following.next()).rejects.toMatchObject({ status: 404 });
 });

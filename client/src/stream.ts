@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 import { change } from './changes.ts';
 import type { Numbers } from './changes.ts';
-import { ShortlinkError } from './errors.ts';
+import { isNotFound, isStreamNotFound, ShortlinkError, UsageError } from './errors.ts';
 import { mutationHeaders } from './links.ts';
 import { segmentOf } from './paths.ts';
 import type { Producer } from './producer.ts';
 import { pages } from './stream-pages.ts';
-import type { Message, Messages, ReadOptions } from './stream-pages.ts';
+import type { FollowOptions, Message, Messages, ReadOptions } from './stream-pages.ts';
 import type { Patience, Request, Transport } from './transport.ts';
 
 export interface AppendOptions {
-  /** The number that the first message must get: refused with the status 412 otherwise. */
+  /** The number that the first message must be assigned. Otherwise the append fails with status 412. */
   readonly expect?: number | undefined;
 }
 
-/** How much of a stream is kept. 0: without a limit. What is left out stays as it is. */
+/** Retention limits. 0 removes a limit; an omitted limit is unchanged. */
 export interface Kept {
   readonly messages?: number;
   readonly seconds?: number;
@@ -23,7 +23,10 @@ export interface Kept {
 
 const json = 'application/json';
 
-/** A stream of JSON values. Its messages stay in the order in which they were appended. */
+/**
+ * An ordered stream of JSON values. Appends use the Durable Streams protocol on the live port, with producer headers
+ * for exactly-once writes. Operations on message numbers and retention use the HTTP API.
+ */
 export class Stream<T> {
   readonly #transport: Transport;
   readonly #name: string;
@@ -37,61 +40,65 @@ export class Stream<T> {
     this.#path = `/streams/${segmentOf(name)}`;
   }
 
-  /** Appends a message, exactly once. Creates the stream if there is none. Appends take effect in their order. */
+  /** Appends a message exactly once, creating the stream if necessary. Appends are applied in call order. */
   async append(message: T, options: AppendOptions = {}): Promise<Numbers> {
     return this.appendAll([message], options);
   }
 
-  /** As `append`, for all of these messages or none. */
+  /** Appends several messages atomically. */
   async appendAll(messages: readonly T[], { expect }: AppendOptions = {}): Promise<Numbers> {
-    if (messages.length === 0) throw new TypeError('appendAll: there is no message');
+    if (messages.length === 0) throw new TypeError('appendAll: messages must not be empty');
     const all = [...messages];
     return this.#producer.inTurn(this.#name, async () =>
       expect === undefined ? this.#append(all) : this.#appendAt(expect, all),
     );
   }
 
-  /** The values of all messages that there are now. @throws ShortlinkError with the status 410 rather than leave out what was cut off or lost */
+  /**
+   * Yields the values of all current messages.
+   * @throws ShortlinkError with status 410 if unread messages were trimmed or lost
+   */
   async *read(options: ReadOptions = {}): AsyncGenerator<T> {
     for await (const { messages, gone } of pages<T>(this.#transport, this.#path, options, false)) {
       const { rewoundTo = 0, deletedBefore = 0, areSomeMissed = false } = gone ?? {};
-      if (rewoundTo > 0) throw goneError('rewound', `the messages from ${rewoundTo} on were lost with their cluster`);
-      if (areSomeMissed) throw goneError('gone', `the messages before ${deletedBefore} were cut off`);
+      if (rewoundTo > 0) throw goneError('rewound', `messages from ${rewoundTo} onward were lost when the cluster was restored from a backup`);
+      if (areSomeMissed) throw goneError('gone', `messages before ${deletedBefore} were trimmed before they could be read`);
       for (const { value } of messages) yield value;
     }
   }
 
   /**
-   * All messages from a place on, then each new one as it comes, and which are gone; through other nodes when one fails. Ends when the
-   * stream is closed. @throws ShortlinkError with the status 404 when it was deleted
+   * Yields existing messages, then new messages and deletions as they happen, until the stream is closed. Fails over
+   * between nodes.
+   * @throws ShortlinkError with status 404 if the stream does not exist or is deleted
    */
-  follow(options: ReadOptions = {}): AsyncGenerator<Messages<T>> {
+  follow(options: FollowOptions = {}): AsyncGenerator<Messages<T>> {
     return pages(this.#transport, this.#path, options, true);
   }
 
-  /** Appends a message that must get this number. */
+  /** Appends a message only if it is assigned this number. */
   async set(number: number, message: T): Promise<void> {
     await this.append(message, { expect: number });
   }
 
-  /** Returns undefined when there is no such message. */
+  /** Returns undefined if the message does not exist. */
   async get(number: number): Promise<Message<T> | undefined> {
     try {
       const response = await this.#transport.ask({ method: 'GET', path: this.#message(number) });
       return (await response.json()) as Message<T>;
     } catch (error) {
-      if (error instanceof ShortlinkError && error.status === 404) return undefined;
+      if (isNotFound(error)) return undefined;
       throw error;
     }
   }
 
-  /** Deletes one message; no other one gets its number. Returns whether there was one. */
+  /** Deletes one message and returns whether it existed. Its number is never reused. */
   async deleteMessage(number: number): Promise<boolean> {
     try {
       await this.#transport.ask({ method: 'DELETE', path: this.#message(number), headers: mutationHeaders() });
       return true;
     } catch (error) {
-      if (error instanceof ShortlinkError && error.status === 404) return false;
+      if (isNotFound(error)) return false;
       throw error;
     }
   }
@@ -102,14 +109,14 @@ export class Stream<T> {
     await this.#transport.ask({ method: 'DELETE', path, headers: mutationHeaders() });
   }
 
-  /** Sets how much is kept from now on. */
+  /** Sets the retention limits. */
   async keep({ messages, seconds, bytes }: Kept): Promise<void> {
     const headers = { 'content-type': json, ...mutationHeaders() };
     const body = JSON.stringify({ keepMessages: messages, keepSeconds: seconds, keepBytes: bytes });
     await this.#transport.ask({ method: 'PATCH', path: this.#resource, headers, body });
   }
 
-  /** Takes no more messages. */
+  /** Closes the stream. Later appends are rejected. */
   async close(): Promise<void> {
     await this.#ask({ method: 'POST', headers: { 'stream-closed': 'true' } });
   }
@@ -141,7 +148,7 @@ export class Stream<T> {
     const request = { method: 'POST', headers, body: JSON.stringify(messages) };
     const patience = { endMs: performance.now() + this.#transport.timeoutMs };
     const response = await this.#ask(request, patience).catch(async (error: unknown) => {
-      if (!(error instanceof ShortlinkError) || error.status !== 404) throw error;
+      if (!isStreamNotFound(error)) throw error;
       await this.#ask({ method: 'PUT', headers: { 'content-type': json } }, patience);
       return this.#ask(request, patience);
     });
@@ -151,7 +158,11 @@ export class Stream<T> {
   }
 
   async #ask(request: Omit<Request, 'path' | 'isLive'>, patience?: Patience): Promise<Response> {
-    return this.#transport.ask({ ...request, path: this.#path, isLive: true }, patience);
+    const response = await this.#transport.ask({ ...request, path: this.#path, isLive: true }, patience);
+    // After a 301 or 302, `fetch` repeats a POST as a GET, which succeeds without writing. Only reads have an ETag.
+    if (response.headers.has('etag'))
+      throw new UsageError(`a redirect turned the write to "${this.#name}" into a read; pass the final URL to connect`);
+    return response;
   }
 }
 

@@ -1,30 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
-// Issues signed tokens, and renews them in time.
+// Issues, revokes and renews signed tokens.
 import type { Transport } from './transport.ts';
 
 export interface NewToken {
-  /** Such as `watch code=hello`: at most what the token of this client is for. */
+  /** For example `watch code=hello`. The grants must not exceed the caller's permissions. */
   readonly grants: readonly string[];
   /** 15 minutes by default. */
   readonly ttlSeconds?: number;
 }
 
 export interface SignedToken {
-  /** For `denyToken`. */
+  /** Pass this to `denyToken` to revoke the token. */
   readonly id: string;
   readonly token: string;
   readonly expiresAt: string;
-  /** How long it still counted when it was issued. */
+  /** The token's lifetime when it was issued. */
   readonly ttlSeconds: number;
 }
 
-export async function issueToken(transport: Transport, wish: NewToken): Promise<SignedToken> {
+export async function issueToken(transport: Transport, request: NewToken): Promise<SignedToken> {
   const headers = { 'content-type': 'application/json' };
   const response = await transport.ask({
     method: 'POST',
     path: '/api/v1/tokens',
     headers,
-    body: JSON.stringify(wish),
+    body: JSON.stringify(request),
   });
   return (await response.json()) as SignedToken;
 }
@@ -33,28 +33,28 @@ export async function denyToken(transport: Transport, id: string): Promise<void>
   await transport.ask({ method: 'DELETE', path: `/api/v1/tokens/${encodeURIComponent(id)}` });
 }
 
-/** A token is renewed when this part of its time is over. */
-const usedPart = 0.75;
+/** A token is renewed after this fraction of its lifetime. */
+const renewAfterShare = 0.75;
 
 /**
- * For `connect({ token })`: keeps a signed token, and calls `ask` for the next one before it ends, or when a node has refused it.
- * `ask` gets it from a server that has a token of its own.
+ * Creates a token source for `connect({ token })`. It caches a signed token and renews it before it expires or when a
+ * node rejects it. The callback should fetch a new token from your backend.
  */
 export function renewedToken(ask: () => Promise<SignedToken>): (refused?: string) => Promise<string> {
   let asked: Promise<SignedToken> | undefined;
   let renewAtMs = Number.POSITIVE_INFINITY;
-  /** Undefined while the next one is asked for, so that calls that are refused together ask once. */
+  /** Undefined during a renewal, so that concurrently rejected calls share one renewal. */
   let kept: string | undefined;
   return async (refused) => {
     if (asked === undefined || Date.now() >= renewAtMs || (refused !== undefined && refused === kept)) {
       kept = undefined;
       renewAtMs = Number.POSITIVE_INFINITY;
       asked = ask().then((next) => {
-        renewAtMs = Date.now() + next.ttlSeconds * 1000 * usedPart;
+        renewAtMs = Date.now() + next.ttlSeconds * 1000 * renewAfterShare;
         kept = next.token;
         return next;
       });
-      // The next call asks again.
+      // After a failure, the next call retries.
       asked.catch(() => void (asked = undefined));
     }
     return (await asked).token;

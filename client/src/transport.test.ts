@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { getEventListeners } from 'node:events';
 import { afterEach, expect, it, vi } from 'vitest';
+import { forwardAbort, sleep } from './abort.ts';
 import { connect } from './index.ts';
-import { forwardAbort, sleep, Transport } from './transport.ts';
+import { Transport } from './transport.ts';
 
 const [down, up] = ['http://down.invalid', 'http://up.invalid'];
 afterEach(() => void vi.unstubAllGlobals());
@@ -23,8 +24,8 @@ it('a browser that lacks the addresses for streams is told so at once', async ()
   const hidden = vi.fn<() => Promise<object>>(async () => ({ type: 'opaqueredirect', status: 0, body: null }));
   vi.stubGlobal('fetch', hidden);
   const stream = connect({ nodes: [up] }).stream('a');
-  await expect(stream.follow().next()).rejects.toThrow('name the addresses');
-  await expect(stream.append(1)).rejects.toThrow('name the addresses');
+  await expect(stream.follow().next()).rejects.toThrow('connect({ nodes, live })');
+  await expect(stream.append(1)).rejects.toThrow('connect({ nodes, live })');
   expect(hidden).toHaveBeenCalledTimes(2);
 });
 

@@ -1,94 +1,112 @@
 // SPDX-License-Identifier: Apache-2.0
-// Sends requests to the nodes of a cluster: to the next one when one does not answer, with growing pauses.
+// Sends requests to a cluster and fails over between its nodes. All calls use one current node. When an attempt fails
+// or the node goes silent, the next node becomes current and the request is retried with exponential backoff until its
+// deadline. Writes carry an idempotency key or producer headers, so retries are safe. Watches and streams use a node's
+// live port, which is configured, discovered through a redirect, or served under the same URL by a proxy.
+import { forwardAbort, sleep, untilAborted } from './abort.ts';
+import { baseUrl, liveUrl, watchPath } from './addresses.ts';
 import { CallToken } from './call-token.ts';
 import type { TokenSource } from './call-token.ts';
-import { errorOf, isTransient, ShortlinkError, UsageError } from './errors.ts';
+import { errorOf, isTransient, ShortlinkError, UsageError, webPageError } from './errors.ts';
 
 export interface ConnectOptions {
-  /** Addresses of nodes, or of what is before them, such as `https://links.example`. */
+  /** Base URLs of nodes or of a proxy in front of them, such as `https://example.com/shortlink`. */
   readonly nodes: readonly string[];
   /**
-   * Addresses for watches and streams, in the same order. Programs find them by themselves; in a browser they are needed unless a
-   * proxy serves both under one address.
+   * Base URLs for watches and streams, in the same order as `nodes`. Node.js discovers them automatically. Browsers
+   * need them unless a proxy serves both ports under one URL.
    */
   readonly live?: readonly string[] | undefined;
-  /** A function is called for each attempt. After a 401 it is given the token that was refused, and should return a new one. */
+  /**
+   * A token, or a function that is called before each attempt. After a 401, the function receives the rejected token
+   * and should return a new one.
+   */
   readonly token?: TokenSource | undefined;
-  /** How long a request may take with all its attempts; 10 s by default. */
+  /** Timeout for a call, including retries. Defaults to 10 s. */
   readonly timeoutMs?: number | undefined;
   /**
-   * When this many watches and followers of the program keep a connection, further followers ask twice a second instead. By default 2 in a
-   * browser, and no limit elsewhere.
+   * How many watches and stream consumers may hold a connection open. Additional consumers poll twice a second.
+   * Defaults to 2 in browsers and to no limit elsewhere.
    */
   readonly maxWaiting?: number | undefined;
+  /** Called with each error that the client is about to retry. `watch()` and `follow()` report outages only here. */
+  readonly onRetry?: ((error: unknown) => void) | undefined;
 }
 
 export interface Request {
   readonly method: string;
-  /** From the slash on, with the query. */
+  /** Starts with a slash and includes the query string. */
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
-  /** For watches and streams. */
+  /** Send the request to the live port, which serves watches and streams. */
   readonly isLive?: boolean;
   readonly signal?: AbortSignal | undefined;
 }
 
 export interface Patience {
-  /** When the call is given up, by `performance.now()`; `timeoutMs` from now by default. */
+  /** Deadline on the `performance.now()` clock. Defaults to `timeoutMs` from now. */
   readonly endMs?: number;
-  /** A node that sends nothing for this time hangs, and the next one is asked. */
+  /** Fail over when the node has sent nothing for this long. */
   readonly silenceMs?: number;
 }
 
 const firstPauseMs = 50;
 const maxPauseMs = 5000;
 const maxRetryMs = 300_000;
-const usualTimeoutMs = 10_000;
-const usualSilenceMs = 4000;
-/** With less time left, a call is over: timers may fire a little early by the clock. */
-const leastAttemptMs = 10;
+const defaultTimeoutMs = 10_000;
+const defaultSilenceMs = 4000;
+/** No attempt starts with less time left, because timers can fire slightly early. */
+const minAttemptMs = 10;
+/** The upload speed assumed for the first attempt: 1 Mbit/s. */
+const uploadBytesPerMs = 125;
+/** The share of `timeoutMs` that the first upload may use. The rest is reserved for failing over. */
+const firstUploadShare = 0.7;
 
 export class Transport {
   readonly #options: ConnectOptions;
   readonly #live = new Map<string, string>();
-  /** When an address may be asked again, by `performance.now()`. */
+  /** The earliest retry time for each address, on the `performance.now()` clock. */
   readonly #dueMs = new Map<string, number>();
   #turn: number;
 
   constructor(options: ConnectOptions, turn = 0) {
-    if (options.nodes.length === 0) throw new TypeError('connect: name at least one node');
-    this.#options = options;
+    if (options.nodes.length === 0) throw new TypeError('connect: nodes must contain at least one URL');
+    this.#options = { ...options, nodes: options.nodes.map(baseUrl), live: options.live?.map(baseUrl) };
     this.#turn = turn;
   }
 
-  /** How long a request may take with all its attempts. */
+  /** Timeout for a call, including retries. */
   get timeoutMs(): number {
-    return this.#options.timeoutMs ?? usualTimeoutMs;
+    return this.#options.timeoutMs ?? defaultTimeoutMs;
   }
 
   get maxWaiting(): number | undefined {
     return this.#options.maxWaiting;
   }
 
-  /** Counts the changes of the node. */
+  reportRetry(error: unknown): void {
+    this.#options.onRetry?.(error);
+  }
+
+  /** The number of failovers so far, which selects the current node. */
   get turn(): number {
     return this.#turn;
   }
 
-  /** For all attempts of one call. */
+  /** Creates the token state that all attempts of one call share. */
   newToken(): CallToken {
     return new CallToken(this.#options.token);
   }
 
-  /** Goes on with the node after that of a turn. Requests that fail together change it once. */
+  /** Fails over to the next node. Concurrent requests that failed on the same turn advance it only once. */
   change(failedTurn: number): void {
     if (failedTurn !== this.#turn) return;
-    // It may come back with another port.
+    // The node may restart with a different live port.
     this.#live.delete(this.#address(this.#turn++ % this.#options.nodes.length));
   }
 
-  /** Leaves the node alone for `retryMs`, and goes on with the next one that may be asked soonest. Returns the time until then. */
+  /** Avoids the current node for `retryMs` and selects the node that is available soonest. Returns the wait for it. */
   leave(retryMs: number): number {
     const { nodes, live } = this.#options;
     const addressOf = (turn: number): string => live?.[turn % nodes.length] ?? this.#address(turn % nodes.length);
@@ -101,48 +119,58 @@ export class Transport {
     return leastMs;
   }
 
-  /** Asks until a node has sent its whole answer or the time is over. The request must be safe to repeat. */
+  /** Retries until a node has sent a complete response or the deadline passes. The request must be idempotent. */
   async ask(request: Request, patience: Patience = {}): Promise<Response> {
-    const { endMs = performance.now() + this.timeoutMs, silenceMs = usualSilenceMs } = patience;
+    const { endMs = performance.now() + this.timeoutMs, silenceMs = defaultSilenceMs } = patience;
     const token = this.newToken();
     let failure: unknown;
     for (let attempt = 0; ; attempt++) {
       request.signal?.throwIfAborted();
       const { turn } = this;
       try {
-        return await this.#attempt(request, token, { endMs, silenceMs });
+        const headersMs = this.#headersTimeoutMs(request, silenceMs, attempt);
+        return await this.#attempt(request, token, { endMs, silenceMs, headersMs });
       } catch (error) {
         token.failed(error);
-        // That a follower ends says nothing about its node.
+        // A cancelled consumer does not indicate a node failure.
         if (request.signal?.aborted === true && endMs === Infinity) throw error;
-        // Also when this call is over: the next one must not wait for the same node.
+        // Fail over even if this call gives up, so that the next call avoids the node.
         this.change(turn);
         const pause = pauseMs(attempt);
-        // Where there is no room, there will be none for longer than anybody waits.
+        // Give up immediately if Retry-After exceeds the deadline, for example when a disk is full.
         const leastMs = error instanceof ShortlinkError ? (error.retryAfterMs ?? 0) : 0;
-        const leftMs = endMs - performance.now() - leastAttemptMs;
-        // An attempt that the end of the call has cut short says less than the one before it.
+        const leftMs = endMs - performance.now() - minAttemptMs;
+        // Prefer the previous error to that of an attempt interrupted by the deadline.
         if (attempt === 0 || leftMs > 0) failure = error;
         if (Math.max(pause, leastMs) >= leftMs) throw failure;
+        this.reportRetry(error);
         await sleep(pause, request.signal);
       }
     }
   }
 
-  /** Reads the body too, since a node may hang in the middle of it. */
-  async #attempt(request: Request, token: CallToken, { endMs, silenceMs }: Required<Patience>): Promise<Response> {
+  /** `fetch` does not report upload progress, so the wait for the headers grows with the body and with each retry. */
+  #headersTimeoutMs({ body = '' }: Request, silenceMs: number, attempt: number): number {
+    const uploadMs = Math.floor(body.length / uploadBytesPerMs) * (attempt + 1);
+    const limitMs = attempt === 0 ? Math.max(silenceMs, this.timeoutMs * firstUploadShare) : Infinity;
+    return Math.min(silenceMs + uploadMs, limitMs);
+  }
+
+  /** Buffers the body, because a node can hang partway through it. */
+  async #attempt(request: Request, token: CallToken, { endMs, silenceMs, headersMs }: Required<Patience> & { readonly headersMs: number }): Promise<Response> {
     const silence = new AbortController();
-    const giveUp = (): void => silence.abort(new DOMException('the node did not answer in time', 'TimeoutError'));
-    const wait = () => setTimeout(giveUp, Math.max(0, Math.min(silenceMs, endMs - performance.now())));
+    const node = this.#address(this.#turn % this.#options.nodes.length);
+    const giveUp = (): void => silence.abort(new DOMException(`the request to ${node} timed out`, 'TimeoutError'));
+    const wait = (ms: number) => setTimeout(giveUp, Math.max(0, Math.min(ms, endMs - performance.now())));
     const release = forwardAbort(request.signal, silence);
-    let timer = wait();
+    let timer = wait(headersMs);
     try {
       const response = await this.send({ ...request, signal: silence.signal }, token);
       const reader = response.body?.getReader();
       const decoder = new TextDecoder();
       for (let text = ''; ;) {
         clearTimeout(timer);
-        timer = wait();
+        timer = wait(silenceMs);
         const piece = (await reader?.read())?.value;
         if (piece === undefined) return new Response(text === '' ? null : text, response);
         text += decoder.decode(piece, { stream: true });
@@ -153,93 +181,60 @@ export class Transport {
     }
   }
 
-  /** Asks one node once. @throws ShortlinkError for an answer that is no success */
+  /** Sends one request to the current node. @throws ShortlinkError for an error response */
   async send(request: Request & { readonly signal: AbortSignal }, token: CallToken): Promise<Response> {
     const { isLive = false, path, headers, ...init } = request;
     const node = this.#turn % this.#options.nodes.length;
     const known = await untilAborted(token.get(), request.signal);
     const base = isLive ? await this.#liveAddress(node, known, request.signal) : this.#address(node);
     const authorization: Record<string, string> = known === undefined ? {} : { authorization: `Bearer ${known}` };
-    const response = await fetch(`${base}${path}`, { ...init, headers: { ...authorization, ...headers } });
+    const response = await this.#fetch(base, path, { ...init, headers: { ...authorization, ...headers } });
     if (!response.ok) throw await errorOf(response);
+    if (response.headers.get('content-type')?.startsWith('text/html') === true) throw await webPageError(response);
     return response;
   }
 
-  #address(node: number): string {
-    return (this.#options.nodes[node] ?? '').replace(/\/$/, '');
+  /** Adds the addresses to network errors, which `fetch` reports only as "fetch failed". */
+  async #fetch(base: string, path: string, init: RequestInit): Promise<Response> {
+    try {
+      return await fetch(`${base}${path}`, init);
+    } catch (error) {
+      if (!(error instanceof TypeError) || init.signal?.aborted === true) throw error;
+      const { nodes } = this.#options;
+      const reason = error.cause instanceof Error && error.cause.message !== '' ? ` (${error.cause.message})` : '';
+      const others = nodes.length > 1 ? `; configured nodes: ${nodes.join(', ')}` : '';
+      error.message += `: cannot reach ${base}${reason}${others}`;
+      throw error;
+    }
   }
 
-  /** A node names the address of its listener for watches by a redirect, which browsers do not show. */
+  #address(node: number): string {
+    return this.#options.nodes[node] ?? '';
+  }
+
+  /** A node advertises its live port with a redirect, which browsers hide from scripts. */
   async #liveAddress(node: number, token: string | undefined, signal: AbortSignal): Promise<string> {
     const given = this.#options.live?.[node];
-    if (given !== undefined) return given.replace(/\/$/, '');
+    if (given !== undefined) return given;
     const address = this.#address(node);
     const found = this.#live.get(address);
     if (found !== undefined) return found;
     const headers: Record<string, string> = token === undefined ? {} : { authorization: `Bearer ${token}` };
-    const response = await fetch(`${address}/api/v1/watch`, { redirect: 'manual', headers, signal });
-    // A proxy may answer for a node that is down, or refuse for now.
+    const response = await this.#fetch(address, watchPath, { redirect: 'manual', headers, signal });
+    // The error may come from a proxy whose upstream is down or that is rate limiting.
     if (isTransient(response.status)) throw await errorOf(response);
     await response.body?.cancel();
     if (response.type === 'opaqueredirect')
-      throw new UsageError('name the addresses for watches and streams: connect({ nodes, live })');
+      throw new UsageError(`${address} serves watches and streams on another port, which a browser cannot discover; pass connect({ nodes, live })`);
     const location = response.headers.get('location');
-    const live = location === null ? address : new URL(location, address).origin;
-    // A node that has no such listener may get one.
+    const live = location === null ? address : liveUrl(address, location);
+    // A 404 is not cached, because the live port may be enabled later.
     if (response.status !== 404) this.#live.set(address, live);
     return live;
   }
 }
 
-const abortHandlers = new WeakMap<AbortSignal, Set<() => void>>();
-
-function tellAbort(this: AbortSignal): void {
-  for (const handler of abortHandlers.get(this) ?? []) handler();
-}
-
-/** Listens until the returned function is called. All calls share one listener: Node.js 20 warns of more than ten on a signal. */
-function onAbort(signal: AbortSignal | undefined, handler: () => void): () => void {
-  if (signal === undefined) return () => {};
-  const handlers = abortHandlers.get(signal) ?? new Set();
-  if (handlers.size === 0) signal.addEventListener('abort', tellAbort);
-  abortHandlers.set(signal, handlers.add(handler));
-  return () => {
-    handlers.delete(handler);
-    if (handlers.size === 0) signal.removeEventListener('abort', tellAbort);
-  };
-}
-
-/** Aborts a controller with a signal, until the returned function is called. `AbortSignal.any` needs Node.js 20.3. */
-export function forwardAbort(signal: AbortSignal | undefined, controller: AbortController): () => void {
-  const abort = (): void => controller.abort(signal?.reason);
-  if (signal?.aborted === true) abort();
-  return onAbort(signal, abort);
-}
-
-async function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const end = (): void => reject(signal.reason as Error);
-    signal.addEventListener('abort', end);
-    if (signal.aborted) end();
-    void work.then(resolve, reject).finally(() => signal.removeEventListener('abort', end));
-  });
-}
-
-/** Full jitter, so that the clients of one failure do not come back together. */
+/** Exponential backoff with full jitter, so that clients do not all retry at once. */
 export function pauseMs(attempt: number): number {
   return Math.random() * Math.min(maxPauseMs, firstPauseMs * 2 ** attempt);
-}
-
-/** Resolves early when the signal is aborted. */
-export async function sleep(ms: number, signal?: AbortSignal): Promise<void> {
-  await new Promise<void>((resolve) => {
-    const done = (): void => {
-      clearTimeout(timer);
-      release();
-      resolve();
-    };
-    const timer = setTimeout(done, ms);
-    const release = onAbort(signal, done);
-    if (signal?.aborted === true) done();
-  });
 }

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// Counts the requests that keep a connection while they wait for news: watches, and the long polls of followers.
+// Counts the requests that hold a connection open: watches and long polls.
 
-/** Over HTTP/1.1 a browser has six connections to an address, and makes all further requests wait for one of them. */
-const usualMax = 'document' in globalThis || 'importScripts' in globalThis ? 2 : Infinity;
+/** Over HTTP/1.1, a browser opens at most six connections per origin and queues further requests. */
+const defaultMax = 'document' in globalThis || 'importScripts' in globalThis ? 2 : Infinity;
 
-/** Of all clients, since those of a page share its connections. */
+/** Global, because all clients on a page share its connections. */
 let count = 0;
 
-export function mayWait(maxWaiting = usualMax): boolean {
+export function mayWait(maxWaiting = defaultMax): boolean {
   return count < maxWaiting;
 }
 

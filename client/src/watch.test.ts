@@ -124,3 +124,10 @@ it('asks the other nodes meanwhile', async () => {
   await vi.advanceTimersByTimeAsync(1000);
   expect(watch.asked.map(({ node }) => node)).toEqual([one, two, two]);
 });
+
+it('narrows a change by `deleted`, as a property or with `in`', () => {
+  const changes: Changes['changes'] = [{ kind: 'link', id: 'a', deleted: true, revision: 1 }];
+  const byProperty: string[] = changes.map((one) => (one.deleted ? one.id : one.kind === 'link' ? one.value.url : ''));
+  const byIn: string[] = changes.map((one) => ('deleted' in one ? one.id : one.kind === 'link' ? one.value.url : ''));
+  expect([byProperty, byIn]).toEqual([['a'], ['a']]);
+});

@@ -1,75 +1,77 @@
 // SPDX-License-Identifier: Apache-2.0
+// Implements `watch()` over server-sent events. The node sends the current state and then each change, with a bookmark
+// (`mark`) whenever the state is consistent. Events are batched up to the next bookmark. When the connection fails or
+// goes silent, the watch reconnects to the next node and resumes from the last event ID, which is valid on every node.
+import { forwardAbort, sleep } from './abort.ts';
+import { watchPath } from './addresses.ts';
 import type { CallToken } from './call-token.ts';
 import { ShortlinkError } from './errors.ts';
 import { readEvents } from './event-reader.ts';
 import type { ServerEvent } from './event-reader.ts';
 import type { Link } from './links.ts';
-import { forwardAbort, pauseMs, sleep } from './transport.ts';
+import { pauseMs } from './transport.ts';
 import type { Transport } from './transport.ts';
 import { beginWait } from './waiting.ts';
 
-/** How far a stream has come. */
+/** The range of message numbers in a stream, and its status. */
 export interface StreamState {
   readonly firstNumber: number;
   readonly nextNumber: number;
   readonly isClosed: boolean;
-  /** When the stream ends unless a use prolongs it, as in RFC 3339; missing: never. */
+  /** When the stream expires unless its TTL is refreshed (RFC 3339). Absent if it never expires. */
   readonly expiresAt?: string;
 }
 
-/** How a link, key or stream is now. */
+/** The current state of a link, key or stream. */
 export type Change = { readonly revision: number } & (
-  | { readonly kind: 'link'; readonly id: string; readonly value: Link }
-  | { readonly kind: 'key'; readonly id: string; readonly value: string }
-  /** A key or value that is no text. */
-  | { readonly kind: 'key'; readonly idBase64?: string; readonly id?: string; readonly valueBase64?: string }
-  | { readonly kind: 'stream'; readonly id: string; readonly value: StreamState }
+  | { readonly kind: 'link'; readonly id: string; readonly value: Link; readonly deleted?: undefined }
+  | { readonly kind: 'key'; readonly id: string; readonly value: string; readonly deleted?: undefined }
+  /** A key or value that is not valid UTF-8. `idBase64` then replaces `id`, and `valueBase64` replaces `value`. */
+  | { readonly kind: 'key'; readonly idBase64?: string; readonly id: string; readonly valueBase64?: string; readonly deleted?: undefined }
+  | { readonly kind: 'stream'; readonly id: string; readonly value: StreamState; readonly deleted?: undefined }
   | { readonly kind: 'link' | 'key' | 'stream'; readonly id: string; readonly deleted: true }
 );
 
 export interface Changes {
-  /** Forget everything that was told before: the changes that follow are all there is. */
+  /** Discard your copy before applying these changes: the full state is being sent again. */
   readonly isReset: boolean;
   readonly changes: readonly Change[];
   /**
-   * With these changes you have exactly the state at this moment. Keep it to go on from there another time. Undefined when changes come in
-   * parts: there are many, a shard is down, or the connection has ended.
+   * A bookmark: after these changes, your copy is consistent. Pass it as `from` to resume later. Undefined for a
+   * partial batch, which occurs when there are many changes, a shard is down or the connection closed.
    */
   readonly mark: string | undefined;
 }
 
 export interface WatchOptions {
-  /** Codes of links, or all links of one or more creators, or both. */
+  /** Link codes, all links of one or more creators, or both. */
   readonly links?:
     | readonly string[]
     | { readonly creator: string | readonly string[]; readonly codes?: readonly string[] };
   readonly keys?: readonly string[];
-  /** All keys that begin with one of these texts. */
+  /** Key prefixes. */
   readonly prefixes?: readonly string[];
   /** Names of streams, or patterns such as `news.*`. */
   readonly streams?: readonly string[];
-  /** A mark of an earlier watch of the same things. */
+  /** The `mark` of an earlier watch on the same items, or `now` for changes only. */
   readonly from?: string | undefined;
   readonly signal?: AbortSignal;
 }
 
-/** Marks come every 5 s, so a connection that is silent for longer is dead. */
+/** Nodes send a bookmark every 5 s, so a connection that is silent for this long is dead. */
 const silenceMs = 20_000;
 const partSize = 1000;
-/** A change waits this long for its mark, and is then told without one. */
+/** How long a change waits for a bookmark before it is yielded without one. */
 const partMs = 200;
 
-/**
- * Tells how links, keys and streams are, and then each change. It goes on for ever, through other nodes when one fails, until the signal
- * ends it or the token has no right any more.
- */
+/** Runs until the signal is aborted or a non-retryable error occurs, such as a revoked token. */
 export async function* watch(transport: Transport, options: WatchOptions): AsyncGenerator<Changes> {
   const { links = [], keys = [], prefixes = [], streams = [], signal } = options;
   const { codes = [], creator } = 'creator' in links ? links : { codes: links, creator: [] };
   const query = new URLSearchParams();
   const watched = { code: codes, key: keys, prefix: prefixes, creatorId: [creator].flat(), stream: streams };
   for (const [name, values] of Object.entries(watched)) for (const value of values) query.append(name, value);
-  const path = `/api/v1/watch?${query}`;
+  const path = `${watchPath}?${query}`;
   const token = transport.newToken();
   let from = options.from;
   for (let attempt = 0; signal?.aborted !== true; attempt++) {
@@ -85,28 +87,29 @@ export async function* watch(transport: Transport, options: WatchOptions): Async
       }
     } catch (error) {
       token.failed(error);
+      if (options.signal?.aborted !== true) transport.reportRetry(error);
       if (error instanceof ShortlinkError) retryMs = error.retryAfterMs ?? 0;
     }
     await sleep(transport.leave(retryMs) + pauseMs(attempt), signal);
   }
 }
 
-interface Told {
+interface Batch {
   readonly changes: Changes;
-  /** Where to go on once the changes were taken. */
+  /** Where to resume after these changes. */
   readonly from: string | undefined;
 }
 
-interface Wish {
+interface Subscription {
   readonly path: string;
   readonly from: string | undefined;
   readonly signal: AbortSignal | undefined;
   readonly onRetry: (ms: number) => void;
 }
 
-/** One connection, until it ends. */
-async function* connection(transport: Transport, token: CallToken, wish: Wish): AsyncGenerator<Told> {
-  const { path, from, signal, onRetry } = wish;
+/** Yields the batches of a single connection. */
+async function* connection(transport: Transport, token: CallToken, subscription: Subscription): AsyncGenerator<Batch> {
+  const { path, from, signal, onRetry } = subscription;
   const silence = new AbortController();
   silence.signal.addEventListener('abort', beginWait());
   const release = forwardAbort(signal, silence);
@@ -121,8 +124,8 @@ async function* connection(transport: Transport, token: CallToken, wish: Wish): 
     for await (const part of parts(readEvents(response.body, onRetry))) {
       if (signal?.aborted === true) return;
       clearTimeout(timer);
-      yield toldBy(part);
-      // Not while the program works on the changes.
+      yield batchOf(part);
+      // The timer does not run while the caller processes the changes.
       timer = setTimeout(() => silence.abort(), silenceMs);
     }
   } finally {
@@ -132,7 +135,7 @@ async function* connection(transport: Transport, token: CallToken, wish: Wish): 
   }
 }
 
-/** A part ends with a mark, when it is full, `partMs` after its first event, or with the connection, however that ends. */
+/** A batch ends at a bookmark, when it is full, `partMs` after its first event, or when the connection closes. */
 async function* parts(events: AsyncGenerator<ServerEvent, void>): AsyncGenerator<readonly ServerEvent[]> {
   const read = async () => (await events.next().catch(() => {}))?.value;
   let next = read();
@@ -151,7 +154,7 @@ async function* parts(events: AsyncGenerator<ServerEvent, void>): AsyncGenerator
   }
 }
 
-function toldBy(part: readonly ServerEvent[]): Told {
+function batchOf(part: readonly ServerEvent[]): Batch {
   const reset = part.findLastIndex(({ name }) => name === 'reset');
   const changes = part
     .filter(({ name }, i) => i > reset && name === 'change')
