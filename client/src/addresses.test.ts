@@ -40,18 +40,30 @@ it('does not follow a redirect from HTTPS to HTTP', async () => {
 
 it('keeps the path prefix of an advertised live URL', async () => {
   const live = 'https://live.invalid/prefix';
-  const urls = respondWith((url) => url.startsWith(live) ? new Response() : Response.redirect(`${live}/api/v1/watch`, 307));
-  await connect({ nodes: [proxy] }).stream('a').close();
+  const urls = respondWith((url) =>
+    url.startsWith(live) ? new Response() : Response.redirect(`${live}/api/v1/watch`, 307),
+  );
+  await connect({ nodes: [proxy] })
+    .stream('a')
+    .close();
   expect(urls.at(-1)).toBe(`${live}/streams/a`);
 });
 
-it.each(['<h1>Not Found</h1>', '{"type":"https://shortlink.dev/problems/no-such-resource"}'])('does not treat a foreign 404 as missing data: %s', async (body) => {
-  respondWith(() => new Response(body, { status: 404 }));
-  const shortlink = connect({ nodes: [proxy] });
-  const stream = shortlink.stream('a');
-  const calls = [shortlink.keys.get('a'), stream.get(1), stream.deleteMessage(1), stream.follow({ waitForCreation: true }).next()];
-  await Promise.all(calls.map(async (call) => expect(call).rejects.toThrow('returned status 404')));
-});
+it.each(['<h1>Not Found</h1>', '{"type":"https://shortlink.dev/problems/no-such-resource"}'])(
+  'does not treat a foreign 404 as missing data: %s',
+  async (body) => {
+    respondWith(() => new Response(body, { status: 404 }));
+    const shortlink = connect({ nodes: [proxy] });
+    const stream = shortlink.stream('a');
+    const calls = [
+      shortlink.keys.get('a'),
+      stream.get(1),
+      stream.deleteMessage(1),
+      stream.follow({ waitForCreation: true }).next(),
+    ];
+    await Promise.all(calls.map(async (call) => expect(call).rejects.toThrow('returned status 404')));
+  },
+);
 
 it('does not treat a web page or a redirected read as a successful write', async () => {
   const shortlink = connect({ nodes: [proxy], timeoutMs: 10 });
@@ -66,7 +78,9 @@ it('reports which node a watch cannot reach', async () => {
     throw new TypeError('fetch failed');
   });
   const stop = new AbortController();
-  await connect({ nodes: [proxy], onRetry: (error) => stop.abort(error) }).watch({ keys: ['a'], signal: stop.signal }).next();
+  await connect({ nodes: [proxy], onRetry: (error) => stop.abort(error) })
+    .watch({ keys: ['a'], signal: stop.signal })
+    .next();
   expect(String(stop.signal.reason)).toBe(`TypeError: fetch failed: cannot reach ${proxy}`);
 });
 
@@ -77,11 +91,13 @@ it.each([
 ])('completes a large write whose attempts take $uploadsMs ms', async ({ uploadsMs, timeoutMs }) => {
   vi.useFakeTimers();
   let attempts = 0;
-  vi.stubGlobal('fetch', async (_: string, { signal }: { readonly signal: AbortSignal }) =>
-    new Promise((resolve, reject) => {
-      setTimeout(() => resolve(Response.json({ revision: 1 })), uploadsMs[attempts++]);
-      signal.addEventListener('abort', () => reject(signal.reason));
-    }),
+  vi.stubGlobal(
+    'fetch',
+    async (_: string, { signal }: { readonly signal: AbortSignal }) =>
+      new Promise((resolve, reject) => {
+        setTimeout(() => resolve(Response.json({ revision: 1 })), uploadsMs[attempts++]);
+        signal.addEventListener('abort', () => reject(signal.reason));
+      }),
   );
   const written = connect({ nodes: [proxy], timeoutMs }).keys.set('a', 'x'.repeat(700_000));
   await vi.advanceTimersByTimeAsync(timeoutMs);

@@ -17,7 +17,8 @@ export function baseUrl(address: string): string {
 function parse(address: string): URL | undefined {
   const page = globalThis as { document?: { baseURI: string }; location?: { href: string } };
   // "127.0.0.1:7500" would be a valid relative path.
-  const base = address.includes(':') && !address.startsWith('/') ? undefined : (page.document?.baseURI ?? page.location?.href);
+  const base =
+    address.includes(':') && !address.startsWith('/') ? undefined : (page.document?.baseURI ?? page.location?.href);
   try {
     return new URL(address === '' ? '/' : address, base);
   } catch {
@@ -33,6 +34,8 @@ export function liveUrl(node: string, location: string): string {
       `${node} redirects watches and streams to ${origin}, which is not encrypted; route ${watchPath} and /streams/ to the live port in your proxy, or pass connect({ nodes, live })`,
     );
   if (!pathname.endsWith(watchPath))
-    throw new UsageError(`${node}${watchPath} redirects to ${origin}${pathname}, which is not a Shortlink node; check the URL`);
+    throw new UsageError(
+      `${node}${watchPath} redirects to ${origin}${pathname}, which is not a Shortlink node; check the URL`,
+    );
   return origin + pathname.slice(0, -watchPath.length);
 }

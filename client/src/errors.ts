@@ -51,7 +51,9 @@ export async function errorOf(response: Response): Promise<ShortlinkError> {
   // An unknown path or a foreign error page usually means a wrong base URL, so show the URL.
   const isForeign = detail === undefined || kind === 'no-such-resource';
   const excerpt = detail ?? text.replaceAll(/\s+/g, ' ').trim().slice(0, 200);
-  const message = isForeign ? `${urlOf(response)} returned status ${response.status}${excerpt && `: ${excerpt}`}` : detail;
+  const message = isForeign
+    ? `${urlOf(response)} returned status ${response.status}${excerpt && `: ${excerpt}`}`
+    : detail;
   const seconds = Number(response.headers.get('retry-after') ?? Number.NaN);
   const retryAfterMs = Number.isNaN(seconds) ? undefined : 1000 * seconds;
   return new ShortlinkError(message, { status: response.status, kind, field, isRetryable: retryable, retryAfterMs });

@@ -10,6 +10,8 @@ export function isDotSegment(name: string): boolean {
 /** @throws UsageError for `.` and `..` */
 export function segmentOf(name: string | number): string {
   if (isDotSegment(String(name)))
-    throw new UsageError(`"${name}" cannot be used in a URL because "." and ".." are relative path segments; choose another name`);
+    throw new UsageError(
+      `"${name}" cannot be used in a URL because "." and ".." are relative path segments; choose another name`,
+    );
   return encodeURIComponent(name);
 }

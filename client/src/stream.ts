@@ -61,8 +61,13 @@ export class Stream<T> {
   async *read(options: ReadOptions = {}): AsyncGenerator<T> {
     for await (const { messages, gone } of pages<T>(this.#transport, this.#path, options, false)) {
       const { rewoundTo = 0, deletedBefore = 0, areSomeMissed = false } = gone ?? {};
-      if (rewoundTo > 0) throw goneError('rewound', `messages from ${rewoundTo} onward were lost when the cluster was restored from a backup`);
-      if (areSomeMissed) throw goneError('gone', `messages before ${deletedBefore} were trimmed before they could be read`);
+      if (rewoundTo > 0)
+        throw goneError(
+          'rewound',
+          `messages from ${rewoundTo} onward were lost when the cluster was restored from a backup`,
+        );
+      if (areSomeMissed)
+        throw goneError('gone', `messages before ${deletedBefore} were trimmed before they could be read`);
       for (const { value } of messages) yield value;
     }
   }

@@ -157,7 +157,11 @@ export class Transport {
   }
 
   /** Buffers the body, because a node can hang partway through it. */
-  async #attempt(request: Request, token: CallToken, { endMs, silenceMs, headersMs }: Required<Patience> & { readonly headersMs: number }): Promise<Response> {
+  async #attempt(
+    request: Request,
+    token: CallToken,
+    { endMs, silenceMs, headersMs }: Required<Patience> & { readonly headersMs: number },
+  ): Promise<Response> {
     const silence = new AbortController();
     const node = this.#address(this.#turn % this.#options.nodes.length);
     const giveUp = (): void => silence.abort(new DOMException(`the request to ${node} timed out`, 'TimeoutError'));
@@ -225,7 +229,9 @@ export class Transport {
     if (isTransient(response.status)) throw await errorOf(response);
     await response.body?.cancel();
     if (response.type === 'opaqueredirect')
-      throw new UsageError(`${address} serves watches and streams on another port, which a browser cannot discover; pass connect({ nodes, live })`);
+      throw new UsageError(
+        `${address} serves watches and streams on another port, which a browser cannot discover; pass connect({ nodes, live })`,
+      );
     const location = response.headers.get('location');
     const live = location === null ? address : liveUrl(address, location);
     // A 404 is not cached, because the live port may be enabled later.

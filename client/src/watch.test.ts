@@ -127,7 +127,11 @@ it('asks the other nodes meanwhile', async () => {
 
 it('narrows a change by `deleted`, as a property or with `in`', () => {
   const changes: Changes['changes'] = [{ kind: 'link', id: 'a', deleted: true, revision: 1 }];
-  const byProperty: string[] = changes.map((one) => (one.deleted ? one.id : one.kind === 'link' ? one.value.url : ''));
-  const byIn: string[] = changes.map((one) => ('deleted' in one ? one.id : one.kind === 'link' ? one.value.url : ''));
+  const byProperty: string[] = changes.map((item) =>
+    item.deleted ? item.id : item.kind === 'link' ? item.value.url : '',
+  );
+  const byIn: string[] = changes.map((item) =>
+    'deleted' in item ? item.id : item.kind === 'link' ? item.value.url : '',
+  );
   expect([byProperty, byIn]).toEqual([['a'], ['a']]);
 });

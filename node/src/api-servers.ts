@@ -9,7 +9,7 @@ import { GrpcServer } from './servers/grpc/grpc-server.ts';
 import type { GrpcServerOptions } from './servers/grpc/grpc-server.ts';
 import { ApiServer } from './servers/http/api-server.ts';
 import type { ApiServerOptions } from './servers/http/api-server.ts';
-import type { LiveTarget } from './servers/http/watch-redirect.ts';
+import type { LiveTarget } from './servers/http/live-location.ts';
 import type { ClientAccess } from './threads/client-access.ts';
 
 interface ApiAddress {
@@ -63,6 +63,9 @@ function liveTarget(config: Pick<Config, 'live'>, { isTls, hasCertificate }: Ask
     isAlike: one.isTls === isTls,
     isTls: one.isTls || hasCertificate,
     port: one.address.port,
+    publicUrl: URL.parse(config.live.publicUrl)?.href,
   }));
-  return ports.find(({ isAlike }) => isAlike) ?? ports.find((one) => one.isTls || !isTls);
+  return (
+    ports.find(({ isAlike }) => isAlike) ?? ports.find((one) => one.isTls || !isTls || one.publicUrl !== undefined)
+  );
 }

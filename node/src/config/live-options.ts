@@ -6,7 +6,14 @@ function checkOrigin(text: string): string | undefined {
   if (text === '*') return undefined;
   const url = URL.parse(text);
   const isOrigin = url !== null && /^https?:$/.test(url.protocol) && url.origin === text;
-  return isOrigin ? undefined : 'neither * nor an origin such as https://example.com';
+  if (!isOrigin) return 'must be * or an origin such as https://example.com';
+  const hasOtherWildcard = url.hostname.replace(/^\*\.(?=.+\..|localhost$)/, '').includes('*');
+  return hasOtherWildcard ? 'a wildcard is allowed only for subdomains, as in https://*.example.com' : undefined;
+}
+
+function checkBaseUrl(text: string): string | undefined {
+  const isValid = text === '' || (/^https?:\/\/[^\s?#@]+$/i.test(text) && URL.canParse(text));
+  return isValid ? undefined : 'must be a URL such as https://example.com/shortlink, without a query or credentials';
 }
 
 /** Options of the listener that tells clients what changes. */
@@ -24,12 +31,19 @@ export const liveOptions = {
     check: checkOptionalAddress,
     help: 'Address on which the node also does so over TLS, with the certificate of tls.api.certFile. Empty: not at all.',
   },
+  'live.publicUrl': {
+    kind: 'string',
+    default: '',
+    unit: 'URL',
+    check: checkBaseUrl,
+    help: 'Base URL at which clients reach the live port, if a port mapping or proxy changes it. The HTTP API redirects watches there. By default, it uses the host name in the request and the port of live.address.',
+  },
   'live.origins': {
     kind: 'list',
     default: ['*'],
     maxItems: 64,
     unit: 'https://host',
     check: checkOrigin,
-    help: 'Origins of the web pages that may watch in a browser, such as https://example.com; *: all. Browsers send cookies only from origins that are named, and only those may use the HTTP API, if it has tokens.',
+    help: 'Origins allowed by CORS, such as https://example.com or https://*.example.com. * allows any page to use watches and streams with a token. Only listed origins can use cookies and, if authentication is enabled, the HTTP API.',
   },
 } as const satisfies OptionTable;

@@ -175,7 +175,7 @@ describe('ports of the APIs for TLS', () => {
 
 describe('the live listener', () => {
   test('is absent unless it has an address', () => {
-    expect(accepted({}).live).toEqual({ address: undefined, tlsAddress: '', origins: ['*'] });
+    expect(accepted({}).live).toEqual({ address: undefined, tlsAddress: '', publicUrl: '', origins: ['*'] });
     expect(accepted({ argv: [...needed, '--live.address', '127.0.0.1:8084'] }).live.address).toBe('127.0.0.1:8084');
     expect(accepted({ argv: [...needed, '--live.address='] }).live.address).toBe('');
   });
@@ -184,7 +184,7 @@ describe('the live listener', () => {
     const origins = (...all: string[]): string[] => [...needed, ...all.map((one) => `--live.origins=${one}`)];
     expect(accepted({ argv: origins('https://a.example', 'http://b:8000') }).live.origins).toHaveLength(2);
     for (const wrong of ['a.example', 'https://a.example/', 'https://A.example', 'ftp://a.example', 'null'])
-      expect(problems({ argv: origins(wrong) })[0]).toMatch(/neither \* nor an origin/);
+      expect(problems({ argv: origins(wrong) })[0]).toMatch(/must be \* or an origin/);
   });
 
   test('takes a port of its own, and tokens where other machines reach it', () => {

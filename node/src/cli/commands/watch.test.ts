@@ -186,7 +186,9 @@ describe('when its node fails', () => {
 test.each([
   [[], 'name what to follow: CODE, --key'],
   [['no code!'], 'is not a link code'],
-  [['--stream', 'orders.>.paid'], '> stands only at the end'],
+  [['--stream', 'orders.>.paid'], 'allowed only at the end'],
+  [['--stream', 'news/*'], 'whole dot-separated segment'],
+  [['--stream', 'news*'], 'whole dot-separated segment'],
   [['-token=geheim'], '-token: write it as --token'],
 ])('what cannot be followed is refused: %j', async (args, message) => {
   const env = { SHORTLINK_TOKEN: apiToken, SHORTLINK_GRPC: `127.0.0.1:${grpc.port}` };

@@ -32,6 +32,7 @@ import { denyTokenRoute } from './deny-token-route.ts';
 import { HttpError, problemAnswer } from './error-body.ts';
 import { keysRoutes } from './keys-routes.ts';
 import { linksRoutes } from './links-routes.ts';
+import type { LiveTarget } from './live-location.ts';
 import { messagesRoutes } from './messages-routes.ts';
 import { openApiDocument } from './openapi.ts';
 import { operatorRoutes } from './operator-routes.ts';
@@ -41,7 +42,6 @@ import { streamsRoutes } from './streams-routes.ts';
 import { tokensRoute } from './tokens-route.ts';
 import { upkeepRoutes } from './upkeep-routes.ts';
 import { watchRedirect } from './watch-redirect.ts';
-import type { LiveTarget } from './watch-redirect.ts';
 
 export interface ApiServerOptions {
   readonly links: LinksService;

@@ -1,12 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Leads clients of the HTTP API who want to watch to the listener `live` of the same node.
-import { HttpError } from './error-body.ts';
+import { liveLocation } from './live-location.ts';
+import type { LiveTarget } from './live-location.ts';
 import type { OpenApiParameter, Route } from './route.ts';
-
-export interface LiveTarget {
-  readonly port: number;
-  readonly isTls: boolean;
-}
 
 const texts = { type: 'array', items: { type: 'string' } };
 const parameters: readonly OpenApiParameter[] = [
@@ -35,7 +31,7 @@ export function watchRedirect(live: LiveTarget | undefined): Route {
       tag: 'links',
       summary: 'Be told how links and keys are, and what changes',
       description:
-        'The listener live of the node answers with server-sent events: change, mark and reset. It wants a token as this API does.',
+        'Redirects to the live port, which sends the server-sent events change, mark and reset. Most HTTP clients drop the Authorization header when a redirect changes the port, so call the live port directly or pass access_token.',
       parameters,
       success: {
         status: 307,
@@ -45,13 +41,8 @@ export function watchRedirect(live: LiveTarget | undefined): Route {
       problems: ['noSuchResource'],
     },
     handle: async (request) => {
-      if (live === undefined)
-        throw new HttpError('noSuchResource', 'this node has no listener for watches: set live.address');
-      const scheme = live.isTls ? 'https' : 'http';
-      // Clients reach this node by different names and addresses, so the one that they have used is the best.
-      const host = URL.parse(`${scheme}://${request.header('host') ?? ''}`)?.hostname ?? 'localhost';
       const query = request.queryText === '' ? '' : `?${request.queryText}`;
-      const location = `${scheme}://${host}:${live.port}/api/v1/watch${query}`;
+      const location = `${liveLocation(live, request)}/api/v1/watch${query}`;
       return { status: 307, headers: { location, 'access-control-allow-origin': '*' } };
     },
   };

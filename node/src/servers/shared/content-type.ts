@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// Compares content types, and says how messages of a type are put together.
+// Normalizes and classifies the content types of streams.
 import { MIMEType } from 'node:util';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { isJson } from '@shortlink/common/json-type.ts';
 
-/**
- * Returns the type as streams keep it; undefined without one. Clients write it in many ways, and add the charset UTF-8, which
- * all texts have, or leave it out.
- */
+/** Returns the content type in the form that streams store. UTF-8 is the default charset and is omitted. */
 export function contentTypeOf(header: string | undefined): string | undefined {
   if (header === undefined || header === '') return undefined;
   try {
@@ -15,11 +12,15 @@ export function contentTypeOf(header: string | undefined): string | undefined {
     if (type.params.get('charset')?.toLowerCase() === 'utf-8') type.params.delete('charset');
     return type.toString();
   } catch {
-    throw new ServiceError('invalid', 'the content type names no type', { field: 'content-type' });
+    throw new ServiceError(
+      'invalid',
+      `content type "${header.slice(0, 100)}" is invalid; use type/subtype, such as text/plain`,
+      { field: 'content-type' },
+    );
   }
 }
 
-/** Returns whether server-sent events can hold the messages as they are. */
+/** Whether messages are sent in server-sent events as text rather than base64. */
 export function isText(contentType: string): boolean {
   return contentType.startsWith('text/') || isJson(contentType);
 }

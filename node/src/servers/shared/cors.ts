@@ -1,26 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides which web pages of other origins may read answers (CORS, the Fetch standard).
+// Implements CORS from the `live.origins` option. Listed origins may use cookies on the live port and call the HTTP
+// API. The entry `*` lets any page use the live port with an explicit token, but never with cookies. When
+// authentication is disabled, `*` covers only pages on the loopback interface.
 import type { IncomingHttpHeaders } from 'node:http';
 
-/** How long browsers may remember the answer to a preflight request. */
+/** How long browsers may cache a preflight response. */
 const preflightMaxAgeSeconds = 7200;
 
-/** `origins`: as the option live.origins has them. Credentials, that is cookies, are only for origins that it names. */
+/** Returns the CORS headers for the live port. Only listed origins may send cookies. */
 export function corsHeaders(
   origins: readonly string[],
   { origin }: IncomingHttpHeaders,
 ): Readonly<Record<string, string>> {
   const isForAll = origins.includes('*');
-  // Caches must not give the answer for one origin to another one.
+  // Caches must not serve one origin's response to another.
   const vary = origins.some((one) => one !== '*') ? { vary: 'Origin' } : {};
   if (origin !== undefined && isNamed(origins, origin))
     return { ...vary, 'access-control-allow-origin': origin, 'access-control-allow-credentials': 'true' };
   return isForAll ? { ...vary, 'access-control-allow-origin': '*' } : vary;
 }
 
-/**
- * For the HTTP API, which is for named origins alone; undefined for every other client. It has no cookies.
- */
+/** Returns the CORS headers for the HTTP API, or undefined if the origin is not listed. Cookies are not allowed. */
 export function apiCorsHeaders(
   origins: readonly string[],
   { origin }: IncomingHttpHeaders,
@@ -31,10 +31,16 @@ export function apiCorsHeaders(
 }
 
 function isNamed(origins: readonly string[], origin: string): boolean {
-  return origin !== '*' && origins.includes(origin);
+  return !origin.includes('*') && origins.some((allowed) => matchesOrigin(allowed, origin));
 }
 
-/** Returns the origins that count where every client may do everything: those that are named, and pages of this machine. */
+/** `https://*.example.com` matches subdomains at any depth, but not `example.com` itself. */
+function matchesOrigin(allowed: string, origin: string): boolean {
+  const [scheme, domain] = allowed.split('://*.');
+  return domain === undefined ? allowed === origin : origin.startsWith(`${scheme}://`) && origin.endsWith(`.${domain}`);
+}
+
+/** Returns the origins allowed when authentication is disabled: listed origins and loopback pages. */
 export function originsWithoutTokens(
   origins: readonly string[],
   { headers: { origin = '' } }: { readonly headers: IncomingHttpHeaders },
@@ -43,7 +49,7 @@ export function originsWithoutTokens(
   return isLocal ? origins : origins.filter((one) => one !== '*');
 }
 
-/** The further headers of the answer to a preflight request. */
+/** Returns the additional headers of a preflight response. */
 export function preflightHeaders(
   methods: readonly string[],
   headers: IncomingHttpHeaders,
@@ -56,15 +62,16 @@ export function preflightHeaders(
   };
 }
 
-/** Whether the request may use cookies: pages that are neither named nor of this host must not, whatever the browser sends with theirs. */
+/** Whether a request's cookie may authenticate it. To prevent CSRF, the page must be same-origin or listed. */
 export function mayUseCookies(origins: readonly string[], headers: IncomingHttpHeaders): boolean {
   const { origin, 'sec-fetch-site': site } = headers;
-  // Pages of this host, clients that are no browser, and images or scripts in pages of others.
+  // No Origin header: a same-origin GET, a non-browser client, or an image or script on another site.
   if (origin === undefined) return site !== 'cross-site' && site !== 'same-site';
   return isNamed(origins, origin) || !isFromOtherHost(headers);
 }
 
-/** Whether a web page of another host or port has sent the request. */
-export function isFromOtherHost({ origin, host }: IncomingHttpHeaders): boolean {
-  return origin !== undefined && URL.parse(origin)?.host !== host;
+/** Whether a page from a different host or port sent the request. */
+export function isFromOtherHost({ origin, host, 'sec-fetch-site': site }: IncomingHttpHeaders): boolean {
+  // A proxy may have replaced Host. Scripts cannot set Sec-Fetch-Site, unlike X-Forwarded-Host.
+  return origin !== undefined && site !== 'same-origin' && URL.parse(origin)?.host !== host;
 }

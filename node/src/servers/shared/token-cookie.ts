@@ -1,42 +1,54 @@
 // SPDX-License-Identifier: Apache-2.0
-// Gives browsers a token as a cookie, and reads it from their requests.
+// Stores a signed token in an HttpOnly cookie. An EventSource can neither set headers nor change its URL, so a cookie
+// is the only way to give it a renewed token. The cookie is SameSite=Strict, or partitioned for cross-site pages.
 import type { IncomingHttpHeaders } from 'node:http';
+import { ServiceError } from '@shortlink/common/errors.ts';
 import type { IssuedToken } from '../auth/issue-token.ts';
 import { rememberedMs } from '../auth/principals.ts';
+import { isHttps } from './public-url.ts';
+import type { RequestHead } from './public-url.ts';
 
 const cookieName = 'shortlink-token';
 
-export interface CookieTarget {
-  /** Of the request that asks for the cookie. */
-  readonly header: (name: 'origin' | 'sec-fetch-site') => string | undefined;
-  readonly isTls: boolean;
+export interface CookieTarget extends RequestHead {
   readonly nowMs: number;
 }
 
-/** Returns the value of the header `Set-Cookie`. */
-export function tokenCookie(
-  { token, endsAtMs }: Omit<IssuedToken, 'id'>,
-  { header, isTls, nowMs }: CookieTarget,
-): string {
-  // Where a proxy speaks TLS for the node, a page over TLS shows it: browsers let such pages ask no other servers.
-  const isSecure = isTls || header('origin')?.startsWith('https:') === true;
-  // Browsers send cookies without this to other sites of the same owner only.
-  const isForOtherSite = isSecure && header('sec-fetch-site') === 'cross-site';
-  // Browsers go on sending a token that has ended, so that pages are told to come back instead of being refused for good.
-  const keptMs = endsAtMs + rememberedMs - nowMs;
+/** Returns the `Set-Cookie` value for a token. @throws ServiceError invalid if the browser would discard the cookie */
+export function tokenCookie({ token, endsAtMs }: Omit<IssuedToken, 'id'>, target: CookieTarget): string {
+  if (isCrossSite(target) && !isSecure(target))
+    throw new ServiceError(
+      'invalid',
+      'browsers discard cross-site cookies over plain HTTP; use HTTPS, or the same host name for the page and the node (localhost and 127.0.0.1 are different sites)',
+      { field: 'cookie' },
+    );
+  // The cookie outlives the token, so that an EventSource with an expired token is asked to retry instead of failing.
+  return setCookie(token, endsAtMs + rememberedMs - target.nowMs, target);
+}
+
+/** Returns a `Set-Cookie` value that deletes the cookie. */
+export function noTokenCookie(target: CookieTarget): string {
+  return setCookie('', 0, target);
+}
+
+function setCookie(value: string, maxAgeMs: number, request: RequestHead): string {
   return [
-    `${cookieName}=${token}`,
+    `${cookieName}=${value}`,
     'Path=/',
-    `Max-Age=${Math.max(0, Math.floor(keptMs / 1000))}`,
+    `Max-Age=${Math.max(0, Math.floor(maxAgeMs / 1000))}`,
     'HttpOnly',
-    ...(isSecure ? ['Secure'] : []),
-    ...(isForOtherSite ? ['SameSite=None', 'Partitioned'] : ['SameSite=Strict']),
+    ...(isSecure(request) ? ['Secure'] : []),
+    ...(isSecure(request) && isCrossSite(request) ? ['SameSite=None', 'Partitioned'] : ['SameSite=Strict']),
   ].join('; ');
 }
 
-/** Returns the value of a header `Set-Cookie` that removes the cookie. */
-export function noTokenCookie(target: CookieTarget): string {
-  return tokenCookie({ token: '', endsAtMs: -rememberedMs }, target);
+/** An HTTPS page implies an HTTPS request even without forwarding headers, because browsers block mixed content. */
+function isSecure(request: RequestHead): boolean {
+  return isHttps(request) || request.header('origin')?.startsWith('https:') === true;
+}
+
+function isCrossSite({ header }: RequestHead): boolean {
+  return header('sec-fetch-site') === 'cross-site';
 }
 
 export function tokenOfCookie({ cookie = '' }: IncomingHttpHeaders): string | undefined {

@@ -23,7 +23,7 @@ import { parseGrants } from '../auth/grants.ts';
 import { publicKeyText } from '../auth/signed-token.ts';
 import { TokenKeys } from '../auth/token-keys.ts';
 import { ApiServer } from '../http/api-server.ts';
-import type { LiveTarget } from '../http/watch-redirect.ts';
+import type { LiveTarget } from '../http/live-location.ts';
 import { FakeUpkeep } from './fake-upkeep.ts';
 
 const linkPolicy = {

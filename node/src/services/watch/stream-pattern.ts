@@ -12,10 +12,14 @@ export function isPattern(text: string): boolean {
   return segmentsOf(text).some((segment) => segment === '*' || segment === '>');
 }
 
+/** Explains why a pattern cannot match what its author intended, as with `news/*` or `news*`. */
 export function patternProblem(text: string): string | undefined {
-  return segmentsOf(text).slice(0, -1).includes('>')
-    ? '> stands only at the end of a pattern: write * for one segment'
-    : undefined;
+  const segments = segmentsOf(text);
+  if (segments.slice(0, -1).includes('>'))
+    return `stream pattern "${text}" is invalid: ">" is allowed only at the end; use "*" to match one segment`;
+  if (segments.some((segment) => /.\*$|(?:^|\/)\*\/|\/>$/.test(segment.replaceAll(/\{[^}]*\}/g, '{}'))))
+    return `stream pattern "${text}" is invalid: a wildcard must be a whole dot-separated segment, as in "news.*" or "news.>"`;
+  return undefined;
 }
 
 /** Hidden streams match no pattern. */

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, it } from 'vitest';
+import { liveLocation } from './live-location.ts';
+
+const plain = { port: 8084, isTls: false };
+const headers: Readonly<Record<string, string>> = { host: 'a.example:8443', 'x-forwarded-proto': 'https' };
+const proxied = { isTls: false, header: (name: string) => headers[name] };
+
+it('never sends an HTTPS client to plain HTTP', () => {
+  expect(() => liveLocation(plain, proxied)).toThrow('route /api/v1/watch and /streams/');
+  expect(() => liveLocation({ ...plain, publicUrl: 'http://b.example' }, proxied)).toThrow('HTTPS URL');
+  expect(liveLocation({ ...plain, isTls: true }, proxied)).toBe('https://a.example:8084');
+});
+
+it('prefers live.publicUrl', () => {
+  expect(liveLocation({ ...plain, publicUrl: 'https://b.example/sl/' }, proxied)).toBe('https://b.example/sl');
+});

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the URL at which a client of the HTTP API can reach the live port.
+import { isHttps, publicOrigin } from '../shared/public-url.ts';
+import type { RequestHead } from '../shared/public-url.ts';
+import { HttpError } from './error-body.ts';
+
+export interface LiveTarget {
+  readonly port: number;
+  readonly isTls: boolean;
+  /** The `live.publicUrl` option. It takes precedence over the port. */
+  readonly publicUrl?: string | undefined;
+}
+
+/**
+ * Returns the base URL of the live port, without a trailing slash.
+ * @throws HttpError noSuchResource if there is no such port, or if an HTTPS client would be sent to plain HTTP
+ */
+export function liveLocation(live: LiveTarget | undefined, request: RequestHead): string {
+  if (live === undefined)
+    throw new HttpError(
+      'noSuchResource',
+      'watches and streams are not enabled on this node; set live.address or live.tlsAddress',
+    );
+  // Clients reach a node under different names, so reuse the one in the request.
+  const host = URL.parse(publicOrigin(request) ?? '')?.hostname ?? 'localhost';
+  const base = live.publicUrl ?? `${live.isTls ? 'https' : 'http'}://${host}:${live.port}`;
+  if (isHttps(request) && !base.startsWith('https:'))
+    throw new HttpError(
+      'noSuchResource',
+      `watches and streams are served on port ${live.port} without TLS; route /api/v1/watch and /streams/ to that port in your proxy, or set live.publicUrl to an HTTPS URL`,
+    );
+  return base.replace(/\/+$/, '');
+}

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, it } from 'vitest';
+import { contentEncodingProblem, decodeBody } from './body-encoding.ts';
+
+it('rejects compressed bodies only', () => {
+  const headers = [undefined, '', 'Identity', 'UTF-8', 'gzip', 'identity, br'];
+  expect(headers.filter((header) => contentEncodingProblem(header) !== undefined)).toEqual(['gzip', 'identity, br']);
+});
+
+it.each([
+  ['utf-8', Buffer.from('\uFEFF"é"')],
+  ['"ISO-8859-1"', Buffer.from('"é"', 'latin1')],
+  ['iso-8859-1', Buffer.from('"é"')],
+  ['utf-16', Buffer.from('\uFEFF"é"', 'utf16le').swap16()],
+  ['utf8mb4', Buffer.from('"é"')],
+])('decodes a body labelled %s', (charset, bytes) => {
+  expect(decodeBody(bytes, `application/json; charset=${charset}`)).toBe('"é"');
+});
+
+it('does not guess an undeclared charset', () => {
+  expect(() => decodeBody(Buffer.from('"é"', 'latin1'), 'application/json')).toThrow('not valid UTF-8');
+});
