@@ -8,7 +8,6 @@ export const answerMutants: readonly Mutant[] = [
     name: 'a new leader answers reads before its first commit',
     knownFrom: 'etcd #7331: it did not know yet what the leader before it had committed',
     breaks: 'linearizability',
-    seed: 8,
     source: [
       {
         file: 'core/raft/replication/commit.ts',
@@ -23,7 +22,6 @@ export const answerMutants: readonly Mutant[] = [
     name: 'a leader answers reads until it steps down',
     knownFrom: 'TiKV #964, SOFAJRaft #34: it may have a successor before it notices that it lost its followers',
     breaks: 'linearizability',
-    seed: 1,
     source: [{ file: 'engine/host/replica.ts', from: 'vouchedReads: true,', to: "readOnlyOption: 'leaseBased'," }],
     mutation: { profile: popularLinks({ isUpgraded: true }) },
   },
@@ -31,7 +29,6 @@ export const answerMutants: readonly Mutant[] = [
     name: 'each process counts its forwarded requests from 1',
     knownFrom: 'invariant H-I16: in release 0.1 a reply from before a restart could answer a request after it',
     breaks: 'linearizability',
-    seed: 1,
     source: [
       { file: 'engine/host/forwarder.ts', from: 'random.int(2 ** 26) * 2 ** 26 + random.int(2 ** 26)', to: '1' },
     ],
@@ -41,7 +38,6 @@ export const answerMutants: readonly Mutant[] = [
     name: 'a state hash is compared with that of another index',
     knownFrom: 'invariant H-I8: only a replica whose state differs from its leader’s is taken out of service',
     breaks: 'state hash',
-    seed: 1,
     source: [
       {
         file: 'engine/machines/shard-chores.ts',
@@ -55,7 +51,6 @@ export const answerMutants: readonly Mutant[] = [
     name: 'a read without a leader waits for ever',
     knownFrom: 'invariant H-I9: a request to a living node ends by its deadline',
     breaks: 'deadlines',
-    seed: 5,
     source: [
       {
         file: 'engine/host/read-tracker.ts',
@@ -69,7 +64,6 @@ export const answerMutants: readonly Mutant[] = [
     name: 'a change of leader is the fault of the client',
     knownFrom: 'invariant H-I9: where another try may help, the error says so',
     breaks: 'answers',
-    seed: 2,
     source: [
       {
         file: 'engine/host/proposal-queue.ts',
@@ -84,7 +78,6 @@ export const answerMutants: readonly Mutant[] = [
     knownFrom: 'invariant S-I5: a repeated request gets the first answer and has no second effect',
     breaks: 'linearizability',
     orBreaks: ['revisions'],
-    seed: 5,
     source: [
       {
         file: 'core/statemachine/apply.ts',
@@ -98,7 +91,6 @@ export const answerMutants: readonly Mutant[] = [
     name: 'a key has the revision of its shard',
     knownFrom: 'the API: a key names the revision of its own last change, beside that of its shard',
     breaks: 'revisions',
-    seed: 1,
     source: [
       {
         file: 'core/statemachine/reads/specs/kv-reads.ts',

@@ -13,7 +13,6 @@ export const backupMutants: readonly Mutant[] = [
     name: 'a scrub believes what the object store says of an object',
     knownFrom: 'docs/operations/chunks.md: a scrub reads every byte of every object',
     breaks: 'scrub',
-    seed: 1,
     source: [
       {
         file: 'engine/cold/upkeep/scrub-shard.ts',
@@ -27,7 +26,6 @@ export const backupMutants: readonly Mutant[] = [
     name: 'a repair leaves the damaged object in place',
     knownFrom: 'docs/operations/chunks.md: a repair replaces what is damaged',
     breaks: 'scrub',
-    seed: 1,
     source: [
       {
         file: 'engine/cold/upkeep/repair-object.ts',
@@ -42,7 +40,6 @@ export const backupMutants: readonly Mutant[] = [
     knownFrom: 'invariant M-I4: nothing that the newest checkpoint names is deleted',
     breaks: 'durability',
     orBreaks: ['linearizability', 'batches'],
-    seed: 1,
     source: [
       {
         file: 'core/backup/checkpoint-plan.ts',
@@ -58,7 +55,6 @@ export const backupMutants: readonly Mutant[] = [
     name: 'a rebuild copies chunks without their last byte',
     knownFrom: 'docs/spec/manifest.md: a rebuild copies the chunks, or uses them in place',
     breaks: 'rebuild',
-    seed: 1,
     source: [
       {
         file: 'engine/cold/rebuild/copy-chunks.ts',
@@ -73,7 +69,6 @@ export const backupMutants: readonly Mutant[] = [
     knownFrom: 'invariant M-I2: a rebuild gives the state of a shard as of its newest checkpoint',
     breaks: 'batches',
     orBreaks: ['durability', 'linearizability'],
-    seed: 4,
     source: [
       {
         file: 'engine/cold/rebuild/read-backup.ts',
@@ -88,7 +83,6 @@ export const backupMutants: readonly Mutant[] = [
     knownFrom: 'invariant M-I2: a rebuild gives the state of a shard as of its newest checkpoint',
     breaks: 'durability',
     orBreaks: ['linearizability', 'batches'],
-    seed: 1,
     source: [
       {
         file: 'engine/cold/rebuild/restore-shard.ts',
@@ -102,7 +96,6 @@ export const backupMutants: readonly Mutant[] = [
     name: 'a guard knows only clusters whose ids begin with a digit',
     knownFrom: 'docs/spec/formation.md: no cluster forms where the object store has a manifest of any other one',
     breaks: 'formation guard',
-    seed: 2,
     source: [{ file: 'engine/cold/backup/find-clusters.ts', from: "'0123456789abcdef'", to: "'0123456789'" }],
     mutation: rebuilt,
   },

@@ -61,7 +61,6 @@ export const collectorMutants: readonly Mutant[] = [
   {
     name: 'collects what a listing has and records lack',
     knownFrom: 'SlateDB #604, #1028, #1044: the collector deleted live tables',
-    seed: 2,
     breaks: 'referenced objects stay',
     orBreaks: ['referenced objects exist'],
     mutation: { chunkPorts: (ports) => sweepsListings(ports, () => true) },
@@ -69,7 +68,6 @@ export const collectorMutants: readonly Mutant[] = [
   {
     name: 'age alone makes an orphan',
     knownFrom: 'SlateDB #1707, #1758, #1822 (RFC-0029): uploaded, not yet published, deleted',
-    seed: 2,
     breaks: 'referenced objects stay',
     orBreaks: ['referenced objects exist'],
     mutation: {
@@ -80,14 +78,12 @@ export const collectorMutants: readonly Mutant[] = [
   {
     name: 'deletes before the manifest is published',
     knownFrom: 'Redpanda #10099: objects deleted before the manifest without them was uploaded',
-    seed: 4,
     breaks: 'manifest first',
     mutation: { chunkPorts: publishesLazily },
   },
   {
     name: 'deletes as soon as nothing refers to it',
     knownFrom: 'SlateDB #984: deleted while readers of older versions still used it',
-    seed: 18,
     breaks: 'garbage ages',
     mutation: { chunkSettings: withoutAge },
   },

@@ -8,7 +8,6 @@ export const electionMutants: readonly Mutant[] = [
     name: 'a vote is not stored',
     knownFrom: 'Raft thesis, section 3.8: the vote must be on the disk before the answer',
     breaks: 'durable vote',
-    seed: 1,
     source: [
       {
         file: 'engine/storage/group-log.ts',
@@ -22,7 +21,6 @@ export const electionMutants: readonly Mutant[] = [
     name: 'a candidate does not store its own vote',
     knownFrom: 'NebulaGraph #3415: after a crash it could take part in the same election as if nothing had happened',
     breaks: 'durable term',
-    seed: 1,
     source: [
       {
         file: 'engine/storage/group-log.ts',
@@ -36,7 +34,6 @@ export const electionMutants: readonly Mutant[] = [
     name: 'a replica votes for an outdated log',
     knownFrom: 'Raft thesis, section 3.6.1: a candidate without all committed entries must not win',
     breaks: 'state machine safety',
-    seed: 3,
     source: [
       {
         file: 'core/raft/log/log.ts',
@@ -50,7 +47,6 @@ export const electionMutants: readonly Mutant[] = [
     name: 'one vote too few elects a leader',
     knownFrom: 'xraft #27: a candidate counted more votes than there were voters for it',
     breaks: 'election safety',
-    seed: 6,
     source: [
       {
         file: 'core/raft/quorum/majority.ts',
@@ -64,7 +60,6 @@ export const electionMutants: readonly Mutant[] = [
     name: 'a replica votes twice in a term',
     knownFrom: 'NebulaGraph #2405, CCF #8094: it had forgotten its vote, and two candidates won the same term',
     breaks: 'one vote a term',
-    seed: 5,
     source: [
       {
         file: 'core/raft/roles/vote.ts',

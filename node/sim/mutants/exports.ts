@@ -154,21 +154,18 @@ export const exportMutants: readonly Mutant[] = [
   {
     name: 'a conflict is taken for success',
     knownFrom: 'opendal #6741, arrow-rs-object-store #852: 409 mapped to "exists"',
-    seed: 18,
     breaks: 'referenced objects exist',
     mutation: { objectStore: conflictIsSuccess },
   },
   {
     name: 'own success is taken for that of another exporter',
     knownFrom: 'a 412 after a retried request that had succeeded; Redpanda #8560: uploads at a transfer of leadership',
-    seed: 2,
     breaks: 'referenced objects stay',
     mutation: { chunkPorts: deletesOwnExport },
   },
   {
     name: 'trusts what it has put',
     knownFrom: 'NATS #7549: only reading the bytes again shows that they were stored wrong',
-    seed: 1,
     // Other nodes detect the damage when they copy the object and refuse to hold it, so that no generation is retired
     // any more.
     breaks: 'rows survive',
@@ -178,14 +175,12 @@ export const exportMutants: readonly Mutant[] = [
   {
     name: 'exports lack rows',
     knownFrom: 'Quickwit #1987: lost splits; Bufstream 0.1.0 (Jepsen): acknowledged writes lost in healthy clusters',
-    seed: 2,
     breaks: 'rows survive',
     mutation: { chunkPorts: missesTheLastRow },
   },
   {
     name: 'names are used again',
     knownFrom: 'Neon RFC-025: a new generation in every key, never overwrite; SlateDB RFC-0026',
-    seed: 1,
     breaks: 'one object per generation',
     // A shard refuses the name, and retires no generation, until the first object is deleted. That takes a whole run.
     orBreaks: ['referenced objects stay', 'garbage ages', 'liveness'],
@@ -194,7 +189,6 @@ export const exportMutants: readonly Mutant[] = [
   {
     name: 'copies count before they are whole',
     knownFrom: 'Kafka KIP-405: COPY_STARTED is not COPY_FINISHED',
-    seed: 3,
     breaks: 'promised copies',
     mutation: { chunkPorts: countsCopiesEarly },
   },

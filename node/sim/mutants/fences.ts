@@ -155,7 +155,6 @@ export const fenceMutants: readonly Mutant[] = [
     name: 'no fence across tiers',
     knownFrom:
       'SlateDB #352, #1622: a check was trusted after a pause (docs/spec/chunk-lifecycle.md: existence across tiers)',
-    seed: 3,
     breaks: 'linearizability',
     orBreaks: ['unique codes', 'durability'],
     mutation: {
@@ -168,7 +167,6 @@ export const fenceMutants: readonly Mutant[] = [
   {
     name: 'exports are applied again without a fence',
     knownFrom: 'Redpanda #24574, #9618: metadata commands replayed after recovery, a segment added twice',
-    seed: 4,
     breaks: 'one object per generation',
     mutation: { alterMachine: takesEveryExport, chunkPorts: replayed },
   },

@@ -67,14 +67,12 @@ export const gatewayMutants: readonly Mutant[] = [
   {
     name: 'reads at once',
     knownFrom: 'etcd #20418: linearizable reads by a replica that is no longer the leader',
-    seed: 2,
     breaks: 'linearizability',
     mutation: { engineFor: readAtOnce },
   },
   {
     name: 'tells no cache of changes',
     knownFrom: 'invariant H-I12: a cached link is used only while the version of its code is current',
-    seed: 1,
     breaks: 'linearizability',
     // The engine raises versions in an object that no cache reads.
     mutation: { linkVersionsFor: () => new LinkVersions() },
@@ -82,14 +80,12 @@ export const gatewayMutants: readonly Mutant[] = [
   {
     name: 'new key for each attempt',
     knownFrom: 'invariant S-I5: a repeated request gets the first answer and has no second effect',
-    seed: 12,
     breaks: 'batches',
     mutation: { engineFor: newKeyForEachAttempt },
   },
   {
     name: 'refuses changes for good',
     knownFrom: 'hashicorp/raft #487, #696: after an interrupted transfer of leadership nothing was accepted any more',
-    seed: 1,
     breaks: 'liveness',
     mutation: { engineFor: staysClosed },
   },

@@ -10,13 +10,12 @@ const holder = 'core/lease/lease-holder.ts';
 interface BrokenRule {
   readonly name: string;
   readonly knownFrom: string;
-  readonly seed: number;
   readonly source: readonly SourceChange[];
   readonly profile?: Partial<Profile>;
 }
 
-function broken({ name, knownFrom, seed, source, profile }: BrokenRule): Mutant {
-  return { name, knownFrom, seed, breaks: 'linearizability', source, mutation: { profile: popularLinks(profile) } };
+function broken({ name, knownFrom, source, profile }: BrokenRule): Mutant {
+  return { name, knownFrom, breaks: 'linearizability', source, mutation: { profile: popularLinks(profile) } };
 }
 
 /** An entry in the log of a leader without followers keeps its lease from being extended, so nobody writes there. */
@@ -30,31 +29,26 @@ export const leaseMutants: readonly Mutant[] = [
   broken({
     name: 'changes wait for no lease',
     knownFrom: 'invariant L-I1: a change waits for every replica with a lease',
-    seed: 1,
     source: [{ file: engine, from: 'Math.max(before, grantor.ackedByHolders(nowMs))', to: 'Number.POSITIVE_INFINITY' }],
   }),
   broken({
     name: 'changes are not noted',
     knownFrom: 'invariant L-I2: a change is noted before it is acknowledged',
-    seed: 1,
     source: [{ file: engine, from: 'if (codes.length === 0) continue;', to: 'if (codes.length >= 0) continue;' }],
   }),
   broken({
     name: 'answers wait for no release',
     knownFrom: 'invariant L-I3: who tells of a change waits for its release',
-    seed: 1,
     source: [{ file: engine, from: 'else if (index <= this.#settled) waiting', to: 'else if (index >= 0) waiting' }],
   }),
   broken({
     name: 'a new leader releases changes at once',
     knownFrom: 'invariant L-I4: a new leader waits until all leases of earlier ones are over',
-    seed: 1,
     source: [{ file: engine, from: 'isFirst ? nowMs : nowMs + leaseLengthMs', to: 'isFirst ? nowMs : nowMs' }],
   }),
   broken({
     name: 'a lease counts before its holder has caught up',
     knownFrom: 'invariant L-I5: a lease counts once the last index of its grant is settled',
-    seed: 2,
     source: [
       { file: holder, from: 'if (grant.lastIndex > index) return true;', to: '' },
       // The leader refuses replicas that are behind, so that no change waits for them. That would hide the mistake.
@@ -69,7 +63,6 @@ export const leaseMutants: readonly Mutant[] = [
   broken({
     name: 'reads by lease look for no changes',
     knownFrom: 'invariant L-I6: a row that is read by lease shows no change before its release, and each one after it',
-    seed: 1,
     source: [
       {
         file: 'engine/client/leased-reader.ts',
@@ -86,7 +79,6 @@ export const leaseMutants: readonly Mutant[] = [
   broken({
     name: 'a leader has a lease without its followers',
     knownFrom: 'invariant L-I8: a lease ends 2 s after the newest round that a quorum has confirmed',
-    seed: 1,
     source: [
       {
         file: 'core/lease/lease-grantor.ts',
@@ -99,14 +91,12 @@ export const leaseMutants: readonly Mutant[] = [
   broken({
     name: 'a lease runs from the grant',
     knownFrom: 'invariant L-I8: a lease runs from the moment of the ask',
-    seed: 1,
     source: [{ file: holder, from: 'endMs: askedMs + durationMs - earlyMs', to: 'endMs: askedMs + 2 * durationMs' }],
   }),
   {
     name: 'a replica that had a lease is up to date',
     knownFrom: 'invariant L-I7: a stale answer has every write of before the time that its age names',
     breaks: 'stale answers',
-    seed: 1,
     source: [{ file: engine, from: 'clock.monotonicMs() - this.#shownEndMs + leaseLengthMs - earlyMs', to: '0' }],
     mutation: { profile: busyShard(['isolate'], { clients: 1, thinkMs: 1_000, hasStaleReaders: true }) },
   },
@@ -114,7 +104,6 @@ export const leaseMutants: readonly Mutant[] = [
     name: 'serving threads judge expiry by their own clock',
     knownFrom: 'invariant L-I9: links expire by the time that the engine trusts',
     breaks: 'expiry',
-    seed: 2,
     source: [
       {
         file: 'engine/client/leased-links.ts',

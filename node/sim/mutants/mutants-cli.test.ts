@@ -13,7 +13,7 @@ async function run(...args: string[]): Promise<{ readonly exitCode: number; read
   return { exitCode, lines: text.trimEnd().split('\n') };
 }
 
-describe('sim:mutants', { timeout: 900_000 }, () => {
+describe('sim:mutants', { tags: ['slow'] }, () => {
   it('reports by which invariant, seed and time a mutant was caught, and its source', async () => {
     const { exitCode, lines } = await run('exports lack rows');
     expect(lines[0]).toMatch(/^caught exports lack rows: rows survive, seed \d+ after \d+\.\d simulated s \(shard \d+/);

@@ -5,20 +5,21 @@ import { mutants } from './all.ts';
 import { hunt } from './hunt.ts';
 import type { Outcome } from './hunt.ts';
 
+/** Any change to the product changes what a seed does, so no mutant has a fixed one. About one seed in 20 catches the rarest. */
+const lastSeed = 100;
+
 const usage = `npm run -s sim:mutants -- [PART] [--seeds A..B]
   PART          only the mutants whose names contain this
-  --seeds A..B  runs each mutant with all these seeds, and counts those that catch it; without it, each runs until it is caught,
-                first with the seed that is known to do so
+  --seeds A..B  runs each mutant with all these seeds, and counts those that catch it; by default, seeds 1 to ${lastSeed}
+                are tried until one catches it
 `;
 
 export interface Terminal {
   readonly print: (text: string) => void;
-  /** A clock that only goes on. */
+  /** A monotonic clock. */
   readonly nowMs: () => number;
 }
 
-/** Seeds that are tried in place of the known one. */
-const otherSeeds = 24;
 const messageMaxChars = 160;
 
 /**
@@ -46,18 +47,16 @@ export async function runMutants(args: readonly string[], { print, nowMs }: Term
 async function catchOne(mutant: Mutant, { print, nowMs }: Terminal): Promise<boolean> {
   const { name, knownFrom, breaks } = mutant;
   const startMs = nowMs();
-  const others = range(1, otherSeeds).filter((seed) => seed !== mutant.seed);
-  for await (const outcome of hunt(mutant, [mutant.seed, ...others])) {
+  for await (const outcome of hunt(mutant, range(1, lastSeed))) {
     if (!outcome.isCaught) continue;
     const took = ((nowMs() - startMs) / 1000).toFixed(1);
     print(
       `caught ${name}: ${outcome.violation?.property}, ${describe(outcome)}, in ${took} s\n    known from ${knownFrom}\n`,
     );
-    if (outcome.seed !== mutant.seed) print(`    its seed was ${mutant.seed}\n`);
     return true;
   }
   print(
-    `MISSED ${name}: ${breaks} is not violated first with any of ${otherSeeds} seeds\n    known from ${knownFrom}\n`,
+    `MISSED ${name}: ${breaks} is not violated first with any of ${lastSeed} seeds\n    known from ${knownFrom}\n`,
   );
   return false;
 }

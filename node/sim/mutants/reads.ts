@@ -95,20 +95,17 @@ export const readMutants: readonly Mutant[] = [
     knownFrom: 'Bufstream 0.1.0 (Jepsen): failures of storage read as empty; Neon #5635: index without its layer',
     breaks: 'durability',
     orBreaks: ['linearizability', 'batches'],
-    seed: 17,
     mutation: { coldTier: failuresAreMisses('row') },
   },
   {
     name: 'the oldest of overlapping chunks answers',
     knownFrom: 'Redpanda #10688, #17839: overlapping segments, merges on stale manifests',
-    seed: 18,
     breaks: 'linearizability',
     mutation: { coldReader: oldestFirst },
   },
   {
     name: 'sweeps one generation too many',
     knownFrom: 'Redpanda #9494: truncated too far; SlateDB #1028: new tables deleted',
-    seed: 4,
     // Replicas sweep at different times, so their states differ as well.
     breaks: 'equal states',
     orBreaks: ['durability', 'linearizability', 'unique codes', 'batches', 'rows survive'],
@@ -117,7 +114,6 @@ export const readMutants: readonly Mutant[] = [
   {
     name: 'sweeps nothing',
     knownFrom: 'Kafka KIP-1266: metadata grow without bound; Neon #4326: leaked deletions',
-    seed: 1,
     breaks: 'hot state is bounded',
     mutation: { alterMachine: sweepsNothing },
   },

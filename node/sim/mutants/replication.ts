@@ -8,7 +8,6 @@ export const replicationMutants: readonly Mutant[] = [
     name: 'commits without a majority',
     knownFrom: 'openraft #1802: the acknowledgements were sorted wrongly, so too few of them committed an entry',
     breaks: 'state machine safety',
-    seed: 2,
     source: [
       {
         file: 'core/raft/quorum/majority.ts',
@@ -22,7 +21,6 @@ export const replicationMutants: readonly Mutant[] = [
     name: 'a deposed leader appends once more',
     knownFrom: 'Zeebe, camunda #5360: an old leader wrote an entry under the term of the new one',
     breaks: 'log matching',
-    seed: 2,
     source: [
       {
         file: 'core/raft/roles/roles.ts',
@@ -39,7 +37,6 @@ export const replicationMutants: readonly Mutant[] = [
     name: 'a heartbeat commits what a follower may not have',
     knownFrom: 'etcd #3519, CockroachDB #25173: followers ended because the commit index was beyond their logs',
     breaks: 'no defects',
-    seed: 1,
     source: [
       {
         file: 'core/raft/replication/replicate.ts',
@@ -53,7 +50,6 @@ export const replicationMutants: readonly Mutant[] = [
     name: 'a snapshot lacks the configuration',
     knownFrom: 'async-raft #133, SwarmKit #238: after a snapshot a replica did not know who may vote',
     breaks: 'configuration',
-    seed: 1,
     source: [
       {
         file: 'engine/machines/shard-machine.ts',

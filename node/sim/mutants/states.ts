@@ -8,7 +8,6 @@ export const stateMutants: readonly Mutant[] = [
     name: 'an entry does not see those before it in its batch',
     knownFrom: 'invariant S-I1: the rows end up the same for every grouping of entries',
     breaks: 'equal states',
-    seed: 1,
     source: [
       { file: 'core/statemachine/state/state-tx.ts', from: 'row.value = value;', to: '' },
       { file: 'core/statemachine/state/state-tx.ts', from: 'row.value === value', to: 'true' },
@@ -19,7 +18,6 @@ export const stateMutants: readonly Mutant[] = [
     name: 'a drawn code is free because that is likely',
     knownFrom: 'invariant S-I4: when many links want the same code, one gets it',
     breaks: 'unique codes',
-    seed: 1,
     source: [
       {
         file: 'core/statemachine/commands/links/create-link.ts',

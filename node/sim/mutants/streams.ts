@@ -17,7 +17,6 @@ export const streamMutants: readonly Mutant[] = [
     name: 'a new stream counts from 1 again',
     knownFrom: 'invariant ST-I1: no number is given twice, not in a later stream of the same name',
     breaks: 'stream numbers',
-    seed: 1,
     source: [{ file: appending, from: 'const next = counted?.next ?? 1;', to: 'const next = 1;' }],
     mutation: { profile: streams },
   },
@@ -27,7 +26,6 @@ export const streamMutants: readonly Mutant[] = [
     breaks: 'stream numbers',
     // Only the end of a run has a rebuild.
     orBreaks: ['rebuild'],
-    seed: 1,
     source: [
       {
         file: 'core/statemachine/commands/streams/stream-state.ts',
@@ -41,7 +39,6 @@ export const streamMutants: readonly Mutant[] = [
     name: 'a batch that comes again is a new one',
     knownFrom: 'Redpanda #3039: a batch whose answer was lost with the leader was written twice',
     breaks: 'messages once',
-    seed: 1,
     source: [{ file: conditions, from: 'if (sequence === last + 1)', to: 'if (sequence <= last + 1)' }],
     mutation: { profile: busyShard(['crash', 'isolate'], onlyStreams) },
   },
@@ -50,7 +47,6 @@ export const streamMutants: readonly Mutant[] = [
     knownFrom: 'Redpanda #22670: after ten idle minutes, the next batch of a producer was refused',
     breaks: 'stream conditions',
     orBreaks: ['messages once'],
-    seed: 1,
     source: [
       {
         file: appending,
@@ -64,7 +60,6 @@ export const streamMutants: readonly Mutant[] = [
     name: 'a batch overtakes the one before it',
     knownFrom: 'docs/spec/streams.md: an append is refused when its producer has left out a batch',
     breaks: 'stream order',
-    seed: 1,
     source: [
       {
         file: conditions,
@@ -78,7 +73,6 @@ export const streamMutants: readonly Mutant[] = [
     name: 'a new reader believes the nearest replica',
     knownFrom: 'docs/guarantees.md: a reader sees what was written before it came',
     breaks: 'stream order',
-    seed: 4,
     source: [
       {
         file: 'services/streams/stream-tails.ts',
@@ -92,7 +86,6 @@ export const streamMutants: readonly Mutant[] = [
     name: 'the messages that are still hot are taken for all there are',
     knownFrom: 'docs/spec/streams.md: cold and live messages are read as one',
     breaks: 'kept messages',
-    seed: 1,
     source: [{ file: reading, from: ' && isComplete(hot, start, head.next)', to: '' }],
     mutation: { profile: streamsInChunks },
   },
@@ -100,7 +93,6 @@ export const streamMutants: readonly Mutant[] = [
     name: 'the beginning of a stream comes from an older generation',
     knownFrom: 'docs/spec/streams.md: the head alone says what is kept',
     breaks: 'gone messages',
-    seed: 1,
     source: [
       {
         file: reading,
@@ -118,7 +110,6 @@ export const streamMutants: readonly Mutant[] = [
     name: 'a writer may hold any fence',
     knownFrom: 'S2: a writer that was replaced can append nothing more',
     breaks: 'stream conditions',
-    seed: 1,
     source: [{ file: conditions, from: 'fence !== head.fence', to: 'head.fence === undefined' }],
     mutation: { profile: streams },
   },

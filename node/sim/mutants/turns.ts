@@ -75,7 +75,6 @@ export const turnMutants: readonly Mutant[] = [
   {
     name: 'answers before it persists',
     knownFrom: 'etcd #14370: answered before its own fsync',
-    seed: 1,
     breaks: 'durable log',
     orBreaks: ['durable term', 'durable vote', 'one vote a term'],
     mutation: { turn: answerBeforePersist, profile: busyShard(['crash in a turn'], { faultEveryUs: 700_000 }) },
@@ -83,7 +82,6 @@ export const turnMutants: readonly Mutant[] = [
   {
     name: 'store that ignores sync',
     knownFrom: 'NATS JetStream #7564: acknowledged, but synced to disk only later',
-    seed: 1,
     breaks: 'durable term',
     orBreaks: ['durable log', 'durable vote'],
     mutation: { honoursSync: false },
@@ -91,7 +89,6 @@ export const turnMutants: readonly Mutant[] = [
   {
     name: 'answers before commit',
     knownFrom: 'openraft #1802: committed without a quorum',
-    seed: 3,
     breaks: 'durability',
     orBreaks: ['linearizability'],
     mutation: { turn: answerBeforeCommit, profile: busyShard(['cut off', 'crash']) },

@@ -43,14 +43,12 @@ export const watchMutants: readonly Mutant[] = [
   {
     name: 'a mark without a second look',
     knownFrom: 'invariant W-I1: a mark comes only after the rows that changed while others were read',
-    seed: 2,
     breaks: 'watches',
     mutation: { watchedShards: changesFirst, profile: watched },
   },
   {
     name: 'a change is told before its rows are in the store',
     knownFrom: 'invariant W-I1: rows are never older than the answer about changes that made a watch read them',
-    seed: 2,
     breaks: 'watches',
     source: [
       {
@@ -67,7 +65,6 @@ export const watchMutants: readonly Mutant[] = [
   {
     name: 'a watch forgets one of several changes',
     knownFrom: 'invariant W-I1: no link or key that has changed is left out',
-    seed: 1,
     breaks: 'watches',
     mutation: { watchedShards: forgetsOne, profile: watched },
   },

@@ -58,11 +58,6 @@ export interface Mutant {
   readonly breaks: Invariant;
   /** Others that may show it first. If the first violation of a run is of none of these, the mutant is not caught. */
   readonly orBreaks?: readonly Invariant[] | undefined;
-  /**
-   * The seed that is known to catch it. It may change with the product or the simulator, since both decide what a seed leads
-   * to; then others are tried.
-   */
-  readonly seed: number;
   /** Pieces of the product's source that are replaced while it is loaded. */
   readonly source?: readonly SourceChange[] | undefined;
   readonly mutation: Mutation;
