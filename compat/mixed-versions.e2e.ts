@@ -1,51 +1,52 @@
 // SPDX-License-Identifier: Apache-2.0
 import { join } from 'node:path';
 import { newestLevel } from '@shortlink/common/levels.ts';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { TestContext } from 'vitest';
 import { cli } from '../e2e/harness/command-line.ts';
+import type { LinksTarget } from '../e2e/harness/links-api.ts';
 import { shortlink } from '../e2e/harness/program.ts';
+import { streamsReady } from '../e2e/harness/streams-ready.ts';
+import { TestCluster } from '../e2e/harness/test-cluster.ts';
 import type { TestNode } from '../e2e/harness/test-node.ts';
 import { eventually } from '../e2e/harness/wait.ts';
 import { Workload } from '../e2e/harness/workload.ts';
 import { clusterOf, makeLeader } from './tools/leaders.ts';
 import { haveNewestLevel } from './tools/levels.ts';
-import { MixedCluster } from './tools/mixed-cluster.ts';
-import type { Program } from './tools/mixed-cluster.ts';
 import type { AnsweredQuestion } from './tools/questions.ts';
 import { Records } from './tools/records.ts';
 import { releasedTree } from './tools/released-tree.ts';
 import { commitOf } from './tools/releases.ts';
+import type { ReleasedVersion } from './tools/releases.ts';
 
-/** For how long nodes are upgraded and taken back, again and again; by default each happens once. */
+/** Nodes are upgraded and rolled back repeatedly for this long; by default, once. */
 const minutes = Number(process.env['MIXED_MINUTES'] ?? 0);
-/** Limits, not measurements: the first run installs the release, and other work may share the machine. */
-const testTimeoutMs = (minutes + 20) * 60_000;
+/** The first run installs the release. */
+const timeout = (minutes + 20) * 60_000;
 const retryMs = 60_000;
+const pace = { retryMs, pauseMs: 30, createPauseMs: 50 };
 
-/**
- * State hashes are compared often, two chunks are merged at once, and the log is so short that a node which was away gets a
- * snapshot.
- */
-const settings = [
-  'stateHash.intervalEntries=100',
-  'chunks.maxCandidates=2',
-  'raft.compactEntries=50',
-  'shutdown.lameDuckMs=500',
-];
+/** State hashes are compared often, chunks are merged early, and the log is so short that a restarted node needs a snapshot. */
+const set = ['stateHash.intervalEntries=100', 'chunks.maxCandidates=2', 'raft.compactEntries=50', 'shutdown.lameDuckMs=500'];
+
+const releases = [
+  { version: '0.2.0', tags: [], hasStreams: true, rejection: /level 4/ },
+  { version: '0.1.0', tags: ['slow'], hasStreams: false, rejection: /has version \d+; this program reads version 2/ },
+] as const;
 
 interface Scene {
-  readonly cluster: MixedCluster;
+  readonly cluster: TestCluster;
   readonly workload: Workload;
 }
 
-it(
-  'nodes of release 0.1 and of today work together, in both directions, until the level is raised',
-  { timeout: testTimeoutMs },
-  async (context) => {
-    await using cluster = await startReleased(context, { shards: 1 });
-    const targets = cluster.nodes.map((_, i) => cluster.balanced(i));
-    await using workload = new Workload(targets, { retryMs, pauseMs: 30, createPauseMs: 50 });
+describe.for(releases)('release $version and this version', ({ version, tags, hasStreams, rejection }) => {
+  const options = { timeout, tags: [...tags] };
+
+  it('support upgrade and rollback under load until the feature level is raised', options, async (context) => {
+    await using cluster = await startReleased(context, version, 1);
+    const released = cluster.node(0).program;
+    if (hasStreams) await streamsReady(cluster.nodes.map(({ live }) => live));
+    await using workload = new Workload([0, 1, 2].map((first) => roundRobin(cluster, first)), pace);
     const scene = { cluster, workload };
     await workload.awaitWrites(50);
 
@@ -58,116 +59,125 @@ it(
     };
     const endMs = performance.now() + minutes * 60_000;
     do {
-      await moveTo('today', scene, async () => records.write());
-      await moveTo('released', scene, async () => records.write());
+      await rollTo(shortlink, scene, async () => records.write({ hasStreams }));
+      await rollTo(released, scene, async () => records.write({ hasStreams }));
     } while (performance.now() < endMs);
-    await moveTo('today', scene, expectSameAnswers);
+    await rollTo(shortlink, scene, expectSameAnswers);
 
     expect(await cli(cluster, 'level', '--raise', String(newestLevel))).toMatchObject({ exitCode: 0 });
     await haveNewestLevel(cluster.nodes);
-    await refusesRelease(cluster, cluster.nodes[0] ?? expect.fail('no node'));
+    expect(await failedStart(cluster.node(0), released)).toMatch(rejection);
+    await start(cluster, cluster.node(0), shortlink);
     await workload.awaitWrites(50);
-    await workload.stop();
-
-    expect(workload.unanswered).toEqual([]);
-    for (const node of cluster.nodes) expect(await workload.problems(node)).toEqual([]);
+    await expectNoLoss(scene);
     await expectSameAnswers();
-    await expectHealthy(cluster);
-  },
-);
+  });
 
-it(
-  'a node of each program joins the other, and takes the place of a released node',
-  { timeout: testTimeoutMs },
-  async (context) => {
-    await using cluster = await startReleased(context, { shards: 2 });
-    const targets = [0, 1].map((first) => cluster.balanced(first));
-    await using workload = new Workload(targets, { retryMs, pauseMs: 30, createPauseMs: 50 });
+  it('join each other to replace a released node', options, async (context) => {
+    await using cluster = await startReleased(context, version, 2);
+    await using workload = new Workload([0, 1].map((first) => roundRobin(cluster, first)), pace);
     await workload.awaitWrites(50);
-    for (const program of ['today', 'released'] as const) {
-      const [oldest] = cluster.nodes;
-      await cluster.add(program);
-      await cluster.remove(oldest ?? expect.fail('no node'), program);
+    for (const program of [shortlink, cluster.node(0).program]) {
+      await start(cluster, await cluster.addNode(program));
+      await cluster.removeNode(cluster.node(0), program);
       await workload.awaitWrites(20);
     }
-    await workload.stop();
-    expect(workload.unanswered).toEqual([]);
-    for (const node of cluster.nodes) expect(await workload.problems(node)).toEqual([]);
-    await expectHealthy(cluster);
-  },
-);
+    await expectNoLoss({ cluster, workload });
+  });
+});
 
-it(
-  'a node without a replica sends released nodes no read that would end them',
-  { timeout: testTimeoutMs },
-  async (context) => {
-    await using cluster = await startReleased(context, { shards: 1 });
-    await cluster.add('today');
-    const [first = expect.fail('no node'), , , { api } = expect.fail('no new node')] = cluster.nodes;
-    const answers = async (status: number, path: string, words = ''): Promise<void> =>
-      eventually(
-        `${status} for ${path}`,
-        async () => {
-          const response = await fetch(`${api}/api/v1/${path}`);
-          return (await response.text()).includes(words) && response.status === status;
-        },
-        retryMs,
-      );
-    const refused = await fetch(`${api}/api/v1/streams/orders`);
-    await refused.arrayBuffer();
-    expect(cluster.nodes.map((node) => node.isRunning())).toEqual([true, true, true, true]);
-    await answers(503, 'streams/orders', 'release 0.2 or later');
-    await answers(404, 'links/absent');
+it('a node without a replica forwards no read that would crash release 0.1', { timeout, tags: ['slow'] }, async (context) => {
+  await using cluster = await startReleased(context, '0.1.0', 1);
+  const gateway = await cluster.addNode();
+  await start(cluster, gateway);
+  const responds = async (status: number, path: string, words = ''): Promise<void> => {
+    const matches = async (): Promise<boolean> => {
+      const response = await fetch(`${gateway.api}/api/v1/${path}`);
+      return (await response.text()).includes(words) && response.status === status;
+    };
+    await eventually(`${status} for ${path}`, matches, retryMs);
+  };
+  await responds(503, 'streams/orders', '0.2');
+  await responds(404, 'links/absent');
+  expect(cluster.pids()).toHaveLength(4);
 
-    // One replica that knows the read is enough, although the level stays.
-    await cluster.replace(first, 'today');
-    await answers(404, 'streams/orders');
-  },
-);
+  // One replica that supports the read is enough, although the feature level is unchanged.
+  await cluster.node(0).terminate();
+  await start(cluster, cluster.node(0), shortlink);
+  await responds(404, 'streams/orders');
+});
 
-/** Starts three nodes of release 0.1, or skips the test where that is not to be had. */
-async function startReleased(context: TestContext, { shards }: { readonly shards: number }): Promise<MixedCluster> {
-  const tree = await releasedTree(commitOf('0.1.0'));
+/** Starts three nodes of a release, or skips the test in a clone that lacks its commit. */
+async function startReleased(context: TestContext, version: ReleasedVersion, shards: number): Promise<TestCluster> {
+  const tree = await releasedTree(commitOf(version));
   if ('missing' in tree) return context.skip(tree.missing);
-  const programs = { released: join(tree.path, 'node', 'bin', 'shortlink'), today: shortlink };
-  return MixedCluster.start({ nodes: 3, shards, set: settings, programs });
+  return TestCluster.start({ nodes: 3, shards, set, program: join(tree.path, 'node', 'bin', 'shortlink') });
+}
+
+/** Starts a stopped node, and waits until every node accepts writes and reaches the meta leader. */
+async function start(cluster: TestCluster, node: TestNode, program = node.program): Promise<void> {
+  node.program = program;
+  node.start();
+  await cluster.ready();
+  for (const one of cluster.nodes) await eventually('the ring status', async () => (await clusterOf(one)).ring !== null, retryMs);
 }
 
 /**
- * Starts one node after the other with another program. While both programs run, calls `whileMixed` and kills a leader, first one
- * that runs the new program and then one that runs the old one.
+ * Restarts one node at a time with another program. While both programs run, calls `whileMixed` and kills the leader: first one
+ * that runs the new program, then one that runs the old one.
  */
-async function moveTo(program: Program, scene: Scene, whileMixed: () => Promise<void>): Promise<void> {
-  const { cluster, workload } = scene;
-  const other = program === 'today' ? 'released' : 'today';
+async function rollTo(program: string, { cluster, workload }: Scene, whileMixed: () => Promise<void>): Promise<void> {
   for (const [i, node] of cluster.nodes.entries()) {
-    await cluster.replace(node, program);
+    await node.terminate();
+    await start(cluster, node, program);
     await workload.awaitWrites(20);
-    const [leader] = cluster.running(i === 0 ? program : other);
+    const leader = i === 0 ? node : cluster.nodes[i + 1];
     if (leader === undefined) continue;
     await whileMixed();
-    // Replicas on nodes of both releases must make the same chunk, byte by byte.
+    // Replicas of both versions must produce identical chunks.
     expect(await cli(cluster, 'shard', 'upload', '--all', '--wait')).toMatchObject({ exitCode: 0, err: '' });
     await makeLeader(leader, [1]);
-    await cluster.kill(leader, async () => workload.awaitWrites(20));
-    await expectHealthy(cluster);
+    await leader.kill();
+    await workload.awaitWrites(20);
+    await start(cluster, leader);
+    await expectEqualStateHashes(cluster);
   }
 }
 
-/** Expects that no replica has found a state hash that differs from its leader's. */
-async function expectHealthy(cluster: MixedCluster): Promise<void> {
+/** Restarts a node with a program that must reject its volume, and returns what the program logged. */
+async function failedStart(node: TestNode, program: string): Promise<string> {
+  await node.terminate();
+  const before = node.log.length;
+  node.program = program;
+  node.start();
+  expect(await node.exitCode()).not.toBe(0);
+  return node.log.slice(before);
+}
+
+async function expectNoLoss({ cluster, workload }: Scene): Promise<void> {
+  await workload.stop();
+  expect(workload.unanswered).toEqual([]);
+  for (const node of cluster.nodes) expect(await workload.problems(node)).toEqual([]);
+  await expectEqualStateHashes(cluster);
+}
+
+async function expectEqualStateHashes(cluster: TestCluster): Promise<void> {
   const replicas = (await Promise.all(cluster.nodes.map(clusterOf))).flatMap((view) => view.replicas);
   expect(replicas.filter(({ healthy }) => !healthy)).toEqual([]);
 }
 
-/** Starts the release on a volume of the higher level, and then today's program again. */
-async function refusesRelease(cluster: MixedCluster, node: TestNode): Promise<void> {
-  await node.terminate();
-  const before = node.log.length;
-  const child = cluster.startNode(node, 'released');
-  await eventually('the released node to end', () => child.exitCode !== null, 60_000);
-  expect(child.exitCode).not.toBe(0);
-  expect(node.log.slice(before)).toMatch(/has version 3; this program reads version 2/);
-  cluster.startNode(node, 'today');
-  await cluster.ready();
+/** Returns a target that sends each request to the next node, as a load balancer does. */
+function roundRobin(cluster: TestCluster, first: number): LinksTarget {
+  let next = first;
+  let node = cluster.node(next);
+  // Each request reads both addresses of its target, `api` first.
+  return {
+    get api() {
+      node = cluster.node(next++ % cluster.nodes.length);
+      return node.api;
+    },
+    get redirect() {
+      return node.redirect;
+    },
+  };
 }

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-import { spawn } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { TestNode } from '../../e2e/harness/test-node.ts';
+import { streamsReady } from '../../e2e/harness/streams-ready.ts';
+import { TestCluster } from '../../e2e/harness/test-cluster.ts';
+import type { TestNode } from '../../e2e/harness/test-node.ts';
 import { eventually } from '../../e2e/harness/wait.ts';
-import { FoundNodes } from './found-nodes.ts';
+import { openVolumes } from './open-volumes.ts';
+import { writeTokens } from './write-tokens.ts';
 import { clusterOf, idOf, makeLeader, post } from './leaders.ts';
 import type { Question } from './questions.ts';
 import { Writer } from './write-links.ts';
@@ -24,7 +26,6 @@ const settings = [
   'idempotency.windowMs=604800000',
 ];
 const bulkBytes = 600_000;
-const startTimeoutMs = 180_000;
 const chunkTimeoutMs = 120_000;
 
 export interface ClusterPlace {
@@ -40,39 +41,36 @@ interface ShardChunks {
 }
 
 /** Starts a cluster, writes to it, and kills all nodes at once while chunks are merged and generations are uploaded. */
-export async function killWhileMerging({ program, data, basePort }: ClusterPlace): Promise<readonly Question[]> {
-  const given = settings.flatMap((setting) => ['--set', setting]);
-  const layout = ['--nodes', String(nodeCount), '--shards', '2', '--data', data, '--base-port', String(basePort)];
-  const dev = spawn(program, ['dev', ...layout, ...given], { stdio: ['ignore', 'ignore', 'inherit'] });
-  const nodes = Array.from({ length: nodeCount }, (_, i) => new TestNode(data, i, basePort));
+export async function killWhileMerging(place: ClusterPlace): Promise<readonly Question[]> {
+  const cluster = await TestCluster.start({ ...place, nodes: nodeCount, shards: 2, set: settings });
   try {
-    const areWritable = async (): Promise<boolean> =>
-      (await Promise.all(nodes.map(async (node) => node.isWritable()))).every(Boolean);
-    await eventually('the nodes to take writes', areWritable, startTimeoutMs);
-    const writer = new Writer(nodeAt(nodes, 0), program);
-    await writeUntilMerging(nodeAt(nodes, 0), writer);
+    await streamsReady(cluster.nodes.map(({ live }) => live));
+    const writer = new Writer(cluster.node(0), place.program);
+    await writeUntilMerging(cluster.node(0), writer);
     return writer.questions;
   } finally {
-    for (const node of nodes) node.stopIfRunning();
-    dev.kill('SIGKILL');
-    await eventually('all nodes to be gone', () => nodes.every((node) => !node.isRunning()));
+    await cluster.kill();
   }
 }
 
 async function writeUntilMerging(node: TestNode, writer: Writer): Promise<void> {
   await writer.writeKeys(1);
+  await writer.writeStreams(1);
   await writer.writeLinks(1, bulkBytes);
   await upload(node);
   const haveChunks = (count: number) => async (): Promise<boolean> =>
     (await chunksOf(node)).every(({ chunkCount }) => chunkCount >= count);
   await eventually('the first chunks', haveChunks(1), chunkTimeoutMs);
   await writer.writeKeys(2);
+  await writer.writeStreams(2);
   await writer.writeLinks(2, bulkBytes);
   await upload(node);
+  await writer.writeStreams(3);
   await writer.writeLinks(3, bulkBytes);
   const hasTwo = async (): Promise<boolean> => (await chunksOf(node)).some(({ chunkCount }) => chunkCount > 1);
   await eventually('a second chunk', hasTwo, chunkTimeoutMs);
   await upload(node);
+  await writer.writeStreams(4);
   await writer.writeLinks(4, 0);
   const isExported = async (): Promise<boolean> =>
     (await chunksOf(node)).some(({ generations }) => generations.some(({ state }) => state === 'exported'));
@@ -85,8 +83,9 @@ async function writeUntilMerging(node: TestNode, writer: Writer): Promise<void> 
  * Restarts the nodes and kills them again while groups replace their replicas on the leaving node. There is no object
  * store, so that no other work goes on. Two nodes are stopped when the new replicas are learners: the old configuration
  * still has a quorum and enters the joint one, which then has no quorum to leave it.
+ * These nodes require authentication, so signed tokens are written here. Returns the questions about them.
  */
-export async function killWhileJoint(place: ClusterPlace): Promise<void> {
+export async function killWhileJoint(place: ClusterPlace): Promise<readonly Question[]> {
   const configs = Array.from({ length: nodeCount }, (_, i) => join(place.data, `node${i}`, 'config.yaml'));
   const texts = configs.map((config) => readFileSync(config, 'utf8'));
   for (const [i, config] of configs.entries()) {
@@ -94,17 +93,21 @@ export async function killWhileJoint(place: ClusterPlace): Promise<void> {
     // With a long election timeout, the leader continues to lead although it hears from few nodes.
     writeFileSync(config, `${text}raft:\n  electionTicks: 40\n`);
   }
-  {
-    await using found = await FoundNodes.start({ ...place, count: nodeCount, clockMs: Date.now() });
-    const { nodes } = found;
+  const cluster = await openVolumes({ ...place, nodes: nodeCount }, Date.now());
+  try {
+    const { nodes } = cluster;
+    const questions = await writeTokens(cluster.node(0));
     const leader = await leadBoth(nodes);
     const before = leader.log.length;
     await post(leader, `nodes/${idOf(await clusterOf(leader), leaving)}:remove`);
     await eventually('a learner', () => leader.log.slice(before).includes('starts as a learner'));
     for (const node of nodes) if (node !== leader && node.index !== leaving) node.signal('SIGSTOP');
     await sleep(4000);
-  }
+ return questions;
+  } finally {
+ await cluster.kill();
   for (const [i, config] of configs.entries()) writeFileSync(config, texts[i] ?? '');
+}
 }
 
 /** Makes one node the leader of the meta group and of a shard that has a replica on the leaving node. */

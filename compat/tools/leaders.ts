@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { TestNode } from '../../e2e/harness/test-node.ts';
 import { eventually } from '../../e2e/harness/wait.ts';
+import { asAdmin } from './admin-token.ts';
 
 /** The fields of GET /api/v1/cluster that are read here; every release has them. */
 export interface ClusterView {
@@ -19,18 +20,20 @@ export interface ClusterView {
 }
 
 export async function clusterOf({ api }: TestNode): Promise<ClusterView> {
-  return (await (await fetch(`${api}/api/v1/cluster`, { signal: AbortSignal.timeout(10_000) })).json()) as ClusterView;
+  const response = await fetch(`${api}/api/v1/cluster`, { headers: asAdmin, signal: AbortSignal.timeout(10_000) });
+  return (await response.json()) as ClusterView;
 }
 
 export function idOf(view: ClusterView, index: number): string | undefined {
   return view.nodes.find(({ name }) => name === `node${index}`)?.id;
 }
 
-/** Sends an order of an administrator. */
+/** Sends an admin command. */
 export async function post({ api }: TestNode, path: string, body?: unknown): Promise<void> {
   const response = await fetch(`${api}/api/v1/admin/${path}`, {
     method: 'POST',
-    ...(body === undefined ? {} : { headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }),
+    headers: { ...asAdmin, 'content-type': 'application/json' },
+    ...(body === undefined ? {} : { body: JSON.stringify(body) }),
   });
   const text = await response.text();
   if (!response.ok) throw new Error(`${path}: ${response.status} ${text}`);
@@ -43,7 +46,7 @@ export async function makeLeader(node: TestNode, shards: readonly number[]): Pro
     const toNodeId = idOf(view, node.index);
     const others = view.shards.filter(({ id, leaderNodeId }) => shards.includes(id) && leaderNodeId !== toNodeId);
     const groups = [...others.map(({ id }) => id), ...(view.metaLeaderNodeId === toNodeId ? [] : [0])];
-    // A group without a leader refuses the order; the next round repeats it.
+    // A group without a leader rejects the command; the next round repeats it.
     for (const group of groups) await post(node, `shards/${group}:transfer`, { toNodeId }).catch(() => undefined);
     return groups.length === 0;
   });

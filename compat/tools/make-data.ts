@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freeBasePort } from '../../e2e/harness/ports.ts';
 import { packFolder } from './archive.ts';
-import { FoundNodes } from './found-nodes.ts';
+import { openVolumes } from './open-volumes.ts';
 import { killWhileJoint, killWhileMerging } from './killed-cluster.ts';
 import { askAll } from './questions.ts';
 import type { Question } from './questions.ts';
@@ -36,11 +36,11 @@ try {
     killWhileMerging({ program, data: merging, basePort }),
   );
   const joint = join(scratch, 'joint');
-  await untilCaught(joint, ['active', 'sealed', 'exported', 'retired', 'merging', 'joint'], async () => {
+  const tokenQuestions = await untilCaught(joint, ['active', 'sealed', 'exported', 'retired', 'merging', 'joint'], async () => {
     cpSync(merging, joint, { recursive: true });
-    await killWhileJoint({ program, data: joint, basePort });
+    return killWhileJoint({ program, data: joint, basePort });
   });
-  await keep(joint, out, questions);
+  await keep(joint, out, [...questions, ...tokenQuestions]);
 } finally {
   rmSync(scratch, { recursive: true, force: true });
 }
@@ -72,8 +72,8 @@ async function keep(data: string, folder: string, questions: readonly Question[]
   packFolder(data, [...volumes, 'objects'], join(folder, 'data.tar.zst'));
   // The answers come from the release itself.
   const clockMs = Date.now();
-  await using nodes = await FoundNodes.start({ data, count: volumes.length, basePort, program, clockMs });
-  const answers = await askAll({ nodes: nodes.nodes, program }, questions);
+  await using cluster = await openVolumes({ data, nodes: volumes.length, basePort, program }, clockMs);
+  const answers = await askAll({ nodes: cluster.nodes, program }, questions);
   const head = JSON.stringify({ commit, clockMs, nodes: volumes.length, caught });
   const lines = answers.map((one) => JSON.stringify(one)).join(',\n');
   writeFileSync(join(folder, 'answers.json'), `${head.slice(0, -1)},"answers":[\n${lines}\n]}\n`);

@@ -22,7 +22,7 @@ interface Shard {
   readonly state: { confState: object; readonly stateHash: string };
   applyEntries(entries: readonly Entry[]): readonly object[];
   applyAll(...commands: readonly object[]): readonly object[];
-  looked(command: object): object;
+  coldChecked(command: object): object;
   findExpired(nowMs: number): readonly object[];
   seal(): void;
 }
@@ -46,6 +46,9 @@ interface Release {
   readonly TestShard: new () => Shard;
   readonly OverlappingMerges: new (shard: Shard) => Merges;
   readonly coldHistory: object;
+  readonly newestLevel: number;
+  readonly appendStream: (name: string, texts: readonly string[]) => object;
+  readonly changeStream: (name: string, action: string, fields: object) => object;
   readonly retireOldest: (shard: Shard) => void;
   readonly encodeResult: (result: object) => Uint8Array;
   readonly encodeShardState: (state: object) => Uint8Array;
@@ -73,8 +76,10 @@ async function load(path: string): Promise<Release> {
     `${core}/testing/overlapping-merges.ts`,
     `${core}/testing/histories.ts`,
     `${core}/testing/lifecycle.ts`,
-    `${core}/result-codec.ts`,
-    `${core}/shard-state.ts`,
+    `${core}/testing/stream-commands.ts`,
+    'common/src/levels.ts',
+    `${core}/results/result-codec.ts`,
+    `${core}/state/shard-state.ts`,
     'node_modules/fast-check/lib/fast-check.js',
   ];
   const loaded = await Promise.all(modules.map(async (one) => import(pathToFileURL(join(path, one)).href)));
@@ -95,17 +100,24 @@ async function record(steps: readonly Step[], windowMs: number): Promise<object>
     return results;
   };
   const merges = new release.OverlappingMerges(shard);
-  for (const { elapsedMs, seal, retire, merge, commands } of steps) {
+  shard.applyAll({ type: 'raiseLevel', to: release.newestLevel });
+  for (const [i, { elapsedMs, seal, retire, merge, commands }] of steps.entries()) {
     shard.timeMs += elapsedMs;
     if (seal) shard.seal();
     if (retire) release.retireOldest(shard);
     if (merge !== undefined) await merges.begin(merge);
     merges.endDue();
-    shard.applyAll(...commands.map((command) => shard.looked(command)));
+    shard.applyAll(...commands.map((command) => shard.coldChecked(command)));
+    shard.applyAll(shard.coldChecked(streamCommand(i)));
     shard.applyAll(...shard.findExpired(shard.timeMs));
     merges.repeatAll();
   }
   return { entries, state: hex(release.encodeShardState(shard.state)) };
+}
+
+function streamCommand(step: number): object {
+  if (step % 3 < 2) return release.appendStream('log', ['a', `step ${step}`]);
+  return release.changeStream('log', step % 9 === 8 ? 'delete' : 'trim', { number: step });
 }
 
 function hex(bytes: Uint8Array): string {

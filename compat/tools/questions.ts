@@ -2,8 +2,9 @@
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import type { TestNode } from '../../e2e/harness/test-node.ts';
+import { adminToken, asAdmin } from './admin-token.ts';
 
-/** A request to the HTTP API. */
+/** A request to the HTTP API, or to the `live` listener if its path begins with `/streams/`. */
 export interface ApiRequest {
   readonly method: string;
   readonly path: string;
@@ -71,7 +72,7 @@ interface ClusterView {
 }
 
 async function idsOf({ api }: TestNode): Promise<unknown> {
-  const response = await fetch(`${api}/api/v1/cluster`, { signal: AbortSignal.timeout(timeoutMs) });
+  const response = await fetch(`${api}/api/v1/cluster`, { headers: asAdmin, signal: AbortSignal.timeout(timeoutMs) });
   const { clusterId, self, shards } = (await response.json()) as ClusterView;
   const ranges = shards.map(({ id, start, end }) => ({ id, start, end }));
   return { clusterId, nodeId: self.nodeId, name: self.name, shards: ranges };
@@ -84,10 +85,23 @@ async function visit({ redirect }: TestNode, code: string): Promise<unknown> {
   return { status: response.status, location: response.headers.get('location') };
 }
 
-async function call({ api }: TestNode, { method, path, headers, body }: ApiRequest): Promise<unknown> {
-  const response = await fetch(`${api}${path}`, {
+interface ApiResponse {
+ readonly status: number;
+ readonly etag: string | null;
+ readonly body: unknown;
+}
+
+/** Sends a request that must succeed, and returns the response body. */
+export async function send(node: TestNode, request: ApiRequest): Promise<unknown> {
+ const { status, body } = await call(node, request);
+ if (status >= 300) throw new Error(`${request.method} ${request.path}: ${status} ${JSON.stringify(body)}`);
+ return body;
+}
+
+async function call({ api, live }: TestNode, { method, path, headers, body }: ApiRequest): Promise<ApiResponse> {
+  const response = await fetch(`${path.startsWith('/streams/') ? live : api}${path}`, {
     method,
-    headers: { ...(body === undefined ? {} : { 'content-type': 'application/json' }), ...headers },
+    headers: { ...(body === undefined ? {} : { 'content-type': 'application/json' }), ...asAdmin, ...headers },
     ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     signal: AbortSignal.timeout(timeoutMs),
   });
@@ -96,7 +110,7 @@ async function call({ api }: TestNode, { method, path, headers, body }: ApiReque
 }
 
 async function runCommand(program: string, { api }: TestNode, command: readonly string[]): Promise<unknown> {
-  const env = { ...process.env, SHORTLINK_API: api };
+  const env = { ...process.env, SHORTLINK_API: api, SHORTLINK_TOKEN: adminToken };
   return new Promise((resolve) => {
     execFile(program, [...command, '--output', 'json'], { env, maxBuffer: 64 * 2 ** 20 }, (error, out) => {
       resolve({ exitCode: error === null ? 0 : Number(error.code), out: out === '' ? null : JSON.parse(out) });

@@ -19,9 +19,10 @@ export class Records {
   }
 
   /** Writes other links in each round, and keys in the first one, since they cost a process each. */
-  async write(): Promise<void> {
+  async write({ hasStreams }: { readonly hasStreams: boolean }): Promise<void> {
     this.#round++;
     await this.#writer.writeLinks(this.#round, 0);
+    if (hasStreams) await this.#writer.writeStreams(this.#round);
     if (this.#round === 1) await this.#writer.writeKeys(this.#round);
   }
 

@@ -28,7 +28,7 @@ export interface ReplicaFacts {
 }
 
 /**
- * Reads a copy of a node's RocksDB with the code that wrote it. The paths of the modules are those of release 0.1; a
+ * Reads a copy of a node's RocksDB with the code that wrote it. The paths of the modules are those of release 0.2; a
  * later release may need others.
  */
 export async function readVolume(tree: string, folder: string): Promise<readonly ReplicaFacts[]> {
@@ -40,12 +40,12 @@ export async function readVolume(tree: string, folder: string): Promise<readonly
   const directory = (await load('engine/storage/directory.ts')) as {
     readReplicaRecords(store: Store): readonly (Scope & { readonly replicaId?: number })[];
   };
-  const keys = (await load('core/statemachine/keys.ts')) as {
+  const keys = (await load('core/statemachine/rows/keys.ts')) as {
     readonly namespaces: { readonly merge: number };
     shardStateKey(scope: Scope): Uint8Array;
     generationKey(namespace: number, scope: Scope, generation: number, suffix: Uint8Array): Uint8Array;
   };
-  const states = (await load('core/statemachine/shard-state.ts')) as {
+  const states = (await load('core/statemachine/state/shard-state.ts')) as {
     decodeShardState(bytes: Uint8Array): ShardState;
   };
 

@@ -5,6 +5,7 @@ import { promisify } from 'node:util';
 import type { TestNode } from '../../e2e/harness/test-node.ts';
 import { eventually } from '../../e2e/harness/wait.ts';
 import type { ApiRequest, Question } from './questions.ts';
+import { writeStreams } from './write-streams.ts';
 
 const run = promisify(execFile);
 /** First characters of codes and keys, chosen so that every shard has some. */
@@ -19,7 +20,7 @@ interface LinkView {
 /** The API has refused a request as invalid, so it had no effect. */
 class InvalidRequest extends Error {}
 
-/** Writes links and keys of all kinds, and records questions about them. */
+/** Writes links, keys and streams of all kinds, and records questions about them. */
 export class Writer {
   readonly #node: TestNode;
   readonly #program: string;
@@ -101,6 +102,10 @@ export class Writer {
     await this.#create({ url: url('long'), codeLength: 20, creatorId: 'Zoë' });
     if (bulkBytes > 0) await this.#writeBulk(round, bulkBytes);
     await this.#writeOnce(round);
+  }
+
+  async writeStreams(round: number): Promise<void> {
+    this.#repeated.push(...(await writeStreams(this.#node, round)));
   }
 
   async writeOne(code: string): Promise<void> {

@@ -1,71 +1,81 @@
 // SPDX-License-Identifier: Apache-2.0
-import { spawn } from 'node:child_process';
+// The one launcher of local clusters, for scenarios, compatibility tests, load tests and benchmarks.
+import { execFile, spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { freeBasePort } from './ports.ts';
 import { shortlink } from './program.ts';
-import { TestNode } from './test-node.ts';
+import { hasExited, TestNode } from './test-node.ts';
+import type { Launch } from './test-node.ts';
 import { eventually } from './wait.ts';
 
-export interface ClusterOptions {
+export interface ClusterOptions extends Launch {
   readonly nodes: number;
   readonly shards?: number;
   readonly replicas?: number;
-  /** Options of the nodes, as `option=value`. */
+  /** Node options, as `option=value`. */
   readonly set?: readonly string[];
+  /** The data directory. Defaults to a new temporary directory. */
+  readonly data?: string;
+  /** Defaults to a free range of ports. */
+  readonly basePort?: number;
 }
 
-/** A cluster whose folders exist already. */
-export interface FoundCluster {
+/** A cluster whose data directory is in the layout of `shortlink dev`. */
+export interface ExistingCluster extends Launch {
   readonly data: string;
   readonly basePort: number;
   readonly nodes: number;
 }
 
-const startTimeoutMs = 60_000;
+const run = promisify(execFile);
+const startTimeoutMs = 120_000;
+/** Ports are reserved for this many calls of `addNode`. */
+const spareNodes = 2;
 
-/** Real node processes on the loopback, started by `shortlink dev` in a folder of their own. */
+/** Real node processes on the loopback interface. */
 export class TestCluster implements AsyncDisposable {
   readonly data: string;
   readonly basePort: number;
   readonly nodes: TestNode[];
-  #dev: ChildProcess;
+  readonly #launch: Launch;
+  #dev: ChildProcess | undefined;
   #output = '';
+  readonly #killNow = (): void => {
+    for (const node of this.nodes) node.stopIfRunning();
+    // `shortlink dev` also stops nodes that have not written their pid file yet.
+    this.#dev?.kill('SIGTERM');
+  };
 
-  private constructor({ data, basePort, nodes }: FoundCluster, more: readonly string[]) {
+  private constructor({ data, basePort, nodes, ...launch }: ExistingCluster) {
     this.data = data;
     this.basePort = basePort;
-    this.nodes = Array.from({ length: nodes }, (_, i) => new TestNode(data, i, basePort));
-    this.#dev = this.#spawn(['dev', '--nodes', String(nodes), '--data', data, ...more]);
+    this.#launch = launch;
+    this.nodes = Array.from({ length: nodes }, (_, i) => new TestNode(data, i, basePort, launch));
+    process.once('exit', this.#killNow);
   }
 
-  /** Starts a new cluster and resolves once every node is ready for reads and writes. */
+  /** Runs `shortlink dev`, and resolves when every node accepts writes. */
   static async start(options: ClusterOptions): Promise<TestCluster> {
-    const data = mkdtempSync(join(tmpdir(), 'shortlink-e2e-'));
-    const basePort = await freeBasePort(options.nodes + 2);
-    const args = ['--base-port', String(basePort)];
+    const data = options.data ?? mkdtempSync(join(tmpdir(), 'shortlink-e2e-'));
+    const basePort = options.basePort ?? (await freeBasePort(options.nodes + spareNodes));
+    const args = ['dev', '--nodes', String(options.nodes), '--data', data, '--base-port', String(basePort)];
     if (options.shards !== undefined) args.push('--shards', String(options.shards));
     if (options.replicas !== undefined) args.push('--replicas', String(options.replicas));
     for (const setting of options.set ?? []) args.push('--set', setting);
-    return TestCluster.#started(new TestCluster({ data, basePort, nodes: options.nodes }, args));
+    const cluster = new TestCluster({ ...options, data, basePort });
+    cluster.#spawnDev(args);
+    return cluster.#awaitStart();
   }
 
-  /** Starts the nodes of existing folders and resolves once every node is ready for reads and writes. */
-  static async open(found: FoundCluster): Promise<TestCluster> {
-    return TestCluster.#started(new TestCluster(found, []));
-  }
-
-  static async #started(cluster: TestCluster): Promise<TestCluster> {
-    try {
-      await cluster.ready();
-    } catch (cause) {
-      const logs = cluster.nodes.map((node) => tailOf(node)).join('\n');
-      await cluster[Symbol.asyncDispose]();
-      throw new Error(`the cluster did not start; dev said:\n${cluster.#output}\n${logs}`, { cause });
-    }
-    return cluster;
+  /** Runs `shortlink node` on each existing volume, and resolves when every node accepts writes. */
+  static async open(existing: ExistingCluster): Promise<TestCluster> {
+    const cluster = new TestCluster(existing);
+    for (const node of cluster.nodes) node.start();
+    return cluster.#awaitStart();
   }
 
   node(index: number): TestNode {
@@ -79,13 +89,37 @@ export class TestCluster implements AsyncDisposable {
     return this.#output;
   }
 
-  /** Waits until these nodes are ready for reads and writes. */
+  /** Returns the process IDs of the running nodes. */
+  readonly pids = (): number[] => this.nodes.filter((node) => node.isRunning()).map((node) => node.pid());
+
+  /** Waits until these nodes accept writes. @throws Error with the end of their logs */
   async ready(nodes: readonly TestNode[] = this.nodes, timeoutMs = startTimeoutMs): Promise<void> {
-    await eventually(
-      'all nodes to be ready for writes',
-      async () => (await Promise.all(nodes.map((node) => node.isWritable()))).every(Boolean),
-      timeoutMs,
-    );
+    const areWritable = async (): Promise<boolean> => {
+      if ((this.#dev?.exitCode ?? 0) !== 0) throw new Error('shortlink dev failed');
+      return (await Promise.all(nodes.map(async (node) => node.isWritable()))).every(Boolean);
+    };
+    try {
+      await eventually('all nodes to accept writes', areWritable, timeoutMs);
+    } catch (cause) {
+      throw new Error(['not all nodes accept writes', this.#output, ...nodes.map(tailOf)].join('\n'), { cause });
+    }
+  }
+
+  /** Creates the volume of another node, which joins the cluster when it is started. */
+  async addNode(program = shortlink): Promise<TestNode> {
+    await run(program, ['add-node', '--data', this.data, '--api', this.node(0).api]);
+    const index = Math.max(...this.nodes.map((node) => node.index)) + 1;
+    const node = new TestNode(this.data, index, this.basePort, { ...this.#launch, program });
+    this.nodes.push(node);
+    return node;
+  }
+
+  /** Moves all replicas off a node, removes it from the cluster, and stops it. */
+  async removeNode(node: TestNode, program = shortlink): Promise<void> {
+    const others = this.nodes.filter((one) => one !== node).map(({ api }) => api);
+    await run(program, ['remove-node', node.name, '--api', others.join(',')]);
+    await node.terminate();
+    this.nodes.splice(this.nodes.indexOf(node), 1);
   }
 
   /** Returns the node that leads shard 1 according to the cluster's status. */
@@ -96,7 +130,7 @@ export class TestCluster implements AsyncDisposable {
         const status = await clusterStatus(node);
         const shard = status?.shards.find((s) => s.id === 1);
         const name = status?.nodes.find((n) => n.id === shard?.leaderNodeId)?.name;
-        found = this.nodes.find((n) => `node${n.index}` === name);
+        found = this.nodes.find((n) => n.name === name);
         if (found !== undefined) return true;
       }
       return false;
@@ -105,22 +139,43 @@ export class TestCluster implements AsyncDisposable {
     return found;
   }
 
-  /** Ends all processes and removes the folder. */
+  /** Shuts all nodes down gracefully, and keeps their data. */
+  async stop(): Promise<void> {
+    await Promise.allSettled(this.nodes.filter((node) => node.isRunning()).map(async (node) => node.terminate()));
+    await this.kill();
+  }
+
+  /** Kills all nodes at once, and keeps their data. */
+  async kill(): Promise<void> {
+    process.off('exit', this.#killNow);
+    this.#killNow();
+    const dev = this.#dev;
+    const haveExited = (): boolean => (dev === undefined || hasExited(dev)) && this.pids().length === 0;
+    await eventually('all processes to exit', haveExited, startTimeoutMs);
+  }
+
+  /** Kills all nodes, and deletes their data. */
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const node of this.nodes) node.stopIfRunning();
-    this.#dev.kill('SIGTERM');
-    if (this.#dev.exitCode === null) await new Promise((resolve) => this.#dev.once('exit', resolve));
+    await this.kill();
     rmSync(this.data, { recursive: true, force: true });
   }
 
-  #spawn(args: readonly string[]): ChildProcess {
-    const child = spawn(shortlink, args, { stdio: ['ignore', 'pipe', 'pipe'] });
-    const collect = (chunk: Buffer): void => {
-      this.#output += chunk.toString();
-    };
-    child.stdout.on('data', collect);
-    child.stderr.on('data', collect);
-    return child;
+  async #awaitStart(): Promise<this> {
+    try {
+      await this.ready();
+      return this;
+    } catch (error) {
+      await this[Symbol.asyncDispose]();
+      throw error;
+    }
+  }
+
+  #spawnDev(args: readonly string[]): void {
+    const { program = shortlink, env } = this.#launch;
+    const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'], env: { ...process.env, ...env } });
+    for (const stream of [child.stdout, child.stderr])
+      stream.on('data', (chunk: Buffer) => void (this.#output += chunk.toString()));
+    this.#dev = child;
   }
 }
 

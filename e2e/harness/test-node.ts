@@ -6,21 +6,40 @@ import { join } from 'node:path';
 import { shortlink } from './program.ts';
 import { eventually } from './wait.ts';
 
+/** How node processes are started. */
+export interface Launch {
+  /** The `shortlink` executable. Defaults to the one of this checkout. */
+  readonly program?: string;
+  /** Added to the environment of this process. */
+  readonly env?: Readonly<Record<string, string>> | undefined;
+  /** Gives restarted nodes their own session, as `shortlink dev` does. Linux divides the CPU between sessions first. */
+  readonly isDetached?: boolean;
+}
+
 /** One node of a cluster under test: its folder, its addresses, and its process, which the pid file names. */
 export class TestNode {
   readonly index: number;
+  readonly name: string;
   readonly folder: string;
+  readonly configFile: string;
   readonly redirect: string;
   readonly api: string;
   readonly grpc: string;
   readonly peerPort: number;
   readonly ops: string;
   readonly live: string;
+  /** The executable that `start` runs. */
+  program: string;
+  readonly #launch: Launch;
   #started: ChildProcess | undefined;
 
-  constructor(data: string, index: number, basePort: number) {
+  constructor(data: string, index: number, basePort: number, launch: Launch = {}) {
     this.index = index;
-    this.folder = join(data, `node${index}`);
+    this.name = `node${index}`;
+    this.folder = join(data, this.name);
+    this.configFile = join(this.folder, 'config.yaml');
+    this.program = launch.program ?? shortlink;
+    this.#launch = launch;
     const at = (offset: number): string => `127.0.0.1:${basePort + offset + index}`;
     this.redirect = `http://${at(0)}`;
     this.api = `http://${at(100)}`;
@@ -36,7 +55,10 @@ export class TestNode {
 
   /** Reads the process id from the file that the storage process writes. */
   pid(): number {
-    return Number(readFileSync(join(this.folder, 'pid'), 'utf8'));
+    const pid = Number(readFileSync(join(this.folder, 'pid'), 'utf8'));
+    // The file may still be empty, and process ID 0 would signal the whole process group.
+    if (!(pid > 0)) throw new Error(`${this.name} has not written its process ID`);
+    return pid;
   }
 
   /** Returns true while a process runs that has written its pid file, which it does once its database is open. */
@@ -59,7 +81,7 @@ export class TestNode {
     await eventually(`process ${pid} to be gone`, () => !isAlive(pid));
   }
 
-  /** Ends the process in order with SIGTERM and waits until it is gone. */
+  /** Shuts the node down gracefully and waits until the process has exited. */
   async terminate(): Promise<void> {
     const pid = this.pid();
     process.kill(pid, 'SIGTERM');
@@ -69,11 +91,18 @@ export class TestNode {
   /** Starts the node again as a user would: from its folder. `env` is added to the environment. */
   start(env: Readonly<Record<string, string>> = {}): void {
     const log = openSync(join(this.folder, 'log'), 'a');
-    this.#started = spawn(shortlink, ['node', '--config', join(this.folder, 'config.yaml')], {
+    this.#started = spawn(this.program, ['node', '--config', this.configFile], {
       stdio: ['ignore', log, log],
-      env: { ...process.env, ...env },
+      env: { ...process.env, ...this.#launch.env, ...env },
+      detached: this.#launch.isDetached ?? false,
     });
     closeSync(log);
+  }
+
+  /** Starts the node and waits until it is ready for reads. */
+  async startUntilReady(): Promise<void> {
+    this.start();
+    await eventually(`${this.name} to be ready`, async () => this.isReady(), 120_000);
   }
 
   /** Signals the process that `start` began, even before it has written its pid file. */
@@ -85,7 +114,7 @@ export class TestNode {
   async exitCode(): Promise<number | null> {
     const child = this.#started;
     if (child === undefined) throw new Error('the node was not started by the test');
-    if (child.exitCode !== null) return child.exitCode;
+    if (hasExited(child)) return child.exitCode;
     return new Promise((resolve) => child.once('exit', (code) => resolve(code)));
   }
 
@@ -128,9 +157,14 @@ export class TestNode {
   }
 }
 
+export function hasExited(child: ChildProcess): boolean {
+  return child.exitCode !== null || child.signalCode !== null;
+}
+
 export function isAlive(pid: number): boolean {
   try {
     process.kill(pid, 0);
+    if (process.platform !== 'linux') return true;
     // A zombie process still has its pid.
     return !/^\d+ \(.*\) Z/.test(readFileSync(`/proc/${pid}/stat`, 'utf8'));
   } catch {

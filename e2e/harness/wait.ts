@@ -10,7 +10,7 @@ export async function eventually(
   const deadlineMs = performance.now() + timeoutMs;
   for (;;) {
     if (await check()) return;
-    if (performance.now() > deadlineMs) throw new Error(`waited ${timeoutMs} ms for ${what}, in vain`);
+    if (performance.now() > deadlineMs) throw new Error(`timed out after ${timeoutMs} ms waiting for ${what}`);
     await sleep(50);
   }
 }

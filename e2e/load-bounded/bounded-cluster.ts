@@ -6,13 +6,14 @@ import { metric } from '../harness/metric.ts';
 import { ringStatus } from '../harness/ring.ts';
 import { clusterStatus } from '../harness/test-cluster.ts';
 import { eventually } from '../harness/wait.ts';
-import type { LocalCluster, LocalNode } from '../load-real/cluster/local-cluster.ts';
+import type { TestCluster } from '../harness/test-cluster.ts';
+import type { TestNode } from '../harness/test-node.ts';
 
 const settleLimitMs = 15 * 60_000;
 const healLimitMs = 15 * 60_000;
 
 /** Waits until all sealed rows are in chunks, every chunk has its copies, and merges are up to date. */
-export async function settled(cluster: LocalCluster, maxCandidates: number): Promise<void> {
+export async function settled(cluster: TestCluster, maxCandidates: number): Promise<void> {
   await eventually(
     'all sealed rows to be in chunks',
     async () => {
@@ -28,12 +29,12 @@ export async function settled(cluster: LocalCluster, maxCandidates: number): Pro
 }
 
 /** Returns the highest value of a metric over all nodes. */
-export async function highest(cluster: LocalCluster, name: string): Promise<number> {
+export async function highest(cluster: TestCluster, name: string): Promise<number> {
   return Math.max(...(await Promise.all(cluster.nodes.map(async (node) => metric(node, name)))));
 }
 
 /** Returns the node with the most chunk copies, except the first node. */
-export async function largestHolder(cluster: LocalCluster): Promise<LocalNode> {
+export async function largestHolder(cluster: TestCluster): Promise<TestNode> {
   const held = await Promise.all(
     cluster.nodes.slice(1).map(async (node) => ({ node, copies: await metric(node, 'shortlink_node_chunks_held') })),
   );
@@ -41,18 +42,18 @@ export async function largestHolder(cluster: LocalCluster): Promise<LocalNode> {
 }
 
 export interface LostNode {
-  readonly node: LocalNode;
+  readonly node: TestNode;
   readonly id: string;
 }
 
 /** Kills a node and deletes everything but its configuration and log, as if it had got a new disk. */
-export async function loseDisk(cluster: LocalCluster, node: LocalNode): Promise<LostNode> {
+export async function loseDisk(node: TestNode): Promise<LostNode> {
   const status = await clusterStatus(node);
   const { id } = defined(
     status?.nodes.find(({ name }) => name === node.name),
     `the id of ${node.name}`,
   );
-  await cluster.stopNode(node, 'SIGKILL');
+  await node.kill();
   for (const name of readdirSync(node.folder)) {
     if (name !== 'config.yaml' && name !== 'log') rmSync(join(node.folder, name), { recursive: true });
   }
@@ -60,7 +61,7 @@ export async function loseDisk(cluster: LocalCluster, node: LocalNode): Promise<
 }
 
 /** Waits until the lost node id is no member, every group has three voters, and every chunk has its copies. */
-export async function healed(cluster: LocalCluster, lost: LostNode): Promise<void> {
+export async function healed(cluster: TestCluster, lost: LostNode): Promise<void> {
   await eventually(
     'the lost node to be replaced',
     async () => {
@@ -76,7 +77,7 @@ export async function healed(cluster: LocalCluster, lost: LostNode): Promise<voi
 }
 
 /** Waits for a checkpoint that holds every write acknowledged before the call. */
-export async function checkpointed(cluster: LocalCluster): Promise<void> {
+export async function checkpointed(cluster: TestCluster): Promise<void> {
   const startMs = performance.now();
   // The metrics themselves may be two seconds old.
   const staleMs = 3000;

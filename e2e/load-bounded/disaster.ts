@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { rmSync } from 'node:fs';
 import { runProgram } from '../harness/run-program.ts';
-import { LocalCluster } from '../load-real/cluster/local-cluster.ts';
+import { TestCluster } from '../harness/test-cluster.ts';
 import { asStream } from '../load-real/cluster/restart.ts';
 import type { CreatedLink } from '../load-real/load/link-file.ts';
 import { readBack } from '../load-real/load/read-back.ts';
@@ -10,7 +10,7 @@ import { checkpointed } from './bounded-cluster.ts';
 import { readOnce } from './read-all.ts';
 
 export interface DisasterPlan {
-  readonly cluster: LocalCluster;
+  readonly cluster: TestCluster;
   readonly storeUrl: string;
   readonly set: readonly string[];
   /** Folder of the new nodes. */
@@ -19,7 +19,7 @@ export interface DisasterPlan {
   readonly oldFolder: string;
   readonly basePort: number;
   readonly links: readonly CreatedLink[];
-  readonly onCluster: (cluster: LocalCluster) => void;
+  readonly onCluster: (cluster: TestCluster) => void;
   readonly onProgress: (label: string, done: number) => void;
 }
 
@@ -36,8 +36,7 @@ export interface Disaster {
 export async function disaster(plan: DisasterPlan): Promise<Disaster> {
   const { cluster, set, folder, basePort, storeUrl } = plan;
   await checkpointed(cluster);
-  for (const node of cluster.nodes) await cluster.stopNode(node, 'SIGKILL');
-  await cluster.stop();
+  await cluster.kill();
   rmSync(plan.oldFolder, { recursive: true });
   const startMs = performance.now();
   const since = (): number => performance.now() - startMs;
@@ -48,7 +47,7 @@ export async function disaster(plan: DisasterPlan): Promise<Disaster> {
   const { exitCode, err } = await runProgram(['cluster', 'rebuild', ...args]);
   if (exitCode !== 0) throw new Error(`the rebuild ended with ${exitCode}: ${err}`);
   const rebuiltMs = since();
-  const rebuilt = await LocalCluster.start({ folder, nodes: cluster.nodes.length, basePort });
+  const rebuilt = await TestCluster.start({ data: folder, nodes: cluster.nodes.length, basePort });
   plan.onCluster(rebuilt);
   const readyMs = since();
   await readBack(asStream(plan.links.slice(0, 1)), {

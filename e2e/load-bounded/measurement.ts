@@ -2,7 +2,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { metric } from '../harness/metric.ts';
 import { diskUseOf, memoryUseOf } from '../load-real/cluster/footprint.ts';
-import type { LocalCluster } from '../load-real/cluster/local-cluster.ts';
+import type { TestCluster } from '../harness/test-cluster.ts';
 import { measureRestart } from '../load-real/cluster/restart.ts';
 import type { CreatedLink } from '../load-real/load/link-file.ts';
 import { largestHolder, healed, highest, loseDisk } from './bounded-cluster.ts';
@@ -36,10 +36,10 @@ export interface Measurement {
  * disk.
  */
 export async function measure(
-  cluster: LocalCluster,
+  cluster: TestCluster,
   links: number,
   sample: readonly CreatedLink[],
-  whileLost?: (cluster: LocalCluster) => Promise<void>,
+  whileLost?: (cluster: TestCluster) => Promise<void>,
 ): Promise<Measurement> {
   const uses = cluster.nodes.map(diskUseOf);
   const sizes = {
@@ -54,11 +54,11 @@ export async function measure(
     rewrites: await highest(cluster, 'shortlink_node_chunk_rewrites'),
   };
   const first = defined(cluster.nodes[0], 'the first node');
-  const { readyMs, firstRedirectMs, wrongCount } = await measureRestart(cluster, first, 'SIGKILL', sample);
-  const lost = await loseDisk(cluster, await largestHolder(cluster));
+  const { readyMs, firstRedirectMs, wrongCount } = await measureRestart(first, 'SIGKILL', sample);
+  const lost = await loseDisk(await largestHolder(cluster));
   await whileLost?.(cluster);
   const startMs = performance.now();
-  await cluster.startNode(lost.node);
+  await lost.node.startUntilReady();
   await healed(cluster, lost);
   const replacedMs = performance.now() - startMs;
   const snapshotBytes = await metric(lost.node, 'shortlink_node_raft_snapshot_received_bytes_total');

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { LocalCluster } from '../load-real/cluster/local-cluster.ts';
+import type { TestCluster } from '../harness/test-cluster.ts';
 import { asStream } from '../load-real/cluster/restart.ts';
 import { readLinkFile } from '../load-real/load/link-file.ts';
 import type { CreatedLink } from '../load-real/load/link-file.ts';
@@ -17,7 +17,7 @@ export async function linksByCode(linkFile: string): Promise<readonly CreatedLin
 
 /** Follows every link through every node. */
 export async function readThroughAll(
-  cluster: LocalCluster,
+  cluster: TestCluster,
   links: readonly CreatedLink[],
   onProgress: (read: number) => void,
 ): Promise<ReadBackResult> {
@@ -28,7 +28,7 @@ export async function readThroughAll(
 
 /** Follows every link once, through the nodes in turn. */
 export async function readOnce(
-  cluster: LocalCluster,
+  cluster: TestCluster,
   links: readonly CreatedLink[],
   onProgress: (read: number) => void,
 ): Promise<ReadBackResult> {

@@ -6,7 +6,7 @@ import type { LoadHooks } from '../harness/load-command.ts';
 import { s3Store } from '../harness/object-stores.ts';
 import type { TestStore } from '../harness/object-stores.ts';
 import { TcpProxy } from '../harness/tcp-proxy.ts';
-import { LocalCluster } from '../load-real/cluster/local-cluster.ts';
+import { TestCluster } from '../harness/test-cluster.ts';
 import { openUrlStream } from '../load-real/input/url-stream.ts';
 import type { UrlStream } from '../load-real/input/url-stream.ts';
 import { LinkFileWriter, readLinkFile } from '../load-real/load/link-file.ts';
@@ -85,8 +85,8 @@ export async function runBounded(flags: BoundedFlags, events: LoadHooks): Promis
   const settings = settingsOf(flags, store, proxy);
   const basePort = flags['base-port'];
   const oldFolder = join(folder, 'nodes');
-  let cluster = await LocalCluster.start({ folder: oldFolder, nodes, basePort, set: settings });
-  const onCluster = (started: LocalCluster): void => {
+  let cluster = await TestCluster.start({ data: oldFolder, nodes, basePort, set: settings });
+  const onCluster = (started: TestCluster): void => {
     cluster = started;
     events.onStarted(async () => started.stop());
   };
@@ -120,7 +120,7 @@ export async function runBounded(flags: BoundedFlags, events: LoadHooks): Promis
 }
 
 interface LoadAndMeasure {
-  readonly cluster: LocalCluster;
+  readonly cluster: TestCluster;
   readonly flags: BoundedFlags;
   readonly events: LoadHooks;
   readonly input: UrlStream;
@@ -168,7 +168,7 @@ async function loadAndMeasure(run: LoadAndMeasure) {
   return { created, createdPerSecond: created / seconds, measurements, whileCut: defined(whileCut, 'reads') };
 }
 
-async function aliveRedirects(cluster: LocalCluster): Promise<string[]> {
+async function aliveRedirects(cluster: TestCluster): Promise<string[]> {
   const answers = cluster.nodes.map(async ({ ops, redirect }) =>
     fetch(`${ops}/readyz`).then(
       () => [redirect],

@@ -4,7 +4,8 @@ import { join, resolve } from 'node:path';
 import { defined } from '@shortlink/common/assert.ts';
 import type { LoadHooks } from '../harness/load-command.ts';
 import { diskUseOf, memoryUseOf } from './cluster/footprint.ts';
-import { LocalCluster } from './cluster/local-cluster.ts';
+import { TestCluster } from '../harness/test-cluster.ts';
+import type { TestNode } from '../harness/test-node.ts';
 import { measureRestart } from './cluster/restart.ts';
 import type { Restart } from './cluster/restart.ts';
 import { openUrlStream } from './input/url-stream.ts';
@@ -23,12 +24,12 @@ const allLinks = 1_815_900;
 export async function runLoad(flags: LoadFlags, events: LoadHooks): Promise<LoadReport> {
   const folder = join(resolve(flags.data), `run-${process.pid}`);
   mkdirSync(folder, { recursive: true });
-  let cluster: LocalCluster | undefined;
+  let cluster: TestCluster | undefined;
   try {
     const input = await openUrlStream(join(resolve(flags.data), 'packages'), events.note);
     if (flags.api.length === 0) {
-      cluster = await LocalCluster.start({
-        folder: join(folder, 'nodes'),
+      cluster = await TestCluster.start({
+        data: join(folder, 'nodes'),
         nodes: flags.nodes,
         basePort: flags['base-port'],
       });
@@ -75,13 +76,13 @@ function withoutSlash(url: string): string {
   return url.replace(/\/+$/, '');
 }
 
-function useOf(node: LocalCluster['nodes'][number]): NodeUse {
+function useOf(node: TestNode): NodeUse {
   return { name: node.name, disk: diskUseOf(node), memory: memoryUseOf(node) };
 }
 
 /** Restarts the first node after SIGTERM and after SIGKILL. */
 async function restartsOf(
-  cluster: LocalCluster,
+  cluster: TestCluster,
   linkFile: string,
   links: number,
   events: LoadHooks,
@@ -91,7 +92,7 @@ async function restartsOf(
   const restarts: Restart[] = [];
   for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
     events.progress(`restart after ${signal}`, 0, 0);
-    restarts.push(await measureRestart(cluster, node, signal, sample));
+    restarts.push(await measureRestart(node, signal, sample));
   }
   return restarts;
 }

@@ -121,7 +121,7 @@ async function disaster(store: TestStore): Promise<void> {
     const report = JSON.parse(rebuilt.out) as Record<string, unknown>;
     process.stderr.write(`rebuilt ${inChunks + inCheckpoint} links in ${Math.round(rebuilt.durationMs)} ms\n`);
     expect(report).toMatchObject({ from: old.clusterId, problems: [], damaged: [] });
-    await using cluster = await TestCluster.open({ data, basePort, nodes: 3 });
+    await using cluster = await TestCluster.start({ data, basePort, nodes: 3 });
     expect((await clusterStatus(cluster.node(0)))?.clusterId).toBe(report['clusterId']);
     expect(report['clusterId']).not.toBe(old.clusterId);
     await expectAll(cluster);
@@ -179,7 +179,7 @@ async function checkOldCluster(
   store: TestStore,
   { saved, basePort, clusterId }: { readonly saved: string; readonly basePort: number; readonly clusterId: string },
 ): Promise<void> {
-  await using old = await TestCluster.open({ data: saved, basePort, nodes: 3 });
+  await using old = await TestCluster.start({ data: saved, basePort, nodes: 3 });
   for (const node of old.nodes) {
     await eventually('the node to say that it was superseded', async () => {
       const ready = await (await fetch(`${node.ops}/readyz`)).text();

@@ -103,7 +103,7 @@ export const allowed: Readonly<
   e2e: { values: ['common', 'proto'] },
   // Checks the promises of releases from outside, as a user would.
   compat: { values: ['e2e', 'common', 'proto'] },
-  bench: { values: ['core', 'engine', 'ports', 'adapters', 'common', 'proto'] },
+  bench: { values: ['e2e', 'core', 'engine', 'ports', 'adapters', 'common', 'proto'] },
   // Calls every parser directly; as test code it may import all rings.
   fuzz: { values: [] },
   tools: {
@@ -137,31 +137,6 @@ const exceptions: readonly { readonly from: string; readonly to: string; readonl
     from: 'node/sim/process/sim-codec.ts',
     to: 'node/src/adapters/system/zlib-chunk-codec.ts',
     reason: 'compression and digests are pure functions of their input: another codec would be another chunk format',
-  },
-  {
-    from: 'bench/src/chunks/real-links.ts',
-    to: 'e2e/load-real/input/packages.ts',
-    reason: 'one place knows which packages carry real URLs, and how they are fetched',
-  },
-  {
-    from: 'bench/src/chunks/real-links.ts',
-    to: 'e2e/load-real/input/url-stream.ts',
-    reason: 'one place knows how URLs are read out of them',
-  },
-  {
-    from: 'bench/src/cold/far-store.ts',
-    to: 'e2e/harness/object-stores.ts',
-    reason: 'one place knows how nodes are told of a store of tests',
-  },
-  {
-    from: 'bench/src/cold/far-store.ts',
-    to: 'e2e/harness/s3-server.ts',
-    reason: 'one place knows how S3 servers are started, and whether they can be',
-  },
-  {
-    from: 'bench/src/cold/far-store.ts',
-    to: 'e2e/harness/tcp-proxy.ts',
-    reason: 'one proxy makes a store far away, and cuts it off',
   },
 ];
 

@@ -2,8 +2,9 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { defined } from '@shortlink/common/assert.ts';
-import { shortlinkProgram } from '../shortlink/dev-cluster.ts';
-import type { DevCluster, NodeOfCluster } from '../shortlink/dev-cluster.ts';
+import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
+import type { TestNode } from '../../../e2e/harness/test-node.ts';
+import { shortlink } from '../../../e2e/harness/program.ts';
 import { createLinks } from '../shortlink/seed-links.ts';
 import type { LinkRow, SeededLink } from '../shortlink/seed-links.ts';
 
@@ -24,7 +25,7 @@ interface RingStatus {
 }
 
 /** Creates the links, uploads them as one chunk, and waits until their generation is retired. */
-export async function placeLinks(cluster: DevCluster, rows: readonly LinkRow[]): Promise<PlacedLinks> {
+export async function placeLinks(cluster: TestCluster, rows: readonly LinkRow[]): Promise<PlacedLinks> {
   const node = defined(cluster.nodes[0], 'the first node');
   const links = await createLinks(node, rows);
   await ask(node, 'shard', 'upload', '--all', '--wait');
@@ -39,9 +40,9 @@ export async function placeLinks(cluster: DevCluster, rows: readonly LinkRow[]):
   };
 }
 
-async function ask(node: NodeOfCluster, ...args: readonly string[]): Promise<string> {
-  const env = { ...process.env, SHORTLINK_API: `http://${node.api}` };
-  const { stdout } = await promisify(execFile)(shortlinkProgram, [...args], { env, maxBuffer: 64 * 2 ** 20 });
+async function ask(node: TestNode, ...args: readonly string[]): Promise<string> {
+  const env = { ...process.env, SHORTLINK_API: node.api };
+  const { stdout } = await promisify(execFile)(shortlink, [...args], { env, maxBuffer: 64 * 2 ** 20 });
   return stdout;
 }
 

@@ -12,7 +12,7 @@ export async function readOneByOne(listener: string, links: readonly SeededLink[
   try {
     for (const { code, url } of links) {
       const startMs = performance.now();
-      const found = await follow(agent, `http://${listener}/${code}`);
+      const found = await follow(agent, `${listener}/${code}`);
       latencies.record(performance.now() - startMs);
       const expected = `302 ${url}`;
       if (found !== expected) throw new Error(`${code} answered ${found} instead of ${expected}`);

@@ -60,7 +60,7 @@ export class Processes {
 
   async stopAll(): Promise<void> {
     await this.stop([...this.#children]);
-    for (const stop of this.#others.splice(0)) await stop();
+    for (const stop of this.#others.splice(0).toReversed()) await stop();
   }
 }
 

@@ -5,7 +5,8 @@ import { ChannelCredentials, Client } from '@grpc/grpc-js';
 import { AdminService, GetStatusRequestSchema, TransferLeadershipRequestSchema } from '@shortlink/proto/admin.ts';
 import type { GetStatusResponse } from '@shortlink/proto/admin.ts';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
-import type { DevCluster, NodeOfCluster } from './dev-cluster.ts';
+import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
+import type { TestNode } from '../../../e2e/harness/test-node.ts';
 
 /** The only shard of the clusters that the benchmarks start. */
 const shardId = 1;
@@ -13,7 +14,7 @@ const limitMs = 20_000;
 const pollMs = 200;
 
 /** Returns the leader of the shard and the other nodes. */
-export async function rolesOf(cluster: DevCluster): Promise<{ leader: NodeOfCluster; followers: NodeOfCluster[] }> {
+export async function rolesOf(cluster: TestCluster): Promise<{ leader: TestNode; followers: TestNode[] }> {
   const giveUpMs = performance.now() + limitMs;
   for (;;) {
     const found = await Promise.all(cluster.nodes.map(leadsShard));
@@ -25,7 +26,7 @@ export async function rolesOf(cluster: DevCluster): Promise<{ leader: NodeOfClus
 }
 
 /** Moves the leadership of the shard to a node and waits until it leads. */
-export async function makeLeader(node: NodeOfCluster): Promise<void> {
+export async function makeLeader(node: TestNode): Promise<void> {
   const giveUpMs = performance.now() + limitMs;
   while (!(await leadsShard(node))) {
     if (performance.now() > giveUpMs) throw new Error(`${node.name} does not become the leader of shard ${shardId}`);
@@ -37,7 +38,7 @@ export async function makeLeader(node: NodeOfCluster): Promise<void> {
   }
 }
 
-async function leadsShard(node: NodeOfCluster): Promise<boolean> {
+async function leadsShard(node: TestNode): Promise<boolean> {
   try {
     const status = await withAdmin(node, (admin) => admin.getStatus(create(GetStatusRequestSchema)));
     return leads(status);
@@ -52,11 +53,18 @@ function leads(status: GetStatusResponse): boolean {
 
 type Admin = ReturnType<typeof serviceClient<typeof AdminService>>;
 
-async function withAdmin<T>(node: NodeOfCluster, use: (admin: Admin) => Promise<T>): Promise<T> {
+async function withAdmin<T>(node: TestNode, use: (admin: Admin) => Promise<T>): Promise<T> {
   const client = new Client(node.grpc, ChannelCredentials.createInsecure());
   try {
     return await use(serviceClient(AdminService, client));
   } finally {
     client.close();
   }
+}
+
+/** Moves the leader to the front of `cluster.nodes`, where a single client connects, and returns it. */
+export async function putLeaderFirst(cluster: TestCluster): Promise<TestNode> {
+  const { leader, followers } = await rolesOf(cluster);
+  cluster.nodes.splice(0, Infinity, leader, ...followers);
+  return leader;
 }

@@ -4,7 +4,7 @@ import { ChannelCredentials, Client } from '@grpc/grpc-js';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import { BatchCreateLinksRequestSchema, LinksService } from '@shortlink/proto/links.ts';
 import { rowSource } from '../load/rows.ts';
-import type { NodeOfCluster } from './dev-cluster.ts';
+import type { TestNode } from '../../../e2e/harness/test-node.ts';
 
 export interface SeededLink {
   readonly code: string;
@@ -20,14 +20,14 @@ export interface LinkRow {
 }
 
 /** Creates links with generated codes, in batches one after the other. */
-export async function seedLinks(node: NodeOfCluster, count: number, seed: number): Promise<SeededLink[]> {
+export async function seedLinks(node: TestNode, count: number, seed: number): Promise<SeededLink[]> {
   const links = await createLinks(node, Array.from({ length: count }, rowSource(seed)));
   if (links.length < count) throw new Error(`${count - links.length} of ${count} links were refused`);
   return links;
 }
 
 /** Creates links for the given rows. URLs that the API refuses are left out. */
-export async function createLinks(node: NodeOfCluster, all: readonly LinkRow[]): Promise<SeededLink[]> {
+export async function createLinks(node: TestNode, all: readonly LinkRow[]): Promise<SeededLink[]> {
   const client = new Client(node.grpc, ChannelCredentials.createInsecure());
   const links: SeededLink[] = [];
   try {

@@ -4,7 +4,7 @@ import { ChannelCredentials, Client } from '@grpc/grpc-js';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { ChangeRequestSchema, ChangeService } from '@shortlink/proto/changes.ts';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
-import type { NodeOfCluster } from './dev-cluster.ts';
+import type { TestNode } from '../../../e2e/harness/test-node.ts';
 
 /** Streams that one request creates; they have a part of their names in common. */
 const together = 100;
@@ -13,7 +13,7 @@ const message = { headers: [], value: utf8('a message that nobody has read for a
 
 /** Creates streams with one message each, as quickly as the node takes them. */
 export async function seedStreams(
-  node: NodeOfCluster,
+  node: TestNode,
   count: number,
   onProgress: (streams: number) => void,
 ): Promise<void> {

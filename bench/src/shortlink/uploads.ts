@@ -6,7 +6,7 @@ import { create } from '@bufbuild/protobuf';
 import { ChannelCredentials, Client } from '@grpc/grpc-js';
 import { AdminService, UploadRequestSchema } from '@shortlink/proto/admin.ts';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
-import type { NodeOfCluster } from './dev-cluster.ts';
+import type { TestNode } from '../../../e2e/harness/test-node.ts';
 
 const pollMs = 250;
 const updateMs = 1000;
@@ -16,14 +16,14 @@ const retireLimitMs = 600_000;
  * Uploads the rows that only the nodes have, again and again. Each upload starts when the last generation is retired.
  */
 export class Uploads {
-  readonly #node: NodeOfCluster;
+  readonly #node: TestNode;
   readonly #client: Client;
   readonly #over: Promise<void>;
   #stopping = false;
   /** Number of generations that were retired. */
   retired = 0;
 
-  constructor(node: NodeOfCluster) {
+  constructor(node: TestNode) {
     this.#node = node;
     this.#client = new Client(node.grpc, ChannelCredentials.createInsecure());
     this.#over = this.#run();
@@ -47,7 +47,7 @@ export class Uploads {
 }
 
 /** Uploads all rows once, and waits until they are retired. */
-export async function uploadOnce(node: NodeOfCluster): Promise<void> {
+export async function uploadOnce(node: TestNode): Promise<void> {
   const client = new Client(node.grpc, ChannelCredentials.createInsecure());
   try {
     await serviceClient(AdminService, client).upload(create(UploadRequestSchema));
@@ -58,7 +58,7 @@ export async function uploadOnce(node: NodeOfCluster): Promise<void> {
 }
 
 /** The metric is updated once a second at least, so a new generation is certain to show after the second update. */
-export async function untilRetired(node: NodeOfCluster): Promise<void> {
+export async function untilRetired(node: TestNode): Promise<void> {
   let least = { waiting: Infinity, atMs: 0 };
   await sleep(2 * updateMs);
   for (;;) {
@@ -72,8 +72,8 @@ export async function untilRetired(node: NodeOfCluster): Promise<void> {
 }
 
 /** Returns the sum of a metric of the node over all series, or those with a label such as `result="ok"`. */
-export async function gauge(node: NodeOfCluster, name: string, label = ''): Promise<number> {
-  const text = await (await fetch(`http://${node.ops}/metrics`)).text();
+export async function gauge(node: TestNode, name: string, label = ''): Promise<number> {
+  const text = await (await fetch(`${node.ops}/metrics`)).text();
   const values = text
     .split('\n')
     .filter((line) => line.includes(label))
@@ -82,7 +82,7 @@ export async function gauge(node: NodeOfCluster, name: string, label = ''): Prom
 }
 
 /** Returns the disk usage of RocksDB, with tables and logs apart. */
-export function storeBytes(node: NodeOfCluster): { readonly tables: number; readonly logs: number } {
+export function storeBytes(node: TestNode): { readonly tables: number; readonly logs: number } {
   const folder = join(node.folder, 'store');
   let tables = 0;
   let logs = 0;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { rowSource } from '../load/rows.ts';
-import type { DevCluster, NodeOfCluster } from '../shortlink/dev-cluster.ts';
+import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
+import type { TestNode } from '../../../e2e/harness/test-node.ts';
 import type { SeededLink } from '../shortlink/seed-links.ts';
 
 /** Ten requests in turn. As many links are created as deleted, so their number stays as it is. */
@@ -21,12 +22,12 @@ const limitMs = 10_000;
 
 /** Sends creates, changes, deletes, reads and redirects of links, spread over all nodes. */
 export class MixedLoad {
-  readonly #nodes: readonly NodeOfCluster[];
+  readonly #nodes: readonly TestNode[];
   /** Links that nobody changes at the moment. */
   readonly #links: SeededLink[];
   readonly #nextRow = rowSource(seed);
 
-  constructor({ nodes }: DevCluster, links: readonly SeededLink[]) {
+  constructor({ nodes }: TestCluster, links: readonly SeededLink[]) {
     this.#nodes = nodes;
     this.#links = [...links];
   }
@@ -44,7 +45,7 @@ export class MixedLoad {
     if (kept !== undefined) this.#links.push(kept);
   }
 
-  async #create(node: NodeOfCluster): Promise<void> {
+  async #create(node: TestNode): Promise<void> {
     const { url, creatorId } = this.#nextRow();
     const created: unknown = await answerOf(api(node), { method: 'POST', body: { url, creatorId }, status: 201 });
     this.#links.push({ code: String(Reflect.get(Object(created), 'code')), url });
@@ -52,14 +53,14 @@ export class MixedLoad {
 
   /** @returns the link as it is now; undefined when it is deleted */
   async #useLink(
-    node: NodeOfCluster,
+    node: TestNode,
     kind: Exclude<(typeof turn)[number], 'create'>,
     link: SeededLink,
   ): Promise<SeededLink | undefined> {
     const path = `${api(node)}/${link.code}`;
     switch (kind) {
       case 'redirect':
-        await answerOf(`http://${node.redirect}/${link.code}`, { status: 302, location: link.url });
+        await answerOf(`${node.redirect}/${link.code}`, { status: 302, location: link.url });
         return link;
       case 'read':
         await answerOf(path, { status: 200 });
@@ -76,8 +77,8 @@ export class MixedLoad {
   }
 }
 
-function api(node: NodeOfCluster): string {
-  return `http://${node.api}/api/v1/links`;
+function api(node: TestNode): string {
+  return `${node.api}/api/v1/links`;
 }
 
 interface Expected {

@@ -5,7 +5,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { ProduceRequestSchema, StreamService } from '@shortlink/proto/streams.ts';
 import type { ProduceRequest, ProduceResponse } from '@shortlink/proto/streams.ts';
 import type { Target } from '../load/target.ts';
-import type { DevCluster } from '../shortlink/dev-cluster.ts';
+import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import { expectOutcome, PipelinedCalls } from '../shortlink/pipelined-calls.ts';
 import { GrpcStream } from '../wire/grpc-stream.ts';
 import { Http2Connection } from '../wire/http2-connection.ts';
@@ -14,7 +14,7 @@ const retryMs = 200;
 const startLimitMs = 60_000;
 
 /** Appends one message in each request, all to the same stream. */
-export function appendTarget(cluster: DevCluster, stream: string, value: Buffer): Target {
+export function appendTarget(cluster: TestCluster, stream: string, value: Buffer): Target {
   return {
     name: 'shortlink',
     durable: 'fsync of the log on 2 of 3 nodes',

@@ -10,8 +10,7 @@ import { LatencyHistogram } from '../load/latency.ts';
 import { coresUsedBy } from '../load/measure.ts';
 import { runOpenLoop } from '../load/open-loop.ts';
 import type { Round } from '../report/comparison.ts';
-import { livePortOf } from '../shortlink/dev-cluster.ts';
-import type { DevCluster } from '../shortlink/dev-cluster.ts';
+import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import { expectOutcome, PipelinedCalls } from '../shortlink/pipelined-calls.ts';
 import { GrpcStream } from '../wire/grpc-stream.ts';
 import { Http2Connection } from '../wire/http2-connection.ts';
@@ -37,7 +36,7 @@ const received = Buffer.alloc(2 ** 20);
  * Appends batches at a steady rate while followers on all nodes read them. The latency is that of one batch at one follower, from
  * the time when it was sent. Each follower must get every number.
  */
-export async function measureFollowers(cluster: DevCluster, load: FollowedLoad): Promise<Round> {
+export async function measureFollowers(cluster: TestCluster, load: FollowedLoad): Promise<Round> {
   const sentMs: number[] = [];
   const latency = new LatencyHistogram();
   const writer = await Http2Connection.open(defined(cluster.nodes[0], 'the leader').grpc);
@@ -46,7 +45,7 @@ export async function measureFollowers(cluster: DevCluster, load: FollowedLoad):
   const followers: Follower[] = [];
   for (let i = 0; i < load.followers; i++) {
     const node = defined(cluster.nodes[i % cluster.nodes.length], 'a node');
-    followers.push(await Follower.open(livePortOf(node), load, { sentMs, latency }));
+    followers.push(await Follower.open(Number(new URL(node.live).port), load, { sentMs, latency }));
   }
   const total = Math.floor(((load.warmUpMs + load.measureMs) / 1000) * load.batchesPerSecond);
   const serverCores = coresUsedBy(cluster.pids());

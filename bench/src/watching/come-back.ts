@@ -6,8 +6,7 @@ import { memoryOf } from '../machine/memory.ts';
 import { giveOwnCore } from '../machine/own-core.ts';
 import { Visitor, visitorThread } from '../redirects/visitors.ts';
 import { median } from '../report/rounds.ts';
-import { pidOf } from '../shortlink/dev-cluster.ts';
-import type { NodeOfCluster } from '../shortlink/dev-cluster.ts';
+import type { TestNode } from '../../../e2e/harness/test-node.ts';
 import { sendJson } from '../shortlink/http-api.ts';
 import type { IdleClients } from './idle-clients.ts';
 
@@ -37,11 +36,11 @@ const settleMs = 1000;
 const beforeMs = 5000;
 
 /** `clients` must be connected. */
-export async function measureComeBack(node: NodeOfCluster, clients: IdleClients, times: number): Promise<ComeBack> {
-  const pid = defined(pidOf(node)[0], 'process id');
+export async function measureComeBack(node: TestNode, clients: IdleClients, times: number): Promise<ComeBack> {
+  const pid = node.pid();
   const bytesBefore = await bytesAtRest(pid);
   await sendJson(node, 'POST', 'links', { url: 'https://example.com/', code });
-  const visitor = await Visitor.start(`http://${node.redirect}/${code}`);
+  const visitor = await Visitor.start(`${node.redirect}/${code}`);
   const onSharedCores = await measureTimes(visitor, clients, times);
   const hasOwnCore = giveOwnCore([pid, process.pid], ['redirect', visitorThread]);
   const onOwnCore = hasOwnCore ? await measureTimes(visitor, clients, times) : undefined;

@@ -7,8 +7,9 @@ import type { PlacedLinks } from '../cold/placed-links.ts';
 import { readOneByOne } from '../cold/serial-reads.ts';
 import type { Processes } from '../machine/processes.ts';
 import { renderTable } from '../report/text.ts';
-import { killNode, startDevCluster, startNode } from '../shortlink/dev-cluster.ts';
-import type { DevCluster, NodeOfCluster } from '../shortlink/dev-cluster.ts';
+import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
+import type { TestNode } from '../../../e2e/harness/test-node.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
 import { createLinks } from '../shortlink/seed-links.ts';
 import type { LinkRow, SeededLink } from '../shortlink/seed-links.ts';
 import type { BenchPlan } from './plan.ts';
@@ -65,18 +66,18 @@ export async function benchCold(plan: ColdPlan, processes: Processes): Promise<C
   }
   const store = await farStore(delayMs);
   processes.add(store.stop);
-  const cluster = await startDevCluster(processes, {
+  const cluster = await startCluster(processes, {
     folder: `${plan.folder}/nodes`,
     nodes: 3,
     basePort: plan.basePort,
     settings: [...settings, ...store.settings],
   });
   const { placed, hot } = await load(plan, cluster);
-  const classes = await measure(plan, { cluster, processes, store, placed, hot });
+  const classes = await measure(plan, { cluster, store, placed, hot });
   return { classes, text: render(classes, placed) };
 }
 
-async function load(plan: ColdPlan, cluster: DevCluster) {
+async function load(plan: ColdPlan, cluster: TestCluster) {
   const urls = await realUrls(plan.packages, plan.links);
   const rows = urls.map((url, i): LinkRow => ({ url, creatorId: `creator-${i % creators}` }));
   const each = Math.floor(rows.length / (chunksMax + 1));
@@ -94,18 +95,17 @@ async function load(plan: ColdPlan, cluster: DevCluster) {
 }
 
 interface Loaded {
-  readonly cluster: DevCluster;
-  readonly processes: Processes;
+  readonly cluster: TestCluster;
   readonly store: FarStore;
   readonly placed: readonly PlacedLinks[];
   readonly hot: readonly SeededLink[];
 }
 
 async function measure(plan: ColdPlan, loaded: Loaded): Promise<ColdClass[]> {
-  const { cluster, processes, store, placed, hot } = loaded;
+  const { cluster, store, placed, hot } = loaded;
   const [reader, near, far] = cluster.nodes;
   if (reader === undefined || near === undefined || far === undefined) throw new Error('three nodes are needed');
-  const of = (node: NodeOfCluster): SeededLink[] =>
+  const of = (node: TestNode): SeededLink[] =>
     placed.filter(({ holder }) => holder === node.name).flatMap((one) => oneOfEachBlock(one, blockRows));
   const classOf = async (what: string, links: readonly SeededLink[]): Promise<ColdClass> => {
     plan.progress(what);
@@ -133,10 +133,10 @@ async function measure(plan: ColdPlan, loaded: Loaded): Promise<ColdClass[]> {
   await readOneByOne(reader.redirect, local);
   classes.push(await classOf('copy on this node', local), await classOf('copy on another node', of(near)));
   classes.push(await classOf('the same again, from the disk cache', of(near)));
-  await killNode(far);
+  await far.kill();
   // The restart empties the caches.
-  await killNode(reader);
-  await startNode(processes, reader);
+  await reader.kill();
+  await reader.startUntilReady();
   await readOneByOne(reader.redirect, some);
   // The only holder of these chunks is gone. Reading one link of each chunk opens them.
   const remote = placed.filter(({ holder }) => holder === far.name);

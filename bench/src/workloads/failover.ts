@@ -12,8 +12,8 @@ import { Visitor } from '../redirects/visitors.ts';
 import type { Visits } from '../redirects/visitors.ts';
 import { median } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';
-import { killNode, startDevCluster, startNode } from '../shortlink/dev-cluster.ts';
-import type { DevCluster } from '../shortlink/dev-cluster.ts';
+import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
 import { sendJson } from '../shortlink/http-api.ts';
 import { rolesOf } from '../shortlink/leadership.ts';
 import { peerPorts } from './plan.ts';
@@ -41,7 +41,7 @@ const visitorsFirstMs = 300;
 
 /** Kills one leader after the other, and measures how long the others take to accept writes; and redirects meanwhile. */
 export async function benchFailover(plan: BenchPlan, processes: Processes): Promise<FailoverReport> {
-  const cluster = await startDevCluster(processes, {
+  const cluster = await startCluster(processes, {
     folder: join(plan.folder, 'shortlink'),
     nodes: 3,
     basePort: plan.basePort,
@@ -55,7 +55,7 @@ export async function benchFailover(plan: BenchPlan, processes: Processes): Prom
   const etcdMs: number[] = [];
   for (let round = 0; round < plan.rounds; round++) {
     plan.progress(`leader ${round + 1} of ${plan.rounds}`);
-    kills.push(await killLeader(cluster, processes));
+    kills.push(await killLeader(cluster));
     if (etcd === undefined) continue;
     const peer = { command: etcd, folder: plan.folder, basePort: plan.basePort + peerPorts.etcd };
     etcdMs.push(await killEtcdLeader(processes, peer, round));
@@ -64,15 +64,15 @@ export async function benchFailover(plan: BenchPlan, processes: Processes): Prom
   return { ...measured, text: render(measured, etcd === undefined ? '' : programVersion(etcd, '--version')) };
 }
 
-async function killLeader(cluster: DevCluster, processes: Processes): Promise<Kill> {
+async function killLeader(cluster: TestCluster): Promise<Kill> {
   await sleep(settleMs);
   const { leader, followers } = await rolesOf(cluster);
   const target = defined(followers[0], 'a follower');
   const visitors = await Promise.all(
-    followers.map(async (node) => Visitor.start(`http://${node.redirect}/${popular}`)),
+    followers.map(async (node) => Visitor.start(`${node.redirect}/${popular}`)),
   );
   await sleep(visitorsFirstMs);
-  const killed = killNode(leader);
+  const killed = leader.kill();
   const url = `https://example.com/${performance.now()}`;
   const [createMs, updateMs] = await Promise.all([
     firstSuccessMs(async () => sendJson(target, 'POST', 'links', { url })),
@@ -81,7 +81,7 @@ async function killLeader(cluster: DevCluster, processes: Processes): Promise<Ki
   const visits = await Promise.all(visitors.map(async (visitor) => visitor.take()));
   await Promise.all(visitors.map(async (visitor) => visitor.stop()));
   await killed;
-  await startNode(processes, leader);
+  await leader.startUntilReady();
   return { createMs, updateMs, visits };
 }
 

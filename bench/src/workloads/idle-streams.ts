@@ -9,8 +9,8 @@ import { untilQuiet } from '../machine/until-quiet.ts';
 import { runWrk, writeWrkFiles } from '../redirects/wrk.ts';
 import { interleave, median } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';
-import { killNode, startDevCluster, startNode } from '../shortlink/dev-cluster.ts';
-import type { DevCluster } from '../shortlink/dev-cluster.ts';
+import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
 import { seedLinks } from '../shortlink/seed-links.ts';
 import { seedStreams } from '../shortlink/seed-streams.ts';
 import { createTarget } from '../shortlink/targets.ts';
@@ -49,7 +49,7 @@ export async function benchIdleStreams(plan: IdleStreamsPlan, processes: Process
   const start = async (name: string, ports: number): Promise<Contender> => {
     const folder = join(plan.folder, name);
     const settings = ['redirect.threads=1'];
-    const cluster = await startDevCluster(processes, { folder, nodes: 1, basePort: plan.basePort + ports, settings });
+    const cluster = await startCluster(processes, { folder, nodes: 1, basePort: plan.basePort + ports, settings });
     const node = defined(cluster.nodes[0], 'node');
     const codes = (await seedLinks(node, links, seed)).map(({ code }) => code);
     return { cluster, files: writeWrkFiles(folder, codes) };
@@ -60,7 +60,7 @@ export async function benchIdleStreams(plan: IdleStreamsPlan, processes: Process
   const streamsPerSecond = (plan.streams / (performance.now() - startedMs)) * 1000;
   if (findProgram('wrk') === undefined) plan.note('wrk is not on the PATH: redirects are not measured');
   const [without = [], withStreams = []] = await interleave(
-    [empty, full].map((one) => async () => measureOne(plan, one, processes)),
+    [empty, full].map((one) => async () => measureOne(plan, one)),
     plan.rounds,
   );
   const result = { streams: plan.streams, streamsPerSecond, without, withStreams };
@@ -68,17 +68,17 @@ export async function benchIdleStreams(plan: IdleStreamsPlan, processes: Process
 }
 
 interface Contender {
-  readonly cluster: DevCluster;
+  readonly cluster: TestCluster;
   /** What wrk needs. */
   readonly files: { readonly script: string; readonly codes: string };
 }
 
-async function measureOne(plan: BenchPlan, { cluster, files }: Contender, processes: Processes): Promise<StreamsRound> {
+async function measureOne(plan: BenchPlan, { cluster, files }: Contender): Promise<StreamsRound> {
   const node = defined(cluster.nodes[0], 'node');
   plan.progress(`start of the node ${node.redirect}`);
-  await killNode(node);
+  await node.kill();
   const startedMs = performance.now();
-  await startNode(processes, node);
+  await node.startUntilReady();
   const startMs = performance.now() - startedMs;
   const memoryBytes = defined(memoryOf(defined(cluster.pids()[0], 'process id')), 'memory of the node').ownBytes;
   plan.progress('creates');
@@ -98,10 +98,10 @@ async function measureOne(plan: BenchPlan, { cluster, files }: Contender, proces
   };
 }
 
-async function redirectRate(plan: BenchPlan, address: string, files: Contender['files']) {
+async function redirectRate(plan: BenchPlan, url: string, files: Contender['files']) {
   const command = findProgram('wrk');
   if (command === undefined) return undefined;
-  const load = { command, ...files, url: `http://${address}`, connections: plan.connections };
+  const load = { command, ...files, url, connections: plan.connections };
   await runWrk({ ...load, seconds: Math.max(1, plan.warmUpMs / 1000) });
   return runWrk({ ...load, seconds: plan.measureMs / 1000 });
 }

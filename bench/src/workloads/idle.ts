@@ -10,7 +10,7 @@ import type { ProcessMemory } from '../machine/memory.ts';
 import { findProgram, programVersion } from '../machine/processes.ts';
 import type { Processes } from '../machine/processes.ts';
 import { renderTable } from '../report/text.ts';
-import { startDevCluster } from '../shortlink/dev-cluster.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
 import { peerPorts } from './plan.ts';
 import type { BenchPlan } from './plan.ts';
 
@@ -66,10 +66,10 @@ async function startAll(plan: BenchPlan, processes: Processes): Promise<Readonly
   const cluster = { folder: join(plan.folder, 'shortlink'), nodes: 3, basePort, settings: [] };
   // A program that was never started here is compiled first, and keeps the memory that takes as long as it runs.
   plan.progress('a first start, which fills the compile cache');
-  await startDevCluster(processes, cluster);
+  await startCluster(processes, cluster);
   await processes.stopAll();
   plan.progress('starting');
-  const { pids } = await startDevCluster(processes, cluster);
+  const { pids } = await startCluster(processes, cluster);
   const nodes = pids().map((pid, i) => [pid, `shortlink node${i}`] as const);
   const command = findProgram('etcd');
   if (command === undefined) {

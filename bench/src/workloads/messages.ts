@@ -9,8 +9,8 @@ import type { Machine } from '../machine/machine.ts';
 import { residentBytesOf } from '../machine/memory.ts';
 import type { Processes } from '../machine/processes.ts';
 import { renderTable } from '../report/text.ts';
-import { livePortOf, startDevCluster } from '../shortlink/dev-cluster.ts';
-import type { DevCluster } from '../shortlink/dev-cluster.ts';
+import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
 import { appendTarget, untilStreamsWork } from '../streams/append-target.ts';
 import type { BenchPlan } from './plan.ts';
 
@@ -47,7 +47,7 @@ export async function benchMessages(plan: BenchPlan, processes: Processes): Prom
     plan.progress(`messages of ${messageBytes / mib} MiB`);
     const folder = join(plan.folder, `messages-${messageBytes / mib}`);
     mkdirSync(folder);
-    const cluster = await startDevCluster(processes, {
+    const cluster = await startCluster(processes, {
       folder: join(folder, 'shortlink'),
       nodes,
       // The ports of the last cluster may not be free yet.
@@ -61,9 +61,9 @@ export async function benchMessages(plan: BenchPlan, processes: Processes): Prom
   return { machine, results, text: render(results) };
 }
 
-async function measureSize(cluster: DevCluster, messageBytes: number): Promise<MessagesResult> {
+async function measureSize(cluster: TestCluster, messageBytes: number): Promise<MessagesResult> {
   const [writer, reader] = [0, 1].map(
-    (i) => `http://127.0.0.1:${livePortOf(defined(cluster.nodes[i], 'node'))}/streams/films`,
+    (i) => `${defined(cluster.nodes[i], 'node').live}/streams/films`,
   );
   const piece = Buffer.alloc(pieceBytes, 'film ');
   const hash = createHash('sha256');
@@ -108,7 +108,7 @@ async function digestOf(url: string): Promise<string> {
 }
 
 /** Watches the resident memory of all nodes until `stop`, which returns the most that one of them had. */
-function memoryPeak({ pids }: DevCluster) {
+function memoryPeak({ pids }: TestCluster) {
   const startedMs = performance.now();
   let endedMs = startedMs;
   let peak = 0;

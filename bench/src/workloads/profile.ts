@@ -13,8 +13,8 @@ import { summarize } from '../profile/cpu-profile.ts';
 import type { CpuProfile, ThreadProfile, Window } from '../profile/cpu-profile.ts';
 import { runWrk, writeWrkFiles } from '../redirects/wrk.ts';
 import { renderTable } from '../report/text.ts';
-import { isReady, pidOf, startDevCluster } from '../shortlink/dev-cluster.ts';
-import type { NodeOfCluster } from '../shortlink/dev-cluster.ts';
+import type { TestNode } from '../../../e2e/harness/test-node.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
 import { makeLeader } from '../shortlink/leadership.ts';
 import { seedLinks } from '../shortlink/seed-links.ts';
 import { createTarget } from '../shortlink/targets.ts';
@@ -45,7 +45,7 @@ const leastBusy = 0.02;
 /** Runs the leader and a follower of a three-node cluster under the V8 profiler, for creates and for redirects. */
 export async function profileNode(plan: BenchPlan, processes: Processes): Promise<ProfileReport> {
   const folder = join(plan.folder, 'shortlink');
-  const cluster = await startDevCluster(processes, { folder, nodes: 3, basePort: plan.basePort, settings: [] });
+  const cluster = await startCluster(processes, { folder, nodes: 3, basePort: plan.basePort, settings: [] });
   const profiled: { role: string; child: ChildProcess; folder: string }[] = [];
   for (const [i, role] of ['follower', 'leader'].entries()) {
     const node = defined(cluster.nodes[i], `node ${i}`);
@@ -88,7 +88,7 @@ export async function profileNode(plan: BenchPlan, processes: Processes): Promis
   return { loads, text: loads.map(renderLoad).join('\n\n') };
 }
 
-async function profiledRedirects(plan: BenchPlan, node: NodeOfCluster, roles: Roles) {
+async function profiledRedirects(plan: BenchPlan, node: TestNode, roles: Roles) {
   const wrk = findProgram('wrk');
   if (wrk === undefined) {
     plan.note('wrk is not in PATH: redirects are not profiled');
@@ -99,13 +99,13 @@ async function profiledRedirects(plan: BenchPlan, node: NodeOfCluster, roles: Ro
     plan.folder,
     links.map(({ code }) => code),
   );
-  const load = { command: wrk, ...files, url: `http://${node.redirect}`, connections: plan.connections };
+  const load = { command: wrk, ...files, url: node.redirect, connections: plan.connections };
   plan.progress(`redirects, ${plan.connections} connections`);
   await runWrk({ ...load, seconds: plan.warmUpMs / 1000 });
   return within(roles, async () => runWrk({ ...load, seconds: plan.measureMs / 1000 }));
 }
 
-type Roles = ReadonlyMap<NodeOfCluster, string>;
+type Roles = ReadonlyMap<TestNode, string>;
 
 interface Watched {
   readonly window: Window;
@@ -118,7 +118,7 @@ async function within<T>(roles: Roles, run: () => Promise<T>): Promise<Watched &
   const cpuNow = (): Map<string, number> => {
     const threads = new Map<string, number>();
     for (const [node, role] of roles) {
-      for (const [name, seconds] of threadCpuSeconds(pidOf(node)[0] ?? 0))
+      for (const [name, seconds] of threadCpuSeconds(node.pid()))
         threads.set(`${name} of the ${role}`, seconds);
     }
     return threads;
@@ -131,12 +131,9 @@ async function within<T>(roles: Roles, run: () => Promise<T>): Promise<Watched &
   return { result, window: { fromMicros, toMicros }, cpu: cpu.toSorted((a, b) => b.seconds - a.seconds) };
 }
 
-async function restartProfiled(processes: Processes, node: NodeOfCluster, profiles: string): Promise<ChildProcess> {
+async function restartProfiled(processes: Processes, node: TestNode, profiles: string): Promise<ChildProcess> {
   mkdirSync(profiles, { recursive: true });
-  const [pid] = pidOf(node);
-  if (pid !== undefined) process.kill(pid, 'SIGTERM');
-  const giveUpMs = performance.now() + stopLimitMs;
-  while (pidOf(node).length > 0 && performance.now() < giveUpMs) await sleep(100);
+  await node.terminate();
   const program: ProgramToStart = {
     command: join(root, 'tools', 'bin', 'node24'),
     args: [
@@ -149,7 +146,7 @@ async function restartProfiled(processes: Processes, node: NodeOfCluster, profil
     logFile: join(profiles, 'node.log'),
   };
   const child = processes.start(program);
-  await waitUntilReady(child, program, { limitMs: stopLimitMs, ready: async () => isReady(node) });
+  await waitUntilReady(child, program, { limitMs: stopLimitMs, ready: async () => node.isReady() });
   return child;
 }
 

@@ -9,7 +9,7 @@ import { runWrk, writeWrkFiles } from '../redirects/wrk.ts';
 import type { WrkPlan } from '../redirects/wrk.ts';
 import type { Comparison, Contender, Round } from '../report/comparison.ts';
 import { interleave } from '../report/rounds.ts';
-import { pidOf, startDevCluster } from '../shortlink/dev-cluster.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
 import { rolesOf } from '../shortlink/leadership.ts';
 import { seedLinks } from '../shortlink/seed-links.ts';
 import type { SeededLink } from '../shortlink/seed-links.ts';
@@ -121,7 +121,7 @@ async function startBare(plan: BenchPlan, processes: Processes): Promise<Listene
 }
 
 async function startOurs(plan: BenchPlan, processes: Processes): Promise<{ ours: Listener[]; links: SeededLink[] }> {
-  const cluster = await startDevCluster(processes, {
+  const cluster = await startCluster(processes, {
     folder: join(plan.folder, 'shortlink'),
     nodes: 3,
     basePort: plan.basePort,
@@ -132,8 +132,8 @@ async function startOurs(plan: BenchPlan, processes: Processes): Promise<{ ours:
   const links = await seedLinks(leader, plan.codes, seed);
   const ours = [leader, ...followers.slice(0, 1)].map((node) => ({
     name: 'shortlink',
-    url: `http://${node.redirect}`,
-    pids: () => pidOf(node),
+    url: node.redirect,
+    pids: () => [node.pid()],
     thread: 'redirect',
     clients: `linearizable, one of three nodes with redirect.threads=${plan.threads}; server cores are those of these threads (for the rest see the workload idle); ${wrkNote}`,
   }));

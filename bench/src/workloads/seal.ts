@@ -11,9 +11,10 @@ import type { Processes } from '../machine/processes.ts';
 import { untilQuiet } from '../machine/until-quiet.ts';
 import { median } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';
-import { startDevCluster } from '../shortlink/dev-cluster.ts';
-import type { DevCluster, NodeOfCluster } from '../shortlink/dev-cluster.ts';
-import { rolesOf } from '../shortlink/leadership.ts';
+import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
+import type { TestNode } from '../../../e2e/harness/test-node.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
+import { putLeaderFirst } from '../shortlink/leadership.ts';
 import { createTarget } from '../shortlink/targets.ts';
 import { gauge, storeBytes, uploadOnce, Uploads } from '../shortlink/uploads.ts';
 import type { BenchPlan } from './plan.ts';
@@ -74,8 +75,8 @@ const leastCores = 0.005;
 
 interface Bench {
   readonly plan: SealPlan;
-  readonly cluster: DevCluster;
-  readonly leader: NodeOfCluster;
+  readonly cluster: TestCluster;
+  readonly leader: TestNode;
   readonly target: Target;
 }
 
@@ -85,9 +86,8 @@ export async function benchSeal(plan: SealPlan, processes: Processes): Promise<S
   const { basePort } = plan;
   const settings = [shortLog, ...plan.settings];
   const folder = join(plan.folder, 'shortlink');
-  const started = await startDevCluster(processes, { folder, nodes: 3, basePort, settings });
-  const { leader, followers } = await rolesOf(started);
-  const cluster = { ...started, nodes: [leader, ...followers] };
+  const cluster = await startCluster(processes, { folder, nodes: 3, basePort, settings });
+const leader = await putLeaderFirst(cluster);
   const bench = { plan, cluster, leader, target: createTarget(cluster, seed) };
   const maxPerSecond = await fill(bench, plan.firstWarmUpMs);
   const perSecond = Math.floor(maxPerSecond * shareOfMax);
@@ -149,7 +149,7 @@ function latenciesOf({ operations, latency, failures }: OpenLoadResult): Latenci
 /**
  * Starts to measure the nodes. The returned function gives the average number of cores that each thread has used since.
  */
-function coresByThread(cluster: DevCluster): () => ReadonlyMap<string, number> {
+function coresByThread(cluster: TestCluster): () => ReadonlyMap<string, number> {
   const startMs = performance.now();
   const before = secondsByThread(cluster);
   return () => {
@@ -159,14 +159,14 @@ function coresByThread(cluster: DevCluster): () => ReadonlyMap<string, number> {
   };
 }
 
-function secondsByThread(cluster: DevCluster): ReadonlyMap<string, number> {
+function secondsByThread(cluster: TestCluster): ReadonlyMap<string, number> {
   const sums = new Map<string, number>();
   for (const [thread, seconds] of cluster.pids().flatMap((pid) => [...threadCpuSeconds(pid)]))
     sums.set(thread, (sums.get(thread) ?? 0) + seconds);
   return sums;
 }
 
-async function spaceOf(node: NodeOfCluster): Promise<Space> {
+async function spaceOf(node: TestNode): Promise<Space> {
   return { hotKeys: await gauge(node, 'shortlink_node_hot_keys'), ...storeBytes(node) };
 }
 

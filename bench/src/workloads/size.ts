@@ -10,8 +10,9 @@ import type { Processes } from '../machine/processes.ts';
 import { untilQuiet } from '../machine/until-quiet.ts';
 import { runWrk, writeWrkFiles } from '../redirects/wrk.ts';
 import { renderTable } from '../report/text.ts';
-import { addNode, killNode, pidOf, startDevCluster, startNode } from '../shortlink/dev-cluster.ts';
-import type { DevCluster, NodeOfCluster } from '../shortlink/dev-cluster.ts';
+import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
+import type { TestNode } from '../../../e2e/harness/test-node.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
 import { createLinks } from '../shortlink/seed-links.ts';
 import { createTarget } from '../shortlink/targets.ts';
 import { gauge, storeBytes, untilRetired } from '../shortlink/uploads.ts';
@@ -59,7 +60,7 @@ const mergesQuietMs = 10_000;
 export async function benchSize(plan: SizePlan, processes: Processes): Promise<SizeReport> {
   const results: SizeResult[] = [];
   for (const links of [Math.floor(plan.links / growth), plan.links]) {
-    const cluster = await startDevCluster(processes, {
+    const cluster = await startCluster(processes, {
       folder: join(plan.folder, `shortlink-${links}`),
       nodes: 1,
       basePort: plan.basePort,
@@ -70,15 +71,15 @@ export async function benchSize(plan: SizePlan, processes: Processes): Promise<S
     const codes = await fill(node, { ...plan, links });
     const filledPerSecond = (links / (performance.now() - startedMs)) * 1000;
     await untilRetired(node);
-    await untilQuiet(pidOf(node), mergesQuietMs);
+    await untilQuiet([node.pid()], mergesQuietMs);
     const settledPerSecond = (links / (performance.now() - startedMs - mergesQuietMs)) * 1000;
-    const measured = await measureAt(plan, { cluster, node, processes, codes });
+    const measured = await measureAt(plan, { cluster, node, codes });
     results.push({
       links,
       filledPerSecond,
       settledPerSecond,
       ...measured,
-      ...(await measureSnapshot(processes, node)),
+      ...(await measureSnapshot(cluster)),
     });
     await processes.stopAll();
   }
@@ -86,7 +87,7 @@ export async function benchSize(plan: SizePlan, processes: Processes): Promise<S
 }
 
 /** Creates the links. Returns codes from all of them evenly, as many for each size, so that the same share fits into memory. */
-async function fill(node: NodeOfCluster, { links, codes, progress }: SizePlan): Promise<string[]> {
+async function fill(node: TestNode, { links, codes, progress }: SizePlan): Promise<string[]> {
   const nextRow = rowSource(seed);
   const every = Math.max(1, Math.floor(links / codes));
   const sample: string[] = [];
@@ -100,12 +101,11 @@ async function fill(node: NodeOfCluster, { links, codes, progress }: SizePlan): 
 
 /** Starts a second node, and waits until it has the snapshot of the shard. */
 async function measureSnapshot(
-  processes: Processes,
-  first: NodeOfCluster,
+cluster: TestCluster
 ): Promise<Pick<SizeResult, 'snapshotMs' | 'snapshotBytes'>> {
-  const node = addNode(first);
+  const node = await cluster.addNode();
   const startedMs = performance.now();
-  await startNode(processes, node);
+  await node.startUntilReady();
   while ((await gauge(node, 'shortlink_node_raft_commit_index', 'shard="1"')) === 0) {
     if (performance.now() - startedMs > snapshotLimitMs) throw new Error(`${node.name} has got no snapshot`);
     await sleep(pollMs);
@@ -115,25 +115,24 @@ async function measureSnapshot(
 }
 
 interface Bench {
-  readonly cluster: DevCluster;
-  readonly node: NodeOfCluster;
-  readonly processes: Processes;
+  readonly cluster: TestCluster;
+  readonly node: TestNode;
   readonly codes: readonly string[];
 }
 
-async function measureAt(plan: SizePlan, { cluster, node, processes, codes }: Bench) {
-  await killNode(node);
+async function measureAt(plan: SizePlan, { cluster, node, codes }: Bench) {
+  await node.kill();
   const startedMs = performance.now();
-  await startNode(processes, node);
+  await node.startUntilReady();
   const startMs = performance.now() - startedMs;
-  await untilQuiet(pidOf(node));
+  await untilQuiet([node.pid()]);
   const load = { clients: creates, warmUpMs: plan.firstWarmUpMs, measureMs: plan.measureMs };
   const created = await measure(createTarget(cluster, seed + 1), load);
-  await untilQuiet(pidOf(node));
+  await untilQuiet([node.pid()]);
   const redirects = await redirectRate(plan, node, codes);
   return {
     startMs,
-    memoryBytes: residentBytesOf(pidOf(node)[0] ?? 0),
+    memoryBytes: residentBytesOf(node.pid()),
     tableBytes: storeBytes(node).tables,
     createsPerSecond: created.opsPerSecond,
     createP99Ms: created.p99Ms,
@@ -142,11 +141,11 @@ async function measureAt(plan: SizePlan, { cluster, node, processes, codes }: Be
   };
 }
 
-async function redirectRate(plan: SizePlan, node: NodeOfCluster, codes: readonly string[]) {
+async function redirectRate(plan: SizePlan, node: TestNode, codes: readonly string[]) {
   const command = findProgram('wrk');
   if (command === undefined) return undefined;
   const files = writeWrkFiles(plan.folder, codes);
-  const load = { command, ...files, url: `http://${node.redirect}`, connections: plan.connections };
+  const load = { command, ...files, url: node.redirect, connections: plan.connections };
   await runWrk({ ...load, seconds: Math.max(1, plan.firstWarmUpMs / 1000) });
   return runWrk({ ...load, seconds: plan.measureMs / 1000 });
 }

@@ -7,8 +7,8 @@ import type { Machine } from '../machine/machine.ts';
 import { memoryOf } from '../machine/memory.ts';
 import type { Processes } from '../machine/processes.ts';
 import { renderTable } from '../report/text.ts';
-import { startDevCluster } from '../shortlink/dev-cluster.ts';
-import type { DevCluster } from '../shortlink/dev-cluster.ts';
+import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
 import { rolesOf } from '../shortlink/leadership.ts';
 import { seedLinks } from '../shortlink/seed-links.ts';
 import { gauge } from '../shortlink/uploads.ts';
@@ -58,7 +58,7 @@ export async function benchSoak(plan: SoakPlan, processes: Processes): Promise<S
   const { minutes, perSecond } = plan;
   const machine = describeMachine(plan.folder);
   const heaps = new LiveHeaps(join(plan.folder, 'heaps'));
-  const cluster = await startDevCluster(processes, {
+  const cluster = await startCluster(processes, {
     folder: join(plan.folder, 'shortlink'),
     nodes: 3,
     basePort: plan.basePort,
@@ -101,7 +101,7 @@ interface MemoryWatch {
   readonly stop: () => Promise<readonly MemorySample[]>;
 }
 
-function watchMemory(cluster: DevCluster, progress: BenchPlan['progress']): MemoryWatch {
+function watchMemory(cluster: TestCluster, progress: BenchPlan['progress']): MemoryWatch {
   const samples: MemorySample[] = [];
   const stopping = new AbortController();
   const startMs = performance.now();
@@ -129,7 +129,7 @@ function watchMemory(cluster: DevCluster, progress: BenchPlan['progress']): Memo
   };
 }
 
-async function memoryOfCluster(cluster: DevCluster): Promise<Omit<MemorySample, 'atMs'>> {
+async function memoryOfCluster(cluster: TestCluster): Promise<Omit<MemorySample, 'atMs'>> {
   const heaps = await Promise.all(cluster.nodes.map(async (node) => gauge(node, 'shortlink_node_heap_bytes')));
   const heapBytes = heaps.reduce((sum, bytes) => sum + bytes, 0);
   const own = cluster.pids().map((pid) => memoryOf(pid)?.ownBytes ?? 0);

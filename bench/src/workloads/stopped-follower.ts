@@ -6,8 +6,9 @@ import { runOpenLoop } from '../load/open-loop.ts';
 import type { Processes } from '../machine/processes.ts';
 import { interleave, median } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';
-import { pidOf, startDevCluster } from '../shortlink/dev-cluster.ts';
-import type { DevCluster, NodeOfCluster } from '../shortlink/dev-cluster.ts';
+import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
+import type { TestNode } from '../../../e2e/harness/test-node.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
 import { sendJson } from '../shortlink/http-api.ts';
 import { rolesOf } from '../shortlink/leadership.ts';
 import { changeTarget, createTarget } from '../shortlink/targets.ts';
@@ -36,8 +37,8 @@ const settleMs = 3000;
 
 /** Measures creates from the moment at which a follower stops, while changes of a link wait for its read lease; and the same without leases. */
 export async function benchStoppedFollower(plan: BenchPlan, processes: Processes): Promise<StoppedFollowerReport> {
-  const start = async (hasLeases: boolean): Promise<DevCluster> => {
-    const cluster = await startDevCluster(processes, {
+  const start = async (hasLeases: boolean): Promise<TestCluster> => {
+    const cluster = await startCluster(processes, {
       folder: join(plan.folder, `leases-${hasLeases}`),
       nodes: 3,
       basePort: plan.basePort + (hasLeases ? 0 : secondPorts),
@@ -57,13 +58,13 @@ export async function benchStoppedFollower(plan: BenchPlan, processes: Processes
   return { withLeases, without, text: render(withLeases, without) };
 }
 
-async function stopOne(cluster: DevCluster, plan: BenchPlan): Promise<StoppedRound> {
+async function stopOne(cluster: TestCluster, plan: BenchPlan): Promise<StoppedRound> {
   await sleep(settleMs);
   const { leader, followers } = await rolesOf(cluster);
   const follower = defined(followers[0], 'a follower');
   plan.progress(`${follower.name} is stopped`);
   await load(cluster, leader, plan.warmUpMs);
-  const pid = defined(pidOf(follower)[0], 'process id');
+  const pid = follower.pid();
   process.kill(pid, 'SIGSTOP');
   try {
     return await load(cluster, leader, plan.measureMs);
@@ -72,7 +73,7 @@ async function stopOne(cluster: DevCluster, plan: BenchPlan): Promise<StoppedRou
   }
 }
 
-async function load(cluster: DevCluster, leader: NodeOfCluster, measureMs: number): Promise<StoppedRound> {
+async function load(cluster: TestCluster, leader: TestNode, measureMs: number): Promise<StoppedRound> {
   const alone = { ...cluster, nodes: [leader] };
   const rowSeed = seed + Math.floor(performance.now());
   // Over HTTP each change that waits would open a connection, which only the cluster with leases would pay for.

@@ -8,9 +8,9 @@ import { startNats } from '../nats/nats-cluster.ts';
 import { natsAppendTarget } from '../nats/nats-target.ts';
 import type { Comparison, Round } from '../report/comparison.ts';
 import { interleave } from '../report/rounds.ts';
-import { startDevCluster } from '../shortlink/dev-cluster.ts';
-import type { DevCluster } from '../shortlink/dev-cluster.ts';
-import { rolesOf } from '../shortlink/leadership.ts';
+import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
+import { putLeaderFirst } from '../shortlink/leadership.ts';
 import { appendTarget, untilStreamsWork } from '../streams/append-target.ts';
 import { measureFollowers } from '../streams/followed-stream.ts';
 import { peerPorts } from './plan.ts';
@@ -26,9 +26,8 @@ const messagesOfBatch = 10;
 /** Measures durable appends beside those to NATS JetStream, and how soon many followers have what is appended. */
 export async function benchStreams(plan: BenchPlan, processes: Processes): Promise<Comparison[]> {
   const folder = join(plan.folder, 'shortlink');
-  const started = await startDevCluster(processes, { folder, nodes: 3, basePort: plan.basePort, settings: [] });
-  const { leader, followers: others } = await rolesOf(started);
-  const ours: DevCluster = { ...started, nodes: [leader, ...others] };
+  const ours = await startCluster(processes, { folder, nodes: 3, basePort: plan.basePort, settings: [] });
+  await putLeaderFirst(ours);
   const target = appendTarget(ours, 'bench', value);
   await untilStreamsWork(target);
   const peer = await startPeer(plan, processes);
@@ -56,7 +55,7 @@ export async function benchStreams(plan: BenchPlan, processes: Processes): Promi
   return [...comparisons, followed];
 }
 
-async function compareFollowers(plan: BenchPlan, cluster: DevCluster): Promise<Comparison> {
+async function compareFollowers(plan: BenchPlan, cluster: TestCluster): Promise<Comparison> {
   const values = Array.from({ length: messagesOfBatch }, () => value);
   const rounds: Round[] = [];
   while (rounds.length < plan.rounds) {

@@ -6,7 +6,7 @@ import { checkRedirects } from '../redirects/check-redirects.ts';
 import { runWrk, writeWrkFiles } from '../redirects/wrk.ts';
 import { interleave, median } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';
-import { startDevCluster } from '../shortlink/dev-cluster.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
 import { rolesOf } from '../shortlink/leadership.ts';
 import { seedLinks } from '../shortlink/seed-links.ts';
 import type { SeededLink } from '../shortlink/seed-links.ts';
@@ -91,7 +91,7 @@ async function startTier(
   const place = { 'in memory': 0, 'in RocksDB': 1, 'in a chunk on this node': 2 }[links];
   const folder = join(plan.folder, `nodes-${place}`);
   const inChunks = place === 2;
-  const cluster = await startDevCluster(processes, {
+  const cluster = await startCluster(processes, {
     folder,
     nodes: 3,
     basePort: plan.basePort + place * clusterPorts,
@@ -101,7 +101,7 @@ async function startTier(
   plan.progress(`creating ${plan.codes} links`);
   const created: readonly SeededLink[] = await seedLinks(leader, plan.codes, seed + place);
   if (inChunks) await uploadOnce(leader);
-  const url = `http://${leader.redirect}`;
+  const url = leader.redirect;
   await checkRedirects(url, created);
   return {
     links,

@@ -13,8 +13,8 @@ import { memoryOf } from '../machine/memory.ts';
 import type { Processes } from '../machine/processes.ts';
 import { interleave, median, spread } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';
-import { livePortOf, startDevCluster } from '../shortlink/dev-cluster.ts';
-import type { NodeOfCluster } from '../shortlink/dev-cluster.ts';
+import type { TestNode } from '../../../e2e/harness/test-node.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
 import { createTarget } from '../shortlink/targets.ts';
 import { measureComeBack } from '../watching/come-back.ts';
 import type { ComeBack, ComeBackTimes } from '../watching/come-back.ts';
@@ -59,7 +59,7 @@ const settleMs = 2000;
 /** Measures creates with and without many clients that watch another key, in turn, and how long all of them take to learn of a change. */
 export async function benchWatchers(plan: WatchersPlan, processes: Processes): Promise<WatchersReport> {
   const { basePort, watchers, progress } = plan;
-  const cluster = await startDevCluster(processes, {
+  const cluster = await startCluster(processes, {
     folder: join(plan.folder, 'shortlink'),
     nodes: 1,
     basePort,
@@ -72,7 +72,7 @@ export async function benchWatchers(plan: WatchersPlan, processes: Processes): P
   const load = { clients: creates, warmUpMs: plan.warmUpMs, measureMs: plan.measureMs };
   progress('the first creates');
   await measure(target, { ...load, warmUpMs: 0, measureMs: Math.max(1000, plan.firstWarmUpMs) });
-  const clients = new IdleClients(livePortOf(node), key);
+  const clients = new IdleClients(Number(new URL(node.live).port), key);
   progress(`${watchers} clients connect`);
   const before = ownBytes(pid);
   await clients.open(watchers);
@@ -135,7 +135,7 @@ function ownBytes(pid: number): number {
   return defined(memoryOf(pid), 'memory of the node').ownBytes;
 }
 
-async function put(node: NodeOfCluster, value: string): Promise<void> {
+async function put(node: TestNode, value: string): Promise<void> {
   const client = new Client(node.grpc, ChannelCredentials.createInsecure());
   try {
     await serviceClient(KvService, client).put(create(PutRequestSchema, { key: utf8(key), value: utf8(value) }));

@@ -9,8 +9,8 @@ import { findProgram, programVersion } from '../machine/processes.ts';
 import type { Processes } from '../machine/processes.ts';
 import type { Comparison, Contender, Round } from '../report/comparison.ts';
 import { interleave } from '../report/rounds.ts';
-import { startDevCluster } from '../shortlink/dev-cluster.ts';
-import { rolesOf } from '../shortlink/leadership.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
+import { putLeaderFirst } from '../shortlink/leadership.ts';
 import { createTarget, putTarget } from '../shortlink/targets.ts';
 import { peerPorts } from './plan.ts';
 import type { BenchPlan } from './plan.ts';
@@ -22,7 +22,7 @@ const putAims: Readonly<Record<number, number>> = { 256: 3 };
 
 /** Measures durable creates of links and puts of pairs, and compares them with puts to three etcd members. So it does with bare replicas, as a limit. */
 export async function benchWrites(plan: BenchPlan, processes: Processes): Promise<Comparison[]> {
-  const started = await startDevCluster(processes, {
+  const ours = await startCluster(processes, {
     folder: join(plan.folder, 'shortlink'),
     nodes: 3,
     basePort: plan.basePort,
@@ -32,8 +32,7 @@ export async function benchWrites(plan: BenchPlan, processes: Processes): Promis
   const port = plan.basePort + peerPorts.bareReplicas;
   const replicas = await startBareReplicas(processes, { folder: plan.folder, port, seed: seeds.bare });
   // The first clients use the leader, as all clients of etcd do.
-  const { leader, followers } = await rolesOf(started);
-  const ours = { ...started, nodes: [leader, ...followers] };
+  await putLeaderFirst(ours);
   const targets = [
     createTarget(ours, seeds.create),
     putTarget(ours, seeds.put),

@@ -10,8 +10,8 @@ import { runWrk, writeWrkFiles } from '../redirects/wrk.ts';
 import type { WrkPlan, WrkResult } from '../redirects/wrk.ts';
 import { interleave, median } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';
-import { startDevCluster } from '../shortlink/dev-cluster.ts';
-import type { NodeOfCluster } from '../shortlink/dev-cluster.ts';
+import type { TestNode } from '../../../e2e/harness/test-node.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
 import { sendJson } from '../shortlink/http-api.ts';
 import { rolesOf } from '../shortlink/leadership.ts';
 import { seedLinks } from '../shortlink/seed-links.ts';
@@ -45,7 +45,7 @@ export async function benchZipf(plan: BenchPlan, processes: Processes): Promise<
     plan.note('wrk is not in PATH: redirects are not measured');
     return undefined;
   }
-  const cluster = await startDevCluster(processes, {
+  const cluster = await startCluster(processes, {
     folder: join(plan.folder, 'shortlink'),
     nodes: 3,
     basePort: plan.basePort,
@@ -57,7 +57,7 @@ export async function benchZipf(plan: BenchPlan, processes: Processes): Promise<
   const nextRank = zipfRanks(links.length, seed);
   const nextCode = (): string => defined(links[nextRank()], 'a link').code;
   const files = writeWrkFiles(plan.folder, Array.from({ length: links.length * requestsPerLink }, nextCode));
-  const load = { command, ...files, url: `http://${node.redirect}`, connections: plan.connections };
+  const load = { command, ...files, url: node.redirect, connections: plan.connections };
   const run = async (changesPerSecond: number, ms: number): Promise<ZipfRound> => {
     plan.progress(`${changesPerSecond} changes a second`);
     return measureRound(node, { ...load, seconds: Math.max(1, ms / 1000) }, changesPerSecond, nextCode);
@@ -72,7 +72,7 @@ export async function benchZipf(plan: BenchPlan, processes: Processes): Promise<
 }
 
 async function measureRound(
-  node: NodeOfCluster,
+  node: TestNode,
   load: WrkPlan,
   perSecond: number,
   nextCode: () => string,

@@ -2,8 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { lstatSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { pidOf } from './local-cluster.ts';
-import type { LocalNode } from './local-cluster.ts';
+import type { TestNode } from '../../harness/test-node.ts';
 
 export interface DiskUse {
   /** Disk space of all files in the folder of the node. */
@@ -22,7 +21,7 @@ export interface MemoryUse {
 
 const blockBytes = 512;
 
-export function diskUseOf(node: LocalNode): DiskUse {
+export function diskUseOf(node: TestNode): DiskUse {
   const files = filesBelow(node.folder);
   const sum = (suffix: string): number =>
     files.filter((file) => file.path.endsWith(suffix)).reduce((total, file) => total + file.bytes, 0);
@@ -40,9 +39,9 @@ function filesBelow(folder: string): { path: string; bytes: number }[] {
 }
 
 /** Returns the memory of the node's process; undefined when it does not run. */
-export function memoryUseOf(node: LocalNode): MemoryUse | undefined {
-  const pid = pidOf(node);
-  if (pid === undefined) return undefined;
+export function memoryUseOf(node: TestNode): MemoryUse | undefined {
+  if (!node.isRunning()) return undefined;
+  const pid = node.pid();
   try {
     return memoryIn(readFileSync(`/proc/${pid}/status`, 'utf8'));
   } catch {

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CreatedLink } from '../load/link-file.ts';
 import { readBack } from '../load/read-back.ts';
-import type { LocalCluster, LocalNode } from './local-cluster.ts';
+import type { TestNode } from '../../harness/test-node.ts';
 
 export interface Restart {
   readonly node: string;
@@ -22,16 +22,18 @@ const settleMs = 2000;
 
 /** Ends a node, starts it again, and follows a sample of the links through it. */
 export async function measureRestart(
-  cluster: LocalCluster,
-  node: LocalNode,
+  node: TestNode,
   signal: Restart['signal'],
   sample: readonly CreatedLink[],
 ): Promise<Restart> {
-  const stopMs = await cluster.stopNode(node, signal);
+  const signalledMs = performance.now();
+  await (signal === 'SIGKILL' ? node.kill() : node.terminate());
+  const stopMs = performance.now() - signalledMs;
   // The other nodes elect a leader first, so that the measured time is that of the start alone.
   await sleep(settleMs);
   const startMs = performance.now();
-  const readyMs = await cluster.startNode(node);
+  await node.startUntilReady();
+  const readyMs = performance.now() - startMs;
   const follow = async (links: readonly CreatedLink[]) =>
     readBack(asStream(links), { redirects: [node.redirect], listenerOf: () => 0, onProgress: () => undefined });
   const first = await follow(sample.slice(0, 1));
