@@ -1,0 +1,29 @@
+# SPDX-License-Identifier: Apache-2.0
+name: Nightly
+on:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+  workflow_call:
+permissions:
+  contents: read
+jobs:
+  test-full:
+    runs-on: ubuntu-24.04
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [slow-unit, conformance, sim, mutants, processes, mixed-versions, operator-processes, package, kind]
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # The compatibility tests check out earlier releases.
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+      - run: make test-full STAGE=${{ matrix.stage }}
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: reports-${{ matrix.stage }}
+          path: .reports
+          include-hidden-files: true
