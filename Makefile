@@ -3,36 +3,39 @@
 NODE := tools/bin/node24
 STAMP := node_modules/.installed
 SHELL := /bin/sh
+# STAGE and BASE_PORT are read from the command line only, because other tools use environment variables with these names.
+stage = $(if $(findstring command,$(origin STAGE)),$(STAGE))
 
 .DEFAULT_GOAL := help
-.PHONY: help up test verify fix e2e processes sim images package krew release clean
+.PHONY: help up test test-integration test-full verify fix e2e processes sim images package krew release clean
 
 help: ## List the targets
-	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-9s %s\n", $$1, $$2 }'
+	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-17s %s\n", $$1, $$2 }'
 
-# BASE_PORT counts on the command line of make only: other programs may have a variable of this name in the environment.
-up: $(STAMP) ## Start three nodes here, create a link and follow it; Ctrl-C stops them; BASE_PORT=8400 for other ports
+up: $(STAMP) ## Start three local nodes and create a link; Ctrl-C stops them; BASE_PORT=8400 for other ports
 	@$(NODE) tools/up.ts $(if $(findstring command,$(origin BASE_PORT)),$(BASE_PORT))
 
-test: $(STAMP) ## Run everything that CI runs
-	@$(NODE) tools/run-tests.ts all
+test: $(STAMP) ## Run static checks, unit tests and a three-node cluster; STAGE=name selects stages
+	@$(NODE) tools/run-tests.ts quick $(stage)
 
-verify: $(STAMP) ## Check format, lint, types, layers, generated files and unit tests; changes nothing
-	@$(NODE) tools/run-tests.ts verify
+test-integration: $(STAMP) ## Test with S3 servers, Helm, the previous release, Chromium and kind; STAGE=name
+	@$(NODE) tools/run-tests.ts integration $(stage)
 
-fix: $(STAMP) ## Format, fix what the linter can, and generate what is generated
+test-full: $(STAMP) ## Run all remaining tests, which takes hours; STAGE=name
+	@$(NODE) tools/run-tests.ts full $(stage)
+
+verify: $(STAMP) ## Run the static checks and the unit tests
+	@$(NODE) tools/run-tests.ts static
+	@$(NODE) tools/run-tests.ts quick unit
+
+fix: $(STAMP) ## Regenerate files, apply lint fixes and format
 	@$(NODE) tools/fix.ts
 
-e2e: $(STAMP) ## Run the scenarios on Kubernetes, in a kind cluster of their own; LEVEL=smoke, full or soak
-	@LEVEL=$(LEVEL) $(NODE) tools/run-tests.ts kubernetes
+e2e: $(STAMP) ## Run the Kubernetes scenarios on kind; LEVEL=smoke, full or soak
+	@LEVEL=$(or $(LEVEL),smoke) $(NODE) tools/run-tests.ts full kind
 
-processes: $(STAMP) ## Run the tests that start real nodes, and those of the operator with them
-	@$(NODE) tools/run-tests.ts all processes
-
-sim: $(STAMP) ## Run the deterministic simulator on the seeds of CI
-	@$(NODE) tools/run-tests.ts all sim
-
-LEVEL ?= smoke
+processes sim: $(STAMP)
+	@$(NODE) tools/run-tests.ts full $@
 
 # Of the images: shortlink/node:$(TAG) and shortlink/operator:$(TAG).
 TAG ?= dev
@@ -49,18 +52,18 @@ images: ## Build shortlink/node and shortlink/operator with Docker; TAG=dev, DOC
 
 # PLATFORMS get the pinned Node.js; by default this machine's does. BINDINGS is a folder of own builds of the RocksDB binding, whose
 # folders (linux-x64, linux-arm64) take the place of those that npm has.
-package: $(STAMP) ## Make dist/shortlink-platform-VERSION.tgz for npm; PLATFORMS="linux-x64 linux-arm64", BINDINGS=folder
+package: $(STAMP) ## Build dist/shortlink-platform-VERSION.tgz for npm; PLATFORMS="linux-x64 linux-arm64", BINDINGS=folder
 	@$(NODE) tools/package.ts --pack $(if $(PLATFORMS),--platforms '$(PLATFORMS)') $(if $(BINDINGS),--bindings '$(BINDINGS)')
 
 # URL is where the archives will be published. Without it the manifest serves for installations with --archive.
-krew: $(STAMP) ## Make the archives of kubectl-shortlink for krew in dist, and their manifest; PLATFORMS, URL=https://…
+krew: $(STAMP) ## Build the krew archives and manifest of kubectl-shortlink in dist/; PLATFORMS, URL=https://…
 	@$(NODE) tools/krew.ts $(if $(PLATFORMS),--platforms '$(PLATFORMS)') $(if $(URL),--url '$(URL)')
 
-release: $(STAMP) ## Make all files of a release in dist/: see docs/releasing.md
+release: $(STAMP) ## Build all release artifacts in dist/; see docs/releasing.md
 	@$(NODE) tools/release.ts build $(if $(BINDINGS),--bindings '$(BINDINGS)') \
 	  $(if $(BUILD_IMAGE),--build-image '$(BUILD_IMAGE)') $(if $(RUNTIME_IMAGE),--runtime-image '$(RUNTIME_IMAGE)')
 
-clean: ## Remove what was installed, built, and left by make up
+clean: ## Remove dependencies, build output and the data of make up
 	rm -rf node_modules .reports .data dist lib lib.part .binding
 
 $(STAMP): package.json package-lock.json $(wildcard */package.json)

@@ -9,7 +9,16 @@ function scenariosOf(last: string, folder = 'scenarios'): string[] {
   return wanted.map((each) => `e2e/kubernetes/${folder}/${each}/*.k8s.ts`);
 }
 
+const tags = [{ name: 'slow', description: 'Runs in `make test-full` only.', timeout: 900_000 }];
+
 const withoutProcesses = {
+  tags,
+  // Importing the source once per worker, not once per file, halves the run. Tests must restore any global state.
+  isolate: false,
+  unstubEnvs: true,
+  unstubGlobals: true,
+  fsModuleCache: true,
+  maxWorkers: '100%',
   exclude: ['**/node_modules/**', '**/*.s3.test.ts', '**/*.helm.test.ts'],
   setupFiles: ['tools/ci/property-seed.ts'],
   testTimeout: 30_000,
@@ -19,6 +28,8 @@ const withoutProcesses = {
 };
 /** CI keeps the message of a failure, and a failure among real nodes may never come again: the message shows the values. */
 const chaiConfig = { truncateThreshold: 600 };
+/** Tests that replace modules with `vi.mock` need a module registry of their own. */
+const mocked = 'node/**/*.mocked.test.ts';
 const alerts = 'e2e/monitoring/rules.e2e.ts';
 
 // `unit` and `operator` are everything that needs no process of its own. `charts` renders charts with Helm and tries their alerts.
@@ -32,7 +43,11 @@ export default defineConfig({
           name: 'unit',
           include: ['{client,common,proto,node,e2e,bench,compat,fuzz,tools}/**/*.test.ts'],
           ...withoutProcesses,
+          exclude: [...withoutProcesses.exclude, mocked],
         },
+      },
+      {
+        test: { name: 'unit-mocked', include: [mocked], ...withoutProcesses, isolate: true },
       },
       {
         test: { name: 'operator', include: ['operator/**/*.test.ts'], ...withoutProcesses },
@@ -71,6 +86,7 @@ export default defineConfig({
       {
         test: {
           name: 'processes',
+          tags,
           include: ['{e2e,compat}/**/*.e2e.ts'],
           exclude: ['**/node_modules/**', alerts],
           chaiConfig,

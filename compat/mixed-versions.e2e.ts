@@ -27,7 +27,12 @@ const retryMs = 60_000;
 const pace = { retryMs, pauseMs: 30, createPauseMs: 50 };
 
 /** State hashes are compared often, chunks are merged early, and the log is so short that a restarted node needs a snapshot. */
-const set = ['stateHash.intervalEntries=100', 'chunks.maxCandidates=2', 'raft.compactEntries=50', 'shutdown.lameDuckMs=500'];
+const set = [
+  'stateHash.intervalEntries=100',
+  'chunks.maxCandidates=2',
+  'raft.compactEntries=50',
+  'shutdown.lameDuckMs=500',
+];
 
 const releases = [
   { version: '0.2.0', tags: [], hasStreams: true, rejection: /level 4/ },
@@ -46,7 +51,10 @@ describe.for(releases)('release $version and this version', ({ version, tags, ha
     await using cluster = await startReleased(context, version, 1);
     const released = cluster.node(0).program;
     if (hasStreams) await streamsReady(cluster.nodes.map(({ live }) => live));
-    await using workload = new Workload([0, 1, 2].map((first) => roundRobin(cluster, first)), pace);
+    await using workload = new Workload(
+      [0, 1, 2].map((first) => roundRobin(cluster, first)),
+      pace,
+    );
     const scene = { cluster, workload };
     await workload.awaitWrites(50);
 
@@ -75,7 +83,10 @@ describe.for(releases)('release $version and this version', ({ version, tags, ha
 
   it('join each other to replace a released node', options, async (context) => {
     await using cluster = await startReleased(context, version, 2);
-    await using workload = new Workload([0, 1].map((first) => roundRobin(cluster, first)), pace);
+    await using workload = new Workload(
+      [0, 1].map((first) => roundRobin(cluster, first)),
+      pace,
+    );
     await workload.awaitWrites(50);
     for (const program of [shortlink, cluster.node(0).program]) {
       await start(cluster, await cluster.addNode(program));
@@ -86,26 +97,30 @@ describe.for(releases)('release $version and this version', ({ version, tags, ha
   });
 });
 
-it('a node without a replica forwards no read that would crash release 0.1', { timeout, tags: ['slow'] }, async (context) => {
-  await using cluster = await startReleased(context, '0.1.0', 1);
-  const gateway = await cluster.addNode();
-  await start(cluster, gateway);
-  const responds = async (status: number, path: string, words = ''): Promise<void> => {
-    const matches = async (): Promise<boolean> => {
-      const response = await fetch(`${gateway.api}/api/v1/${path}`);
-      return (await response.text()).includes(words) && response.status === status;
+it(
+  'a node without a replica forwards no read that would crash release 0.1',
+  { timeout, tags: ['slow'] },
+  async (context) => {
+    await using cluster = await startReleased(context, '0.1.0', 1);
+    const gateway = await cluster.addNode();
+    await start(cluster, gateway);
+    const responds = async (status: number, path: string, words = ''): Promise<void> => {
+      const matches = async (): Promise<boolean> => {
+        const response = await fetch(`${gateway.api}/api/v1/${path}`);
+        return (await response.text()).includes(words) && response.status === status;
+      };
+      await eventually(`${status} for ${path}`, matches, retryMs);
     };
-    await eventually(`${status} for ${path}`, matches, retryMs);
-  };
-  await responds(503, 'streams/orders', '0.2');
-  await responds(404, 'links/absent');
-  expect(cluster.pids()).toHaveLength(4);
+    await responds(503, 'streams/orders', '0.2');
+    await responds(404, 'links/absent');
+    expect(cluster.pids()).toHaveLength(4);
 
-  // One replica that supports the read is enough, although the feature level is unchanged.
-  await cluster.node(0).terminate();
-  await start(cluster, cluster.node(0), shortlink);
-  await responds(404, 'streams/orders');
-});
+    // One replica that supports the read is enough, although the feature level is unchanged.
+    await cluster.node(0).terminate();
+    await start(cluster, cluster.node(0), shortlink);
+    await responds(404, 'streams/orders');
+  },
+);
 
 /** Starts three nodes of a release, or skips the test in a clone that lacks its commit. */
 async function startReleased(context: TestContext, version: ReleasedVersion, shards: number): Promise<TestCluster> {
@@ -119,7 +134,8 @@ async function start(cluster: TestCluster, node: TestNode, program = node.progra
   node.program = program;
   node.start();
   await cluster.ready();
-  for (const one of cluster.nodes) await eventually('the ring status', async () => (await clusterOf(one)).ring !== null, retryMs);
+  for (const one of cluster.nodes)
+    await eventually('the ring status', async () => (await clusterOf(one)).ring !== null, retryMs);
 }
 
 /**

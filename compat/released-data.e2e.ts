@@ -5,10 +5,10 @@ import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { freeBasePort } from '../e2e/harness/ports.ts';
 import { shortlink } from '../e2e/harness/program.ts';
-import { unpackFolder } from './tools/archive.ts';
-import { openVolumes } from './tools/open-volumes.ts';
 import type { TestCluster } from '../e2e/harness/test-cluster.ts';
+import { unpackFolder } from './tools/archive.ts';
 import { haveNewestLevel, raiseLevel } from './tools/levels.ts';
+import { openVolumes } from './tools/open-volumes.ts';
 import { askAll } from './tools/questions.ts';
 import type { AnsweredQuestion } from './tools/questions.ts';
 
@@ -46,14 +46,14 @@ it.each(releases)(
       // New fields may come, at any depth.
       expect(await askAll({ nodes, program: shortlink }, questions)).toMatchObject(released.answers);
     };
-unpackFolder(join(folder, 'data.tar.zst'), data);
-await using upgraded = await start();
-await expectAnswers(upgraded);
-await raiseLevel(upgraded.nodes);
-await upgraded.kill();
-await using restarted = await start();
-await expectAnswers(restarted);
-await haveNewestLevel(restarted.nodes);
+    unpackFolder(join(folder, 'data.tar.zst'), data);
+    await using upgraded = await start();
+    await expectAnswers(upgraded);
+    await raiseLevel(upgraded.nodes);
+    await upgraded.kill();
+    await using restarted = await start();
+    await expectAnswers(restarted);
+    await haveNewestLevel(restarted.nodes);
   },
   testTimeoutMs,
 );

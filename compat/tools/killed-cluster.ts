@@ -6,11 +6,11 @@ import { streamsReady } from '../../e2e/harness/streams-ready.ts';
 import { TestCluster } from '../../e2e/harness/test-cluster.ts';
 import type { TestNode } from '../../e2e/harness/test-node.ts';
 import { eventually } from '../../e2e/harness/wait.ts';
-import { openVolumes } from './open-volumes.ts';
-import { writeTokens } from './write-tokens.ts';
 import { clusterOf, idOf, makeLeader, post } from './leaders.ts';
+import { openVolumes } from './open-volumes.ts';
 import type { Question } from './questions.ts';
 import { Writer } from './write-links.ts';
+import { writeTokens } from './write-tokens.ts';
 
 /** The node that leaves the cluster; nodes are numbered from 0. The volumes of the others are kept. */
 const leaving = 3;
@@ -103,11 +103,11 @@ export async function killWhileJoint(place: ClusterPlace): Promise<readonly Ques
     await eventually('a learner', () => leader.log.slice(before).includes('starts as a learner'));
     for (const node of nodes) if (node !== leader && node.index !== leaving) node.signal('SIGSTOP');
     await sleep(4000);
- return questions;
+    return questions;
   } finally {
- await cluster.kill();
-  for (const [i, config] of configs.entries()) writeFileSync(config, texts[i] ?? '');
-}
+    await cluster.kill();
+    for (const [i, config] of configs.entries()) writeFileSync(config, texts[i] ?? '');
+  }
 }
 
 /** Makes one node the leader of the meta group and of a shard that has a replica on the leaving node. */

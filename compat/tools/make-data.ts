@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freeBasePort } from '../../e2e/harness/ports.ts';
 import { packFolder } from './archive.ts';
-import { openVolumes } from './open-volumes.ts';
 import { killWhileJoint, killWhileMerging } from './killed-cluster.ts';
+import { openVolumes } from './open-volumes.ts';
 import { askAll } from './questions.ts';
 import type { Question } from './questions.ts';
 import { releasedTree } from './released-tree.ts';
@@ -36,10 +36,14 @@ try {
     killWhileMerging({ program, data: merging, basePort }),
   );
   const joint = join(scratch, 'joint');
-  const tokenQuestions = await untilCaught(joint, ['active', 'sealed', 'exported', 'retired', 'merging', 'joint'], async () => {
-    cpSync(merging, joint, { recursive: true });
-    return killWhileJoint({ program, data: joint, basePort });
-  });
+  const tokenQuestions = await untilCaught(
+    joint,
+    ['active', 'sealed', 'exported', 'retired', 'merging', 'joint'],
+    async () => {
+      cpSync(merging, joint, { recursive: true });
+      return killWhileJoint({ program, data: joint, basePort });
+    },
+  );
   await keep(joint, out, [...questions, ...tokenQuestions]);
 } finally {
   rmSync(scratch, { recursive: true, force: true });

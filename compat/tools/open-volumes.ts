@@ -10,10 +10,15 @@ const portPattern = /(?<=127\.0\.0\.1:)\d+/g;
 
 /** Starts nodes on recorded volumes, on new ports and with their clocks set to `clockMs`. */
 export async function openVolumes(cluster: ExistingCluster, clockMs: number): Promise<TestCluster> {
-  for (let i = 0; i < cluster.nodes; i++) movePorts(join(cluster.data, `node${i}`, 'config.yaml'), cluster.basePort + i);
+  for (let i = 0; i < cluster.nodes; i++)
+    movePorts(join(cluster.data, `node${i}`, 'config.yaml'), cluster.basePort + i);
   const tokenFile = join(cluster.data, 'admin-token');
   writeFileSync(tokenFile, adminToken);
-  const env = { SHORTLINK_AUTH_ADMIN_TOKEN_FILE: tokenFile, NODE_OPTIONS: `--import=${clock}`, CLOCK_OFFSET_MS: String(clockMs - Date.now()) };
+  const env = {
+    SHORTLINK_AUTH_ADMIN_TOKEN_FILE: tokenFile,
+    NODE_OPTIONS: `--import=${clock}`,
+    CLOCK_OFFSET_MS: String(clockMs - Date.now()),
+  };
   return TestCluster.open({ ...cluster, env });
 }
 
@@ -21,5 +26,8 @@ export async function openVolumes(cluster: ExistingCluster, clockMs: number): Pr
 function movePorts(configFile: string, redirectPort: number): void {
   const text = readFileSync(configFile, 'utf8');
   const distance = redirectPort - Math.min(...(text.match(portPattern) ?? []).map(Number));
-  writeFileSync(configFile, text.replaceAll(portPattern, (port) => String(Number(port) + distance)));
+  writeFileSync(
+    configFile,
+    text.replaceAll(portPattern, (port) => String(Number(port) + distance)),
+  );
 }

@@ -86,16 +86,16 @@ async function visit({ redirect }: TestNode, code: string): Promise<unknown> {
 }
 
 interface ApiResponse {
- readonly status: number;
- readonly etag: string | null;
- readonly body: unknown;
+  readonly status: number;
+  readonly etag: string | null;
+  readonly body: unknown;
 }
 
 /** Sends a request that must succeed, and returns the response body. */
 export async function send(node: TestNode, request: ApiRequest): Promise<unknown> {
- const { status, body } = await call(node, request);
- if (status >= 300) throw new Error(`${request.method} ${request.path}: ${status} ${JSON.stringify(body)}`);
- return body;
+  const { status, body } = await call(node, request);
+  if (status >= 300) throw new Error(`${request.method} ${request.path}: ${status} ${JSON.stringify(body)}`);
+  return body;
 }
 
 async function call({ api, live }: TestNode, { method, path, headers, body }: ApiRequest): Promise<ApiResponse> {

@@ -10,7 +10,11 @@ interface SignedToken {
 
 /** Issues two signed tokens and revokes one. Returns requests with each token, inside and outside its grant. */
 export async function writeTokens(node: TestNode): Promise<Question[]> {
-  const issue = { method: 'POST', path: '/api/v1/tokens', body: { grants: ['read code=b1-plain'], ttlSeconds: 86_400 } };
+  const issue = {
+    method: 'POST',
+    path: '/api/v1/tokens',
+    body: { grants: ['read code=b1-plain'], ttlSeconds: 86_400 },
+  };
   const valid = (await send(node, issue)) as SignedToken;
   const revoked = (await send(node, issue)) as SignedToken;
   await send(node, { method: 'DELETE', path: `/api/v1/tokens/${revoked.id}` });

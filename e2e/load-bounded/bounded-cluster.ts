@@ -5,9 +5,9 @@ import { defined } from '@shortlink/common/assert.ts';
 import { metric } from '../harness/metric.ts';
 import { ringStatus } from '../harness/ring.ts';
 import { clusterStatus } from '../harness/test-cluster.ts';
-import { eventually } from '../harness/wait.ts';
 import type { TestCluster } from '../harness/test-cluster.ts';
 import type { TestNode } from '../harness/test-node.ts';
+import { eventually } from '../harness/wait.ts';
 
 const settleLimitMs = 15 * 60_000;
 const healLimitMs = 15 * 60_000;

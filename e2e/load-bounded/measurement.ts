@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { metric } from '../harness/metric.ts';
-import { diskUseOf, memoryUseOf } from '../load-real/cluster/footprint.ts';
 import type { TestCluster } from '../harness/test-cluster.ts';
+import { diskUseOf, memoryUseOf } from '../load-real/cluster/footprint.ts';
 import { measureRestart } from '../load-real/cluster/restart.ts';
 import type { CreatedLink } from '../load-real/load/link-file.ts';
 import { largestHolder, healed, highest, loseDisk } from './bounded-cluster.ts';

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import { join } from 'node:path';
 
 export interface Counts {
   readonly passed: number;
@@ -11,23 +10,6 @@ export const noCounts: Counts = { passed: 0, failed: 0, skipped: 0 };
 
 export function addCounts(a: Counts, b: Counts): Counts {
   return { passed: a.passed + b.passed, failed: a.failed + b.failed, skipped: a.skipped + b.skipped };
-}
-
-/** The arguments with which Vitest writes its counts to a file, and ends its output with `failed: ` lines. */
-export function vitestReporters(reportFile: string): string[] {
-  const reporters = ['default', 'json', join(import.meta.dirname, 'failure-reporter.ts')];
-  return [...reporters.map((reporter) => `--reporter=${reporter}`), `--outputFile.json=${reportFile}`];
-}
-
-/** Reads a report of vitest's JSON reporter; undefined when the text is no such report. */
-export function parseVitestReport(text: string): Counts | undefined {
-  const report = parseJson(text);
-  if (report === undefined) return undefined;
-  const { numPassedTests, numFailedTests, numPendingTests, numTodoTests } = report;
-  if (typeof numPassedTests !== 'number' || typeof numFailedTests !== 'number') return undefined;
-  const pending = typeof numPendingTests === 'number' ? numPendingTests : 0;
-  const todo = typeof numTodoTests === 'number' ? numTodoTests : 0;
-  return { passed: numPassedTests, failed: numFailedTests, skipped: pending + todo };
 }
 
 /** Reads the last `…: N passed, N failed[, N skipped]` line of a runner's output; undefined when there is none. */
@@ -70,13 +52,4 @@ export function parseMutants(output: string): Counts | undefined {
   if (closing === null) return undefined;
   const caught = Number(closing[2]);
   return { passed: caught, failed: Number(closing[1]) - caught, skipped: 0 };
-}
-
-function parseJson(text: string): Record<string, unknown> | undefined {
-  try {
-    const value: unknown = JSON.parse(text);
-    return typeof value === 'object' && value !== null ? { ...value } : undefined;
-  } catch {
-    return undefined;
-  }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -9,23 +9,13 @@ import type { Stage } from './stage.ts';
 const folder = mkdtempSync(join(tmpdir(), 'run-stages-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const reportOf = (passed: number, failed: number): string =>
-  JSON.stringify({ numPassedTests: passed, numFailedTests: failed, numPendingTests: 1, numTodoTests: 1 });
-
-function stage(script: string, report: Stage['report'] = { kind: 'line' }, timeoutMs = 30_000): Stage {
+function stage(script: string, report: Stage['report'] = 'line', timeoutMs = 30_000): Stage {
   return { name: 'stage', command: [process.execPath, '-e', script], report, timeoutMs };
-}
-
-function vitestStage(name: string, script: string): Stage {
-  return stage(script.replaceAll('FILE', JSON.stringify(join(folder, name))), {
-    kind: 'vitest',
-    file: join(folder, name),
-  });
 }
 
 async function run(...stages: Stage[]): Promise<{ exitCode: number; lastLine: string; text: string }> {
   let text = '';
-  const { exitCode } = await runStages(stages, (chunk) => (text += chunk));
+  const { exitCode } = await runStages(stages, folder, (chunk) => (text += chunk));
   return { exitCode, text, lastLine: text.trimEnd().split('\n').at(-1) ?? '' };
 }
 
@@ -34,52 +24,40 @@ describe('the closing line', () => {
     const result = await run(
       stage('console.log("conformance: 5 passed, 0 failed")'),
       stage('console.log("noise: 9 passed, 9 failed"); console.log("sim: 7 passed, 0 failed, 2 skipped")'),
-      stage('', { kind: 'check' }),
-      stage('console.log("a.log linearizable\\nb.log not linearizable")', { kind: 'verdicts' }),
-      stage('console.log("seed 1: trace a\\nseed 2: trace b\\n2 seeds, 0.1 simulated hours, 0 violations")', {
-        kind: 'seeds',
-      }),
-      stage('console.log("caught a: seed 1\\ncaught b: seed 2\\n2 mutants, 2 caught")', { kind: 'mutants' }),
-      vitestStage('a.json', `require('fs').writeFileSync(FILE, ${JSON.stringify(reportOf(3, 0))})`),
+      stage('', 'check'),
+      stage('console.log("a.log linearizable\\nb.log not linearizable")', 'verdicts'),
+      stage('console.log("seed 1: trace a\\nseed 2: trace b\\n2 seeds, 0.1 simulated hours, 0 violations")', 'seeds'),
+      stage('console.log("caught a: seed 1\\ncaught b: seed 2\\n2 mutants, 2 caught")', 'mutants'),
     );
-    expect(result.lastLine).toBe('tests: 21 passed, 0 failed, 4 skipped');
+    expect(result.lastLine).toBe('tests: 18 passed, 0 failed, 2 skipped');
     expect(result.exitCode).toBe(0);
   });
 
   test('counts a stage that cannot run here as skipped and says why', async () => {
     const result = await run(stage('console.log("1 passed, 0 failed")'), { ...stage(''), skip: 'no data' });
     expect(result.lastLine).toBe('tests: 1 passed, 0 failed, 1 skipped');
-    expect(result.text).toContain('skipped: no data');
+    expect(result.text).toMatch(/skipped +stage +no data/);
   });
 });
 
-test('a stage for which no time is left is skipped, counted as that, and says why', async () => {
-  const one = stage('console.log("1 passed, 0 failed")');
-  const result = await run(one, { ...one, latestStartMs: 0 }, { ...one, latestStartMs: 3_600_000 });
-  expect(result.lastLine).toBe('tests: 2 passed, 0 failed, 1 skipped');
-  expect(result.text).toContain('skipped: no time is left for it after');
-});
-
-test('slow preparations start before the first stage, unless their stage cannot run here', async () => {
-  const begun: string[] = [];
-  const one = stage('console.log("1 passed, 0 failed")');
-  const begin = (name: string) => () => void begun.push(name);
-  await run(one, { ...one, begin: begin('later') }, { ...one, skip: 'no data', begin: begin('skipped') });
-  expect(begun).toEqual(['later']);
+test('prints one line for a stage that passes, and keeps its output in a log', async () => {
+  const { text } = await run(stage('console.log("noise\\n1 passed, 0 failed")'));
+  expect(text).toMatch(/^ok .* stage +1 passed, 0 failed, 0 skipped\ntests: .*\n$/);
+  expect(readFileSync(join(folder, 'stage.log'), 'utf8')).toContain('noise');
 });
 
 describe('the exit code is not 0', () => {
-  test('when a runner names a test that failed, which the end of the output repeats', async () => {
+  test('when a runner names a test that failed, which the output repeats', async () => {
     const result = await run(stage('console.log("failed: a.k8s.ts: it drains: Error: no\\n1 passed, 1 failed")'));
     expect(result.exitCode).toBe(1);
-    expect(result.text).toContain('\nfailed in stage: a.k8s.ts: it drains: Error: no\n\ntests:');
+    expect(result.text).toContain('\n    a.k8s.ts: it drains: Error: no\n');
   });
 
   test.each(['VIOLATION of durability with seed 19', 'MISSED reads at once'])(
-    'when the simulator says "%s", which the end of the output repeats',
+    'when the simulator says "%s", which the output repeats',
     async (line) => {
       const result = await run(stage(`console.log("${line}\\n  details\\n1 passed, 1 failed")`));
-      expect(result.text).toContain(`\nfailed in stage: ${line}\n\ntests:`);
+      expect(result.text).toContain(`\n    ${line}\n`);
     },
   );
 
@@ -94,48 +72,44 @@ describe('the exit code is not 0', () => {
     expect(result.text).toContain('exit code 3');
   });
 
-  test('when a stage crashes before its report, even if an older report lies there', async () => {
-    writeFileSync(join(folder, 'old.json'), reportOf(3, 0));
-    const result = await run(vitestStage('old.json', 'process.kill(process.pid, "SIGKILL")'));
+  test('when a stage crashes, whose last output is then shown', async () => {
+    const result = await run(stage('console.log("last words"); process.kill(process.pid, "SIGKILL")'));
     expect(result).toMatchObject({ exitCode: 1, lastLine: 'tests: 0 passed, 1 failed, 0 skipped' });
-  });
-
-  test('when a report is cut off', async () => {
-    const result = await run(vitestStage('cut.json', `require('fs').writeFileSync(FILE, '{"numPassedTests":1')`));
-    expect(result).toMatchObject({ exitCode: 1, lastLine: 'tests: 0 passed, 1 failed, 0 skipped' });
+    expect(result.text).toContain('last words');
   });
 
   test('when a stage ran no tests or does not say how many', async () => {
     expect(await run(stage('console.log("0 passed, 0 failed")'))).toMatchObject({ exitCode: 1 });
-    expect(await run(stage('console.log("a undecided (limit)")', { kind: 'verdicts' }))).toMatchObject({ exitCode: 1 });
+    expect(await run(stage('console.log("a undecided (limit)")', 'verdicts'))).toMatchObject({ exitCode: 1 });
     expect(await run(stage('console.log("all good")'))).toMatchObject({ exitCode: 1 });
   });
 
   test('when a seed of the simulator breaks a promise, or the last seeds are missing', async () => {
     const broken = 'seed 1: trace a\\nVIOLATION of x\\nVIOLATION of y\\nseed 2: trace b';
-    const whole = stage(`console.log("${broken}\\n2 seeds, 0.1 simulated hours, 2 violations")`, { kind: 'seeds' });
+    const whole = stage(`console.log("${broken}\\n2 seeds, 0.1 simulated hours, 2 violations")`, 'seeds');
     expect(await run(whole)).toMatchObject({ exitCode: 1, lastLine: 'tests: 1 passed, 1 failed, 0 skipped' });
-    const cut = stage('console.log("seed 1: trace a")', { kind: 'seeds' });
+    const cut = stage('console.log("seed 1: trace a")', 'seeds');
     expect(await run(cut)).toMatchObject({ exitCode: 1, lastLine: 'tests: 0 passed, 1 failed, 0 skipped' });
   });
 
   test('when a mutant of the simulator is missed', async () => {
-    const missed = stage('console.log("MISSED a: not within 2 seeds\\ncaught b: seed 1\\n2 mutants, 1 caught")', {
-      kind: 'mutants',
-    });
+    const missed = stage(
+      'console.log("MISSED a: not within 2 seeds\\ncaught b: seed 1\\n2 mutants, 1 caught")',
+      'mutants',
+    );
     expect(await run(missed)).toMatchObject({ exitCode: 1, lastLine: 'tests: 1 passed, 1 failed, 0 skipped' });
   });
 
   test('when a check fails or its program is missing', async () => {
-    expect(await run(stage('process.exit(1)', { kind: 'check' }))).toMatchObject({ exitCode: 1 });
-    const missing: Stage = { ...stage(''), command: [join(folder, 'absent')], report: { kind: 'check' } };
+    expect(await run(stage('process.exit(1)', 'check'))).toMatchObject({ exitCode: 1 });
+    const missing: Stage = { ...stage(''), command: [join(folder, 'absent')], report: 'check' };
     expect(await run(missing)).toMatchObject({ exitCode: 1, lastLine: 'tests: 0 passed, 1 failed, 0 skipped' });
   });
 
   test('when a stage takes too long', async () => {
-    const result = await run(stage('setInterval(() => {}, 1000)', { kind: 'check' }, 300));
+    const result = await run(stage('setInterval(() => {}, 1000)', 'check', 300));
     expect(result).toMatchObject({ exitCode: 1 });
-    expect(result.text).toContain('longer than');
+    expect(result.text).toContain('timed out');
   });
 });
 
@@ -143,8 +117,8 @@ test('processes that a stage leaves behind are ended with it', async () => {
   const leak = `const { spawn } = require('node:child_process');
     const child = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { stdio: 'inherit' });
     console.log('pid ' + child.pid); console.log('1 passed, 0 failed'); process.exit(0)`;
-  const result = await run(stage(leak));
-  const pid = Number(/pid (\d+)/.exec(result.text)?.[1]);
+  await run(stage(leak));
+  const pid = Number(/pid (\d+)/.exec(readFileSync(join(folder, 'stage.log'), 'utf8'))?.[1]);
   await expect.poll(() => isRunning(pid)).toBe(false);
 });
 
@@ -158,12 +132,3 @@ function isRunning(pid: number): boolean {
   const stat = `/proc/${pid}/stat`;
   return !existsSync(stat) || !/\) Z /.test(readFileSync(stat, 'utf8'));
 }
-
-test('a stage that runs ahead works beside earlier ones, and is printed and counted in its place', async () => {
-  const sign = JSON.stringify(join(folder, 'ahead'));
-  const waits = `while (!require('fs').existsSync(${sign})); console.log('first: 1 passed, 0 failed')`;
-  const ahead = `console.log('second: 2 passed, 1 failed'); require('fs').writeFileSync(${sign}, '')`;
-  const { text, lastLine, exitCode } = await run(stage(waits), { ...stage(ahead), runsAhead: true });
-  expect(text).toMatch(/first: .*\n\n==> stage\nsecond: /);
-  expect([lastLine, exitCode]).toEqual(['tests: 3 passed, 1 failed, 0 skipped', 1]);
-});

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import { join } from 'node:path';
 import { addCounts, noCounts } from './report.ts';
+import type { Counts } from './report.ts';
 import { runStage } from './stage.ts';
 import type { Stage, StageResult } from './stage.ts';
 
@@ -9,57 +11,37 @@ export interface Outcome {
   readonly exitCode: number;
 }
 
-/** Runs all stages, even after a failure, and ends with the line that CI reads. */
-export async function runStages(stages: readonly Stage[], write: (text: string) => void): Promise<Outcome> {
-  const startMs = performance.now();
-  const results: StageResult[] = [];
-  for (const { begin, skip } of stages) if (skip === undefined) begin?.();
-  const ahead = runAhead(stages);
+/** Runs all stages in order, even after a failure. Prints one line per stage, its failures, and finally the total. */
+export async function runStages(
+  stages: readonly Stage[],
+  logDirectory: string,
+  write: (text: string) => void,
+): Promise<Outcome> {
+  let counts = noCounts;
   for (const stage of stages) {
-    write(`\n==> ${stage.name}\n`);
-    results.push(await (ahead.get(stage)?.(write) ?? runStage(unlessLate(stage, performance.now() - startMs), write)));
+    if (stage.skip !== undefined) {
+      write(`${'skipped'.padEnd(15)} ${stage.name.padEnd(22)} ${stage.skip}\n`);
+      counts = addCounts(counts, { ...noCounts, skipped: 1 });
+      continue;
+    }
+    const logFile = join(logDirectory, `${stage.name}.log`);
+    const result = await runStage(stage, logFile);
+    write(`${summaryLine(stage, result)}\n`);
+    if (result.failure !== undefined)
+      for (const line of [...result.details, `${result.failure}; see ${logFile}`]) write(`    ${line}\n`);
+    counts = addCounts(counts, result.counts);
   }
-  write(`\n${results.map(summaryLine).join('\n')}\n`);
-  // The failures come last, because CI keeps the end of the output.
-  for (const { name, failedTests } of results) for (const test of failedTests) write(`failed in ${name}: ${test}\n`);
-  const counts = results.map((result) => result.counts).reduce(addCounts, noCounts);
-  const failed = results.some((result) => result.failure !== undefined);
-  const total = `tests: ${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped\n`;
-  write(`\n${total}`);
-  return { total, exitCode: failed ? 1 : 0 };
+  const total = `tests: ${countsText(counts)}\n`;
+  write(total);
+  return { total, exitCode: counts.failed > 0 ? 1 : 0 };
 }
 
-function unlessLate(stage: Stage, elapsedMs: number): Stage {
-  if (elapsedMs <= (stage.latestStartMs ?? Infinity)) return stage;
-  return { skip: `no time is left for it after ${Math.round(elapsedMs / 60_000)} minutes`, ...stage };
+function summaryLine({ name, report }: Stage, { counts, failure, elapsedMs }: StageResult): string {
+  const state = failure === undefined ? 'ok    ' : 'FAILED';
+  const seconds = `${(elapsedMs / 1000).toFixed(1)} s`.padStart(8);
+  return `${state} ${seconds} ${name.padEnd(22)} ${report === 'check' ? '' : countsText(counts)}`.trimEnd();
 }
 
-/** Writes what a stage has printed so far and what it still prints, and resolves at its end. */
-type Join = (write: (text: string) => void) => Promise<StageResult>;
-
-/** Starts the stages that run ahead, one after the other. */
-function runAhead(stages: readonly Stage[]): ReadonlyMap<Stage, Join> {
-  const joins = new Map<Stage, Join>();
-  let before: Promise<unknown> = Promise.resolve();
-  for (const stage of stages.filter(({ runsAhead }) => runsAhead === true)) {
-    const printed: string[] = [];
-    let print = (text: string): void => void printed.push(text);
-    const result = before.then(async () => runStage(stage, (text) => print(text)));
-    before = result;
-    joins.set(stage, async (write) => {
-      write(printed.join(''));
-      print = write;
-      return result;
-    });
-  }
-  return joins;
-}
-
-function summaryLine(result: StageResult): string {
-  const { passed, failed, skipped } = result.counts;
-  const seconds = `${(result.elapsedMs / 1000).toFixed(1)} s`.padStart(8);
-  const state = result.failure === undefined ? 'ok    ' : 'FAILED';
-  const tests = passed + failed + skipped === 0 ? '' : `${passed} passed, ${failed} failed, ${skipped} skipped`;
-  const why = result.failure === undefined ? '' : `  (${result.failure})`;
-  return `${state} ${seconds}  ${result.name.padEnd(24)} ${tests}${why}`.trimEnd();
+function countsText({ passed, failed, skipped }: Counts): string {
+  return `${passed} passed, ${failed} failed, ${skipped} skipped`;
 }

@@ -1,122 +1,117 @@
 // SPDX-License-Identifier: Apache-2.0
+// The stages of each test tier. CONTRIBUTING.md describes the tiers and their time budgets.
 import { existsSync, globSync } from 'node:fs';
 import { join } from 'node:path';
-import { KindLab } from './kind-lab.ts';
-import { vitestReporters } from './report.ts';
 import type { Stage } from './stage.ts';
 
-const minuteMs = 60_000;
+const hourMs = 3_600_000;
 const node = process.execPath;
 const bin = (name: string): string => join('node_modules', '.bin', name);
-const reports = '.reports';
 
-/**
- * Each tsconfig.json is a project that must compile: the whole repository, and the pure folders without Node.js types.
- */
-function typeStages(): Stage[] {
-  const projects = globSync('**/tsconfig.json', { exclude: ['**/node_modules/**'] }).toSorted();
-  return projects.map((project) => check(`types ${project}`, [node, bin('tsc'), '-p', project]));
-}
-
-function check(name: string, command: readonly string[]): Stage {
-  return { name, command, report: { kind: 'check' }, timeoutMs: 5 * minuteMs };
-}
-
-function vitest(project: string, timeoutMs: number): Stage {
-  const file = join(reports, `${project}.json`);
-  const command = [node, bin('vitest'), 'run', '--project', project];
-  return {
-    name: `vitest ${project}`,
-    command: [...command, ...vitestReporters(file)],
-    report: { kind: 'vitest', file },
-    timeoutMs,
-  };
-}
-
-function runner(
-  name: string,
-  command: readonly string[],
-  kind: 'line' | 'verdicts' | 'seeds' | 'mutants' = 'line',
-): Stage {
-  return { name, command: [node, ...command], report: { kind }, timeoutMs: 10 * minuteMs };
-}
-
-/** Vitest leaves one core free. It goes to stages that start no nodes, and so do not mind what runs beside them. */
-function ahead(stage: Stage): Stage {
-  return { ...stage, runsAhead: true };
-}
-
-function simulator(name: string, args: readonly string[], kind: 'seeds' | 'mutants'): Stage {
-  return ahead({ ...runner(name, ['node/sim/main.ts', ...args], kind), timeoutMs: 20 * minuteMs });
-}
-
-/** The stages of `make verify`. They start no nodes, and do not change the repository. */
-export function verifyStages(): Stage[] {
-  return [
-    check('format', [bin('oxfmt'), '--check', '.']),
-    check('lint', [bin('oxlint'), '--type-aware', '--deny-warnings', '.']),
-    ...typeStages(),
-    check('proto lint', [bin('buf'), 'lint', 'proto']),
-    check('lock file', [node, 'tools/complete-lock.ts', '--check']),
-    check('generated files', [node, 'tools/gen/main.ts', '--check']),
-    check('unused code', [node, bin('knip')]),
-    // CI may compile a Kubernetes at the same time.
-    vitest('unit', 35 * minuteMs),
-    ahead(vitest('operator', 25 * minuteMs)),
-  ];
-}
-
-const raftRunner = 'node/src/core/raft/conformance/main.ts';
-/** Folder with test data of other projects. It is optional. */
-const published = process.env['CONFORMANCE_DATA'] ?? join('..', 'shared', 'data');
-
-/** Folder with real S3 servers. It is optional. */
+/** Optional directories: third-party test data, scripts for S3 servers, and scripts for Docker on a machine without it. */
+const conformanceData = process.env['CONFORMANCE_DATA'] ?? join('..', 'shared', 'data');
 const s3Servers = process.env['S3_SERVERS'] ?? join('..', 'shared', 's3');
+const kindLab = process.env['KIND_LAB'] ?? join('..', 'shared', 'kind');
 
-/** Folder with Docker and kind for machines that have neither. It is optional. */
-const kindFolder = process.env['KIND_LAB'] ?? join('..', 'shared', 'kind');
+const fast = '--tagsFilter=!slow';
+const slow = '--tagsFilter=slow';
 
-/** The scenarios on Kubernetes. LEVEL is smoke by default, or full or soak. */
-export function kubernetesStages(): Stage[] {
-  const report: Stage = check('report', [node, 'e2e/kubernetes/report/main.ts']);
-  return [vitest('kubernetes', 4 * 60 * minuteMs), vitest('kubernetes-plain', 2 * 60 * minuteMs), report];
-}
+/** Files of the `processes` project that have a stage of their own. */
+const files = {
+  releasedData: 'compat/released-data.e2e.ts',
+  threeNodes: 'e2e/scenarios/main-job.e2e.ts',
+  mixedVersions: 'compat/mixed-versions.e2e.ts',
+  browser: 'e2e/console/smoke.e2e.ts',
+} as const;
 
-function kindStage(project: 'kubernetes' | 'kubernetes-plain'): Stage {
-  const stage = runner(`${project} smoke`, ['tools/ci/kind-smoke.ts', kindFolder, project]);
-  return whenPresent(kindFolder, { ...stage, timeoutMs: 60 * minuteMs });
-}
-
-/** CI ends after 90 minutes, and some machines take twice as long as others. On those, the last stages give way. */
-function whileThereIsTime(stage: Stage): Stage {
-  return { ...stage, latestStartMs: 70 * minuteMs };
-}
-
-/** The stages of CI. */
-export function testStages(): Stage[] {
-  const etcdScripts = join(published, 'etcd-raft');
-  const histories = join(published, 'linearizability');
+/** `make verify`. */
+export function staticStages(): Stage[] {
+  // Besides the whole repository, pure code and browser code must compile without the types of Node.js.
+  const projects = globSync('**/tsconfig.json', { exclude: ['**/node_modules/**'] }).toSorted();
+  const compileEach = 'for project; do "$0" -p "$project" || exit; done';
   return [
-    ...verifyStages(),
-    runner('conformance raft', [raftRunner, 'node/src/core/raft/testdata']),
-    whenPresent(etcdScripts, runner('conformance etcd-raft', [raftRunner, etcdScripts])),
-    whenPresent(histories, runner('conformance histories', ['e2e/checkers/main.ts', histories], 'verdicts')),
-    // The first run builds the servers.
-    whenPresent(s3Servers, vitest('object-store', 45 * minuteMs)),
-    vitest('charts', 25 * minuteMs),
-    simulator('sim', ['--seeds', '1..40', '--seconds', '60'], 'seeds'),
-    // Long runs reach every branch that matters, the rarest with one seed in thirty. One that none took any more fails the stage.
-    simulator('sim production', ['--seeds', '1..70', '--production', '--marks'], 'seeds'),
-    simulator('sim mutants', ['mutants'], 'mutants'),
-    vitest('processes', 70 * minuteMs),
-    // The first start compiles Kubernetes, while the other stages run.
-    whileThereIsTime({ ...kindStage('kubernetes'), begin: () => new KindLab(kindFolder).begin() }),
-    whileThereIsTime(vitest('package', 20 * minuteMs)),
-    whileThereIsTime(kindStage('kubernetes-plain')),
-    whileThereIsTime(vitest('operator-processes', 30 * minuteMs)),
+    stage('format', [bin('oxfmt'), '--check', '.']),
+    stage('lint', [bin('oxlint'), '--type-aware', '--deny-warnings', '.']),
+    stage('types', ['sh', '-c', compileEach, bin('tsc'), ...projects]),
+    stage('proto', [bin('buf'), 'lint', 'proto']),
+    stage('lock-file', [node, 'tools/complete-lock.ts', '--check']),
+    stage('generated-files', [node, 'tools/gen/main.ts', '--check']),
+    stage('unused-code', [bin('knip')]),
   ];
 }
 
-function whenPresent(path: string, stage: Stage): Stage {
-  return existsSync(path) ? stage : { ...stage, skip: `${path} is not there` };
+/** `make test`. Needs nothing but Node.js, npm and make. */
+export function quickStages(): Stage[] {
+  return [
+    ...staticStages(),
+    vitest('unit', ['unit*', 'operator'], fast),
+    simulator('sim', '--seeds=1..3', '--seconds=30'),
+    vitest('released-data', ['processes'], files.releasedData),
+    vitest('three-nodes', ['processes'], files.threeNodes),
+  ];
+}
+
+/** `make test-integration`. The `build-` stages compile tools on their first run, while no test is running. */
+export function integrationStages(): Stage[] {
+  const scenarios = ['smoke/install', 'smoke/scale', 'smoke/upload', 'full/ring-after-death'];
+  return [
+    ...['versitygw', 'minio'].map((server) =>
+      requiring(s3Servers, stage(`build-${server}`, [join(s3Servers, 'up'), server, '--build-only'])),
+    ),
+    onKind(stage('build-kind', ['kind', 'version'])),
+    requiring(s3Servers, vitest('s3', ['object-store'])),
+    vitest('charts', ['charts']),
+    vitest('mixed-versions', ['processes'], fast, files.mixedVersions),
+    vitest('browser', ['processes'], files.browser),
+    onKind(vitest('kind', ['kubernetes'], ...scenarios.map((name) => `${name}.k8s.ts`)), 'full'),
+  ];
+}
+
+/** `make test-full`. */
+export function fullStages(): Stage[] {
+  const raft = [node, 'node/src/core/raft/conformance/main.ts'];
+  const etcdScripts = join(conformanceData, 'etcd-raft');
+  const histories = join(conformanceData, 'linearizability');
+  return [
+    vitest('slow-unit', ['unit*', 'operator'], slow),
+    stage('conformance-raft', [...raft, 'node/src/core/raft/testdata'], 'line'),
+    requiring(etcdScripts, stage('conformance-etcd', [...raft, etcdScripts], 'line')),
+    requiring(histories, stage('conformance-histories', [node, 'e2e/checkers/main.ts', histories], 'verdicts')),
+    simulator('sim-dense', '--seeds=1..40', '--seconds=60'),
+    // Fails if no run takes one of the marked branches. About one seed in 30 takes the rarest.
+    simulator('sim-production', '--seeds=1..70', '--production', '--marks'),
+    stage('mutants', [node, 'node/sim/main.ts', 'mutants'], 'mutants'),
+    vitest('processes', ['processes'], ...Object.values(files).map((file) => `--exclude=${file}`)),
+    vitest('mixed-versions-0.1', ['processes'], slow, files.mixedVersions),
+    vitest('operator-processes', ['operator-processes']),
+    vitest('package', ['package']),
+    onKind(vitest('kind-zones', ['kubernetes'])),
+    onKind(vitest('kind-plain', ['kubernetes-plain'])),
+    stage('kind-report', [node, 'e2e/kubernetes/report/main.ts']),
+  ];
+}
+
+/** The timeout only stops a stage that hangs. It is not a budget. */
+function stage(name: string, command: readonly string[], report: Stage['report'] = 'check'): Stage {
+  return { name, command, report, timeoutMs: 2 * hourMs };
+}
+
+function vitest(name: string, projects: readonly string[], ...args: readonly string[]): Stage {
+  const reporters = ['--reporter=default', `--reporter=${join(import.meta.dirname, 'summary-reporter.ts')}`];
+  const json = ['--reporter=json', `--outputFile.json=.reports/${name}.json`];
+  const selection = projects.map((project) => `--project=${project}`);
+  return stage(name, [node, bin('vitest'), 'run', ...selection, ...reporters, ...json, ...args], 'line');
+}
+
+function simulator(name: string, ...args: readonly string[]): Stage {
+  return stage(name, [node, 'node/sim/main.ts', ...args], 'seeds');
+}
+
+function onKind(inner: Stage, level = process.env['LEVEL'] ?? 'full'): Stage {
+  const lab = existsSync(kindLab) ? ['tools/ci/with-kind-lab.sh', kindLab] : [];
+  return { ...inner, command: [...lab, 'env', `LEVEL=${level}`, ...inner.command], timeoutMs: 5 * hourMs };
+}
+
+function requiring(path: string, inner: Stage): Stage {
+  return existsSync(path) ? inner : { ...inner, skip: `${path} does not exist` };
 }

@@ -2,9 +2,9 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { defined } from '@shortlink/common/assert.ts';
+import { shortlink } from '../../../e2e/harness/program.ts';
 import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import type { TestNode } from '../../../e2e/harness/test-node.ts';
-import { shortlink } from '../../../e2e/harness/program.ts';
 import { createLinks } from '../shortlink/seed-links.ts';
 import type { LinkRow, SeededLink } from '../shortlink/seed-links.ts';
 

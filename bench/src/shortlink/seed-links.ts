@@ -3,8 +3,8 @@ import { create } from '@bufbuild/protobuf';
 import { ChannelCredentials, Client } from '@grpc/grpc-js';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import { BatchCreateLinksRequestSchema, LinksService } from '@shortlink/proto/links.ts';
-import { rowSource } from '../load/rows.ts';
 import type { TestNode } from '../../../e2e/harness/test-node.ts';
+import { rowSource } from '../load/rows.ts';
 
 export interface SeededLink {
   readonly code: string;

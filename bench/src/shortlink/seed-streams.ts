@@ -12,11 +12,7 @@ const atOnce = 16;
 const message = { headers: [], value: utf8('a message that nobody has read for a long time') };
 
 /** Creates streams with one message each, as quickly as the node takes them. */
-export async function seedStreams(
-  node: TestNode,
-  count: number,
-  onProgress: (streams: number) => void,
-): Promise<void> {
+export async function seedStreams(node: TestNode, count: number, onProgress: (streams: number) => void): Promise<void> {
   const client = new Client(node.grpc, ChannelCredentials.createInsecure());
   const changes = serviceClient(ChangeService, client);
   let next = 0;

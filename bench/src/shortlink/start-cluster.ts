@@ -12,7 +12,10 @@ interface ClusterPlan extends Launch {
 }
 
 /** Starts a cluster that stops together with the other processes of a workload. */
-export async function startCluster(processes: Processes, { folder, settings, ...plan }: ClusterPlan): Promise<TestCluster> {
+export async function startCluster(
+  processes: Processes,
+  { folder, settings, ...plan }: ClusterPlan,
+): Promise<TestCluster> {
   const cluster = await TestCluster.start({ ...plan, data: folder, set: settings, isDetached: true });
   processes.add(async () => cluster.stop());
   return cluster;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import { rowSource } from '../load/rows.ts';
 import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import type { TestNode } from '../../../e2e/harness/test-node.ts';
+import { rowSource } from '../load/rows.ts';
 import type { SeededLink } from '../shortlink/seed-links.ts';
 
 /** Ten requests in turn. As many links are created as deleted, so their number stays as it is. */

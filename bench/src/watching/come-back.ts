@@ -2,11 +2,11 @@
 // Measures what it costs a node and its visitors when all clients that watch come back at once.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '@shortlink/common/assert.ts';
+import type { TestNode } from '../../../e2e/harness/test-node.ts';
 import { memoryOf } from '../machine/memory.ts';
 import { giveOwnCore } from '../machine/own-core.ts';
 import { Visitor, visitorThread } from '../redirects/visitors.ts';
 import { median } from '../report/rounds.ts';
-import type { TestNode } from '../../../e2e/harness/test-node.ts';
 import { sendJson } from '../shortlink/http-api.ts';
 import type { IdleClients } from './idle-clients.ts';
 

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
+import type { TestNode } from '../../../e2e/harness/test-node.ts';
 import { realUrls } from '../chunks/real-links.ts';
 import { farStore, whyNoFarStore } from '../cold/far-store.ts';
 import type { FarStore } from '../cold/far-store.ts';
@@ -7,11 +9,9 @@ import type { PlacedLinks } from '../cold/placed-links.ts';
 import { readOneByOne } from '../cold/serial-reads.ts';
 import type { Processes } from '../machine/processes.ts';
 import { renderTable } from '../report/text.ts';
-import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
-import type { TestNode } from '../../../e2e/harness/test-node.ts';
-import { startCluster } from '../shortlink/start-cluster.ts';
 import { createLinks } from '../shortlink/seed-links.ts';
 import type { LinkRow, SeededLink } from '../shortlink/seed-links.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
 import type { BenchPlan } from './plan.ts';
 
 export interface ColdPlan extends Pick<BenchPlan, 'folder' | 'basePort' | 'progress' | 'note'> {

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '@shortlink/common/assert.ts';
+import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import { killEtcdLeader } from '../failover/etcd-kills.ts';
 import { firstSuccessMs } from '../failover/first-success.ts';
 import { describeMachine } from '../machine/machine.ts';
@@ -12,10 +13,9 @@ import { Visitor } from '../redirects/visitors.ts';
 import type { Visits } from '../redirects/visitors.ts';
 import { median } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';
-import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
-import { startCluster } from '../shortlink/start-cluster.ts';
 import { sendJson } from '../shortlink/http-api.ts';
 import { rolesOf } from '../shortlink/leadership.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
 import { peerPorts } from './plan.ts';
 import type { BenchPlan } from './plan.ts';
 
@@ -68,9 +68,7 @@ async function killLeader(cluster: TestCluster): Promise<Kill> {
   await sleep(settleMs);
   const { leader, followers } = await rolesOf(cluster);
   const target = defined(followers[0], 'a follower');
-  const visitors = await Promise.all(
-    followers.map(async (node) => Visitor.start(`${node.redirect}/${popular}`)),
-  );
+  const visitors = await Promise.all(followers.map(async (node) => Visitor.start(`${node.redirect}/${popular}`)));
   await sleep(visitorsFirstMs);
   const killed = leader.kill();
   const url = `https://example.com/${performance.now()}`;

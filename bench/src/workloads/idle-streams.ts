@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { join } from 'node:path';
 import { defined } from '@shortlink/common/assert.ts';
+import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import { measure } from '../load/measure.ts';
 import { memoryOf } from '../machine/memory.ts';
 import { findProgram } from '../machine/processes.ts';
@@ -9,10 +10,9 @@ import { untilQuiet } from '../machine/until-quiet.ts';
 import { runWrk, writeWrkFiles } from '../redirects/wrk.ts';
 import { interleave, median } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';
-import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
-import { startCluster } from '../shortlink/start-cluster.ts';
 import { seedLinks } from '../shortlink/seed-links.ts';
 import { seedStreams } from '../shortlink/seed-streams.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
 import { createTarget } from '../shortlink/targets.ts';
 import { secondPorts } from './plan.ts';
 import type { BenchPlan } from './plan.ts';

@@ -4,12 +4,12 @@ import { createHash } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { defined } from '@shortlink/common/assert.ts';
+import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import { describeMachine } from '../machine/machine.ts';
 import type { Machine } from '../machine/machine.ts';
 import { residentBytesOf } from '../machine/memory.ts';
 import type { Processes } from '../machine/processes.ts';
 import { renderTable } from '../report/text.ts';
-import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import { startCluster } from '../shortlink/start-cluster.ts';
 import { appendTarget, untilStreamsWork } from '../streams/append-target.ts';
 import type { BenchPlan } from './plan.ts';
@@ -62,9 +62,7 @@ export async function benchMessages(plan: BenchPlan, processes: Processes): Prom
 }
 
 async function measureSize(cluster: TestCluster, messageBytes: number): Promise<MessagesResult> {
-  const [writer, reader] = [0, 1].map(
-    (i) => `${defined(cluster.nodes[i], 'node').live}/streams/films`,
-  );
+  const [writer, reader] = [0, 1].map((i) => `${defined(cluster.nodes[i], 'node').live}/streams/films`);
   const piece = Buffer.alloc(pieceBytes, 'film ');
   const hash = createHash('sha256');
   await ask(`${writer}`, { method: 'PUT', headers: type });

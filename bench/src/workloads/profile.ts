@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { defined } from '@shortlink/common/assert.ts';
+import type { TestNode } from '../../../e2e/harness/test-node.ts';
 import { threadCpuSeconds } from '../load/cpu-time.ts';
 import { measure } from '../load/measure.ts';
 import { findProgram, isRunning, waitUntilReady } from '../machine/processes.ts';
@@ -13,10 +14,9 @@ import { summarize } from '../profile/cpu-profile.ts';
 import type { CpuProfile, ThreadProfile, Window } from '../profile/cpu-profile.ts';
 import { runWrk, writeWrkFiles } from '../redirects/wrk.ts';
 import { renderTable } from '../report/text.ts';
-import type { TestNode } from '../../../e2e/harness/test-node.ts';
-import { startCluster } from '../shortlink/start-cluster.ts';
 import { makeLeader } from '../shortlink/leadership.ts';
 import { seedLinks } from '../shortlink/seed-links.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
 import { createTarget } from '../shortlink/targets.ts';
 import type { BenchPlan } from './plan.ts';
 
@@ -118,8 +118,7 @@ async function within<T>(roles: Roles, run: () => Promise<T>): Promise<Watched &
   const cpuNow = (): Map<string, number> => {
     const threads = new Map<string, number>();
     for (const [node, role] of roles) {
-      for (const [name, seconds] of threadCpuSeconds(node.pid()))
-        threads.set(`${name} of the ${role}`, seconds);
+      for (const [name, seconds] of threadCpuSeconds(node.pid())) threads.set(`${name} of the ${role}`, seconds);
     }
     return threads;
   };

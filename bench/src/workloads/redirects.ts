@@ -9,10 +9,10 @@ import { runWrk, writeWrkFiles } from '../redirects/wrk.ts';
 import type { WrkPlan } from '../redirects/wrk.ts';
 import type { Comparison, Contender, Round } from '../report/comparison.ts';
 import { interleave } from '../report/rounds.ts';
-import { startCluster } from '../shortlink/start-cluster.ts';
 import { rolesOf } from '../shortlink/leadership.ts';
 import { seedLinks } from '../shortlink/seed-links.ts';
 import type { SeededLink } from '../shortlink/seed-links.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
 import { peerPorts } from './plan.ts';
 import type { BenchPlan } from './plan.ts';
 

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { join } from 'node:path';
+import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
+import type { TestNode } from '../../../e2e/harness/test-node.ts';
 import { threadCpuSeconds } from '../load/cpu-time.ts';
 import { measure } from '../load/measure.ts';
 import { runOpenLoop } from '../load/open-loop.ts';
@@ -11,10 +13,8 @@ import type { Processes } from '../machine/processes.ts';
 import { untilQuiet } from '../machine/until-quiet.ts';
 import { median } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';
-import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
-import type { TestNode } from '../../../e2e/harness/test-node.ts';
-import { startCluster } from '../shortlink/start-cluster.ts';
 import { putLeaderFirst } from '../shortlink/leadership.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
 import { createTarget } from '../shortlink/targets.ts';
 import { gauge, storeBytes, uploadOnce, Uploads } from '../shortlink/uploads.ts';
 import type { BenchPlan } from './plan.ts';
@@ -87,7 +87,7 @@ export async function benchSeal(plan: SealPlan, processes: Processes): Promise<S
   const settings = [shortLog, ...plan.settings];
   const folder = join(plan.folder, 'shortlink');
   const cluster = await startCluster(processes, { folder, nodes: 3, basePort, settings });
-const leader = await putLeaderFirst(cluster);
+  const leader = await putLeaderFirst(cluster);
   const bench = { plan, cluster, leader, target: createTarget(cluster, seed) };
   const maxPerSecond = await fill(bench, plan.firstWarmUpMs);
   const perSecond = Math.floor(maxPerSecond * shareOfMax);

@@ -2,6 +2,8 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '@shortlink/common/assert.ts';
+import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
+import type { TestNode } from '../../../e2e/harness/test-node.ts';
 import { measure } from '../load/measure.ts';
 import { rowSource } from '../load/rows.ts';
 import { residentBytesOf } from '../machine/memory.ts';
@@ -10,10 +12,8 @@ import type { Processes } from '../machine/processes.ts';
 import { untilQuiet } from '../machine/until-quiet.ts';
 import { runWrk, writeWrkFiles } from '../redirects/wrk.ts';
 import { renderTable } from '../report/text.ts';
-import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
-import type { TestNode } from '../../../e2e/harness/test-node.ts';
-import { startCluster } from '../shortlink/start-cluster.ts';
 import { createLinks } from '../shortlink/seed-links.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
 import { createTarget } from '../shortlink/targets.ts';
 import { gauge, storeBytes, untilRetired } from '../shortlink/uploads.ts';
 import type { BenchPlan } from './plan.ts';
@@ -100,9 +100,7 @@ async function fill(node: TestNode, { links, codes, progress }: SizePlan): Promi
 }
 
 /** Starts a second node, and waits until it has the snapshot of the shard. */
-async function measureSnapshot(
-cluster: TestCluster
-): Promise<Pick<SizeResult, 'snapshotMs' | 'snapshotBytes'>> {
+async function measureSnapshot(cluster: TestCluster): Promise<Pick<SizeResult, 'snapshotMs' | 'snapshotBytes'>> {
   const node = await cluster.addNode();
   const startedMs = performance.now();
   await node.startUntilReady();

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import { runOpenLoop } from '../load/open-loop.ts';
 import { describeMachine } from '../machine/machine.ts';
 import type { Machine } from '../machine/machine.ts';
 import { memoryOf } from '../machine/memory.ts';
 import type { Processes } from '../machine/processes.ts';
 import { renderTable } from '../report/text.ts';
-import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
-import { startCluster } from '../shortlink/start-cluster.ts';
 import { rolesOf } from '../shortlink/leadership.ts';
 import { seedLinks } from '../shortlink/seed-links.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
 import { gauge } from '../shortlink/uploads.ts';
 import { judgeGrowth } from '../soak/growth.ts';
 import type { Growth, MemoryAtRest, MemorySample } from '../soak/growth.ts';

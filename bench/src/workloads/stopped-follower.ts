@@ -2,15 +2,15 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '@shortlink/common/assert.ts';
+import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
+import type { TestNode } from '../../../e2e/harness/test-node.ts';
 import { runOpenLoop } from '../load/open-loop.ts';
 import type { Processes } from '../machine/processes.ts';
 import { interleave, median } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';
-import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
-import type { TestNode } from '../../../e2e/harness/test-node.ts';
-import { startCluster } from '../shortlink/start-cluster.ts';
 import { sendJson } from '../shortlink/http-api.ts';
 import { rolesOf } from '../shortlink/leadership.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
 import { changeTarget, createTarget } from '../shortlink/targets.ts';
 import { secondPorts } from './plan.ts';
 import type { BenchPlan } from './plan.ts';

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { join } from 'node:path';
+import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import { measure } from '../load/measure.ts';
 import type { Target } from '../load/target.ts';
 import { findProgram, programVersion } from '../machine/processes.ts';
@@ -8,9 +9,8 @@ import { startNats } from '../nats/nats-cluster.ts';
 import { natsAppendTarget } from '../nats/nats-target.ts';
 import type { Comparison, Round } from '../report/comparison.ts';
 import { interleave } from '../report/rounds.ts';
-import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
-import { startCluster } from '../shortlink/start-cluster.ts';
 import { putLeaderFirst } from '../shortlink/leadership.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
 import { appendTarget, untilStreamsWork } from '../streams/append-target.ts';
 import { measureFollowers } from '../streams/followed-stream.ts';
 import { peerPorts } from './plan.ts';

@@ -6,10 +6,10 @@ import { checkRedirects } from '../redirects/check-redirects.ts';
 import { runWrk, writeWrkFiles } from '../redirects/wrk.ts';
 import { interleave, median } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';
-import { startCluster } from '../shortlink/start-cluster.ts';
 import { rolesOf } from '../shortlink/leadership.ts';
 import { seedLinks } from '../shortlink/seed-links.ts';
 import type { SeededLink } from '../shortlink/seed-links.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
 import { uploadOnce } from '../shortlink/uploads.ts';
 import type { BenchPlan } from './plan.ts';
 

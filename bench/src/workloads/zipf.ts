@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '@shortlink/common/assert.ts';
+import type { TestNode } from '../../../e2e/harness/test-node.ts';
 import { runOpenLoop } from '../load/open-loop.ts';
 import { zipfRanks } from '../load/zipf.ts';
 import { findProgram } from '../machine/processes.ts';
@@ -10,11 +11,10 @@ import { runWrk, writeWrkFiles } from '../redirects/wrk.ts';
 import type { WrkPlan, WrkResult } from '../redirects/wrk.ts';
 import { interleave, median } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';
-import type { TestNode } from '../../../e2e/harness/test-node.ts';
-import { startCluster } from '../shortlink/start-cluster.ts';
 import { sendJson } from '../shortlink/http-api.ts';
 import { rolesOf } from '../shortlink/leadership.ts';
 import { seedLinks } from '../shortlink/seed-links.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
 import { gauge } from '../shortlink/uploads.ts';
 import type { BenchPlan } from './plan.ts';
 

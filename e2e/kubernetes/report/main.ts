@@ -12,13 +12,13 @@ function readJson(...path: readonly string[]): unknown {
   return JSON.parse(readFileSync(join(reports, ...path), 'utf8'));
 }
 
-const level = process.env['LEVEL'] ?? 'smoke';
+const level = process.env['LEVEL'] ?? 'full';
 if (level === 'full') {
   const measured = readdirSync(join(reports, 'kubernetes', 'measured')).map(
     (file) => readJson('kubernetes', 'measured', file) as Measured,
   );
   const versions = readJson('kubernetes', 'versions.json') as Readonly<Record<string, string>>;
-  const [zones, plain] = ['kubernetes.json', 'kubernetes-plain.json'].map((file) => readJson(file) as Scenarios);
+  const [zones, plain] = ['kind-zones.json', 'kind-plain.json'].map((file) => readJson(file) as Scenarios);
   if (zones === undefined || plain === undefined) throw new Error('a report is missing');
   const scenarios = { ...zones, testResults: [...zones.testResults, ...plain.testResults] };
   const provider = process.env['E2E_PROVIDER'] ?? 'kind';

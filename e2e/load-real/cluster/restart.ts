@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { TestNode } from '../../harness/test-node.ts';
 import type { CreatedLink } from '../load/link-file.ts';
 import { readBack } from '../load/read-back.ts';
-import type { TestNode } from '../../harness/test-node.ts';
 
 export interface Restart {
   readonly node: string;

@@ -55,9 +55,7 @@ async function catchOne(mutant: Mutant, { print, nowMs }: Terminal): Promise<boo
     );
     return true;
   }
-  print(
-    `MISSED ${name}: ${breaks} is not violated first with any of ${lastSeed} seeds\n    known from ${knownFrom}\n`,
-  );
+  print(`MISSED ${name}: ${breaks} is not violated first with any of ${lastSeed} seeds\n    known from ${knownFrom}\n`);
   return false;
 }
 

@@ -278,20 +278,24 @@ describe('a cluster', () => {
 });
 
 describe.each(scenarios)('$name', (scenario) => {
-  it('ends in the same state, whichever effect is the last one of an operator', async () => {
+  it('converges, also after a crash of the operator halfway', async () => {
     const whole = await play(scenario);
     expect(whole.errors).toEqual([]);
-    const effects = whole.life.points.passed;
+    await play(scenario, { index: Math.floor(whole.life.points.passed.length / 2), when: 'after' });
+  });
+
+  it('converges after a crash before or after any effect', { tags: ['slow'] }, async () => {
+    const effects = (await play(scenario)).life.points.passed;
     expect(effects.length).toBeGreaterThan(0);
     for (const crash of allCrashPoints(effects.length)) {
       const where = `${crash.when} ${effects[crash.index]} (${crash.index})`;
       await expect(play(scenario, crash), where).resolves.toBeDefined();
     }
-  }, 300_000);
+  });
 });
 
 describe('a drain', () => {
-  it('ends with a node less and its pod and volume in place, whichever effect is the last one of an operator', async () => {
+  it('removes the node and keeps its volume, after a crash at any effect', { tags: ['slow'] }, async () => {
     const drain = async (crash?: CrashPoint): Promise<Scene> => {
       const scene = new Scene();
       await scene.want({ replicas: 4 });
@@ -308,7 +312,7 @@ describe('a drain', () => {
     const effects = (await drain()).life.points.passed;
     expect(effects.length).toBeGreaterThan(0);
     for (const crash of allCrashPoints(effects.length)) await drain(crash);
-  }, 300_000);
+  });
 
   it('leaves the eviction of one other pod allowed, and no more', async () => {
     const scene = new Scene();

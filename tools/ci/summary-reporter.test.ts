@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { parseFailedLines, vitestReporters } from './report.ts';
+import { parseClosingLine, parseFailedLines } from './report.ts';
 
 const files = {
   'fails.test.js': "describe('a thing', () => it('works', () => { throw new Error('it does not'); }));",
@@ -13,21 +13,30 @@ const files = {
     it('answers', () => {});
   });`,
   'loads-not.test.js': "throw new Error('cannot be loaded');",
-  'passes.test.js': "it('works', () => {});",
+  'passes.test.js': "it('works', () => {}); it('runs in another tier', { tags: ['slow'] }, () => {});",
   'uncaught.test.js':
     "it('leaks', async () => { Promise.reject(new Error('lost')); await new Promise(setImmediate); });",
 };
 
 test('a run of Vitest names each error with its cause, wherever it was thrown', { timeout: 120_000 }, () => {
-  const root = mkdtempSync(join(tmpdir(), 'failure-reporter-'));
+  const root = mkdtempSync(join(tmpdir(), 'summary-reporter-'));
   onTestFinished(() => rmSync(root, { recursive: true }));
+  writeFileSync(join(root, 'vitest.config.mjs'), "export default { test: { tags: [{ name: 'slow' }] } };");
   mkdirSync(join(root, 'e2e'));
   for (const [name, text] of Object.entries(files)) writeFileSync(join(root, 'e2e', name), text);
 
   const vitest = join(import.meta.dirname, '..', '..', 'node_modules', '.bin', 'vitest');
-  const args = [vitest, 'run', '--globals', ...vitestReporters('report.json')];
+  const args = [
+    vitest,
+    'run',
+    '--globals',
+    '--no-isolate',
+    '--tagsFilter=!slow',
+    `--reporter=${join(import.meta.dirname, 'summary-reporter.ts')}`,
+  ];
   const { stdout } = spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' });
 
+  expect(parseClosingLine(stdout)).toEqual({ passed: 2, failed: 1, skipped: 1 });
   expect(parseFailedLines(stdout).toSorted()).toEqual([
     'e2e/fails.test.js: a thing > works: it does not',
     'e2e/hook.test.js: a server: Command failed: up the port is taken',

@@ -1,17 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { Reporter, SerializedError, TestModule } from 'vitest/node';
+import type { Reporter, SerializedError, TestCase, TestModule } from 'vitest/node';
 
 const messageMaxChars = 900;
 
-/**
- * Ends the output of Vitest with a `failed: ` line for each error. Vitest's JSON report leaves out the errors of a
- * suite's hooks and those that nobody caught.
- */
-export default class FailureReporter implements Reporter {
+/** Ends the output of Vitest with a `failed: ` line for each error, including those of hooks and uncaught ones, and the test counts. */
+export default class SummaryReporter implements Reporter {
   onTestRunEnd(files: readonly TestModule[], uncaught: readonly SerializedError[]): void {
     const lines = [...files.flatMap(failuresIn), ...linesOf('uncaught', uncaught)];
     process.stdout.write(lines.map((line) => `failed: ${line}\n`).join(''));
+    const tests = files.flatMap((file) => Array.from(file.children.allTests())).filter(isInThisTier);
+    const count = (state: string): number => tests.filter((test) => test.result().state === state).length;
+    process.stdout.write(`vitest: ${count('passed')} passed, ${count('failed')} failed, ${count('skipped')} skipped\n`);
   }
+}
+
+/** Vitest reports the tests that a tag filter excludes as skipped, although another tier runs them. */
+function isInThisTier({ project, tags }: TestCase): boolean {
+  const filters = project.globalConfig.tagsFilter ?? [];
+  return !filters.includes(tags.includes('slow') ? '!slow' : 'slow');
 }
 
 function failuresIn(file: TestModule): string[] {
