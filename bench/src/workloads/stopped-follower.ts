@@ -74,7 +74,7 @@ async function stopOne(cluster: TestCluster, plan: BenchPlan): Promise<StoppedRo
 }
 
 async function load(cluster: TestCluster, leader: TestNode, measureMs: number): Promise<StoppedRound> {
-  const alone = { ...cluster, nodes: [leader] };
+  const alone = { pids: cluster.pids, nodes: [leader] };
   const rowSeed = seed + Math.floor(performance.now());
   // Over HTTP each change that waits would open a connection, which only the cluster with leases would pay for.
   const [creating, changing] = [
