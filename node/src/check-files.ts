@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Checks the certificates and tokens that a configuration names, for `shortlink node --check`.
 import { decodeText } from '@shortlink/common/decode-text.ts';
-import { readTogether } from './adapters/system/steady-files.ts';
+import { readTogether } from './adapters/system/file-snapshot.ts';
 import type { Config } from './config/options.ts';
 import { parseAdminToken, parseTokens } from './servers/auth/authenticator.ts';
 import { parseTls } from './threads/tls-files.ts';

@@ -8,7 +8,7 @@ import { visitorConnections } from './config/component-limits.ts';
 import { liveAddresses } from './config/live-addresses.ts';
 import type { Config } from './config/options.ts';
 import { checkFree } from './servers/shared/listen.ts';
-import type { StreamJanitor } from './services/streams/upkeep/stream-janitor.ts';
+import type { StreamJanitor } from './services/streams/maintenance/stream-janitor.ts';
 import type { LocalMetrics } from './telemetry/local-metrics.ts';
 import type { MetricsHub } from './telemetry/metrics-hub.ts';
 import type { ChunkThreads } from './threads/chunk-threads.ts';
@@ -50,7 +50,7 @@ export class ClientListeners {
     const services = newServices(config, shares, {
       engine: engine.connect(),
       coldTier: chunks?.connect(),
-      upkeep: chunks?.connectUpkeep(),
+      maintenance: chunks?.connectMaintenance(),
     });
     services.onMap((map) => access.signed.keys.useMap(map));
     this.#config = config;

@@ -3,13 +3,13 @@ import { emptyBytes } from '@shortlink/common/bytes.ts';
 import { decodeText } from '@shortlink/common/decode-text.ts';
 import type { HostPort } from '@shortlink/common/host-port.ts';
 import type { Logger } from 'pino';
-import { FollowedFiles } from './adapters/system/followed-files.ts';
+import { WatchedFiles } from './adapters/system/watched-files.ts';
 import { OpsServer } from './servers/ops-server.ts';
 import type { MetricsHub } from './telemetry/metrics-hub.ts';
 
 /** Follows the file that fences this node: while it says `true`, the node must not run, so that its volume can be examined. */
 export class Fence {
-  readonly #file: FollowedFiles<boolean> | undefined;
+  readonly #file: WatchedFiles<boolean> | undefined;
   #listeners: (() => void)[] = [];
 
   /** With an empty `path` the node is never fenced. @throws when the file exists and cannot be read */
@@ -19,7 +19,7 @@ export class Fence {
     const onChange = (): void => {
       for (const listener of this.#listeners.splice(0)) listener();
     };
-    this.#file = new FollowedFiles(
+    this.#file = new WatchedFiles(
       [path],
       ([bytes]) => decodeText(bytes ?? emptyBytes).trim() === 'true',
       { onChange, onTrouble },

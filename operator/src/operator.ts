@@ -21,7 +21,7 @@ import { CertificateWriter } from './reconcile/certificates/certificate-writer.t
 import { Epochs } from './reconcile/epochs.ts';
 import { CachedReads } from './reconcile/kube/cached-reads.ts';
 import { Caches } from './reconcile/kube/caches.ts';
-import { claims, clusters, machines, madeAndFollowed, pods, storageClasses } from './reconcile/kube/watched.ts';
+import { claims, clusters, machines, ownedAndWatched, pods, storageClasses } from './reconcile/kube/watched.ts';
 import { WarningReader } from './reconcile/observe/warnings.ts';
 import { PodRetries } from './reconcile/pod-retries.ts';
 import { Reconciler } from './reconcile/reconciler.ts';
@@ -49,7 +49,7 @@ const reconcileTimeoutMs = 60_000;
 const resyncMs = 10 * 60_000;
 const ours = { labelSelector: clusterLabel };
 /** Kinds that every Kubernetes knows, which leaves out PodMonitors. */
-const owned = madeAndFollowed.filter((resource) => resource !== resources.podMonitor);
+const owned = ownedAndWatched.filter((resource) => resource !== resources.podMonitor);
 
 export interface OperatorParts {
   readonly options: OperatorOptions;

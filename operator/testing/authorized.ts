@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import { KubeError } from '../src/ports/kube-api.ts';
 import type { KubeApi, KubeObject, Resource } from '../src/ports/kube-api.ts';
-import type { Right, RightVerb } from '../src/rights/rights.ts';
+import type { Permission, PermissionVerb } from '../src/rbac/permissions.ts';
 import { pods } from './kinds/workloads.ts';
 
 /** A request in the terms of Kubernetes roles. */
 interface Asked {
-  readonly verb: RightVerb;
+  readonly verb: PermissionVerb;
   readonly resource: Pick<Resource, 'apiVersion' | 'plural'>;
-  readonly subresource?: Right['subresource'] | 'eviction' | undefined;
+  readonly subresource?: Permission['subresource'] | 'eviction' | undefined;
 }
 
 /** Formats a request as `patch poddisruptionbudgets.policy` or `patch shortlinkclusters/status.shortlink.dev`. */
@@ -19,7 +19,7 @@ export function askedText({ verb, resource, subresource }: Asked): string {
 }
 
 /** Returns all requests that the rights allow, in the form of askedText. */
-export function allowedBy(rights: readonly Right[]): ReadonlySet<string> {
+export function allowedBy(rights: readonly Permission[]): ReadonlySet<string> {
   const each = rights.flatMap(({ verbs, resource, subresource }) =>
     verbs.map((verb) => askedText({ verb, resource, subresource })),
   );
@@ -27,7 +27,7 @@ export function allowedBy(rights: readonly Right[]): ReadonlySet<string> {
 }
 
 export interface Account {
-  readonly rights: readonly Right[];
+  readonly rights: readonly Permission[];
   /** Collects all requests, in the form of askedText. */
   readonly asked: Set<string>;
   /** An API without restrictions. */
@@ -41,7 +41,7 @@ export interface Account {
  */
 export function authorized(api: KubeApi, { rights, asked, all }: Account): KubeApi {
   const allowed = allowedBy(rights);
-  const check = (verb: RightVerb, resource: Asked['resource'], subresource?: Asked['subresource']): void => {
+  const check = (verb: PermissionVerb, resource: Asked['resource'], subresource?: Asked['subresource']): void => {
     const text = askedText({ verb, resource, subresource });
     asked.add(text);
     if (allowed.has(text)) return;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { OptionSpec } from '@shortlink/common/option-values.ts';
 import { operatorOptions, variableOf } from '../../operator/src/options.ts';
-import { clusterRights, leaseRights, machineRights } from '../../operator/src/rights/rights.ts';
-import type { Right } from '../../operator/src/rights/rights.ts';
+import { clusterPermissions, leasePermissions, machinePermissions } from '../../operator/src/rbac/permissions.ts';
+import type { Permission } from '../../operator/src/rbac/permissions.ts';
 import { code, page, table } from './base/markdown.ts';
 import { optionTable } from './base/option-table.ts';
 
@@ -14,19 +14,19 @@ const rightsIntro = `What the operator asks of the API server, and nothing else:
 run the operator with these rights only.`;
 
 export function operatorPage(): string {
-  return page('Operator', 'operator/src/options.ts and operator/src/rights/rights.ts', [
+  return page('Operator', 'operator/src/options.ts and operator/src/rbac/permissions.ts', [
     intro,
     '## Options',
     optionTable(Object.entries<OptionSpec>(operatorOptions), variableOf),
     '## Rights',
     rightsIntro,
-    section('In the namespaces whose clusters it looks after', clusterRights),
-    section('In all of Kubernetes, unless `watch.machines` is off', machineRights),
-    section('In its own namespace', leaseRights),
+    section('In the namespaces whose clusters it looks after', clusterPermissions),
+    section('In all of Kubernetes, unless `watch.machines` is off', machinePermissions),
+    section('In its own namespace', leasePermissions),
   ]);
 }
 
-function section(title: string, rights: readonly Right[]): string {
+function section(title: string, rights: readonly Permission[]): string {
   const rows = rights.map(({ resource, subresource, verbs, ofLease, reason }) => {
     const group = resource.apiVersion.includes('/') ? (resource.apiVersion.split('/')[0] ?? '') : '';
     const name = `${resource.plural}${subresource === undefined ? '' : `/${subresource}`}`;

@@ -70,7 +70,7 @@ export const allowed: Readonly<
   'operator/reconcile': {
     values: ['operator/plan', 'operator/desired', 'operator/crd', 'operator/runtime', 'operator/ports', 'common'],
   },
-  'operator/rights': {
+  'operator/rbac': {
     values: ['operator/reconcile', 'operator/desired', 'operator/runtime'],
     types: ['operator/ports'],
   },
@@ -113,7 +113,7 @@ export const allowed: Readonly<
       'cli',
       'telemetry',
       'operator/crd',
-      'operator/rights',
+      'operator/rbac',
       'operator/reconcile',
       'operator/cli',
       'operator',

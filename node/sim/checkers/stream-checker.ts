@@ -10,7 +10,7 @@ import type { SentBatch } from './stream-order.ts';
 import type { Violations } from './violations.ts';
 
 /** What clients knew of a stream when somebody asked it something: no answer may be older. */
-export interface Sight {
+export interface Observation {
   readonly tail: number;
   readonly first: number;
   readonly erased: number;
@@ -57,7 +57,7 @@ export class StreamChecker {
   }
 
   /** Call it before each question whose answer must be new. */
-  look(): Sight {
+  look(): Observation {
     return { tail: this.#tail, first: this.#first, erased: this.#erased.length, atUs: this.#nowUs() };
   }
 
@@ -66,7 +66,7 @@ export class StreamChecker {
   }
 
   /** `sight`: of before the request; undefined when it may have taken effect long ago. */
-  wrote(batch: SentBatch, { first }: StreamResult, sight: Sight | undefined): void {
+  wrote(batch: SentBatch, { first }: StreamResult, sight: Observation | undefined): void {
     const { texts, expected } = batch;
     for (const [i, text] of texts.entries()) this.#place(first + i, text);
     if (expected !== undefined && first !== expected)
@@ -111,7 +111,7 @@ export class StreamChecker {
   }
 
   /** Forgets what was lost with a cluster: only what `sight` has must still be there. */
-  rewound(sight: Sight): void {
+  rewound(sight: Observation): void {
     this.#tail = sight.tail;
     if (sight.tail > 1) return;
     // Nothing is left of a stream that was so new, so the next one of its name counts from 1.
@@ -121,13 +121,13 @@ export class StreamChecker {
   }
 
   /** A reader was told that there is no such stream. */
-  isMissing(sight: Sight): void {
+  isMissing(sight: Observation): void {
     if (sight.tail > 1 && this.#cuts.every(({ number }) => number < sight.tail))
       this.#report('kept messages', 'a reader is told that there is no such stream');
   }
 
   /** `sight`: of before the question; undefined for a page that others may have asked for earlier. */
-  saw({ head, messages, next }: StreamPage, from: number, sight: Sight | undefined): void {
+  saw({ head, messages, next }: StreamPage, from: number, sight: Observation | undefined): void {
     const start = Math.max(from, head.first);
     this.#checkFirst(head);
     if (sight !== undefined) this.#checkNews(head, messages, sight);
@@ -163,7 +163,7 @@ export class StreamChecker {
     this.#report('kept messages', `messages before ${head.first} are gone, where ${cut} was asked for`);
   }
 
-  #checkNews(head: StreamHead, messages: readonly NumberedMessage[], sight: Sight): void {
+  #checkNews(head: StreamHead, messages: readonly NumberedMessage[], sight: Observation): void {
     if (head.next < sight.tail)
       this.#report('stream order', `a reader is told that ${head.next} comes next, when ${sight.tail} did before`);
     const gone = new Set(this.#erased.slice(0, sight.erased));

@@ -40,7 +40,7 @@ export const answerMutants: readonly Mutant[] = [
     breaks: 'state hash',
     source: [
       {
-        file: 'engine/machines/shard-chores.ts',
+        file: 'engine/machines/shard-housekeeping.ts',
         from: "commands.push({ type: 'stateHashCheck', ...mark });",
         to: "commands.push({ type: 'stateHashCheck', ...mark, hash: state.stateHash });",
       },

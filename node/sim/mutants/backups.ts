@@ -15,7 +15,7 @@ export const backupMutants: readonly Mutant[] = [
     breaks: 'scrub',
     source: [
       {
-        file: 'engine/cold/upkeep/scrub-shard.ts',
+        file: 'engine/cold/maintenance/scrub-shard.ts',
         from: 'await verifyObject(context, object, objectSource(context.objects, object.name, object.sizeBytes));',
         to: 'await context.objects.head(object.name, { timeoutMs: 10_000 });',
       },
@@ -28,7 +28,7 @@ export const backupMutants: readonly Mutant[] = [
     breaks: 'scrub',
     source: [
       {
-        file: 'engine/cold/upkeep/repair-object.ts',
+        file: 'engine/cold/maintenance/repair-object.ts',
         from: "if (kind === 'chunk') return await rewriteChunk(context, shard, referenced.record);",
         to: "if (kind === 'chunk') return 'repaired';",
       },

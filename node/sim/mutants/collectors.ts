@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Puts mistakes into the garbage collector, such as deleting too early, which the simulator must catch.
 import { sequenceOfName } from '../../src/core/backup/backup-names.ts';
-import { referencedNames } from '../../src/core/lifecycle/object-standing.ts';
+import { referencedNames } from '../../src/core/lifecycle/object-status.ts';
 import type { WatchedShard } from '../../src/engine/cold/base/shard-watch.ts';
 import type { ChunkWorkPorts, ChunkWorkSettings } from '../../src/engine/cold/open-chunk-work.ts';
 import type { ObjectInfo } from '../../src/ports/object-store.ts';

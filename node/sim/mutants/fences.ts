@@ -2,7 +2,7 @@
 // Puts in mistakes with outdated knowledge of chunks, such as a missing fence, which the simulator must catch.
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { decodeGenerationRecord } from '../../src/core/lifecycle/records-codec.ts';
-import type { ColdSight } from '../../src/core/statemachine/commands/base/cold-sight.ts';
+import type { ColdLookupResult } from '../../src/core/statemachine/commands/base/cold-lookup.ts';
 import type { Command } from '../../src/core/statemachine/commands/table.ts';
 import { decodeEntry, encodeEntry } from '../../src/core/statemachine/entry-codec.ts';
 import { generationRecordKey } from '../../src/core/statemachine/rows/keys.ts';
@@ -40,7 +40,7 @@ function withoutVersion(command: Command): Command {
   return 'cold' in command ? unfenced(command) : command;
 }
 
-function unfenced<T extends { readonly cold?: ColdSight | undefined }>(one: T): T {
+function unfenced<T extends { readonly cold?: ColdLookupResult | undefined }>(one: T): T {
   return one.cold === undefined ? one : { ...one, cold: { ...one.cold, version: anyVersion } };
 }
 

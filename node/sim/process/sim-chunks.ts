@@ -13,7 +13,7 @@ import { ColdService } from '../../src/engine/cold/read/cold-service.ts';
 import { DiskCache } from '../../src/engine/cold/read/disk-cache.ts';
 import type { EngineApi } from '../../src/engine/contract/engine-api.ts';
 import type { ChunkFiles } from '../../src/ports/chunk-files.ts';
-import type { ChunkUpkeep } from '../../src/ports/chunk-upkeep.ts';
+import type { ChunkMaintenance } from '../../src/ports/chunk-maintenance.ts';
 import type { Timers } from '../../src/ports/clock.ts';
 import type { ColdTier } from '../../src/ports/cold-tier.ts';
 import type { ObjectStore } from '../../src/ports/object-store.ts';
@@ -97,8 +97,8 @@ export class SimChunks {
   }
 
   /** Cleans up and checks chunks on request. */
-  get upkeep(): ChunkUpkeep {
-    return this.#work.upkeep;
+  get maintenance(): ChunkMaintenance {
+    return this.#work.maintenance;
   }
 
   stop(): void {

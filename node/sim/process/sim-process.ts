@@ -5,11 +5,11 @@ import type { EngineConfig } from '../../src/engine/contract/engine-config.ts';
 import { silentObserver } from '../../src/engine/contract/engine-observer.ts';
 import { LeaseBoard } from '../../src/engine/contract/lease-board.ts';
 import { LinkVersions } from '../../src/engine/contract/link-versions.ts';
-import { ShardPulse } from '../../src/engine/contract/shard-pulse.ts';
+import { ShardSignal } from '../../src/engine/contract/shard-signal.ts';
 import { Engine } from '../../src/engine/engine.ts';
 import type { Turn } from '../../src/engine/host/turn.ts';
+import type { ChunkMaintenance } from '../../src/ports/chunk-maintenance.ts';
 import { noChunkCopies } from '../../src/ports/chunk-peers.ts';
-import type { ChunkUpkeep } from '../../src/ports/chunk-upkeep.ts';
 import type { Clock } from '../../src/ports/clock.ts';
 import { noColdTier } from '../../src/ports/cold-tier.ts';
 import type { ColdTier } from '../../src/ports/cold-tier.ts';
@@ -90,7 +90,7 @@ export class SimProcess implements Endpoint, ProcessParts {
   readonly clock: Clock;
   readonly random: SimRandom;
   readonly linkVersions = new LinkVersions();
-  readonly pulse = new ShardPulse();
+  readonly pulse = new ShardSignal();
   readonly leaseBoard = new LeaseBoard();
   /** Resolves when the process dies, which breaks the connections of its clients. */
   readonly death: Promise<void>;
@@ -168,8 +168,8 @@ export class SimProcess implements Endpoint, ProcessParts {
   }
 
   /** Undefined without an object store. */
-  get upkeep(): ChunkUpkeep | undefined {
-    return this.#chunks?.upkeep;
+  get maintenance(): ChunkMaintenance | undefined {
+    return this.#chunks?.maintenance;
   }
 
   /** Returns another thread, which runs its own events. */

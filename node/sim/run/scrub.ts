@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { equalBytes } from '@shortlink/common/bytes.ts';
-import type { ScrubFinding } from '../../src/ports/chunk-upkeep.ts';
+import type { ScrubFinding } from '../../src/ports/chunk-maintenance.ts';
 import type { Violations } from '../checkers/violations.ts';
 import type { SimRandom } from '../world/sim-random.ts';
 import type { Cluster } from './cluster.ts';
@@ -50,12 +50,12 @@ function damageOne(cluster: Cluster, random: SimRandom): string | undefined {
 async function scrub(cluster: Cluster, random: SimRandom, repair: boolean): Promise<readonly ScrubFinding[] | string> {
   const { world } = cluster;
   const node = random.pick(cluster.live);
-  const upkeep = node.process?.upkeep;
-  if (upkeep === undefined) return `${node.name} does no work on chunks`;
-  await upkeep.start({ kind: 'scrub', repair });
+  const maintenance = node.process?.maintenance;
+  if (maintenance === undefined) return `${node.name} does no work on chunks`;
+  await maintenance.start({ kind: 'scrub', repair });
   for (const untilUs = world.nowUs + scrubUs; world.nowUs < untilUs;) {
     await world.sleep(second);
-    const state = (await upkeep.job())?.state;
+    const state = (await maintenance.job())?.state;
     if (state?.kind === 'failed') return `a scrub on ${node.name} fails: ${state.message}`;
     if (state?.kind !== 'done' || state.report.kind !== 'scrub') continue;
     return state.report.shards.flatMap(({ findings }) => findings);

@@ -8,7 +8,7 @@ import type { Retention } from '../../src/core/statemachine/rows/stream-retentio
 import type { Append, StreamChange, StreamService } from '../../src/services/streams/streams.ts';
 import type { Coverage } from '../checkers/coverage.ts';
 import { StreamChecker } from '../checkers/stream-checker.ts';
-import type { Sight } from '../checkers/stream-checker.ts';
+import type { Observation } from '../checkers/stream-checker.ts';
 import type { SentBatch } from '../checkers/stream-order.ts';
 import type { SimNode } from '../process/sim-node.ts';
 import type { SimRandom } from '../world/sim-random.ts';
@@ -148,7 +148,7 @@ export class StreamClient {
   }
 
   /** From now on the stream is in a cluster that was made anew, and has what `sight` knew at least. */
-  goOn(nodes: readonly SimNode[], sight: Sight): void {
+  goOn(nodes: readonly SimNode[], sight: Observation): void {
     this.#nodes = nodes;
     this.checker.rewound(sight);
   }

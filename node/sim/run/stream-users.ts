@@ -3,7 +3,7 @@ import { streamLevel } from '@shortlink/common/levels.ts';
 import { levelOf } from '../../src/core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../src/core/cluster/cluster-map.ts';
 import type { Retention } from '../../src/core/statemachine/rows/stream-retention.ts';
-import type { Sight } from '../checkers/stream-checker.ts';
+import type { Observation } from '../checkers/stream-checker.ts';
 import type { SimNode } from '../process/sim-node.ts';
 import { StreamClient } from './stream-client.ts';
 import type { StreamConnections } from './stream-client.ts';
@@ -41,7 +41,7 @@ export class StreamUsers {
   readonly #clients: readonly StreamClient[];
   #running = 0;
   /** What was known of each stream when the object store had all of it. */
-  #secured: readonly Sight[] = [];
+  #secured: readonly Observation[] = [];
 
   constructor(options: StreamUsersOptions) {
     this.#options = options;

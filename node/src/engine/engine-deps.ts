@@ -10,7 +10,7 @@ import type { SearchEndpoint } from '../ports/search-index.ts';
 import type { EngineObserver } from './contract/engine-observer.ts';
 import type { LeaseBoard } from './contract/lease-board.ts';
 import type { LinkVersions } from './contract/link-versions.ts';
-import type { ShardPulse } from './contract/shard-pulse.ts';
+import type { ShardSignal } from './contract/shard-signal.ts';
 import type { Turn } from './host/turn.ts';
 
 /**
@@ -39,7 +39,7 @@ export interface EngineDeps {
   /** Versions of links, which invalidate the caches of serving threads. */
   readonly linkVersions: LinkVersions;
   /** Tells serving threads that a replica here has applied entries. */
-  readonly pulse: ShardPulse;
+  readonly pulse: ShardSignal;
   /** Read leases, which let serving threads answer from memory. */
   readonly leaseBoard: LeaseBoard;
   /** Runs the callback after the events that already wait in the event loop. */

@@ -9,7 +9,7 @@ import type { NodeFacts, PeerFrame, PeerHandler, SnapshotSink } from '../ports/p
 import type { ChunkCounts } from '../ports/ring-report.ts';
 import { Admin } from './cluster/admin-requests.ts';
 import { ClusterMember } from './cluster/cluster-member.ts';
-import { DiskRoom } from './cluster/disk-room.ts';
+import { DiskSpaceGuard } from './cluster/disk-space-guard.ts';
 import { GroupControl } from './cluster/group-control.ts';
 import { MapFeed } from './cluster/map-feed.ts';
 import { OwnDescription } from './cluster/own-description.ts';
@@ -20,10 +20,10 @@ import type { EngineApi, BarrierOutcome, ClientRequest, NodeRequest, EngineHealt
 import type { EngineConfig } from './contract/engine-config.ts';
 import type { EngineDeps } from './engine-deps.ts';
 import { engineHealth } from './health.ts';
-import { areChoresUrgent, proposeChores } from './host/chores.ts';
 import { ClockGuard } from './host/clock-guard.ts';
 import { Forwarder } from './host/forwarder.ts';
 import { Host } from './host/host.ts';
+import { isHousekeepingUrgent, proposeHousekeeping } from './host/housekeeping.ts';
 import { drainLeaderships, handOverLeaderships } from './host/leaderships.ts';
 import { LostLeaders } from './host/lost-leaders.ts';
 import { LostMajorities } from './host/lost-majorities.ts';
@@ -91,7 +91,7 @@ export class Engine implements EngineApi, PeerHandler {
       if (node !== undefined) outbox.lease(node, { shard, message });
     };
     const ring = new RingWatch({ nodeId, replicas, outbox, clock, readNowMs, settings: config.ring });
-    const room = new DiskRoom({ ...deps, nodeId, map, config, ring });
+    const room = new DiskSpaceGuard({ ...deps, nodeId, map, config, ring });
     const shared = { hasLeases: config.hasLeases, sendLease, room };
     const base = { ...deps, ...shared, nodeId, volume, map, maps, clockGuard, readNowMs, replicas, outbox, forwarder };
 
@@ -150,7 +150,7 @@ export class Engine implements EngineApi, PeerHandler {
     return this.#clockGuard.worstOffsetMs;
   }
 
-  /** Advances all clocks of the engine; to be called every raft.tickMs, or less often with several ticks at once (see `Rest`). */
+  /** Advances all clocks of the engine; to be called every raft.tickMs, or less often with several ticks at once (see `IdleMode`). */
   tick(ticks = 1): void {
     if (this.#isStopped) return;
     this.#ticks += ticks;
@@ -168,8 +168,8 @@ export class Engine implements EngineApi, PeerHandler {
     const isSlowDue = this.#ticks % slowTicks < ticks;
     if (isSlowDue) this.#inBackground(this.member.attempt());
     const isDue = collects || isSlowDue;
-    if (isDue || areChoresUrgent(this.replicas))
-      proposeChores(this.replicas, this.router, { nowMs: this.readNowMs(), collects, isDue });
+    if (isDue || isHousekeepingUrgent(this.replicas))
+      proposeHousekeeping(this.replicas, this.router, { nowMs: this.readNowMs(), collects, isDue });
   }
 
   submit(request: ClientRequest, answer: Answer): void {

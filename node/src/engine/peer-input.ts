@@ -4,7 +4,7 @@ import { replicasOf } from '../core/cluster/meta-state.ts';
 import { StoreFailedError } from '../ports/kv-engine.ts';
 import type { PeerFrame, PeerHandler, SnapshotSink } from '../ports/peers.ts';
 import type { ClusterMember } from './cluster/cluster-member.ts';
-import type { DiskRoom } from './cluster/disk-room.ts';
+import type { DiskSpaceGuard } from './cluster/disk-space-guard.ts';
 import type { RingWatch } from './cluster/ring-watch.ts';
 import type { Volume } from './cluster/volume.ts';
 import type { EngineObserver } from './contract/engine-observer.ts';
@@ -24,7 +24,7 @@ export interface PeerInputOptions {
   readonly transfers: SnapshotTransfers;
   readonly clockGuard: ClockGuard;
   readonly ring: RingWatch;
-  readonly room: DiskRoom;
+  readonly room: DiskSpaceGuard;
   readonly member: ClusterMember;
   readonly observer: EngineObserver;
   readonly onFatal: (error: unknown) => void;

@@ -2,8 +2,8 @@
 import { pino } from 'pino';
 import { expect, it } from 'vitest';
 import { systemClock } from '../adapters/system/system-clock.ts';
-import { ObjectStoreTrouble } from '../engine/cold/object-store/object-store-trouble.ts';
-import type { ScrubFinding } from '../ports/chunk-upkeep.ts';
+import { ObjectStoreHealth } from '../engine/cold/object-store/object-store-health.ts';
+import type { ScrubFinding } from '../ports/chunk-maintenance.ts';
 import { LocalMetrics } from '../telemetry/local-metrics.ts';
 import { meteredChunks } from './chunk-metrics.ts';
 
@@ -13,7 +13,7 @@ function finding(problem: ScrubFinding['problem'], repair?: ScrubFinding['repair
 
 it('counts as missing or corrupt only what a scrub has not repaired', () => {
   const metrics = new LocalMetrics();
-  const standing = { self: 'a', onFacts: () => {}, trouble: new ObjectStoreTrouble(systemClock) };
+  const standing = { self: 'a', onFacts: () => {}, trouble: new ObjectStoreHealth(systemClock) };
   const findings = [
     finding('missing', 'repaired'),
     finding('corrupt', 'repaired'),

@@ -7,8 +7,8 @@ import { heldObjects } from '../core/lifecycle/plan-holdings.ts';
 import type { LifecycleRecords } from '../core/lifecycle/view.ts';
 import type { ChunkEvent, ChunkObserver } from '../engine/cold/base/chunk-context.ts';
 import type { WatchedShard } from '../engine/cold/base/shard-watch.ts';
-import type { ObjectStoreTrouble } from '../engine/cold/object-store/object-store-trouble.ts';
-import type { ShardScrub } from '../ports/chunk-upkeep.ts';
+import type { ObjectStoreHealth } from '../engine/cold/object-store/object-store-health.ts';
+import type { ShardScrub } from '../ports/chunk-maintenance.ts';
 import type { NodeFacts } from '../ports/peers.ts';
 import type { ChunkCounts } from '../ports/ring-report.ts';
 import type { MetricsSink } from '../telemetry/sink.ts';
@@ -18,11 +18,11 @@ interface ChunkMeters {
   readonly onSuperseded: (message: string) => void;
 }
 
-export interface ChunkStanding {
+export interface ChunkWorkStatus {
   readonly self: NodeId;
   /** Receives the facts about this node that its heartbeats carry. */
   readonly onFacts: (facts: NodeFacts, counts: ChunkCounts) => void;
-  readonly trouble: ObjectStoreTrouble;
+  readonly trouble: ObjectStoreHealth;
 }
 
 /** Events that prove that the object store accepts writes. */
@@ -32,7 +32,7 @@ const writes: ReadonlySet<ChunkEvent> = new Set(['exported', 'merged', 'manifest
 export function meteredChunks(
   metrics: MetricsSink,
   logger: Logger,
-  { self, onFacts, trouble }: ChunkStanding,
+  { self, onFacts, trouble }: ChunkWorkStatus,
 ): ChunkMeters {
   const shards = new Set<string>();
   let chunkProblem: string | undefined;

@@ -2,24 +2,24 @@
 // Runs the thread that makes, moves and deletes chunks. Requests do not wait for it: see cold-thread.ts.
 import { DiskChunkFiles } from '../adapters/chunk-files/disk-chunk-files.ts';
 import { attachReader } from '../adapters/rocksdb/rocks-kv-engine.ts';
+import { AdaptivePause } from '../adapters/system/adaptive-pause.ts';
 import { dataDirPaths } from '../adapters/system/data-dir.ts';
 import { diskSpace } from '../adapters/system/disk-space.ts';
-import { PolitePause } from '../adapters/system/polite-pause.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { SystemRandom } from '../adapters/system/system-random.ts';
 import { systemTimers } from '../adapters/system/system-timers.ts';
 import { lowerThreadPriority } from '../adapters/system/thread-priority.ts';
 import { zlibChunkCodec } from '../adapters/system/zlib-chunk-codec.ts';
 import type { Channel } from '../engine/client/channel.ts';
+import { serveMaintenance } from '../engine/client/maintenance-channel.ts';
 import { RemoteEngine } from '../engine/client/remote-engine.ts';
-import { serveUpkeep } from '../engine/client/upkeep-channel.ts';
 import type { ChunkContext } from '../engine/cold/base/chunk-context.ts';
-import { ObjectStoreTrouble } from '../engine/cold/object-store/object-store-trouble.ts';
+import { ObjectStoreHealth } from '../engine/cold/object-store/object-store-health.ts';
 import { openChunkWork } from '../engine/cold/open-chunk-work.ts';
 import type { ChunkWorkPorts } from '../engine/cold/open-chunk-work.ts';
 import { meteredChunks } from './chunk-metrics.ts';
 import { chunkWorkSettings } from './chunk-settings.ts';
-import { roomForCopies } from './disk-shortage.ts';
+import { spaceForCopies } from './disk-shortage.ts';
 import type { ChunkOrder, ChunkReport, ChunkThreadData, CopyNotice, CorruptCopy } from './messages.ts';
 import { objectStoreIsSafe } from './object-store-gate.ts';
 import { openRetryingStore } from './open-retrying-store.ts';
@@ -36,7 +36,7 @@ const stepsBack = 5;
 /** Opens the gate when the object store has passed its check. Until then nothing is written there, but nodes still compare digests. */
 function openGateWhenSafe(
   gate: { isOpen: boolean },
-  trouble: ObjectStoreTrouble,
+  trouble: ObjectStoreHealth,
   { objects, random }: ChunkContext,
 ): void {
   let isStopping = false;
@@ -53,21 +53,21 @@ root.run(async () => {
   const objects = await openRetryingStore(config.objectStore);
   parts.defer(async () => objects.close());
   const files = await DiskChunkFiles.open(dataDirPaths(config.data.dir).chunks, () =>
-    roomForCopies(diskSpace(config.data.dir), config.data),
+    spaceForCopies(diskSpace(config.data.dir), config.data),
   );
   parts.defer(async () => files.close());
   const engine = new RemoteEngine(portChannel(enginePort), soon);
   parts.defer(() => enginePort.close());
   const copies: Channel<CopyNotice, CorruptCopy> = portChannel(copiesPort);
   parts.defer(() => copiesPort.close());
-  const trouble = new ObjectStoreTrouble(systemClock);
+  const trouble = new ObjectStoreHealth(systemClock);
   const meters = meteredChunks(metrics, logger, {
     self: nodeId,
     onFacts: (facts, counts) => engine.setHeartbeatFacts(facts, counts),
     trouble,
   });
   const gate = { isOpen: false };
-  const pause = new PolitePause();
+  const pause = new AdaptivePause();
   const ports: ChunkWorkPorts = {
     self: nodeId,
     engine,
@@ -89,7 +89,7 @@ root.run(async () => {
     yieldThread: async () => pause.take(),
     onFatal: fatal,
   };
-  const { context, driver, upkeep } = openChunkWork(ports, chunkWorkSettings(config));
+  const { context, driver, maintenance } = openChunkWork(ports, chunkWorkSettings(config));
   copies.onBatch((corrupt) => {
     for (const { name } of corrupt) void context.dropCopy(name).catch(fatal);
   });
@@ -97,5 +97,5 @@ root.run(async () => {
   driver.start();
   parts.defer(() => driver.stop());
   root.reportMetrics(reportIntervalMs);
-  return ({ port }) => serveUpkeep(upkeep, portChannel(port), soon);
+  return ({ port }) => serveMaintenance(maintenance, portChannel(port), soon);
 });

@@ -57,8 +57,8 @@ export class ChunkThreads {
   }
 
   /** Makes a channel through which another thread orders garbage collections and scrubs. */
-  connectUpkeep(): MessagePort {
-    return this.#maker.connect((port) => ({ type: 'upkeep', port }));
+  connectMaintenance(): MessagePort {
+    return this.#maker.connect((port) => ({ type: 'maintenance', port }));
   }
 
   /** No thread may read rows in chunks any more. */

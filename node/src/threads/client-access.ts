@@ -3,10 +3,10 @@
 import type { SecureContextOptions, TlsOptions } from 'node:tls';
 import { decodeText } from '@shortlink/common/decode-text.ts';
 import type { Logger } from 'pino';
-import { FollowedFiles } from '../adapters/system/followed-files.ts';
-import type { FollowEvents } from '../adapters/system/followed-files.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { openTokenKey } from '../adapters/system/token-key.ts';
+import { WatchedFiles } from '../adapters/system/watched-files.ts';
+import type { FollowEvents } from '../adapters/system/watched-files.ts';
 import type { Config } from '../config/options.ts';
 import { newAuthenticator, parseAdminToken, parseTokens } from '../servers/auth/authenticator.ts';
 import type { Authenticator } from '../servers/auth/authenticator.ts';
@@ -16,7 +16,7 @@ import { TokenKeys } from '../servers/auth/token-keys.ts';
 import { followTls } from './tls-files.ts';
 
 /** The certificate that a port shows to clients. It follows its files. */
-export interface ShownCertificate {
+export interface ServerCertificate {
   /** With the certificate that the files hold now. */
   readonly tls: TlsOptions;
   /** Calls `listener` with every certificate that the files hold later. */
@@ -30,9 +30,9 @@ export interface ClientAccess {
   /** Its keys must be told each cluster map. */
   readonly signed: SignedTokens;
   /** For `api.address` and `grpc.address`; undefined when they speak plain text. */
-  readonly certificate: ShownCertificate | undefined;
+  readonly certificate: ServerCertificate | undefined;
   /** For `api.tlsAddress` and `grpc.tlsAddress`; undefined when there are no such ports. */
-  readonly tlsCertificate: ShownCertificate | undefined;
+  readonly tlsCertificate: ServerCertificate | undefined;
   stop(): void;
 }
 
@@ -45,7 +45,7 @@ export function openClientAccess(config: Config, logger: Logger): ClientAccess {
   });
   const { auth, tls } = config;
   const acceptsCertificates = auth.clientCaFile !== '';
-  const show = ({ certFile: cert, keyFile: key }: CertificateFiles): ShownCertificate =>
+  const show = ({ certFile: cert, keyFile: key }: CertificateFiles): ServerCertificate =>
     acceptsCertificates
       ? showCertificate({ ca: auth.clientCaFile, cert, key }, logger)
       : showCertificate({ cert, key }, logger);
@@ -74,7 +74,7 @@ interface CertificateFiles {
 function showCertificate<P extends 'ca' | 'cert' | 'key'>(
   files: Readonly<Record<P, string>>,
   logger: Logger,
-): ShownCertificate {
+): ServerCertificate {
   const listeners: ((certificate: SecureContextOptions) => void)[] = [];
   const followed = followTls(files, {
     onChange: (certificate) => {
@@ -104,7 +104,7 @@ function showCertificate<P extends 'ca' | 'cert' | 'key'>(
 function followTokens(
   { auth: { tokensFile, adminTokenFile } }: Config,
   events: FollowEvents<readonly TokenEntry[]>,
-): FollowedFiles<readonly TokenEntry[]> | undefined {
+): WatchedFiles<readonly TokenEntry[]> | undefined {
   const sources = [
     { path: tokensFile, parse: parseTokens, isOptional: adminTokenFile !== '' },
     { path: adminTokenFile, parse: (text: string) => [parseAdminToken(text)], isOptional: false },
@@ -117,7 +117,7 @@ function followTokens(
       if (source.isOptional) return [];
       throw new Error(`the file of API tokens ${source.path} is missing`);
     });
-  return new FollowedFiles(
+  return new WatchedFiles(
     sources.map(({ path }) => path),
     parse,
     events,

@@ -19,7 +19,7 @@ import { ColdService } from '../engine/cold/read/cold-service.ts';
 import { DiskCache } from '../engine/cold/read/disk-cache.ts';
 import { meteredReads } from './cold-metrics.ts';
 import type { ColdMeters } from './cold-metrics.ts';
-import { roomForStreams } from './disk-shortage.ts';
+import { spaceForStreams } from './disk-shortage.ts';
 import type { ChunkThreadData, ColdOrder, CopyNotice, CorruptCopy } from './messages.ts';
 import { openRetryingStore } from './open-retrying-store.ts';
 import { portChannel, soon } from './port-channel.ts';
@@ -49,7 +49,7 @@ async function openDiskCache(meters: ColdMeters): Promise<DiskCache> {
   return new DiskCache({
     files,
     maxBytes: config.chunks.diskCacheBytes,
-    reservedBytes: () => roomForStreams(diskSpace(config.data.dir), config.streams),
+    reservedBytes: () => spaceForStreams(diskSpace(config.data.dir), config.streams),
     clock: systemClock,
     crc32: (bytes) => zlibChunkCodec.crc32(bytes),
     observer: meters.diskCache,

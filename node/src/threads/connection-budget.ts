@@ -2,7 +2,7 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { Socket } from 'node:net';
 import type { PeersObserver } from '../adapters/peers/peers-observer.ts';
-import { RefusalLog } from '../adapters/peers/refusal-log.ts';
+import { RejectionLog } from '../adapters/peers/rejection-log.ts';
 import type { Clock } from '../ports/clock.ts';
 
 /** Connections that several threads may have open together. */
@@ -56,7 +56,7 @@ export function limitConnections({ max, pool, exemptPort, onRefused }: Connectio
 
 /** Does the same for the port for other nodes. A cluster needs a few connections for each of its nodes. */
 export function limitPeerConnections(max: number, observer: PeersObserver, clock: Clock): () => void {
-  const refusals = new RefusalLog(clock);
+  const refusals = new RejectionLog(clock);
   const message = 'too many connections to the port for other nodes: further ones are closed';
   const onRefused = (_: number, peer: string): void => {
     observer.count('connectionDropped');

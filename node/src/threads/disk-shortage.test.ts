@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, it } from 'vitest';
-import { roomForCopies, roomForStreams, shortageOf } from './disk-shortage.ts';
+import { spaceForCopies, spaceForStreams, shortageOf } from './disk-shortage.ts';
 
 const gib = 2 ** 30;
 const automatic = { data: { minFreeBytes: 0 }, streams: { minFreeBytes: 0 } };
@@ -20,10 +20,10 @@ it.each([
 
 it('copies of chunks leave what is kept free for links and keys', () => {
   const space = { sizeBytes: 10 * gib, freeBytes: gib };
-  expect(roomForCopies(space, { minFreeBytes: 0 })).toBeCloseTo(0.7 * gib);
-  expect(roomForCopies(space, { minFreeBytes: 10 })).toBe(gib - 10);
-  expect(roomForCopies(space, { minFreeBytes: 2 * gib })).toBe(0);
-  expect(roomForCopies(undefined, { minFreeBytes: 10 })).toBe(Number.POSITIVE_INFINITY);
+  expect(spaceForCopies(space, { minFreeBytes: 0 })).toBeCloseTo(0.7 * gib);
+  expect(spaceForCopies(space, { minFreeBytes: 10 })).toBe(gib - 10);
+  expect(spaceForCopies(space, { minFreeBytes: 2 * gib })).toBe(0);
+  expect(spaceForCopies(undefined, { minFreeBytes: 10 })).toBe(Number.POSITIVE_INFINITY);
 });
 
 it('options decide instead', () => {
@@ -37,7 +37,7 @@ it.each([0, 20 * gib])(
   (minFreeBytes) => {
     const config = { data: { minFreeBytes: 0 }, streams: { minFreeBytes } };
     const sizeBytes = 100 * gib;
-    const freeBytes = roomForStreams({ sizeBytes, freeBytes: 0 }, config.streams);
+    const freeBytes = spaceForStreams({ sizeBytes, freeBytes: 0 }, config.streams);
     expect(shortageOf({ sizeBytes, freeBytes }, config)).toBeUndefined();
     expect(shortageOf({ sizeBytes, freeBytes: freeBytes - 1 }, config)).toBe('streams');
   },

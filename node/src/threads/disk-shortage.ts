@@ -25,13 +25,16 @@ export function shortageOf(
 }
 
 /** Returns how many bytes of new copies of chunks fit on the volume; Infinity where the system does not tell how much is free. */
-export function roomForCopies(space: DiskSpace | undefined, data: Pick<Config['data'], 'minFreeBytes'>): number {
+export function spaceForCopies(space: DiskSpace | undefined, data: Pick<Config['data'], 'minFreeBytes'>): number {
   if (space === undefined) return Number.POSITIVE_INFINITY;
   return Math.max(0, space.freeBytes - keptBytes(space, data, automatic.rows));
 }
 
 /** Returns how much a cache leaves free, so that no message is refused for want of space that only the cache takes. */
-export function roomForStreams(space: DiskSpace | undefined, streams: Pick<Config['streams'], 'minFreeBytes'>): number {
+export function spaceForStreams(
+  space: DiskSpace | undefined,
+  streams: Pick<Config['streams'], 'minFreeBytes'>,
+): number {
   return space === undefined ? 0 : keptBytes(space, streams, automatic.streams);
 }
 

@@ -21,9 +21,9 @@ import { zoneOf } from '../engine/cluster/own-description.ts';
 import { ForeignVolumeError, Volume } from '../engine/cluster/volume.ts';
 import { LeaseBoard } from '../engine/contract/lease-board.ts';
 import { LinkVersions } from '../engine/contract/link-versions.ts';
-import { ShardPulse } from '../engine/contract/shard-pulse.ts';
+import { ShardSignal } from '../engine/contract/shard-signal.ts';
 import { Engine } from '../engine/engine.ts';
-import { Rest } from '../engine/host/rest.ts';
+import { IdleMode } from '../engine/host/idle-mode.ts';
 import { noColdTier } from '../ports/cold-tier.ts';
 import type { ColdTier } from '../ports/cold-tier.ts';
 import { StoreCorruptError, StoreFailedError } from '../ports/kv-engine.ts';
@@ -161,7 +161,7 @@ async function start(): Promise<(order: EngineOrder) => void> {
   const transport = newTransport(nodeId, open, observer, random);
   parts.defer(async () => transport.peers.close());
   const linkVersions = new LinkVersions();
-  const pulse = new ShardPulse();
+  const pulse = new ShardSignal();
   const leaseBoard = new LeaseBoard();
   // Replaced when the cold thread has started. Without an object store there is no such thread.
   let coldTier: ColdTier = noColdTier;
@@ -194,7 +194,7 @@ async function start(): Promise<(order: EngineOrder) => void> {
   parts.defer(() => zone?.stop());
   parts.defer(limitPeerConnections(peerConnections(openFiles), observer, systemClock));
   await transport.start();
-  open.ticker = new Ticker(engine, new Rest(engine, config.raft), config.raft.tickMs);
+  open.ticker = new Ticker(engine, new IdleMode(engine, config.raft), config.raft.tickMs);
   parts.defer(() => open.ticker?.stop());
   const gauges = new EngineGauges(engine, metrics, () => diskSpace(config.data.dir));
   root.reportMetrics(reportIntervalMs, () => gauges.publish());

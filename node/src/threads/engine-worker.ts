@@ -19,7 +19,7 @@ const hanging: EngineHealth = {
   waitingFor: 'its engine, which hangs in a write or in a loop',
 };
 /** About two seconds of requests, entries and rows at full load. */
-const heapRoomMib = 128;
+const heapHeadroomMib = 128;
 
 /** The thread of the engine (engine-thread.ts), as the main thread handles it. */
 export class EngineWorker {
@@ -45,7 +45,7 @@ export class EngineWorker {
         url: new URL('engine-thread.ts', import.meta.url),
         name: 'engine',
         data,
-        heapRoomMib,
+        heapHeadroomMib,
         onReport: (report) => this.#onReport(report),
       },
       { ...events, onMetrics },

@@ -5,7 +5,7 @@ import { WorkerThread } from './worker-thread.ts';
 import type { WorkerEvents, WorkerPlan } from './worker-thread.ts';
 
 /** Some seconds of the pages of a busy stream, which are mostly buffers. */
-const liveHeapRoomMib = 128;
+const liveHeapHeadroomMib = 128;
 
 /** A thread with a listener of its own, as the main thread handles it. */
 export class ListenerWorker {
@@ -13,7 +13,7 @@ export class ListenerWorker {
   readonly #drained = Promise.withResolvers<void>();
 
   private constructor(
-    plan: Pick<WorkerPlan<DrainReport>, 'url' | 'name' | 'heapRoomMib'>,
+    plan: Pick<WorkerPlan<DrainReport>, 'url' | 'name' | 'heapHeadroomMib'>,
     data: RedirectThreadData,
     events: WorkerEvents,
   ) {
@@ -30,7 +30,7 @@ export class ListenerWorker {
   /** Runs live-thread.ts. */
   static live(data: LiveThreadData, events: WorkerEvents): ListenerWorker {
     const url = new URL('live-thread.ts', import.meta.url);
-    return new ListenerWorker({ url, name: 'live', heapRoomMib: liveHeapRoomMib }, data, events);
+    return new ListenerWorker({ url, name: 'live', heapHeadroomMib: liveHeapHeadroomMib }, data, events);
   }
 
   /** Resolves when the thread listens. */

@@ -33,7 +33,7 @@ const watchShareOfConnections = 0.95;
 root.run(async () => {
   const access = openClientAccess(config, logger);
   parts.defer(() => access.stop());
-  const services = newServices(config, shares, { engine, coldTier, upkeep: undefined });
+  const services = newServices(config, shares, { engine, coldTier, maintenance: undefined });
   const { watches, streams, largeMessages, streamTails: tails } = services;
   services.onMap((map) => access.signed.keys.useMap(map));
   const onError = (error: unknown): void => logger.error({ err: error }, 'a watch or a stream failed by a defect');

@@ -36,7 +36,7 @@ export interface EngineShares {
   readonly linkVersions: Int32Array<SharedArrayBuffer>;
   /** The memory of its LeaseBoard. */
   readonly leases: Int32Array<SharedArrayBuffer>;
-  /** The memory of its ShardPulse. */
+  /** The memory of its ShardSignal. */
   readonly pulse: Int32Array<SharedArrayBuffer>;
 }
 
@@ -98,7 +98,7 @@ export interface CorruptCopy {
 
 /** Another thread will ask for garbage collections and scrubs through this port. */
 export interface ChunkOrder {
-  readonly type: 'upkeep';
+  readonly type: 'maintenance';
   readonly port: MessagePort;
 }
 

@@ -9,19 +9,19 @@ import { systemTimers } from '../adapters/system/system-timers.ts';
 import type { Config } from '../config/options.ts';
 import type { ClusterMap } from '../core/cluster/cluster-map.ts';
 import { RemoteColdTier } from '../engine/client/cold-channel.ts';
+import { RemoteMaintenance } from '../engine/client/maintenance-channel.ts';
 import { RemoteEngine } from '../engine/client/remote-engine.ts';
 import { ShardsClient } from '../engine/client/shards-client.ts';
-import { RemoteUpkeep } from '../engine/client/upkeep-channel.ts';
 import { LeaseBoard } from '../engine/contract/lease-board.ts';
 import { LinkVersions } from '../engine/contract/link-versions.ts';
-import { ShardPulse } from '../engine/contract/shard-pulse.ts';
+import { ShardSignal } from '../engine/contract/shard-signal.ts';
 import { noColdTier } from '../ports/cold-tier.ts';
 import { newChunkService } from '../services/admin/chunks.ts';
 import type { ChunkService } from '../services/admin/chunks.ts';
+import { newMaintenanceService } from '../services/admin/maintenance-service.ts';
+import type { MaintenanceService } from '../services/admin/maintenance-service.ts';
 import { newAdminService } from '../services/admin/nodes.ts';
 import type { AdminService } from '../services/admin/nodes.ts';
-import { newUpkeepService } from '../services/admin/upkeep-service.ts';
-import type { UpkeepService } from '../services/admin/upkeep-service.ts';
 import { newChangeService } from '../services/changes/changes.ts';
 import type { ChangeService } from '../services/changes/changes.ts';
 import { newKvService } from '../services/kv/kv.ts';
@@ -31,10 +31,10 @@ import { newLinksService } from '../services/links/links.ts';
 import type { LinksService } from '../services/links/links.ts';
 import { newLargeMessages } from '../services/streams/large/large-messages.ts';
 import type { LargeMessages } from '../services/streams/large/large-messages.ts';
+import { StreamJanitor } from '../services/streams/maintenance/stream-janitor.ts';
 import { StreamTails } from '../services/streams/stream-tails.ts';
 import { newStreamService } from '../services/streams/streams.ts';
 import type { StreamService } from '../services/streams/streams.ts';
-import { StreamJanitor } from '../services/streams/upkeep/stream-janitor.ts';
 import { ShardFeeds } from '../services/watch/shard-feeds.ts';
 import { newWatchService } from '../services/watch/watches.ts';
 import type { WatchService } from '../services/watch/watches.ts';
@@ -53,7 +53,7 @@ export interface Services {
   readonly streamTails: StreamTails;
   readonly admin: AdminService;
   readonly chunks: ChunkService;
-  readonly upkeep: UpkeepService;
+  readonly maintenance: MaintenanceService;
   /** Calls `listener` with the cluster map, and with each later one. */
   readonly onMap: (listener: (map: ClusterMap) => void) => void;
 }
@@ -63,7 +63,7 @@ export interface ServicePorts {
   readonly engine: MessagePort;
   /** Undefined without an object store. */
   readonly coldTier: MessagePort | undefined;
-  readonly upkeep: MessagePort | undefined;
+  readonly maintenance: MessagePort | undefined;
 }
 
 /** Creates the services for the thread that calls it. */
@@ -78,7 +78,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     reader: attachReader(shares.handle),
     linkVersions: new LinkVersions(shares.linkVersions),
     leaseBoard: new LeaseBoard(shares.leases),
-    pulse: new ShardPulse(shares.pulse),
+    pulse: new ShardSignal(shares.pulse),
     coldTier: ports.coldTier === undefined ? noColdTier : new RemoteColdTier(portChannel(ports.coldTier), soon),
   });
   const ownHosts = new Set(ownHostSet(config.links.ownHosts));
@@ -114,8 +114,8 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     newStreamJanitor: (onError) => new StreamJanitor({ ...followed, onError }),
     streamTails: new StreamTails({ ...followed, feeds, streams }),
     admin: newAdminService(shards),
-    upkeep: newUpkeepService(
-      ports.upkeep === undefined ? undefined : new RemoteUpkeep(portChannel(ports.upkeep), soon),
+    maintenance: newMaintenanceService(
+      ports.maintenance === undefined ? undefined : new RemoteMaintenance(portChannel(ports.maintenance), soon),
     ),
     onMap: (listener) => engine.onMap(listener),
     chunks: newChunkService(shards, { hasObjectStore: config.objectStore.url !== '' }),

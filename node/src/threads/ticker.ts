@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { Rest } from '../engine/host/rest.ts';
+import type { IdleMode } from '../engine/host/idle-mode.ts';
 
 export interface Ticked {
   tick(ticks: number): void;
@@ -11,13 +11,13 @@ const restTicks = 2;
 /** Ticks the engine every `raft.tickMs`, and half as often while it is at rest. */
 export class Ticker {
   readonly #engine: Ticked;
-  readonly #rest: Pick<Rest, 'look'>;
+  readonly #rest: Pick<IdleMode, 'look'>;
   readonly #tickMs: number;
   #timer: NodeJS.Timeout;
   #tickedAtMs = performance.now();
   #isResting = false;
 
-  constructor(engine: Ticked, rest: Pick<Rest, 'look'>, tickMs: number) {
+  constructor(engine: Ticked, rest: Pick<IdleMode, 'look'>, tickMs: number) {
     this.#engine = engine;
     this.#rest = rest;
     this.#tickMs = tickMs;

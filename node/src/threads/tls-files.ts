@@ -2,8 +2,8 @@
 import { X509Certificate, createPrivateKey } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import { defined } from '@shortlink/common/assert.ts';
-import { FollowedFiles } from '../adapters/system/followed-files.ts';
-import type { FollowEvents } from '../adapters/system/followed-files.ts';
+import { WatchedFiles } from '../adapters/system/watched-files.ts';
+import type { FollowEvents } from '../adapters/system/watched-files.ts';
 
 export type TlsPart = 'ca' | 'cert' | 'key';
 
@@ -37,7 +37,7 @@ export function followTls<P extends TlsPart>(
   files: Readonly<Record<P, string>>,
   options: TlsEvents<Readonly<Record<P, Buffer>>> & TlsRules,
   intervalMs?: number,
-): FollowedFiles<Readonly<Record<P, Buffer>>> {
+): WatchedFiles<Readonly<Record<P, Buffer>>> {
   const parts = Object.keys(files) as P[];
   const paths = parts.map((part) => files[part]);
   let inUse: Readonly<Partial<Record<TlsPart, Buffer>>> | undefined;
@@ -51,7 +51,7 @@ export function followTls<P extends TlsPart>(
     inUse = tls;
     return tls;
   };
-  return new FollowedFiles(paths, parse, options, intervalMs);
+  return new WatchedFiles(paths, parse, options, intervalMs);
 }
 
 /** Returns the contents of the files as TLS takes them. @throws Error when Node.js refuses them */

@@ -5,7 +5,7 @@ import type { MessagePort } from 'node:worker_threads';
 import { isRecord } from '@shortlink/common/cli/json.ts';
 import type { MetricsReport } from '../telemetry/local-metrics.ts';
 import type { ThreadName } from '../telemetry/metrics.ts';
-import { startWithHeapRoom } from './heap-room.ts';
+import { startWithHeapHeadroom } from './heap-headroom.ts';
 import type { CommonReport, StopOrder } from './messages.ts';
 
 export interface WorkerEvents {
@@ -20,8 +20,8 @@ export interface WorkerPlan<Report> {
   readonly name: ThreadName;
   readonly data: object;
   readonly transfer?: readonly MessagePort[];
-  /** MiB of garbage that may gather before V8 collects it (heap-room.ts). By default V8 decides. */
-  readonly heapRoomMib?: number;
+  /** MiB of garbage that may gather before V8 collects it (heap-headroom.ts). By default V8 decides. */
+  readonly heapHeadroomMib?: number;
   /** Receives what only this kind of thread reports. */
   readonly onReport?: (report: Report) => void;
 }
@@ -34,10 +34,10 @@ export class WorkerThread<Order, Report = never> {
   #stopping = false;
 
   constructor(plan: WorkerPlan<Report>, { onMetrics, onFatal }: WorkerEvents) {
-    const { url, name, data, transfer = [], heapRoomMib, onReport } = plan;
+    const { url, name, data, transfer = [], heapHeadroomMib, onReport } = plan;
     const transferList = [...transfer];
     const start = (): Worker => new Worker(url, { workerData: data, transferList, name });
-    this.#worker = heapRoomMib === undefined ? start() : startWithHeapRoom(heapRoomMib, start);
+    this.#worker = heapHeadroomMib === undefined ? start() : startWithHeapHeadroom(heapHeadroomMib, start);
     this.#worker.on('message', (report: CommonReport | Report) => {
       if (!isCommon(report)) onReport?.(report);
       else if (report.type === 'metrics') onMetrics(report.metrics);

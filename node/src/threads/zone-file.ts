@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { decodeText } from '@shortlink/common/decode-text.ts';
 import type { Logger } from 'pino';
-import { FollowedFiles } from '../adapters/system/followed-files.ts';
+import { WatchedFiles } from '../adapters/system/watched-files.ts';
 
 const usualIntervalMs = 250;
 /** The syntax of label values in Kubernetes, since zones come from a label. */
@@ -13,7 +13,7 @@ const noZone = '-';
 export class ZoneFile {
   readonly #path: string;
   readonly #logger: Logger;
-  readonly #file: FollowedFiles<string | undefined>;
+  readonly #file: WatchedFiles<string | undefined>;
   #zone: string | undefined;
   #listeners: ((zone: string) => void)[] = [];
   /** Whether the file has named a zone, or has said that there is none. */
@@ -24,7 +24,7 @@ export class ZoneFile {
   constructor(path: string, logger: Logger, intervalMs = usualIntervalMs) {
     this.#path = path;
     this.#logger = logger;
-    this.#file = new FollowedFiles(
+    this.#file = new WatchedFiles(
       [path],
       ([bytes]) => this.#parse(bytes),
       {

@@ -2,13 +2,13 @@
 import type { Program } from '@shortlink/common/cli/program-description.ts';
 import { promoteCommand, transferCommand } from './commands/leaders.ts';
 import { logsCommand } from './commands/logs.ts';
+import { nodeListCommands } from './commands/node-lists.ts';
 import { planCommand } from './commands/plan.ts';
 import { reportCommand } from './commands/report.ts';
 import { restartCommand } from './commands/restart.ts';
 import { ringCommand } from './commands/ring.ts';
 import { statusCommand } from './commands/status.ts';
 import { uploadCommand } from './commands/upload.ts';
-import { wishCommands } from './commands/wishes.ts';
 import { version } from './output/version.ts';
 import type { Connect } from './session/session.ts';
 
@@ -22,7 +22,7 @@ export function pluginProgram(connect: Connect): Program {
       statusCommand(connect),
       planCommand(connect),
       uploadCommand(connect),
-      ...wishCommands(connect),
+      ...nodeListCommands(connect),
       restartCommand(connect),
       ringCommand(connect),
       promoteCommand(connect),

@@ -11,7 +11,7 @@ import { refuseNewerFields } from './newer-fields.ts';
 import { claimOf, nodesNamed } from './nodes-of-pods.ts';
 import type { Observed } from './observed.ts';
 import { awaitPods, planPodCount } from './pod-count.ts';
-import { isCureNext, outdatedPods, planHoldReleases, planRollingUpdate } from './rolling-update.ts';
+import { replacesBrokenPodNext, outdatedPods, planHoldReleases, planRollingUpdate } from './rolling-update.ts';
 import { isLeaving, planLeftoverVolumes, planScaleDown, planStrayMembers, refuseFewerFounders } from './scale-down.ts';
 import type { Action, Part, Plan, Progress, Step } from './step.ts';
 import { planClaimOwners, planVolumes } from './volumes.ts';
@@ -126,7 +126,7 @@ function planPods(observed: Observed, intent: Intent): { readonly progress: Prog
   const progress = podCountProgress(observed);
   if (!isIdle(podCount)) return [{ progress, part: podCount }];
   const update = { progress: 'Upgrading', part: planRollingUpdate(observed, intent) } as const;
-  if (isCureNext(observed, intent)) return [update];
+  if (replacesBrokenPodNext(observed, intent)) return [update];
   const strays = { progress: 'Scaling', part: planStrayMembers(observed, intent) } as const;
   if (!isIdle(strays.part)) return [strays];
   const scaleDown = { progress: 'Scaling', part: planScaleDown(observed, intent) } as const;

@@ -39,7 +39,7 @@ export function outdatedPods(observed: Observed, intent: Intent): readonly PodSt
 }
 
 /** Returns whether the next step of the rolling update replaces a broken pod. Other work may be waiting for that pod. */
-export function isCureNext(observed: Observed, intent: Intent): boolean {
+export function replacesBrokenPodNext(observed: Observed, intent: Intent): boolean {
   const outdated = outdatedPods(observed, intent).filter((pod) => !isFenced(pod, intent));
   return outdated.every((pod) => !pod.isDeleting) && outdated.some((pod) => isCurable(observed, intent, pod));
 }

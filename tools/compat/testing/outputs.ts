@@ -8,7 +8,7 @@ import { runProgram } from '@shortlink/common/cli/run.ts';
 import { startFakeApi } from '../../../node/src/cli/testing/fake-api.ts';
 import { runCli } from '../../../node/src/cli/testing/fake-io.ts';
 import type { Ran } from '../../../node/src/cli/testing/fake-io.ts';
-import type { UpkeepJob } from '../../../node/src/ports/chunk-upkeep.ts';
+import type { MaintenanceJob } from '../../../node/src/ports/chunk-maintenance.ts';
 import { startGrpc } from '../../../node/src/servers/grpc/testing/grpc-fixture.ts';
 import { adminToken, startApi } from '../../../node/src/servers/testing/api-fixture.ts';
 import { shortlinkPlan } from '../../../operator/src/cli/commands/plan.ts';
@@ -103,7 +103,7 @@ async function dumpOutput(run: Run): Promise<[string, Entry]> {
   return ['chunk dump', shapeEntry(JSON.parse(`[${out.split('\n').join()}]`))];
 }
 
-type Report = Extract<UpkeepJob['state'], { readonly kind: 'done' }>['report'];
+type Report = Extract<MaintenanceJob['state'], { readonly kind: 'done' }>['report'];
 
 const counts = { shard: 1, pending: 1, foreign: 0 };
 const upkeepReports: Readonly<Record<string, Report>> = {

@@ -11,7 +11,7 @@ export function checksumOf(body: Uint8Array, known: number | undefined): string 
 }
 
 /** The checksum that the store reports for an object, after the name of its algorithm. */
-export function toldChecksum(head: HeadObjectCommandOutput): string | undefined {
+export function reportedChecksum(head: HeadObjectCommandOutput): string | undefined {
   const told = [
     ['CRC32', head.ChecksumCRC32],
     ['CRC32C', head.ChecksumCRC32C],

@@ -4,7 +4,7 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeText } from '@shortlink/common/decode-text.ts';
 import { ObjectStoreError } from '../../ports/object-store.ts';
-import { readTogether, versionOf } from '../system/steady-files.ts';
+import { readTogether, versionOf } from '../system/file-snapshot.ts';
 
 export interface S3Credentials {
   readonly accessKeyId: string;

@@ -36,7 +36,7 @@ import type { CallOptions } from '../../ports/shards.ts';
 import { readBody } from './s3-body.ts';
 import { isPreconditionFailed, S3Calls } from './s3-calls.ts';
 import type { S3Call } from './s3-calls.ts';
-import { checksumOf, toldChecksum } from './s3-checksum.ts';
+import { checksumOf, reportedChecksum } from './s3-checksum.ts';
 import type { S3Settings } from './s3-client.ts';
 import type { S3Failure } from './s3-failure.ts';
 import { abortStaleUploads, S3Upload } from './s3-upload.ts';
@@ -123,7 +123,7 @@ export class S3ObjectStore implements ObjectStore {
       return undefined;
     }
     const size = defined(found.ContentLength, 'the size of an object');
-    return { name, size, modifiedMs: found.LastModified?.getTime() ?? 0, checksum: toldChecksum(found) };
+    return { name, size, modifiedMs: found.LastModified?.getTime() ?? 0, checksum: reportedChecksum(found) };
   }
 
   async list({ prefix, limit, cursor }: ListQuery, { timeoutMs }: CallOptions): Promise<ObjectPage> {

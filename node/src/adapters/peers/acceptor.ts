@@ -7,7 +7,7 @@ import type { Self, Sender } from './hello.ts';
 import type { LinkTable } from './link-table.ts';
 import { PeerLink } from './peer-link.ts';
 import type { PeersObserver } from './peers-observer.ts';
-import { RefusalLog } from './refusal-log.ts';
+import { RejectionLog } from './rejection-log.ts';
 
 /** Time within which a new stream must send its hello. */
 const helloTimeoutMs = 3000;
@@ -23,11 +23,11 @@ export interface AcceptorOptions {
 /** Accepts the streams of peers with smaller node ids, which a Dialer opens on the other side. */
 export class Acceptor {
   readonly #options: AcceptorOptions;
-  readonly #refusals: RefusalLog;
+  readonly #refusals: RejectionLog;
 
   constructor(options: AcceptorOptions) {
     this.#options = options;
-    this.#refusals = new RefusalLog(options.clock);
+    this.#refusals = new RejectionLog(options.clock);
   }
 
   /** The handler of Exchange. */

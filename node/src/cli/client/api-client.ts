@@ -3,8 +3,8 @@
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { ExitName } from '@shortlink/common/cli/exit-codes.ts';
 import { isRecord, textOf } from '@shortlink/common/cli/json.ts';
-import { askInTurn } from './ask-in-turn.ts';
-import type { Failure } from './ask-in-turn.ts';
+import { callWithFailover } from './call-with-failover.ts';
+import type { Failure } from './call-with-failover.ts';
 import { networkFailure } from './network-failure.ts';
 
 export interface Api {
@@ -40,7 +40,7 @@ const retriedStatuses = new Set([502, 503, 504]);
  * @throws CliError
  */
 export async function callApi(api: Api, request: ApiRequest): Promise<unknown> {
-  const reply = await askInTurn<unknown>({
+  const reply = await callWithFailover<unknown>({
     addresses: api.endpoints,
     timeoutMs: api.timeoutMs,
     signal: api.signal,

@@ -13,7 +13,7 @@ const words: Readonly<Record<WaitStep, (missing: number) => string>> = {
 };
 
 /** Describes what a generation waits for: `digests from 1 more replica and its upload to the object store`. */
-export function waitWords(waits: readonly WaitView[]): string {
+export function describeWaits(waits: readonly WaitView[]): string {
   return waits.map(({ step, missing }) => (isKnown(step) ? words[step](missing) : step)).join(' and ');
 }
 

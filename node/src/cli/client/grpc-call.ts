@@ -7,8 +7,8 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { ExitName } from '@shortlink/common/cli/exit-codes.ts';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import type { ClientCallOptions, ServiceClient } from '@shortlink/proto/grpc-service.ts';
-import { askInTurn } from './ask-in-turn.ts';
-import type { Failure, Question } from './ask-in-turn.ts';
+import { callWithFailover } from './call-with-failover.ts';
+import type { Failure, Question } from './call-with-failover.ts';
 import { apiOf } from './client-flags.ts';
 import { grpcAddresses, grpcFailure, metadataOf, newGrpcClient } from './grpc-access.ts';
 import type { GrpcFailure, GrpcFlags } from './grpc-access.ts';
@@ -57,7 +57,7 @@ export async function withService<S extends DescService, T>(
       client.close();
     }
   };
-  const reply = await askInTurn({ addresses, timeoutMs: Math.max(0, deadline - Date.now()), rounds: 1, ask });
+  const reply = await callWithFailover({ addresses, timeoutMs: Math.max(0, deadline - Date.now()), rounds: 1, ask });
   if ('answer' in reply) return reply.answer;
   throw new CliError('unavailable', reply.failure);
 }

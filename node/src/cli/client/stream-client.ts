@@ -18,8 +18,8 @@ import {
   TrimRequestSchema,
 } from '@shortlink/proto/streams.ts';
 import type { FollowResponse } from '@shortlink/proto/streams.ts';
-import { followInTurn } from './follow-in-turn.ts';
-import type { Following } from './follow-in-turn.ts';
+import { followWithFailover } from './follow-with-failover.ts';
+import type { Following } from './follow-with-failover.ts';
 import type { GrpcFlags } from './grpc-access.ts';
 import { grpcFailure, newGrpcClient } from './grpc-access.ts';
 import { exitOfEndless, exitOfStreams, withService } from './grpc-call.ts';
@@ -60,7 +60,7 @@ export interface FollowingStream extends Following {
 export async function followMessages(following: FollowingStream): Promise<void> {
   const { metadata, stream, signal, onMessages } = following;
   let position = '';
-  await followInTurn(following, async (address, onSign) => {
+  await followWithFailover(following, async (address, onSign) => {
     const client = newGrpcClient(address, pings);
     const request = create(FollowRequestSchema, { stream, fromNumber: following.from, position });
     const call = serviceClient(StreamService, client).follow(request, { metadata });

@@ -5,7 +5,7 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import type { Api } from './api-client.ts';
-import { stepCount, stepsDone, waitWords } from './generation-waits.ts';
+import { stepCount, stepsDone, describeWaits } from './generation-waits.ts';
 import { readAllChunks } from './read-chunks.ts';
 import type { GenerationView, ShardChunksView } from './read-chunks.ts';
 
@@ -79,7 +79,7 @@ function showWaiting(io: Io, pending: readonly Pending[], total: number): void {
 }
 
 function pendingText({ shard, generation }: Pending): string {
-  return `generation ${generation.id} of shard ${shard} waits for ${waitWords(generation.waits)}`;
+  return `generation ${generation.id} of shard ${shard} waits for ${describeWaits(generation.waits)}`;
 }
 
 function timeoutText(pending: readonly Pending[], failure: string | undefined, timeoutMs: number): string {

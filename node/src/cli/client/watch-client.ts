@@ -7,8 +7,8 @@ import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import type { Error as ErrorMessage } from '@shortlink/proto/types.ts';
 import { AddWatchSchema, WatchRequestSchema, WatchService } from '@shortlink/proto/watch.ts';
 import type { AddWatch, WatchResponse } from '@shortlink/proto/watch.ts';
-import { followInTurn } from './follow-in-turn.ts';
-import type { Following } from './follow-in-turn.ts';
+import { followWithFailover } from './follow-with-failover.ts';
+import type { Following } from './follow-with-failover.ts';
 import { grpcFailure, newGrpcClient } from './grpc-access.ts';
 import { exitOfEndless } from './grpc-call.ts';
 
@@ -35,7 +35,7 @@ const silenceMs = 20_000;
 export async function followChanges(watching: Watching): Promise<void> {
   const { onEvent } = watching;
   let token = watching.from;
-  await followInTurn(watching, async (address, onSign) =>
+  await followWithFailover(watching, async (address, onSign) =>
     followAt(address, watching, token, async (event) => {
       onSign();
       token = placeAfter(event, token);

@@ -4,7 +4,7 @@ import { recordsOf, textOf } from '@shortlink/common/cli/json.ts';
 import type { JsonRecord } from '@shortlink/common/cli/json.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { clientFlags, pollingApiOf } from '../client/client-flags.ts';
-import { runUpkeepJob } from '../client/upkeep-job.ts';
+import { runMaintenanceJob } from '../client/maintenance-job.ts';
 import { printResult } from '../output/print-result.ts';
 
 export const chunkGcCommand = command({
@@ -25,7 +25,7 @@ export const chunkGcCommand = command({
     const api = pollingApiOf(flags);
     const dryRun = flags['dry-run'];
     const request = { method: 'POST', path: ['admin', 'chunks:gc'], body: { dryRun } } as const;
-    const job = await runUpkeepJob(api, request, { deadline, io, label: 'looking through the object store' });
+    const job = await runMaintenanceJob(api, request, { deadline, io, label: 'looking through the object store' });
     const collections = recordsOf(job['collections']);
     printResult(io, flags.output, { dryRun, shards: collections }, () =>
       [objectTable(collections, dryRun), restTable(collections)].join('\n\n'),

@@ -5,7 +5,7 @@ import type { JsonRecord } from '@shortlink/common/cli/json.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { apiOf, clientFlags } from '../client/client-flags.ts';
-import { waitWords } from '../client/generation-waits.ts';
+import { describeWaits } from '../client/generation-waits.ts';
 import { readAllChunks, readChunkPage } from '../client/read-chunks.ts';
 import type { ChunkPageView, ShardChunksView } from '../client/read-chunks.ts';
 import { readCluster } from '../client/read-cluster.ts';
@@ -52,7 +52,7 @@ function generationTable(shards: readonly ShardChunksView[], names: Names): stri
       objectOf(raw, 'name'),
       objectOf(raw, 'sizeBytes'),
       holdersOf(raw, names),
-      waitWords(waits),
+      describeWaits(waits),
     ]),
   );
   const head = ['shard', 'generation', 'state', 'rows', 'bytes', 'sealed', 'votes', 'object', 'size', 'holders'];

@@ -5,7 +5,7 @@ import { recordsOf, textOf } from '@shortlink/common/cli/json.ts';
 import type { JsonRecord } from '@shortlink/common/cli/json.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { clientFlags, pollingApiOf } from '../client/client-flags.ts';
-import { runUpkeepJob } from '../client/upkeep-job.ts';
+import { runMaintenanceJob } from '../client/maintenance-job.ts';
 import { printResult } from '../output/print-result.ts';
 
 const dayMs = 24 * 60 * 60_000;
@@ -29,7 +29,7 @@ export const chunkScrubCommand = command({
     const deadline = AbortSignal.timeout(flags.timeout);
     const api = pollingApiOf(flags);
     const request = { method: 'POST', path: ['admin', 'chunks:scrub'], body: { repair } } as const;
-    const job = await runUpkeepJob(api, request, { deadline, io, label: 'reading objects' });
+    const job = await runMaintenanceJob(api, request, { deadline, io, label: 'reading objects' });
     const scrubs = recordsOf(job['scrubs']);
     printResult(io, flags.output, { repair, shards: scrubs }, () =>
       [shardTable(scrubs), ...findingTable(scrubs)].join('\n\n'),

@@ -9,7 +9,7 @@ import type { Config } from '../../config/options.ts';
 import { StoreFailedError } from '../../ports/kv-engine.ts';
 import { configFlag, readNodeFlags } from '../node-process/node-config.ts';
 import { rebuildFlags } from '../object-store/rebuild-flags.ts';
-import { runRebuild, sayProblems } from '../object-store/run-rebuild.ts';
+import { runRebuild, printProblems } from '../object-store/run-rebuild.ts';
 
 const ownFlags = {
   config: configFlag,
@@ -75,7 +75,7 @@ export const clusterRebuildVolumeCommand: Command = {
     );
     await assertStillFree(config, work);
     moveVolume(work, data.dir);
-    sayProblems(report, io);
+    printProblems(report, io);
     io.out(`cluster ${report.from} was rebuilt as cluster ${report.clusterId} on the volume of ${config.node.name}`);
   },
 };

@@ -16,7 +16,7 @@ import { devMaxNodes, parseSettings, sharesObjects } from '../dev/layout.ts';
 import type { GivenOptions } from '../dev/layout.ts';
 import { settingsFlag } from '../dev/settings-flag.ts';
 import { rebuildFlags } from '../object-store/rebuild-flags.ts';
-import { runRebuild, sayProblems } from '../object-store/run-rebuild.ts';
+import { runRebuild, printProblems } from '../object-store/run-rebuild.ts';
 import { outputFlags, printResult } from '../output/print-result.ts';
 
 const flags = {
@@ -76,7 +76,7 @@ export const clusterRebuildCommand = command({
       writeNode(node);
     }
     rmSync(work, { recursive: true, force: true });
-    sayProblems(report, io);
+    printProblems(report, io);
     const result = { data: values.data, nodes: planned.map(({ name, folder }) => ({ name, folder })), ...report };
     printResult(io, values.output, result, () => reportText(report, planned, values.data));
   },

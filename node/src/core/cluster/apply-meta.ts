@@ -2,7 +2,7 @@
 import { denyTokens } from './apply-denials.ts';
 import { raiseLevel } from './apply-level.ts';
 import { markBack, markOut, putNode, removeNode, setNodeState } from './apply-nodes.ts';
-import { obey, takeOperatorEpoch } from './apply-orders.ts';
+import { applyOperatorOrder, takeOperatorEpoch } from './apply-orders.ts';
 import { addReplica, changeReplicas } from './apply-replicas.ts';
 import { initialize } from './initialize.ts';
 import type { MetaCommand } from './meta-commands.ts';
@@ -37,7 +37,7 @@ export function applyMetaCommand(before: MetaState, command: MetaCommand, timeMs
     case 'takeOperatorEpoch':
       return takeOperatorEpoch(state, map);
     case 'order':
-      return obey(state, map, command);
+      return applyOperatorOrder(state, map, command);
     case 'addReplica':
       return addReplica(state, map, { ...command, why });
     case 'promoteReplica':

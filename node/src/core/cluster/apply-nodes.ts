@@ -13,7 +13,7 @@ interface Change {
   readonly why: string;
 }
 
-/** Returns true for the commands that `objectionTo` may object to. */
+/** Returns true for the commands that `validateMetaCommand` may object to. */
 export function needsCheck({ type }: MetaCommand): boolean {
   return type === 'putNode' || type === 'removeNode';
 }
@@ -22,7 +22,7 @@ export function needsCheck({ type }: MetaCommand): boolean {
  * Returns why a command must not enter the log if it would be applied to this state; undefined when it may. The leader asks this,
  * because applying must have the same effect as in release 0.1, which has none of these checks (P-I14).
  */
-export function objectionTo({ map, events }: MetaState, command: MetaCommand): string | undefined {
+export function validateMetaCommand({ map, events }: MetaState, command: MetaCommand): string | undefined {
   if (map === undefined) return undefined;
   if (command.type === 'removeNode') {
     const isKept = map.nodes.some((n) => n.id === command.nodeId && n.state === 'active');

@@ -18,7 +18,7 @@ export function takeOperatorEpoch(state: MetaState, map: ClusterMap): Outcome {
   return { state: next, result: { ok: true, epoch: map.epoch, operatorEpoch } };
 }
 
-export function obey(
+export function applyOperatorOrder(
   state: MetaState,
   map: ClusterMap,
   { operatorEpoch, order }: { readonly operatorEpoch: number; readonly order: OperatorOrder },

@@ -4,7 +4,7 @@ import type { NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import type { Fleet } from './fleet.ts';
 import { isReadyVoter } from './group-view.ts';
 import type { GroupView } from './group-view.ts';
-import { bestNode, surplusReplica, zoneCrowd } from './replica-choice.ts';
+import { bestNode, surplusReplica, replicasInZone } from './replica-choice.ts';
 
 export interface LeaderMove {
   readonly shard: ShardId;
@@ -48,9 +48,9 @@ export function balanceLeaders(fleet: Fleet, shards: readonly GroupView[]): Lead
  */
 export function spreadReplicas(fleet: Fleet, groups: readonly GroupView[]): ReplicaMove | undefined {
   for (const { shard, planned } of groups) {
-    const most = Math.max(...planned.map(({ nodeId }) => zoneCrowd(fleet, planned, nodeId)));
+    const most = Math.max(...planned.map(({ nodeId }) => replicasInZone(fleet, planned, nodeId)));
     const to = most < 2 ? undefined : bestNode(fleet, planned);
-    if (to === undefined || fleet.isFull(to.id) || zoneCrowd(fleet, planned, to.id) > most - 2) continue;
+    if (to === undefined || fleet.isFull(to.id) || replicasInZone(fleet, planned, to.id) > most - 2) continue;
     return { shard, toNodeId: to.id, reason: `${most} of ${planned.length} replicas are in one zone` };
   }
   return undefined;

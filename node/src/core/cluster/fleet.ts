@@ -5,7 +5,7 @@ import type { ClusterMap, NodeInfo, ReplicaInfo } from './cluster-map.ts';
 import type { ClusterLiveness } from './liveness.ts';
 
 /** What the leader of the meta group knows beside the map and the liveness of the nodes. */
-export interface Restraints {
+export interface PlacementConstraints {
   /** Replicas that are offered no leadership at the moment (P-I17). */
   readonly paused: ReadonlySet<ReplicaId>;
   /** Nodes that have had no room for rows on their disks lately (P-I18). */
@@ -21,7 +21,7 @@ export class Fleet {
   readonly #paused: ReadonlySet<ReplicaId>;
   readonly #full: ReadonlySet<NodeId>;
 
-  constructor(map: ClusterMap, liveness: ClusterLiveness, { paused, full }: Restraints) {
+  constructor(map: ClusterMap, liveness: ClusterLiveness, { paused, full }: PlacementConstraints) {
     this.map = map;
     this.#paused = paused;
     this.#full = full;

@@ -2,14 +2,14 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { NodeInfo } from './cluster-map.ts';
-import { judgeNodes } from './liveness.ts';
-import type { ClusterLiveness, Heard, RingSettings } from './liveness.ts';
+import { assessLiveness } from './liveness.ts';
+import type { ClusterLiveness, HeartbeatHistory, RingSettings } from './liveness.ts';
 import { planRing } from './ring-plan.ts';
 import { formed, mapOf, nodeInfo, run } from './testing/maps.ts';
 
 const settings: RingSettings = { suspectAfterMs: 5_000, downAfterMs: 15_000, outAfterMs: 600_000, brakePercent: 34 };
 
-function silence(...silentMs: readonly number[]): (id: string) => Heard {
+function silence(...silentMs: readonly number[]): (id: string) => HeartbeatHistory {
   return (id) => {
     const ms = silentMs[Number(id.slice(1))] ?? 0;
     return { silentMs: ms, steadyMs: ms >= settings.suspectAfterMs ? 0 : 60_000, isHeard: true };
@@ -26,20 +26,24 @@ const states = ({ nodes: judged }: ClusterLiveness): string[] => judged.map(({ s
 
 describe('a node', () => {
   it('is ALIVE, SUSPECT or DOWN depending on its silence, and OUT only by a decision', () => {
-    const judged = judgeNodes(nodes(6, { 5: { isOut: true } }), silence(0, 4_999, 5_000, 14_999, 15_000, 0), settings);
+    const judged = assessLiveness(
+      nodes(6, { 5: { isOut: true } }),
+      silence(0, 4_999, 5_000, 14_999, 15_000, 0),
+      settings,
+    );
     expect(states(judged)).toEqual(['ALIVE', 'ALIVE', 'SUSPECT', 'SUSPECT', 'DOWN', 'OUT']);
-    expect(states(judgeNodes(nodes(1), silence(10_000_000), settings))).toEqual(['DOWN']);
+    expect(states(assessLiveness(nodes(1), silence(10_000_000), settings))).toEqual(['DOWN']);
   });
 });
 
 describe('the brake (P-I7)', () => {
-  const braked = (list: readonly NodeInfo[], heard: (id: string) => Heard): boolean =>
-    judgeNodes(list, heard, settings).brake !== undefined;
+  const braked = (list: readonly NodeInfo[], heard: (id: string) => HeartbeatHistory): boolean =>
+    assessLiveness(list, heard, settings).brake !== undefined;
 
   it('permits repair after the loss of one node of three or of five, and names the DOWN nodes when it is on', () => {
     expect(braked(nodes(3), silence(0, 0, 20_000))).toBe(false);
     expect(braked(nodes(5), silence(0, 0, 20_000))).toBe(false);
-    expect(judgeNodes(nodes(5), silence(0, 20_000, 20_000), settings).brake).toBe(
+    expect(assessLiveness(nodes(5), silence(0, 20_000, 20_000), settings).brake).toBe(
       '2 of 5 nodes are DOWN (n1, n2), more than 34 %: nothing moves until some are back or declared gone',
     );
   });
@@ -67,9 +71,9 @@ describe('the brake (P-I7)', () => {
 
 describe('the plan of the ring', () => {
   const map = mapOf(formed({ nodes: 5, shards: 1 }));
-  const plan = (heard: (id: string) => Heard, more: Partial<Parameters<typeof planRing>[0]> = {}) => {
+  const plan = (heard: (id: string) => HeartbeatHistory, more: Partial<Parameters<typeof planRing>[0]> = {}) => {
     const now = more.map ?? map;
-    const liveness = judgeNodes(now.nodes, heard, settings);
+    const liveness = assessLiveness(now.nodes, heard, settings);
     return planRing({ map: now, liveness, holds: [], nowMs: 1000, ...more }, settings);
   };
 
@@ -99,7 +103,7 @@ describe('the plan of the ring', () => {
     const out = mapOf(run(formed({ nodes: 5, shards: 1 }), { type: 'markOut', nodeId: 'n1', ringEpoch: 1 }));
     const heard =
       (silentMs: number, steadyMs: number) =>
-      (id: string): Heard =>
+      (id: string): HeartbeatHistory =>
         id === 'n1' ? { silentMs, steadyMs, isHeard: true } : { silentMs: 0, steadyMs: 60_000, isHeard: true };
     expect(plan(heard(100, 4_000), { map: out })).toBeUndefined();
     expect(plan(heard(5_000, 60_000), { map: out })).toBeUndefined();

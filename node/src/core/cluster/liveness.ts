@@ -21,7 +21,7 @@ export interface RingSettings {
 export type Liveness = 'ALIVE' | 'SUSPECT' | 'DOWN' | 'OUT';
 
 /** The heartbeats of a node, as the meta group's leader has received them. */
-export interface Heard {
+export interface HeartbeatHistory {
   /** Time since the last heartbeat, or since the leader began to listen. */
   readonly silentMs: number;
   /** True if a heartbeat has arrived since the leader began to listen. */
@@ -30,7 +30,7 @@ export interface Heard {
   readonly steadyMs: number;
 }
 
-export interface NodeLiveness extends Heard {
+export interface NodeLiveness extends HeartbeatHistory {
   readonly id: NodeId;
   readonly state: Liveness;
   /** True after a silence of `downAfterMs`. A node that is OUT may be silent or already on its way back. */
@@ -47,9 +47,9 @@ export interface ClusterLiveness {
  * Derives the liveness of all nodes.
  * @param heardOf returns the heartbeats of a node.
  */
-export function judgeNodes(
+export function assessLiveness(
   nodes: readonly NodeInfo[],
-  heardOf: (id: NodeId) => Heard,
+  heardOf: (id: NodeId) => HeartbeatHistory,
   settings: RingSettings,
 ): ClusterLiveness {
   const judged = nodes.map((node): NodeLiveness => {

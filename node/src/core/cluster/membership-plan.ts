@@ -6,13 +6,13 @@ import type { ConfState } from '../raft/model/types.ts';
 import { balanceLeaders, balanceReplicas, spreadReplicas } from './balance-plan.ts';
 import type { ClusterMap, ReplicaInfo } from './cluster-map.ts';
 import { Fleet } from './fleet.ts';
-import type { Restraints } from './fleet.ts';
+import type { PlacementConstraints } from './fleet.ts';
 import { isCaughtUp, isReadyVoter, isVoter } from './group-view.ts';
 import type { GroupObservation, GroupView } from './group-view.ts';
 import type { ClusterLiveness } from './liveness.ts';
 import type { MetaCommand } from './meta-commands.ts';
 import { replicasOf } from './meta-state.ts';
-import { bestNode, surplusReplica, zoneCrowd } from './replica-choice.ts';
+import { bestNode, surplusReplica, replicasInZone } from './replica-choice.ts';
 
 export type MembershipAction =
   | { readonly type: 'meta'; readonly command: MetaCommand }
@@ -40,7 +40,7 @@ export function planMembership(
   map: ClusterMap,
   observations: readonly GroupObservation[],
   liveness: ClusterLiveness,
-  restraints: Restraints = { paused: new Set(), full: new Set() },
+  restraints: PlacementConstraints = { paused: new Set(), full: new Set() },
 ): readonly PlannedAction[] {
   const fleet = new Fleet(map, liveness, restraints);
   const groups = observations.flatMap((observed): GroupView[] => {
@@ -141,7 +141,7 @@ function promote(fleet: Fleet, group: GroupView, replica: ReplicaInfo): PlannedA
   const costsZone =
     leaving !== undefined &&
     fleet.keeps(leaving.nodeId) &&
-    zoneCrowd(fleet, grown, leaving.nodeId) < zoneCrowd(fleet, grown, replica.nodeId);
+    replicasInZone(fleet, grown, leaving.nodeId) < replicasInZone(fleet, grown, replica.nodeId);
   const transfer = costsZone ? handOver(fleet, group, `replica ${replica.id} is to replace the leader`) : undefined;
   if (transfer !== undefined) return transfer;
   const changes: ConfChangeSingle[] = [{ type: 'addNode', nodeId: replica.id }];

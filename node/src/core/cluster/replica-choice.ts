@@ -14,7 +14,7 @@ export function replicaLoads(map: ClusterMap): ReadonlyMap<NodeId, number> {
 }
 
 /** Returns how many of the replicas are in the zone of this node, and may stay there. */
-export function zoneCrowd(fleet: Fleet, replicas: readonly ReplicaInfo[], id: NodeId): number {
+export function replicasInZone(fleet: Fleet, replicas: readonly ReplicaInfo[], id: NodeId): number {
   return replicas.filter(({ nodeId }) => fleet.keeps(nodeId) && fleet.zoneOf(nodeId) === fleet.zoneOf(id)).length;
 }
 
@@ -24,7 +24,7 @@ export function zoneCrowd(fleet: Fleet, replicas: readonly ReplicaInfo[], id: No
  */
 export function bestNode(fleet: Fleet, planned: readonly ReplicaInfo[]): NodeInfo | undefined {
   const loads = replicaLoads(fleet.map);
-  const crowd = ({ id }: NodeInfo): number => zoneCrowd(fleet, planned, id);
+  const crowd = ({ id }: NodeInfo): number => replicasInZone(fleet, planned, id);
   const load = ({ id }: NodeInfo): number => loads.get(id) ?? 0;
   const fullness = ({ id }: NodeInfo): number => Number(fleet.isFull(id));
   return fleet.map.nodes
@@ -43,7 +43,7 @@ export function surplusReplica(
   excluded: readonly ReplicaId[],
 ): ReplicaInfo | undefined {
   const loads = replicaLoads(fleet.map);
-  const crowd = ({ nodeId }: ReplicaInfo): number => zoneCrowd(fleet, replicas, nodeId);
+  const crowd = ({ nodeId }: ReplicaInfo): number => replicasInZone(fleet, replicas, nodeId);
   const load = ({ nodeId }: ReplicaInfo): number => loads.get(nodeId) ?? 0;
   const use = ({ nodeId }: ReplicaInfo): number => (fleet.keeps(nodeId) ? 2 : Number(fleet.isAlive(nodeId)));
   return replicas

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { jointCommittedIndex } from '../raft/quorum/joint.ts';
 import { LeaseGrantor } from './lease-grantor.ts';
-import type { LeaseAsk } from './lease-message.ts';
+import type { LeaseRequest } from './lease-message.ts';
 import { leaseLengthMs } from './lease-times.ts';
 
 /** The leader 1 of a group, and the indexes that its members have acknowledged. */
@@ -15,7 +15,7 @@ function leader(incoming: readonly number[], outgoing: readonly number[] = []) {
   return { grantor, acked };
 }
 
-function askOf(from: number, round: number, ask = 1): LeaseAsk {
+function askOf(from: number, round: number, ask = 1): LeaseRequest {
   return { kind: 'ask', from, to: 1, term: 2, ask, round };
 }
 

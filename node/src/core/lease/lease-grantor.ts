@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ReplicaId } from '@shortlink/common/ids.ts';
-import type { LeaseAsk } from './lease-message.ts';
+import type { LeaseRequest } from './lease-message.ts';
 import { leaseLengthMs } from './lease-times.ts';
 
 interface Holder {
@@ -36,7 +36,7 @@ export class LeaseGrantor {
   }
 
   /** Takes note of an ask, which proves that its sender followed this leader after the round that it names. */
-  asked({ from, round }: LeaseAsk): void {
+  asked({ from, round }: LeaseRequest): void {
     const sentMs = this.#roundsMs.get(round);
     if (sentMs !== undefined) this.#confirmedMs.set(from, Math.max(sentMs, this.#confirmedMs.get(from) ?? sentMs));
   }
@@ -60,7 +60,7 @@ export class LeaseGrantor {
   }
 
   /** Grants a lease, and returns how long it lasts from now on; 0 when there is none. */
-  grant({ from, ask }: LeaseAsk, nowMs: number): number {
+  grant({ from, ask }: LeaseRequest, nowMs: number): number {
     const durationMs = Math.floor(this.authorityEndMs(nowMs) - nowMs);
     if (!(durationMs > 0)) return 0;
     const untilMs = Math.max(nowMs + durationMs, this.#holders.get(from)?.untilMs ?? 0);

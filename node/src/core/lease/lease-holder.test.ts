@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { LeaseHolder } from './lease-holder.ts';
 import type { LeaseGrant } from './lease-message.ts';
-import { askEveryMs, earlyMs } from './lease-times.ts';
+import { renewIntervalMs, earlyMs } from './lease-times.ts';
 
 const term = 3;
 
@@ -52,8 +52,8 @@ it('asks again at once when the leader has to hear first that it is followed, an
   const second = holder.ask(term, 1001);
   expect(second.round).toBe(7);
   expect(holder.granted(grantOf(second.ask, { durationMs: 0, round: 8 }))).toBe(false);
-  expect(holder.isDue(term, 1001 + askEveryMs - 1)).toBe(false);
-  expect(holder.isDue(term, 1001 + askEveryMs)).toBe(true);
+  expect(holder.isDue(term, 1001 + renewIntervalMs - 1)).toBe(false);
+  expect(holder.isDue(term, 1001 + renewIntervalMs)).toBe(true);
   expect(holder.isDue(term + 1, 1002)).toBe(true);
   expect(holder.ask(term + 1, 1002).round).toBe(0);
 });

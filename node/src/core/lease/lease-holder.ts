@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { LeaseGrant } from './lease-message.ts';
-import { askEveryMs, earlyMs } from './lease-times.ts';
+import { renewIntervalMs, earlyMs } from './lease-times.ts';
 
 /** A lease that counts. */
 export interface Lease {
@@ -40,7 +40,7 @@ export class LeaseHolder {
 
   /** True when it is time to ask again, at once after a change of leader. */
   isDue(term: number, nowMs: number): boolean {
-    return term !== this.#term || nowMs - this.#askedMs >= askEveryMs;
+    return term !== this.#term || nowMs - this.#askedMs >= renewIntervalMs;
   }
 
   /** Takes note of an ask, and returns its number and the round that it confirms. */

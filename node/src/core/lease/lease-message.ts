@@ -9,7 +9,7 @@ interface BetweenReplicas {
 }
 
 /** A replica asks its leader for a lease, or for a longer one. */
-export interface LeaseAsk extends BetweenReplicas {
+export interface LeaseRequest extends BetweenReplicas {
   readonly kind: 'ask';
   /** Chosen by the asker; it remembers when it asked. 0: it wants no lease, and only to know what is released. */
   readonly ask: number;
@@ -43,4 +43,4 @@ export interface LeaseReturn extends BetweenReplicas {
 }
 
 /** What the replicas of a shard tell each other about read leases. */
-export type LeaseMessage = LeaseAsk | LeaseGrant | ReleasedNotice | LeaseReturn;
+export type LeaseMessage = LeaseRequest | LeaseGrant | ReleasedNotice | LeaseReturn;

@@ -11,7 +11,7 @@ export const leaseLengthMs = 2_000;
 export const earlyMs = leaseLengthMs * 0.2;
 
 /** How often a replica asks for a longer lease. */
-export const askEveryMs = 400;
+export const renewIntervalMs = 400;
 
 /** A replica that has kept a change waiting for this long gets no longer lease until it has caught up. */
 export const patienceMs = 200;

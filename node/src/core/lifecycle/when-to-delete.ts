@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides when a chunk that is no longer needed may be deleted from the object store (`chunks.gcMinAgeMs`).
-import { referencedNames } from './object-standing.ts';
+import { referencedNames } from './object-status.ts';
 import type { GarbageRecord } from './types.ts';
 import type { LifecycleRecords, LifecycleView } from './view.ts';
 

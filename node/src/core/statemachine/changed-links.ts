@@ -53,7 +53,7 @@ export function linksBeside(commands: readonly Command[]): readonly string[] {
  * Returns whether an answer may tell of a change that is not released yet: that of a change itself, also when the
  * request is a repetition, and refusals. `isChanged` says whether the command's own entry changes a link.
  */
-export function tellsOfChange(result: CommandResult, isChanged: (code: string) => boolean): boolean {
+export function reportsChange(result: CommandResult, isChanged: (code: string) => boolean): boolean {
   switch (result.kind) {
     case 'link':
       return isChanged(result.link.code);
@@ -64,9 +64,9 @@ export function tellsOfChange(result: CommandResult, isChanged: (code: string) =
     case 'idempotencyMismatch':
       return true;
     case 'atomicChange':
-      return result.results.some((part) => tellsOfChange(part, isChanged));
+      return result.results.some((part) => reportsChange(part, isChanged));
     case 'atomicChangeRefused':
-      return tellsOfChange(result.reason, isChanged);
+      return reportsChange(result.reason, isChanged);
     default:
       return false;
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides which rows the leader must look up in chunks before it proposes a write, since apply cannot wait for chunks.
-import type { ColdRow } from './commands/base/cold-sight.ts';
+import type { ColdRow } from './commands/base/cold-lookup.ts';
 import { specOf } from './commands/table.ts';
 import type { Command } from './commands/table.ts';
 import type { ColdFound, ColdNeed } from './reads/cold-overlay.ts';

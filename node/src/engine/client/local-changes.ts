@@ -3,7 +3,7 @@ import type { ShardId } from '@shortlink/common/ids.ts';
 import type { Changes } from '../../core/statemachine/reads/change-log.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { KvReader } from '../../ports/kv-engine.ts';
-import type { ShardPulse } from '../contract/shard-pulse.ts';
+import type { ShardSignal } from '../contract/shard-signal.ts';
 import { ReplicaChanges, slotHere } from '../storage/replica-changes.ts';
 
 interface Known {
@@ -18,11 +18,11 @@ const knownForMs = 1000;
 /** Tells what has changed on the replicas of this node. It asks nobody, and reads next to nothing while nothing is applied. */
 export class LocalChanges {
   readonly #reader: KvReader;
-  readonly #pulse: ShardPulse;
+  readonly #pulse: ShardSignal;
   readonly #clock: Clock;
   readonly #newest = new Map<ShardId, Known>();
 
-  constructor(reader: KvReader, pulse: ShardPulse, clock: Clock) {
+  constructor(reader: KvReader, pulse: ShardSignal, clock: Clock) {
     this.#reader = reader;
     this.#pulse = pulse;
     this.#clock = clock;

@@ -26,7 +26,7 @@ import type { CallOptions, LaterResolution, ReadOptions, Shards } from '../../po
 import type { BarrierOutcome, ClientRequest, EngineApi, ReadView } from '../contract/engine-api.ts';
 import type { LeaseBoard } from '../contract/lease-board.ts';
 import type { LinkVersions } from '../contract/link-versions.ts';
-import type { ShardPulse } from '../contract/shard-pulse.ts';
+import type { ShardSignal } from '../contract/shard-signal.ts';
 import { decodeList, encodeList, readModes } from '../wire/shard-payload.ts';
 import { CachedResolver } from './cached-resolver.ts';
 import { LeasedReader } from './leased-reader.ts';
@@ -46,7 +46,7 @@ export interface ShardsClientOptions {
   /** Shows the read leases of this node; undefined on a thread that reads no whole links. */
   readonly leaseBoard?: LeaseBoard | undefined;
   /** Shows when replicas here have applied entries; undefined on a thread that follows no changes. */
-  readonly pulse?: ShardPulse | undefined;
+  readonly pulse?: ShardSignal | undefined;
   /** This thread's access to the chunks. */
   readonly coldTier: ColdTier;
   /** This thread's cache of resolved links. */

@@ -16,7 +16,7 @@ import type { Replica } from '../host/replica.ts';
 import type { Replicas } from '../host/replicas.ts';
 import type { Router } from '../host/router.ts';
 import { isRingReport } from './answer-shapes.ts';
-import type { DiskRoom } from './disk-room.ts';
+import type { DiskSpaceGuard } from './disk-space-guard.ts';
 import { encodeOrder } from './group-control.ts';
 import type { MembershipDriver } from './membership-driver.ts';
 import type { RingWatch } from './ring-watch.ts';
@@ -31,7 +31,7 @@ export interface AdminParts {
   readonly ring: RingWatch;
   readonly driver: MembershipDriver;
   readonly health: () => EngineHealth;
-  readonly room: Pick<DiskRoom, 'of'>;
+  readonly room: Pick<DiskSpaceGuard, 'of'>;
 }
 
 const byAdministrator = { reason: 'an administrator asked for it' } as const;

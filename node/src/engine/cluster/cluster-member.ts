@@ -8,13 +8,13 @@ import type { Peers } from '../../ports/peers.ts';
 import type { Random } from '../../ports/random.ts';
 import type { EngineConfig } from '../contract/engine-config.ts';
 import type { EngineObserver } from '../contract/engine-observer.ts';
-import type { DiskPulse } from '../host/disk-pulse.ts';
+import type { DiskProbe } from '../host/disk-probe.ts';
 import type { Forwarder } from '../host/forwarder.ts';
 import type { Outbox } from '../host/outbox.ts';
 import type { ReplicaLifecycle } from '../host/replica-lifecycle.ts';
 import type { Replicas } from '../host/replicas.ts';
 import type { Router } from '../host/router.ts';
-import type { DiskRoom } from './disk-room.ts';
+import type { DiskSpaceGuard } from './disk-space-guard.ts';
 import type { Formation } from './formation.ts';
 import { Heartbeats } from './heartbeats.ts';
 import { LevelKeeper } from './level-keeper.ts';
@@ -39,7 +39,7 @@ export interface ClusterMemberOptions {
   readonly router: Router;
   readonly forwarder: Forwarder;
   readonly outbox: Outbox;
-  readonly disk: DiskPulse;
+  readonly disk: DiskProbe;
   readonly peers: Peers;
   readonly clock: Clock;
   readonly random: Random;
@@ -47,7 +47,7 @@ export interface ClusterMemberOptions {
   readonly onFatal: (error: unknown) => void;
   readonly formationGuard?: FormationGuard | undefined;
   readonly diskFreeBytes: () => number | undefined;
-  readonly room: DiskRoom;
+  readonly room: DiskSpaceGuard;
   readonly readNowMs: () => number;
   readonly lifecycle: ReplicaLifecycle;
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
-import { judgeNodes } from '../../core/cluster/liveness.ts';
-import type { ClusterLiveness, Heard, RingSettings } from '../../core/cluster/liveness.ts';
+import { assessLiveness } from '../../core/cluster/liveness.ts';
+import type { ClusterLiveness, HeartbeatHistory, RingSettings } from '../../core/cluster/liveness.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { NodeHeartbeat } from '../../ports/peers.ts';
 
@@ -54,7 +54,7 @@ export class FailureDetector {
     }
     const listed = new Set(map.nodes.map((node) => node.id));
     for (const id of this.#listenedById.keys()) if (!listed.has(id)) this.#listenedById.delete(id);
-    return judgeNodes(map.nodes, (id) => this.#heardOf(id), this.#settings);
+    return assessLiveness(map.nodes, (id) => this.#heardOf(id), this.#settings);
   }
 
   /** Returns the content of a node's last heartbeat; undefined when that is old. */
@@ -64,7 +64,7 @@ export class FailureDetector {
     return isRecent ? listened?.facts : undefined;
   }
 
-  #heardOf(node: NodeId): Heard {
+  #heardOf(node: NodeId): HeartbeatHistory {
     const nowMs = this.#clock.monotonicMs();
     const { sinceMs, lastMs, steadySinceMs } = this.#listenedTo(node, nowMs);
     // What an earlier leader heard says nothing about the present: a node that is OUT would count as back.

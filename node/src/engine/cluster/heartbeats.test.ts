@@ -5,7 +5,7 @@ import { applyMetaCommand } from '../../core/cluster/apply-meta.ts';
 import { emptyMetaState } from '../../core/cluster/meta-state.ts';
 import type { NodeHeartbeat, PeerFrame, Shortage } from '../../ports/peers.ts';
 import { silentObserver } from '../contract/engine-observer.ts';
-import { DiskPulse } from '../host/disk-pulse.ts';
+import { DiskProbe } from '../host/disk-probe.ts';
 import { Outbox } from '../host/outbox.ts';
 import { Heartbeats } from './heartbeats.ts';
 
@@ -24,13 +24,13 @@ class Bench {
   own = 0;
   readonly sent = new Map<string, NodeHeartbeat[]>();
   readonly connected = new Set(['b', 'c', 'd']);
-  readonly disk: DiskPulse;
+  readonly disk: DiskProbe;
   readonly heartbeats: Heartbeats;
   #outbox: Outbox;
 
   constructor(metaNodes: readonly string[] = ['a', 'b', 'c'], suspectMs = suspectAfterMs) {
     const clock = { nowMs: () => this.nowMs, monotonicMs: () => this.nowMs };
-    this.disk = new DiskPulse(clock);
+    this.disk = new DiskProbe(clock);
     const peers = {
       isConnected: (node: string) => this.connected.has(node),
       send: (to: string, frame: PeerFrame) => {

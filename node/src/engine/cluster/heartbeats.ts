@@ -4,14 +4,14 @@ import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { NodeFacts, NodeHeartbeat, Peers, Shortage } from '../../ports/peers.ts';
 import type { EngineObserver } from '../contract/engine-observer.ts';
-import type { DiskPulse } from '../host/disk-pulse.ts';
+import type { DiskProbe } from '../host/disk-probe.ts';
 import type { Outbox } from '../host/outbox.ts';
 import type { Replicas } from '../host/replicas.ts';
-import type { DiskRoom } from './disk-room.ts';
+import type { DiskSpaceGuard } from './disk-space-guard.ts';
 
 export interface HeartbeatOptions {
   readonly nodeId: NodeId;
-  readonly disk: DiskPulse;
+  readonly disk: DiskProbe;
   readonly outbox: Outbox;
   readonly replicas: Pick<Replicas, 'wake'>;
   readonly peers: Pick<Peers, 'isConnected'>;
@@ -27,7 +27,7 @@ export interface HeartbeatOptions {
   readonly onOwn: (heartbeat: NodeHeartbeat) => void;
   /** This thread was stuck: heartbeats of other nodes may have arrived in the meantime. */
   readonly onStandstill: () => void;
-  readonly room: Pick<DiskRoom, 'own'>;
+  readonly room: Pick<DiskSpaceGuard, 'own'>;
 }
 
 /** Heartbeats in the time after which a node is suspect, so that a few may be lost. */

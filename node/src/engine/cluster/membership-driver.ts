@@ -15,7 +15,7 @@ import type { EngineObserver } from '../contract/engine-observer.ts';
 import type { Router } from '../host/router.ts';
 import { encodeList } from '../wire/shard-payload.ts';
 import { isMetaResults, isObservation } from './answer-shapes.ts';
-import type { DiskRoom } from './disk-room.ts';
+import type { DiskSpaceGuard } from './disk-space-guard.ts';
 import { DrainUploads } from './drain-uploads.ts';
 import type { DrainSituation } from './drain-uploads.ts';
 import { encodeOrder } from './group-control.ts';
@@ -34,7 +34,7 @@ export interface DriverOptions {
   /** Returns true while the log of the meta group here has entries that are not applied. */
   readonly hasUnapplied: () => boolean;
   readonly router: Pick<Router, 'call'>;
-  readonly room: Pick<DiskRoom, 'wasFull'>;
+  readonly room: Pick<DiskSpaceGuard, 'wasFull'>;
   readonly clock: Clock;
   /** See DrainUploads. */
   readonly drainUploadMs: number;

@@ -7,13 +7,13 @@ import type { ChunkContext } from './base/chunk-context.ts';
 import { RoleReader } from './base/node-role.ts';
 import { ShardWatch } from './base/shard-watch.ts';
 import { CopyDriver } from './copies/copy-driver.ts';
+import { CollectionSchedule } from './maintenance/collection-schedule.ts';
+import { GarbageCollector } from './maintenance/garbage-collector.ts';
+import type { GarbageSettings } from './maintenance/garbage-collector.ts';
 import { ErasureSchedule } from './merge/erasure-schedule.ts';
 import type { ErasureSettings } from './merge/erasure-schedule.ts';
 import { MergeDriver } from './merge/merge-driver.ts';
 import type { MergeSettings } from './merge/merge-driver.ts';
-import { CollectionSchedule } from './upkeep/collection-schedule.ts';
-import { GarbageCollector } from './upkeep/garbage-collector.ts';
-import type { GarbageSettings } from './upkeep/garbage-collector.ts';
 import { GenerationDriver } from './upload/generation-driver.ts';
 
 export interface ChunkDriverSettings {

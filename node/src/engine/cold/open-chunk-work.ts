@@ -14,8 +14,8 @@ import { BytePacer } from './base/byte-pacer.ts';
 import type { ChunkContext, ChunkObserver } from './base/chunk-context.ts';
 import { ChunkDriver } from './chunk-driver.ts';
 import type { ChunkDriverSettings } from './chunk-driver.ts';
+import { MaintenanceJobs } from './maintenance/maintenance-jobs.ts';
 import { Supersession } from './object-store/supersession.ts';
-import { UpkeepJobs } from './upkeep/upkeep-jobs.ts';
 
 /** The parts of the node that the work on chunks needs. */
 export interface ChunkWorkPorts {
@@ -50,7 +50,7 @@ export interface ChunkWorkSettings extends ChunkDriverSettings {
 export interface ChunkWork {
   readonly context: ChunkContext;
   readonly driver: ChunkDriver;
-  readonly upkeep: UpkeepJobs;
+  readonly maintenance: MaintenanceJobs;
 }
 
 /**
@@ -74,5 +74,5 @@ export function openChunkWork(ports: ChunkWorkPorts, settings: ChunkWorkSettings
     },
   };
   const driver = new ChunkDriver(context, settings);
-  return { context, driver, upkeep: new UpkeepJobs(context, driver.collector) };
+  return { context, driver, maintenance: new MaintenanceJobs(context, driver.collector) };
 }

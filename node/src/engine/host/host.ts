@@ -8,7 +8,7 @@ import type { EngineObserver } from '../contract/engine-observer.ts';
 import type { ClockGuard } from './clock-guard.ts';
 import { compactLog } from './compaction.ts';
 import type { LogLimits } from './compaction.ts';
-import { DiskPulse } from './disk-pulse.ts';
+import { DiskProbe } from './disk-probe.ts';
 import type { Outbox } from './outbox.ts';
 import type { Replica } from './replica.ts';
 import type { Replicas } from './replicas.ts';
@@ -41,7 +41,7 @@ export interface HostOptions extends TurnLoopOptions {
  * answers requests.
  */
 export class Host implements TurnPhases {
-  readonly disk: DiskPulse;
+  readonly disk: DiskProbe;
   readonly #options: HostOptions;
   readonly #loop: TurnLoop;
   readonly #unsavedStates = new Map<Replica, HardState>();
@@ -51,7 +51,7 @@ export class Host implements TurnPhases {
 
   constructor(options: HostOptions) {
     this.#options = options;
-    this.disk = new DiskPulse(options.clock);
+    this.disk = new DiskProbe(options.clock);
     const run = options.turn ?? turn;
     this.#loop = new TurnLoop(options, async () => run(this));
     options.replicas.onWake(() => this.#loop.wake());

@@ -4,7 +4,7 @@ import { ChangeLog } from '../../core/lease/change-log.ts';
 import { EarlierLeases } from '../../core/lease/earlier-leases.ts';
 import { LeaseGrantor } from '../../core/lease/lease-grantor.ts';
 import { LeaseHolder } from '../../core/lease/lease-holder.ts';
-import type { LeaseAsk, LeaseMessage } from '../../core/lease/lease-message.ts';
+import type { LeaseRequest, LeaseMessage } from '../../core/lease/lease-message.ts';
 import { earlyMs, leaseLengthMs, patienceMs } from '../../core/lease/lease-times.ts';
 import type { Entry, LogIndex } from '../../core/raft/model/types.ts';
 import type { RawNode } from '../../core/raft/raw-node.ts';
@@ -295,7 +295,7 @@ export class ReplicaLeases {
     return Math.min(applied, (this.#changes.firstAfter(released) ?? Number.POSITIVE_INFINITY) - 1);
   }
 
-  #answer(ask: LeaseAsk, nowMs: number): void {
+  #answer(ask: LeaseRequest, nowMs: number): void {
     const { raw } = this.#replica;
     this.advance();
     const { lastIndex, hardState } = raw.basicStatus();

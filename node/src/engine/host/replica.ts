@@ -70,7 +70,7 @@ export class Replica {
   /** True while writes wait for group commit; a timer activates the replica when the next bundle is due. */
   isPaced = false;
   machine: Machine;
-  /** The last index of the log when the last chores were answered; undefined while they wait for an answer. */
+  /** The last index of the log when the last housekeeping were answered; undefined while they wait for an answer. */
   choresIndex: number | undefined = 0;
   /** True from the time at which expired links are to be searched for until it is done. */
   isCollectionDue = false;

@@ -2,7 +2,7 @@
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { Message } from '../../core/raft/model/types.ts';
-import { ReplicaPlaces } from './replica-places.ts';
+import { ReplicaLocations } from './replica-locations.ts';
 import type { Replica } from './replica.ts';
 
 /**
@@ -10,7 +10,7 @@ import type { Replica } from './replica.ts';
  */
 export class Replicas {
   readonly byShard = new Map<ShardId, Replica>();
-  readonly places = new ReplicaPlaces();
+  readonly places = new ReplicaLocations();
   /** Epoch of the cluster map that is in use; 0 before there is one. */
   mapEpoch = 0;
   /** Number of nodes in that map. */

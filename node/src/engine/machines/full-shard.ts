@@ -5,7 +5,7 @@ import { isHotTierFull, waitingGenerationsMax } from '../../core/lifecycle/when-
 import type { Addition } from '../../core/statemachine/commands/additions.ts';
 import type { Shortage } from '../../ports/peers.ts';
 
-export interface Room {
+export interface Capacity {
   readonly generations: readonly GenerationSummary[];
   /** Undefined without an object store. */
   readonly maxHotBytes: number | undefined;
@@ -25,7 +25,7 @@ export const fullRetryMs = 10_000;
 const whenToRetry = `try again in ${fullRetryMs / 1000} seconds or later`;
 
 /** Returns why there is no room for what a write adds; undefined when there is. */
-export function fullnessFor(adds: Addition, { generations, maxHotBytes, shortage }: Room): Fullness | undefined {
+export function fullnessFor(adds: Addition, { generations, maxHotBytes, shortage }: Capacity): Fullness | undefined {
   if (maxHotBytes !== undefined && isHotTierFull(generations, maxHotBytes))
     return {
       full: 'hotTier',

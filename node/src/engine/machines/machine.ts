@@ -90,9 +90,9 @@ export interface Machine {
   /** Returns what the leader must look up in the chunks before it proposes these requests; undefined when nothing. */
   coldCheck(payload: Uint8Array): ColdCheck | undefined;
   /** Returns commands that the leader should propose by itself now; with `collects` it searches for expired links, too. */
-  chores(nowMs: number, collects: boolean): Uint8Array | undefined;
-  /** True while `chores` should be called at each tick. */
-  readonly hasUrgentChores?: boolean;
+  housekeeping(nowMs: number, collects: boolean): Uint8Array | undefined;
+  /** True while `housekeeping` should be called at each tick. */
+  readonly hasUrgentHousekeeping?: boolean;
 }
 
 /** Rows that were fetched from chunks for a read, at one version of the chunk set. */

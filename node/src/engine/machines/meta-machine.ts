@@ -4,7 +4,7 @@ import { metaShardId } from '@shortlink/common/ids.ts';
 import { newestLevel, releaseFor } from '@shortlink/common/levels.ts';
 import { areLevelMembers } from '../../core/cluster/apply-level.ts';
 import { applyMetaCommand } from '../../core/cluster/apply-meta.ts';
-import { needsCheck, objectionTo } from '../../core/cluster/apply-nodes.ts';
+import { needsCheck, validateMetaCommand } from '../../core/cluster/apply-nodes.ts';
 import { levelOf, mapVersionAt } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap, MapVersion } from '../../core/cluster/cluster-map.ts';
 import { checkLevel, checkVersion, decodeJson, encodeJson, readShape } from '../../core/cluster/map-codec.ts';
@@ -189,7 +189,7 @@ export class MetaMachine implements Machine {
     return undefined;
   }
 
-  chores(): undefined {
+  housekeeping(): undefined {
     return undefined;
   }
 }
@@ -229,7 +229,7 @@ function withoutObjections(
     }
     let next = state;
     for (const command of commands) {
-      const objection = objectionTo(next, command);
+      const objection = validateMetaCommand(next, command);
       if (objection !== undefined) {
         refuse(i, 'refused', objection);
         return [];

@@ -9,7 +9,7 @@ import type { Random } from '../../ports/random.ts';
 import type { EngineConfig } from '../contract/engine-config.ts';
 import type { EngineObserver } from '../contract/engine-observer.ts';
 import type { LinkVersions } from '../contract/link-versions.ts';
-import type { ShardPulse } from '../contract/shard-pulse.ts';
+import type { ShardSignal } from '../contract/shard-signal.ts';
 import type { Machine } from './machine.ts';
 import { MetaMachine } from './meta-machine.ts';
 import { ShardMachine } from './shard-machine.ts';
@@ -19,7 +19,7 @@ export interface MachineOptions {
   readonly random: Random;
   readonly observer: EngineObserver;
   readonly linkVersions: LinkVersions;
-  readonly pulse: ShardPulse;
+  readonly pulse: ShardSignal;
   /** Says what the disks of a shard have no room for. */
   readonly room: { of(shard: ShardId): Shortage | undefined };
   readonly settings: Pick<EngineConfig, 'idempotencyWindowMs' | 'stateHashIntervalEntries' | 'maxHotBytes'>;

@@ -5,7 +5,7 @@ import { leaseLevel, streamLevel } from '@shortlink/common/levels.ts';
 import type { ShardInfo } from '../../core/cluster/cluster-map.ts';
 import type { ConfState } from '../../core/raft/model/types.ts';
 import { applyEntry } from '../../core/statemachine/apply.ts';
-import { changedLinks, linksBeside, tellsOfChange } from '../../core/statemachine/changed-links.ts';
+import { changedLinks, linksBeside, reportsChange } from '../../core/statemachine/changed-links.ts';
 import { planColdCheck, withoutTakenCodes } from '../../core/statemachine/cold-check.ts';
 import { decodeCommand, encodeCommand, isHeavyCommand } from '../../core/statemachine/command-codec.ts';
 import { additionOf } from '../../core/statemachine/commands/additions.ts';
@@ -41,7 +41,7 @@ import type { Shortage } from '../../ports/peers.ts';
 import type { Random } from '../../ports/random.ts';
 import type { ReadView } from '../contract/engine-api.ts';
 import type { LinkVersions } from '../contract/link-versions.ts';
-import type { ShardPulse } from '../contract/shard-pulse.ts';
+import type { ShardSignal } from '../contract/shard-signal.ts';
 import { ReplicaChanges } from '../storage/replica-changes.ts';
 import { stateReader } from '../storage/state-reader.ts';
 import { decodeList, encodeList } from '../wire/shard-payload.ts';
@@ -59,7 +59,7 @@ import type {
   ReadOutcome,
   Refuse,
 } from './machine.ts';
-import { ShardChores } from './shard-chores.ts';
+import { ShardHousekeeping } from './shard-housekeeping.ts';
 
 export interface ShardMachineOptions {
   readonly kv: KvEngine;
@@ -82,7 +82,7 @@ export interface ShardMachineOptions {
   readonly onFull: (adds: Addition, fullness: Fullness) => void;
   readonly onStateHashMismatch: (index: number) => void;
   readonly linkVersions: LinkVersions;
-  readonly pulse: ShardPulse;
+  readonly pulse: ShardSignal;
 }
 
 /**
@@ -99,14 +99,14 @@ export class ShardMachine implements Machine {
   #dropped: KeyRange[] = [];
   /** Link codes whose rows the last `apply` wrote, in any generation. */
   #touchedCodes: Uint8Array[] = [];
-  readonly #chores: ShardChores;
+  readonly #housekeeping: ShardHousekeeping;
   /** The store has the rows of all entries up to this index. */
   #writtenIndex: number;
 
   constructor(options: ShardMachineOptions) {
     this.#options = options;
     this.#reader = stateReader(options.kv);
-    this.#chores = new ShardChores({
+    this.#housekeeping = new ShardHousekeeping({
       ...options,
       reader: this.#reader,
       hasObjectStore: options.maxHotBytes !== undefined,
@@ -250,7 +250,7 @@ export class ShardMachine implements Machine {
 
   tellOfChange(results: EntryResults, from: number, count: number, isChanged: (code: string) => boolean): boolean {
     const asked = results.slice(from, from + count) as readonly CommandResult[];
-    return asked.some((result) => tellsOfChange(result, isChanged));
+    return asked.some((result) => reportsChange(result, isChanged));
   }
 
   takeDroppedRanges(): readonly KeyRange[] {
@@ -327,12 +327,12 @@ export class ShardMachine implements Machine {
     return { slot: this.slot, revision, generations: ids, chunkSetVersion, timeMs: Math.max(timeMs, nowMs) };
   }
 
-  get hasUrgentChores(): boolean {
-    return this.#chores.areUrgent;
+  get hasUrgentHousekeeping(): boolean {
+    return this.#housekeeping.areUrgent;
   }
 
-  chores(nowMs: number, collects: boolean): Uint8Array | undefined {
-    const commands = this.#chores.due(this.#state, nowMs, collects);
+  housekeeping(nowMs: number, collects: boolean): Uint8Array | undefined {
+    const commands = this.#housekeeping.due(this.#state, nowMs, collects);
     return commands.length === 0 ? undefined : encodeList(commands, encodeCommand);
   }
 }

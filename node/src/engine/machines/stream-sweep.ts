@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { concatBytes, copyBytes, emptyBytes, keyAfter } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { LastingRows } from '../../core/chunk/rows/lasting-rows.ts';
+import { RetainedRows } from '../../core/chunk/rows/retained-rows.ts';
 import { freedRowsMax } from '../../core/statemachine/commands/streams/free-rows.ts';
 import type { FreeRows } from '../../core/statemachine/commands/streams/free-rows.ts';
 import { namespaces } from '../../core/statemachine/rows/keys.ts';
@@ -18,9 +18,9 @@ const namespace = Uint8Array.of(namespaces.stream);
 interface Round {
   gte: Uint8Array;
   /** Judges by shard time. The clock must not free rows: an entry with an earlier time may still raise a limit. */
-  readonly lasting: LastingRows;
+  readonly lasting: RetainedRows;
   /** Judges by `beganMs`, the time of the leader's clock. */
-  readonly lastingByClock: LastingRows;
+  readonly lastingByClock: RetainedRows;
   readonly beganMs: number;
 }
 
@@ -48,8 +48,8 @@ export class StreamSweep {
   begin(shardTimeMs: number, nowMs: number): void {
     this.#round ??= {
       gte: emptyBytes,
-      lasting: new LastingRows(shardTimeMs),
-      lastingByClock: new LastingRows(nowMs),
+      lasting: new RetainedRows(shardTimeMs),
+      lastingByClock: new RetainedRows(nowMs),
       beganMs: nowMs,
     };
   }

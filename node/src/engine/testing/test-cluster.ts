@@ -12,7 +12,7 @@ import type { EngineConfig } from '../contract/engine-config.ts';
 import { silentObserver } from '../contract/engine-observer.ts';
 import { LeaseBoard } from '../contract/lease-board.ts';
 import { LinkVersions } from '../contract/link-versions.ts';
-import { ShardPulse } from '../contract/shard-pulse.ts';
+import { ShardSignal } from '../contract/shard-signal.ts';
 import { Engine } from '../engine.ts';
 import { DirectNetwork } from './direct-peers.ts';
 import { steppedHandler, steppedPeers } from './stepped-peers.ts';
@@ -142,7 +142,7 @@ export class TestCluster {
         diskFreeBytes: () => this.freeBytesByNode.get(i),
         diskShortage: () => this.shortagesByNode.get(i),
         linkVersions: new LinkVersions(),
-        pulse: new ShardPulse(),
+        pulse: new ShardSignal(),
         leaseBoard: new LeaseBoard(),
         soon: (run) => void this.#soon.push(run),
         // A process that has crashed reports no errors.

@@ -5,12 +5,12 @@ import type { handleServerStreamingCall, ServerWritableStream } from '@grpc/grpc
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { FollowRequestSchema, FollowResponseSchema } from '@shortlink/proto/streams.ts';
 import type { FollowRequest } from '@shortlink/proto/streams.ts';
-import { followNews, isLast, isWorthTelling } from '../../services/streams/stream-news.ts';
-import type { ReadStart, StreamNews } from '../../services/streams/stream-news.ts';
 import type { StreamPage } from '../../services/streams/stream-page.ts';
 import type { FollowedStream, StreamTails } from '../../services/streams/stream-tails.ts';
-import type { StreamUses } from '../../services/streams/stream-uses.ts';
+import { followUpdates, isLast, shouldDeliver } from '../../services/streams/stream-update.ts';
+import type { ReadStart, StreamUpdate } from '../../services/streams/stream-update.ts';
 import type { StreamService } from '../../services/streams/streams.ts';
+import type { TtlRefresher } from '../../services/streams/ttl-refresher.ts';
 import { actorOf } from './authorization.ts';
 import { countAnswer, publicError } from './call-context.ts';
 import type { GrpcContext, OpenStream } from './call-context.ts';
@@ -23,7 +23,7 @@ type Call = ServerWritableStream<Buffer, Buffer>;
 interface StreamTools {
   readonly streams: StreamService;
   readonly tails: StreamTails;
-  readonly uses: StreamUses;
+  readonly uses: TtlRefresher;
 }
 
 export function followStream(
@@ -83,12 +83,12 @@ class StreamFollower implements OpenStream {
   ): Promise<void> {
     this.#followed = followed;
     const isOver = (): boolean => this.#call.cancelled || this.#isDraining;
-    let last: StreamNews | undefined;
-    for await (const news of followNews(followed, from, isOver)) {
+    let last: StreamUpdate | undefined;
+    for await (const news of followUpdates(followed, from, isOver)) {
       if (isOver()) break;
       onPage(news.page);
       // The first answer gives the client a position.
-      if (last === undefined || isWorthTelling(news)) await this.#send(news);
+      if (last === undefined || shouldDeliver(news)) await this.#send(news);
       last = news;
     }
     if (this.#call.cancelled) return;
@@ -96,7 +96,7 @@ class StreamFollower implements OpenStream {
     this.#call.end();
   }
 
-  async #send(news: StreamNews): Promise<void> {
+  async #send(news: StreamUpdate): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
     // What a client has not taken when it leaves is never reported as written.
     this.#call.once('cancelled', resolve);
@@ -109,7 +109,7 @@ class StreamFollower implements OpenStream {
 /** Readers at the same position get the same answer, which is encoded once. `own` is what does not follow from the page. */
 const encodedPages = new WeakMap<StreamPage, { readonly own: string; readonly bytes: Buffer }>();
 
-function encodeNews(news: StreamNews): Buffer {
+function encodeNews(news: StreamUpdate): Buffer {
   const own = JSON.stringify([news.position.first, news.gone]);
   const known = encodedPages.get(news.page);
   if (known?.own === own) return known.bytes;

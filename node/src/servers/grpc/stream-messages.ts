@@ -6,9 +6,9 @@ import { GoneSchema, MessageSchema, RetentionSchema, SettingsSchema } from '@sho
 import type { AppendRequest, Message, ReadRequest, Retention, Settings } from '@shortlink/proto/streams.ts';
 import type { StreamSettings } from '../../core/statemachine/rows/stream-head.ts';
 import type { Retention as StreamRetention } from '../../core/statemachine/rows/stream-retention.ts';
-import type { ReadStart, StreamNews } from '../../services/streams/stream-news.ts';
 import type { NumberedMessage } from '../../services/streams/stream-page.ts';
 import { formatPosition, positionOf } from '../../services/streams/stream-position.ts';
+import type { ReadStart, StreamUpdate } from '../../services/streams/stream-update.ts';
 import type { Append } from '../../services/streams/streams.ts';
 import { contentTypeOf } from '../shared/content-type.ts';
 import { numberOf, textOf, timestampOf } from './values.ts';
@@ -72,7 +72,7 @@ export function startOf({ position, fromNumber }: Pick<ReadRequest, 'position' |
 }
 
 /** Returns what the answers of Read and Follow have in common. */
-export function newsFields({ page, gone, position }: StreamNews) {
+export function newsFields({ page, gone, position }: StreamUpdate) {
   const fields = {
     messages: page.messages.map(messageOf),
     nextNumber: BigInt(page.next),

@@ -18,10 +18,10 @@ import type { AppendRequest, AppendResponse, ProduceRequest, ProduceResponse } f
 import type { Caller, WriteOptions } from '../../services/shared/dependencies.ts';
 import type { LargeMessages } from '../../services/streams/large/large-messages.ts';
 import { written } from '../../services/streams/stream-errors.ts';
-import { readNews } from '../../services/streams/stream-news.ts';
 import type { StreamTails } from '../../services/streams/stream-tails.ts';
-import { StreamUses } from '../../services/streams/stream-uses.ts';
+import { readUpdate } from '../../services/streams/stream-update.ts';
 import type { StreamChange, StreamService } from '../../services/streams/streams.ts';
+import { TtlRefresher } from '../../services/streams/ttl-refresher.ts';
 import type { GrpcContext } from './call-context.ts';
 import { errorMessage } from './grpc-errors.ts';
 import { appendLarge, appendResponse, readValue } from './large-messages.ts';
@@ -52,7 +52,7 @@ export function streamsHandlers(
   { streams, tails, largeMessages }: StreamServices,
 ): RawHandlers<typeof StreamsContract> {
   const { method } = StreamsContract;
-  const uses = new StreamUses(streams, context.clock);
+  const uses = new TtlRefresher(streams, context.clock);
   const append = async (request: AppendRequest, timeoutMs: number, actor: Caller): Promise<AppendResponse> => {
     const options = { timeoutMs, actor, idempotencyKey: textOf(request.idempotencyKey) };
     return appendResponse(await streams.append(request.stream, appendOf(request), options));
@@ -84,7 +84,7 @@ type Handlers = RawHandlers<typeof StreamsContract>;
 function readHandlers(
   context: GrpcContext,
   streams: StreamService,
-  uses: StreamUses,
+  uses: TtlRefresher,
 ): Pick<Handlers, 'read' | 'getStream' | 'listStreams'> {
   const { method } = StreamsContract;
   return {
@@ -93,7 +93,7 @@ function readHandlers(
       const start = startOf(request);
       const size = maxBytes === 0 ? undefined : maxBytes;
       const { value: news } = await readAs({ consistency, timeoutMs }, async (options) =>
-        readNews(streams, stream, start, { ...options, maxBytes: size }),
+        readUpdate(streams, stream, start, { ...options, maxBytes: size }),
       );
       const { head, isAtEnd } = news.page;
       uses.note(stream, head, actor);

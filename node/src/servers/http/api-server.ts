@@ -6,13 +6,13 @@ import type { SecureContextOptions, TlsOptions } from 'node:tls';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { HostPort } from '@shortlink/common/host-port.ts';
 import type { ChunkService } from '../../services/admin/chunks.ts';
+import type { MaintenanceService } from '../../services/admin/maintenance-service.ts';
 import type { AdminService } from '../../services/admin/nodes.ts';
-import type { UpkeepService } from '../../services/admin/upkeep-service.ts';
 import type { ChangeService } from '../../services/changes/changes.ts';
 import type { KvService } from '../../services/kv/kv.ts';
 import type { LinksService } from '../../services/links/links.ts';
-import { StreamUses } from '../../services/streams/stream-uses.ts';
 import type { StreamService } from '../../services/streams/streams.ts';
+import { TtlRefresher } from '../../services/streams/ttl-refresher.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
 import type { SignedTokens } from '../auth/principals.ts';
@@ -50,7 +50,7 @@ export interface ApiServerOptions {
   readonly streams: StreamService;
   readonly admin: AdminService;
   readonly chunks: ChunkService;
-  readonly upkeep: UpkeepService;
+  readonly maintenance: MaintenanceService;
   /** The listener `live` of this node; undefined when it has none that is as safe as this server. */
   readonly live?: LiveTarget | undefined;
   /** As the option live.origins has them. Pages of those that it names may use the API, if that has tokens. */
@@ -80,23 +80,23 @@ export function apiRoutes({
   streams,
   admin,
   chunks,
-  upkeep,
+  maintenance,
   live,
   ...issuer
 }: Pick<
   ApiServerOptions,
-  'links' | 'kv' | 'changes' | 'streams' | 'admin' | 'chunks' | 'upkeep' | 'live' | 'authenticator' | 'signed'
+  'links' | 'kv' | 'changes' | 'streams' | 'admin' | 'chunks' | 'maintenance' | 'live' | 'authenticator' | 'signed'
 >): readonly Route[] {
   const routes: Route[] = [
     ...linksRoutes(links),
     ...keysRoutes(kv),
     changesRoute(changes),
     ...streamsRoutes(streams),
-    ...messagesRoutes(streams, new StreamUses(streams, issuer.signed.clock)),
+    ...messagesRoutes(streams, new TtlRefresher(streams, issuer.signed.clock)),
     ...clusterRoutes(admin),
     ...operatorRoutes(admin),
     ...chunkRoutes(chunks),
-    ...upkeepRoutes(upkeep),
+    ...upkeepRoutes(maintenance),
     watchRedirect(live),
     tokensRoute(issuer),
     denyTokenRoute({ ...issuer, revoker: new TokenRevoker(admin, issuer.signed.clock) }),

@@ -2,10 +2,10 @@
 // Defines the HTTP routes that read and delete the messages of a stream by their numbers.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { written } from '../../services/streams/stream-errors.ts';
-import { readNews } from '../../services/streams/stream-news.ts';
 import { positionOf } from '../../services/streams/stream-position.ts';
-import type { StreamUses } from '../../services/streams/stream-uses.ts';
+import { readUpdate } from '../../services/streams/stream-update.ts';
 import type { StreamService } from '../../services/streams/streams.ts';
+import type { TtlRefresher } from '../../services/streams/ttl-refresher.ts';
 import { messageJson, newsJson } from './message-json.ts';
 import { checkQueryNames } from './query-parameters.ts';
 import { answerRead } from './route.ts';
@@ -22,11 +22,11 @@ const numberParameter: OpenApiParameter = {
   schema: { type: 'integer', minimum: 1 },
 };
 
-export function messagesRoutes(streams: StreamService, uses: StreamUses): readonly Route[] {
+export function messagesRoutes(streams: StreamService, uses: TtlRefresher): readonly Route[] {
   return [messagesRoute(streams, uses), messageRoute(streams, uses), trimRoute(streams), deleteMessageRoute(streams)];
 }
 
-function messagesRoute(streams: StreamService, uses: StreamUses): Route {
+function messagesRoute(streams: StreamService, uses: TtlRefresher): Route {
   return {
     method: 'GET',
     path: '/api/v1/streams/{stream}/messages',
@@ -56,7 +56,7 @@ function messagesRoute(streams: StreamService, uses: StreamUses): Route {
       const number = from === null ? 0 : numberOf(from, 'from');
       const start = position === null ? number : positionOf(position);
       return answerRead(request, async (options) => {
-        const news = await readNews(streams, nameOf(request), start, options);
+        const news = await readUpdate(streams, nameOf(request), start, options);
         uses.note(nameOf(request), news.page.head, request.actor);
         return { status: 200, text: newsJson(news) };
       });
@@ -64,7 +64,7 @@ function messagesRoute(streams: StreamService, uses: StreamUses): Route {
   };
 }
 
-function messageRoute(streams: StreamService, uses: StreamUses): Route {
+function messageRoute(streams: StreamService, uses: TtlRefresher): Route {
   return {
     method: 'GET',
     path: '/api/v1/streams/{stream}/messages/{number}',

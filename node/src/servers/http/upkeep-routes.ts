@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the HTTP routes that start a garbage collection or a scrub of the object store, and show its progress.
-import type { ShardCollection, ShardScrub, UpkeepJob, UpkeepRequest } from '../../ports/chunk-upkeep.ts';
-import type { UpkeepService } from '../../services/admin/upkeep-service.ts';
+import type { ShardCollection, ShardScrub, MaintenanceJob, MaintenanceRequest } from '../../ports/chunk-maintenance.ts';
+import type { MaintenanceService } from '../../services/admin/maintenance-service.ts';
 import { Fields } from './fields.ts';
 import type { Route } from './route.ts';
 import type { SchemaName } from './schemas/schemas.ts';
@@ -10,9 +10,9 @@ import { formatTimestamp } from './timestamp.ts';
 /**
  * Jobs that clean up and check chunks in the object store. A node runs one at a time, for all shards of the cluster.
  */
-export function upkeepRoutes(upkeep: UpkeepService): readonly Route[] {
+export function upkeepRoutes(maintenance: MaintenanceService): readonly Route[] {
   return [
-    startRoute(upkeep, {
+    startRoute(maintenance, {
       verb: 'gc',
       id: 'collectChunks',
       summary: 'Delete objects that are no longer in use',
@@ -20,7 +20,7 @@ export function upkeepRoutes(upkeep: UpkeepService): readonly Route[] {
       option: 'dryRun',
       requestOf: (dryRun) => ({ kind: 'gc', dryRun }),
     }),
-    startRoute(upkeep, {
+    startRoute(maintenance, {
       verb: 'scrub',
       id: 'scrubChunks',
       summary: 'Check every chunk in the object store, and repair missing and damaged ones',
@@ -39,7 +39,7 @@ export function upkeepRoutes(upkeep: UpkeepService): readonly Route[] {
         success: { status: 200, description: 'The job.', schema: 'UpkeepJob' },
         problems: ['notFound', 'preconditionFailed'],
       },
-      handle: async () => ({ status: 200, body: jobJson(await upkeep.job()) }),
+      handle: async () => ({ status: 200, body: jobJson(await maintenance.job()) }),
     },
   ];
 }
@@ -50,10 +50,13 @@ interface StartSpec {
   readonly summary: string;
   readonly schema: SchemaName;
   readonly option: string;
-  readonly requestOf: (option: boolean) => UpkeepRequest;
+  readonly requestOf: (option: boolean) => MaintenanceRequest;
 }
 
-function startRoute(upkeep: UpkeepService, { verb, id, summary, schema, option, requestOf }: StartSpec): Route {
+function startRoute(
+  maintenance: MaintenanceService,
+  { verb, id, summary, schema, option, requestOf }: StartSpec,
+): Route {
   return {
     method: 'POST',
     path: `/api/v1/admin/chunks:${verb}`,
@@ -73,12 +76,12 @@ function startRoute(upkeep: UpkeepService, { verb, id, summary, schema, option, 
     },
     handle: async (request) => {
       const isOn = new Fields(await request.json(), [option]).optionalBoolean(option) ?? false;
-      return { status: 202, body: jobJson(await upkeep.start(requestOf(isOn))) };
+      return { status: 202, body: jobJson(await maintenance.start(requestOf(isOn))) };
     },
   };
 }
 
-function jobJson({ id, request, startedAtMs, progress, state }: UpkeepJob) {
+function jobJson({ id, request, startedAtMs, progress, state }: MaintenanceJob) {
   const report = state.kind === 'done' ? state.report : undefined;
   const { shards, shardsDone, bytes, bytesDone } = progress;
   return {

@@ -2,10 +2,10 @@
 import { createHash, generateKeyPairSync } from 'node:crypto';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { systemTimers } from '../../adapters/system/system-timers.ts';
-import type { ChunkUpkeep } from '../../ports/chunk-upkeep.ts';
+import type { ChunkMaintenance } from '../../ports/chunk-maintenance.ts';
 import { newChunkService } from '../../services/admin/chunks.ts';
+import { newMaintenanceService } from '../../services/admin/maintenance-service.ts';
 import { newAdminService } from '../../services/admin/nodes.ts';
-import { newUpkeepService } from '../../services/admin/upkeep-service.ts';
 import { newChangeService } from '../../services/changes/changes.ts';
 import { newKvService } from '../../services/kv/kv.ts';
 import { newLinksService } from '../../services/links/links.ts';
@@ -24,7 +24,7 @@ import { publicKeyText } from '../auth/signed-token.ts';
 import { TokenKeys } from '../auth/token-keys.ts';
 import { ApiServer } from '../http/api-server.ts';
 import type { LiveTarget } from '../http/live-location.ts';
-import { FakeUpkeep } from './fake-upkeep.ts';
+import { FakeMaintenance } from './fake-maintenance.ts';
 
 const linkPolicy = {
   destinations: { schemes: new Set(['http', 'https']), ownHosts: new Set(['go.example.com']) },
@@ -63,12 +63,12 @@ export function testKeys(): TokenKeys {
 /** All services over a fake cluster of two shards. */
 export function fakeServices(hasObjectStore = true) {
   const shards = new FakeShards(['i']);
-  const jobs = new FakeUpkeep(shards);
+  const jobs = new FakeMaintenance(shards);
   const services = servicesOver(fakeDependencies(shards), hasObjectStore ? jobs : undefined);
   return { ...services, shards, jobs };
 }
 
-export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkUpkeep) {
+export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkMaintenance) {
   const { shards } = dependencies;
   const signed = { keys: testKeys(), clock: systemClock };
   const followed = { ...dependencies, clock: systemClock, timers: systemTimers };
@@ -77,7 +77,7 @@ export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkUpke
   return {
     authenticator: newAuthenticator(() => testTokens, false, signed),
     signed,
-    upkeep: newUpkeepService(jobs),
+    maintenance: newMaintenanceService(jobs),
     links: newLinksService(dependencies, linkPolicy),
     kv: newKvService(dependencies),
     changes: newChangeService(dependencies, linkPolicy),

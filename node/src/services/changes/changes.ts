@@ -6,7 +6,7 @@ import type { Revision } from '@shortlink/common/ids.ts';
 import { streamLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { encodeCommand } from '../../core/statemachine/command-codec.ts';
-import { liesWithFirst } from '../../core/statemachine/commands/atomic-change.ts';
+import { sharesShardWithFirst } from '../../core/statemachine/commands/atomic-change.ts';
 import type { AtomicChange, ChangePart } from '../../core/statemachine/commands/atomic-change.ts';
 import type { SingleResult } from '../../core/statemachine/results/command-result.ts';
 import { checkOperation, dedupOf } from '../kv/kv-operations.ts';
@@ -85,7 +85,7 @@ function commandOf(context: CreateContext, asked: readonly Change[], keyed: Keye
       const part = partOf(context, one);
       canonical.raw(part.dedup.fingerprint);
       parts.push({ ...part, dedup: noDedup });
-      if (!liesWithFirst(part, { parts }))
+      if (!sharesShardWithFirst(part, { parts }))
         throw new ServiceError(
           'invalid',
           'does not lie with part 0: link NAME, key NAME and streams with {NAME} in their names lie together',

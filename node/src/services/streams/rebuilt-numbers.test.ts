@@ -2,7 +2,7 @@
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { expect, it } from 'vitest';
 import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
-import { followNews, readNews } from './stream-news.ts';
+import { followUpdates, readUpdate } from './stream-update.ts';
 import { newStreamService } from './streams.ts';
 import type { Append } from './streams.ts';
 
@@ -40,11 +40,11 @@ it('numbers jump once for each rebuild since the head was written', async () => 
 it('the numbers of a cluster that left no head are lost ones, and count for no limit', async () => {
   const { streams, append } = await afterRebuilds(2);
   await append();
-  expect((await readNews(streams, 'a', 3 + jump, options)).gone?.rewoundTo).toBe(2);
+  expect((await readUpdate(streams, 'a', 3 + jump, options)).gone?.rewoundTo).toBe(2);
   const retention = { messages: 2, seconds: undefined, bytes: undefined };
   expect((await streams.change('a', { action: 'keep', retention }, options)).first).toBe(1);
   await streams.change('a', { action: 'trim', number: 2 + 2 * jump }, options);
-  expect((await readNews(streams, 'a', 2, options)).gone?.areSomeMissed).toBe(false);
+  expect((await readUpdate(streams, 'a', 2, options)).gone?.areSomeMissed).toBe(false);
 });
 
 it('a name whose numbers would pass the safe integers is read, and takes no more', async () => {
@@ -74,7 +74,7 @@ it('a follower that begins at the number of the next message is not rewound', as
     close: () => {},
   };
   const told: unknown[] = [];
-  for await (const { gone, page } of followNews(followed, 2 + 2 * jump, () => false))
+  for await (const { gone, page } of followUpdates(followed, 2 + 2 * jump, () => false))
     told.push(gone ?? page.messages.map(({ number }) => number));
   expect(told).toEqual([[], [2 + 2 * jump]]);
 });

@@ -26,9 +26,9 @@ import { proposeCommand } from '../shared/propose-command.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { failureOf } from '../shared/result-errors.ts';
 import { timeLeft } from '../shared/time-left.ts';
-import { closerMarks } from './closer-marks.ts';
 import { listAllStreams } from './list-streams.ts';
 import type { StreamNames } from './list-streams.ts';
+import { resampleMarks } from './resample-marks.ts';
 import { lineageOf } from './stream-offset.ts';
 import { pageOf } from './stream-page.ts';
 import type { StreamPage } from './stream-page.ts';
@@ -115,7 +115,7 @@ export function newStreamService(dependencies: ServiceDependencies): StreamServi
     const left = timeLeft(dependencies.clock, { timeoutMs: timeoutMs / 2, consistency: 'linearizable' } as const);
     const head = (await read(command.name, undefined, { ...left(), timeoutMs }))?.head;
     if (head === undefined) return command;
-    const marks = await closerMarks(head, command.retention, async (from) =>
+    const marks = await resampleMarks(head, command.retention, async (from) =>
       left().timeoutMs > 1 ? ((await read(command.name, from, left()))?.batches ?? []) : [],
     );
     return marks.length === 0

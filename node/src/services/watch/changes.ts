@@ -8,7 +8,7 @@ import { namespaces } from '../../core/statemachine/rows/keys.ts';
 import type { PointRow } from '../../core/statemachine/rows/keys.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { StreamHead } from '../../core/statemachine/rows/stream-head.ts';
-import { foreseenEndMs } from '../../core/statemachine/rows/stream-index.ts';
+import { expectedExpiryMs } from '../../core/statemachine/rows/stream-index.ts';
 import { nameOfHead } from '../../core/statemachine/rows/stream-keys.ts';
 
 export type Change =
@@ -43,7 +43,7 @@ export function changeOf({ namespace, suffix }: PointRow, result: ReadResult | u
   }
   if (namespace === namespaces.stream) {
     const head = result?.kind === 'streamRead' ? result.head : undefined;
-    const endMs = head && foreseenEndMs(head);
+    const endMs = head && expectedExpiryMs(head);
     return { kind: 'stream', name: defined(nameOfHead(suffix), 'name of a stream'), head, endMs, revision };
   }
   const row = result?.kind === 'kv' ? result.row : undefined;

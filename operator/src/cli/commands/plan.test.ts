@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ClusterError } from '../../ports/cluster-api.ts';
 import { KubeError } from '../../ports/kube-api.ts';
 import { Scene } from '../../reconcile/testing/scene.ts';
-import { PluginRig, withoutRights } from '../testing/plugin-rig.ts';
+import { PluginRig, withoutPermissions } from '../testing/plugin-rig.ts';
 import { shortlinkPlan } from './plan.ts';
 
 interface Printed {
@@ -161,12 +161,12 @@ describe('kubectl shortlink plan', () => {
   it('reports what the user has no permission to read', async () => {
     const eve = new PluginRig(scene);
     const forbid = (plural: string) => new KubeError(`${plural} is forbidden`, { status: 403, reason: 'Forbidden' });
-    eve.kube = withoutRights(scene.kubectl, ['nodes', 'storageclasses', 'secrets'], forbid);
+    eve.kube = withoutPermissions(scene.kubectl, ['nodes', 'storageclasses', 'secrets'], forbid);
     const { warnings, steps } = JSON.parse((await eve.run('plan -o json')).out) as Printed;
     expect(warnings.join()).toContain('you have no permission to list nodes');
     expect(steps).toEqual([]);
     const blind = new PluginRig(scene);
-    blind.kube = withoutRights(scene.kubectl, ['statefulsets'], forbid);
+    blind.kube = withoutPermissions(scene.kubectl, ['statefulsets'], forbid);
     expect(await blind.run('plan')).toMatchObject({
       exitCode: 1,
       out: '',

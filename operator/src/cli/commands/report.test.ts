@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { resources } from '../../desired/resources.ts';
 import { KubeError } from '../../ports/kube-api.ts';
 import { Scene } from '../../reconcile/testing/scene.ts';
-import { PluginRig, withoutRights } from '../testing/plugin-rig.ts';
+import { PluginRig, withoutPermissions } from '../testing/plugin-rig.ts';
 
 const never = new AbortController().signal;
 const namespace = 'default';
@@ -142,7 +142,7 @@ describe('report', () => {
   it('notes what the user may not read, and is careful without the values of Secrets', async () => {
     const eve = new PluginRig(scene);
     eve.pods.lines.set('links-0', [`password=${seeds.flag} Bearer ${seeds.bearer}`]);
-    eve.kube = withoutRights(scene.kubectl, ['secrets', 'nodes'], (plural) => {
+    eve.kube = withoutPermissions(scene.kubectl, ['secrets', 'nodes'], (plural) => {
       return new KubeError(`${plural} is forbidden`, { status: 403, reason: 'Forbidden' });
     });
     const path = join(folder, 'eve');

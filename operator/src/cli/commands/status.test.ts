@@ -5,7 +5,7 @@ import { KubeError } from '../../ports/kube-api.ts';
 import { clusters, pods } from '../../reconcile/kube/watched.ts';
 import { Scene } from '../../reconcile/testing/scene.ts';
 import { leaseObject, leases, microTime } from '../../runtime/leader/lease.ts';
-import { PluginRig, withoutRights } from '../testing/plugin-rig.ts';
+import { PluginRig, withoutPermissions } from '../testing/plugin-rig.ts';
 
 const never = new AbortController().signal;
 const forbidden = (plural: string) =>
@@ -89,7 +89,7 @@ describe('status', () => {
       await left.double.run(90_000);
       expect((await reader.run('status')).out).toContain(`has not reported since ${renewTime.slice(0, 19)}Z`);
       expect((await reader.run('status -A')).err).toContain('no operator has reported since');
-      reader.kube = withoutRights(left.kubectl, ['leases'], forbidden);
+      reader.kube = withoutPermissions(left.kubectl, ['leases'], forbidden);
       expect((await reader.run('status')).out).not.toContain('has not reported');
     });
   });
@@ -98,7 +98,7 @@ describe('status', () => {
     const message = 'Valid until 2030-04-01T00:00:00Z; the operator will renew it after 2030-03-01T00:00:00Z.';
     const told = new PluginRig(scene);
     told.kube = {
-      ...withoutRights(scene.kubectl, [], forbidden),
+      ...withoutPermissions(scene.kubectl, [], forbidden),
       get: async (resource, key, signal) => {
         const found = (await scene.kubectl.get(resource, key, signal)) as ShortLinkCluster | undefined;
         const valid = {
@@ -119,14 +119,14 @@ describe('status', () => {
 
   it('leaves out what the user has no permission to read, and reports it', async () => {
     const eve = new PluginRig(scene);
-    eve.kube = withoutRights(scene.kubectl, ['pods'], forbidden);
+    eve.kube = withoutPermissions(scene.kubectl, ['pods'], forbidden);
     const { out, err, exitCode } = await eve.run('status links');
     expect({ exitCode, err }).toEqual({
       exitCode: 0,
       err: expect.stringContaining('you have no permission to list pods'),
     });
     expect(out).toMatch(/^links-2 +node-/m);
-    eve.kube = withoutRights(scene.kubectl, ['shortlinkclusters'], forbidden);
+    eve.kube = withoutPermissions(scene.kubectl, ['shortlinkclusters'], forbidden);
     const refused = await eve.run('status links');
     expect(refused).toMatchObject({
       exitCode: 1,

@@ -5,7 +5,7 @@ import { KubeError } from '../../ports/kube-api.ts';
 import type { KubeObject, ObjectKey, Resource } from '../../ports/kube-api.ts';
 import { Caches } from '../../reconcile/kube/caches.ts';
 import type { Cache } from '../../reconcile/kube/caches.ts';
-import { claims, machines, madeAndFollowed, pods, storageClasses } from '../../reconcile/kube/watched.ts';
+import { claims, machines, ownedAndWatched, pods, storageClasses } from '../../reconcile/kube/watched.ts';
 import type { IndexName } from '../../runtime/informer/indexes.ts';
 import { listAll } from '../../runtime/informer/list-all.ts';
 import { isForbidden } from '../session/failures.ts';
@@ -43,7 +43,7 @@ export async function readSnapshot(
       return new ReadOnce(resource, [], isUnknownKind ? `Kubernetes knows no ${resource.kind}` : undefined);
     }
   };
-  const listed = [pods, claims, ...madeAndFollowed];
+  const listed = [pods, claims, ...ownedAndWatched];
   const caches = await Promise.all([
     ...listed.map(async (resource) => read(resource, ofCluster)),
     ...[machines, storageClasses].map(async (resource) => read(resource, { pageSize })),

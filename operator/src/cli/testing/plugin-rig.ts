@@ -81,7 +81,11 @@ export class PluginRig {
 }
 
 /** Answers 403 to every read of the given kinds, as to a user without the right. */
-export function withoutRights(kube: KubeApi, plurals: readonly string[], forbid: (plural: string) => Error): KubeApi {
+export function withoutPermissions(
+  kube: KubeApi,
+  plurals: readonly string[],
+  forbid: (plural: string) => Error,
+): KubeApi {
   const check = (plural: string): void => {
     if (plurals.includes(plural)) throw forbid(plural);
   };

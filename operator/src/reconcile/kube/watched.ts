@@ -9,7 +9,7 @@ import type { Resource } from '../../ports/kube-api.ts';
  */
 export const readSingly: ReadonlySet<Resource> = new Set([resources.secret, resources.certificate]);
 /** Kinds that the operator creates and watches. */
-export const madeAndFollowed: readonly Resource[] = Object.values(resources).filter((one) => !readSingly.has(one));
+export const ownedAndWatched: readonly Resource[] = Object.values(resources).filter((one) => !readSingly.has(one));
 
 /**
  * Events of the core group. Those of the scheduler, the kubelet and the controllers of Kubernetes are among them, and they

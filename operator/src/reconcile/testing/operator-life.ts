@@ -10,7 +10,7 @@ import { sha256 } from '../../adapters/sha256.ts';
 import { adminToken } from '../../admin-token.ts';
 import { appliedAnnotation, clusterLabel } from '../../desired/names.ts';
 import type { ClusterApi } from '../../ports/cluster-api.ts';
-import { clusterRights, machineRights } from '../../rights/rights.ts';
+import { clusterPermissions, machinePermissions } from '../../rbac/permissions.ts';
 import type { Reconcile } from '../../runtime/controller/controller.ts';
 import { readingItsWrites } from '../../runtime/controller/read-your-writes.ts';
 import { Informer } from '../../runtime/informer/informer.ts';
@@ -22,7 +22,7 @@ import { CertificateWriter } from '../certificates/certificate-writer.ts';
 import { Epochs } from '../epochs.ts';
 import { CachedReads } from '../kube/cached-reads.ts';
 import { Caches } from '../kube/caches.ts';
-import { claims, clusters, machines, madeAndFollowed, pods, storageClasses } from '../kube/watched.ts';
+import { claims, clusters, machines, ownedAndWatched, pods, storageClasses } from '../kube/watched.ts';
 import { WarningReader } from '../observe/warnings.ts';
 import { PodRetries } from '../pod-retries.ts';
 import { Reconciler } from '../reconciler.ts';
@@ -48,13 +48,17 @@ export class OperatorLife {
     this.points = points;
     this.gateway = new Gateway(double.connect(), points);
     points.onCrash(() => this.end());
-    const account = { rights: [...clusterRights, ...machineRights], asked: this.asked, all: double.connect() };
+    const account = {
+      rights: [...clusterPermissions, ...machinePermissions],
+      asked: this.asked,
+      all: double.connect(),
+    };
     const api = authorized(this.gateway, account);
     const { clock } = double;
     const logger = new RecordingLogger();
     const metrics = new RecordingMetrics();
     const random = new SeededRandom(7);
-    const watched = [clusters, pods, claims, machines, storageClasses, ...madeAndFollowed];
+    const watched = [clusters, pods, claims, machines, storageClasses, ...ownedAndWatched];
     this.#informers = watched.map((resource) => {
       const isOthers = [clusters, machines, storageClasses].includes(resource);
       const scope = isOthers ? {} : { labelSelector: clusterLabel };

@@ -5,7 +5,7 @@ import { assert, defined } from '@shortlink/common/assert.ts';
 import { compareBytes } from '@shortlink/common/bytes.ts';
 import { namespaces } from '../../statemachine/rows/keys.ts';
 import type { ChunkRow, DescribeRow } from '../format/chunk-row.ts';
-import type { LastingRows } from './lasting-rows.ts';
+import type { RetainedRows } from './retained-rows.ts';
 
 /** Batches of rows in the order of their keys, as `ChunkReader.rows` returns them. */
 export type SortedRows = AsyncIterable<readonly ChunkRow[]>;
@@ -23,7 +23,7 @@ export interface MergeOptions {
    */
   readonly nothingOlder: (key: Uint8Array) => boolean;
   /** Returns what remains of the newest row of a key. It is asked in the order of keys. Undefined: all rows remain as they are. */
-  readonly lasting?: Pick<LastingRows, 'remainderOf'> | undefined;
+  readonly lasting?: Pick<RetainedRows, 'remainderOf'> | undefined;
 }
 
 const batchRows = 512;

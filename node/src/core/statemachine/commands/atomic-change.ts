@@ -100,14 +100,16 @@ function partProblem(part: ChangePart, command: AtomicChange): string | undefine
   // Another code may lie in another shard.
   if (part.type === 'createLink' && (part.code === undefined || part.generated))
     return 'the link has no code of its own';
-  return specOfPart(part).problem(part) ?? (liesWithFirst(part, command) ? undefined : 'it does not lie with part 0');
+  return (
+    specOfPart(part).problem(part) ?? (sharesShardWithFirst(part, command) ? undefined : 'it does not lie with part 0')
+  );
 }
 
 /**
  * What lies together has one routing key, and not just one shard today: otherwise a change that was possible would not be any more after the
  * shard was split.
  */
-export function liesWithFirst(part: ChangePart, { parts: [first] }: Pick<AtomicChange, 'parts'>): boolean {
+export function sharesShardWithFirst(part: ChangePart, { parts: [first] }: Pick<AtomicChange, 'parts'>): boolean {
   const key = specOfPart(part).routingKeys(part)[0];
   const firstKey = first && specOfPart(first).routingKeys(first)[0];
   return key !== undefined && firstKey !== undefined && equalBytes(key, firstKey);

@@ -24,7 +24,7 @@ export function isReservedName(name: string): boolean {
 }
 
 /** Returns when a stream ends unless it is used before; undefined: never, or later than a timestamp can say. */
-export function foreseenEndMs(head: StreamHead): number | undefined {
+export function expectedExpiryMs(head: StreamHead): number | undefined {
   const endMs = streamEndMs(head);
   return endMs !== undefined && endMs < neverMs ? endMs : undefined;
 }
@@ -43,7 +43,7 @@ export function indexRowsOf(
   name: string,
   head: StreamHead,
 ): readonly { readonly key: Uint8Array; readonly value: Uint8Array }[] {
-  const dueMs = isReservedName(name) ? undefined : foreseenEndMs(head);
+  const dueMs = isReservedName(name) ? undefined : expectedExpiryMs(head);
   if (dueMs === undefined) return [{ key: utf8(name), value: emptyBytes }];
   return [
     { key: utf8(name), value: new ByteWriter().varint(dueMs).finish() },

@@ -4,9 +4,9 @@ import { toHex } from '@shortlink/common/bytes.ts';
 import { zlibChunkCodec } from '../../../adapters/system/zlib-chunk-codec.ts';
 import type { ChunkRow } from '../../chunk/format/chunk-row.ts';
 import { describeStateRow } from '../../chunk/rows/describe-state-row.ts';
-import { LastingRows } from '../../chunk/rows/lasting-rows.ts';
 import { mergeRows } from '../../chunk/rows/merge-rows.ts';
 import type { SortedRows } from '../../chunk/rows/merge-rows.ts';
+import { RetainedRows } from '../../chunk/rows/retained-rows.ts';
 import { RowSum } from '../../chunk/rows/row-sum.ts';
 import type { Merged } from '../../lifecycle/merge-events.ts';
 import { nothingOlder } from '../../lifecycle/merge-rules.ts';
@@ -54,7 +54,7 @@ export async function mergedBy(shard: TestShard, outputRows: number): Promise<Me
       else sum.subtract(remainder);
     },
     nothingOlder: nothingOlder(inputs, chunks),
-    lasting: new LastingRows(headsAsOfMs),
+    lasting: new RetainedRows(headsAsOfMs),
   };
   for await (const some of mergeRows(sources, options)) rows.push(...some);
   const outputs = [];

@@ -3,11 +3,11 @@ import { compareBytes, keyAfter } from '@shortlink/common/bytes.ts';
 import { generationKey, keySuffix } from '../../../core/statemachine/rows/keys.ts';
 import type { Namespace, StateRange } from '../../../core/statemachine/rows/keys.ts';
 import type { StateRow } from '../../../core/statemachine/state/state-reader.ts';
-import type { RisingReader } from './rising-reader.ts';
+import type { AscendingReader } from './ascending-reader.ts';
 import type { ShardSnapshot } from './shard-snapshot.ts';
 
 interface Generation {
-  readonly reader: RisingReader;
+  readonly reader: AscendingReader;
   readonly keyOf: (suffix: Uint8Array) => Uint8Array;
 }
 

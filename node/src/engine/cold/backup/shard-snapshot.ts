@@ -7,7 +7,7 @@ import { decodeShardState } from '../../../core/statemachine/state/shard-state.t
 import type { ShardState } from '../../../core/statemachine/state/shard-state.ts';
 import type { StateReader, StateRow, StateScanOptions } from '../../../core/statemachine/state/state-reader.ts';
 import type { Cursor, KvReader } from '../../../ports/kv-engine.ts';
-import { RisingReader } from './rising-reader.ts';
+import { AscendingReader } from './ascending-reader.ts';
 
 /** The range of all rows of the column, since no key begins with 0xff. */
 const everything = { gte: Uint8Array.of(0), lt: Uint8Array.of(0xff) };
@@ -55,8 +55,8 @@ export class ShardSnapshot implements StateReader {
     return values;
   }
 
-  risingReader(): RisingReader {
-    return new RisingReader(this.#cursor);
+  risingReader(): AscendingReader {
+    return new AscendingReader(this.#cursor);
   }
 
   /** Supports forward scans only. */

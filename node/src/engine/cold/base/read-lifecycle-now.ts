@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import type { FullLifecycle } from '../../../core/lifecycle/object-standing.ts';
+import type { FullLifecycle } from '../../../core/lifecycle/object-status.ts';
 import type { Shards } from '../../../ports/shards.ts';
 
 const readTimeoutMs = 10_000;

@@ -2,9 +2,9 @@
 import { compareBytes } from '@shortlink/common/bytes.ts';
 import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
 import { describeStateRow } from '../../../core/chunk/rows/describe-state-row.ts';
-import { LastingRows } from '../../../core/chunk/rows/lasting-rows.ts';
 import { mergeRows } from '../../../core/chunk/rows/merge-rows.ts';
 import type { SortedRows } from '../../../core/chunk/rows/merge-rows.ts';
+import { RetainedRows } from '../../../core/chunk/rows/retained-rows.ts';
 import { bytesOf } from '../../../core/lifecycle/choose-merge.ts';
 import { candidateOf, runsOf } from '../../../core/lifecycle/chunk-set.ts';
 import type { ChunkRun } from '../../../core/lifecycle/chunk-set.ts';
@@ -31,7 +31,7 @@ interface Progress {
   /** Sizes of rows, which chunks hold compressed. */
   keptBytes: number;
   deadBytes: number;
-  readonly lasting: LastingRows;
+  readonly lasting: RetainedRows;
   /** The last key that was read. */
   key: Uint8Array;
 }
@@ -54,7 +54,7 @@ export async function findDeadMessages(
   const found = new Set<string>();
   let watched = latest();
   if (watched === undefined) return { chunks: found, bytes: 0 };
-  const lasting = new LastingRows(completeUntilMs(context, watched));
+  const lasting = new RetainedRows(completeUntilMs(context, watched));
   const begin = { key: Uint8Array.of(namespaces.stream), keptBytes: 0, deadBytes: 0 };
   const progress: Progress = { ...begin, found, lasting };
   while (watched !== undefined) {

@@ -2,9 +2,9 @@
 import { toHex } from '@shortlink/common/bytes.ts';
 import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
 import { describeStateRow } from '../../../core/chunk/rows/describe-state-row.ts';
-import { LastingRows } from '../../../core/chunk/rows/lasting-rows.ts';
 import { mergeRows } from '../../../core/chunk/rows/merge-rows.ts';
 import type { SortedRows } from '../../../core/chunk/rows/merge-rows.ts';
+import { RetainedRows } from '../../../core/chunk/rows/retained-rows.ts';
 import { RowSum } from '../../../core/chunk/rows/row-sum.ts';
 import { runsOf } from '../../../core/lifecycle/chunk-set.ts';
 import { nothingOlder } from '../../../core/lifecycle/merge-rules.ts';
@@ -60,7 +60,7 @@ export class MergedRows {
       describe: describeStateRow,
       dropped,
       nothingOlder: nothingOlder(this.inputs, chunks),
-      lasting: new LastingRows(record.headsAsOfMs),
+      lasting: new RetainedRows(record.headsAsOfMs),
     };
     for await (const rows of mergeRows(sources, options)) {
       await this.#context.yieldThread();

@@ -11,7 +11,7 @@ import { MergedRows } from './merged-rows.ts';
 import type { MergeSources } from './merged-rows.ts';
 
 /** What is wrong with a merge, or undefined when it is right. */
-export type MergeFlaw = string | undefined;
+export type MergeProblem = string | undefined;
 
 /**
  * Verifies that a merge has lost no rows, by reading all of it again. Each output in the object store must match its
@@ -22,7 +22,7 @@ export async function verifyMerge(
   context: ChunkContext,
   sources: MergeSources,
   { outputs, dropped }: MergeResult,
-): Promise<MergeFlaw> {
+): Promise<MergeProblem> {
   const objects = outputs.map(({ object }) => object);
   for (const object of objects) {
     const flaw = await flawOfObject(context, object);
@@ -34,7 +34,7 @@ export async function verifyMerge(
   return expected.finish() ?? flawOfDropped(rows.dropped, dropped);
 }
 
-async function flawOfObject(context: ChunkContext, object: ChunkObject): Promise<MergeFlaw> {
+async function flawOfObject(context: ChunkContext, object: ChunkObject): Promise<MergeProblem> {
   try {
     await verifyObject(context, object, objectSource(context.objects, object.name, object.sizeBytes));
     return undefined;
@@ -44,7 +44,7 @@ async function flawOfObject(context: ChunkContext, object: ChunkObject): Promise
   }
 }
 
-function flawOfDropped(actual: DroppedRows, expected: DroppedRows): MergeFlaw {
+function flawOfDropped(actual: DroppedRows, expected: DroppedRows): MergeProblem {
   if (actual.rows === expected.rows && actual.checksum === expected.checksum) return undefined;
   return `this node drops ${actual.rows} rows instead of ${expected.rows}`;
 }
@@ -55,7 +55,7 @@ class ExpectedRows {
   readonly #outputs: readonly ChunkObject[];
   #place = 0;
   #digest: ContentDigest;
-  #flaw: MergeFlaw;
+  #flaw: MergeProblem;
 
   constructor(context: ChunkContext, outputs: readonly ChunkObject[]) {
     this.#context = context;
@@ -78,7 +78,7 @@ class ExpectedRows {
     this.add(row);
   }
 
-  finish(): MergeFlaw {
+  finish(): MergeProblem {
     while (this.#flaw === undefined && this.#place < this.#outputs.length) this.#endOutput();
     return this.#flaw;
   }

@@ -73,7 +73,7 @@ async function whatIsThere(objects: ObjectStore): Promise<string> {
  * nothing. An unfinished rebuild continues under the id that it had.
  * @throws RebuildError when an earlier rebuild has finished, or may have in another object store.
  */
-export async function takePlace(
+export async function supersedeCluster(
   context: RebuildContext,
   clusterId: ClusterId,
   options: { readonly again: boolean; readonly resumes: boolean; readonly nodes: readonly NewNode[] },

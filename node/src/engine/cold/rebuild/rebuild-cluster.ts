@@ -12,7 +12,7 @@ import type { MetaState } from '../../../core/cluster/meta-state.ts';
 import { nameInCluster } from '../../../core/lifecycle/chunk-names.ts';
 import type { KvEngine } from '../../../ports/kv-engine.ts';
 import { putDocument } from '../backup/documents.ts';
-import { chooseCluster, takePlace } from './choose-source.ts';
+import { chooseCluster, supersedeCluster } from './choose-source.ts';
 import { copyChunks } from './copy-chunks.ts';
 import { countRebuilds } from './count-rebuilds.ts';
 import { NewVolumes } from './new-volumes.ts';
@@ -83,7 +83,7 @@ export async function rebuildCluster(context: RebuildContext, options: RebuildOp
   const beforeMark = await readBackup(context, from);
   assertWhole(beforeMark, from, others);
   assertManifests(beforeMark, options);
-  const clusterId = await takePlace(context, from, options);
+  const clusterId = await supersedeCluster(context, from, options);
   const backup = await readBackup(context, from);
   assertManifests(backup, options);
   const damaged = await bringChunks(context, backup, options, clusterId);

@@ -21,20 +21,20 @@ import type { TestVolumes } from '../../testing/test-cluster.ts';
 import { decodeList } from '../../wire/shard-payload.ts';
 import type { ChunkContext, ChunkEvent } from '../base/chunk-context.ts';
 import type { ChunkDriver } from '../chunk-driver.ts';
+import type { GarbageSettings } from '../maintenance/garbage-collector.ts';
+import type { MaintenanceJobs } from '../maintenance/maintenance-jobs.ts';
 import type { ErasureSettings } from '../merge/erasure-schedule.ts';
 import { openChunkWork } from '../open-chunk-work.ts';
 import type { ChunkWorkPorts, ChunkWorkSettings } from '../open-chunk-work.ts';
 import { ChunkLibrary } from '../read/chunk-library.ts';
 import type { ReadTier } from '../read/chunk-library.ts';
 import { ColdService } from '../read/cold-service.ts';
-import type { GarbageSettings } from '../upkeep/garbage-collector.ts';
-import type { UpkeepJobs } from '../upkeep/upkeep-jobs.ts';
 
 export interface ChunkNode {
   readonly engine: Engine;
   readonly driver: ChunkDriver;
   readonly context: ChunkContext;
-  readonly upkeep: UpkeepJobs;
+  readonly maintenance: MaintenanceJobs;
   readonly files: MemoryChunkFiles;
   readonly cold: ColdService;
   readonly events: ChunkEvent[];
@@ -251,7 +251,7 @@ export class ChunkCluster {
       yieldThread: async () => {},
       onFatal,
     };
-    const { context, driver, upkeep } = openChunkWork(ports, {
+    const { context, driver, maintenance } = openChunkWork(ports, {
       policy,
       merges,
       erasures: { ...noErasures, ...options.erasures },
@@ -267,7 +267,7 @@ export class ChunkCluster {
       engine,
       driver,
       context,
-      upkeep,
+      maintenance,
       files,
       cold,
       events,

@@ -12,7 +12,7 @@ import type { EngineConfig } from '../../contract/engine-config.ts';
 import { silentObserver } from '../../contract/engine-observer.ts';
 import { LeaseBoard } from '../../contract/lease-board.ts';
 import { LinkVersions } from '../../contract/link-versions.ts';
-import { ShardPulse } from '../../contract/shard-pulse.ts';
+import { ShardSignal } from '../../contract/shard-signal.ts';
 import { Engine } from '../../engine.ts';
 import type { Replica } from '../../host/replica.ts';
 import type { Turn } from '../../host/turn.ts';
@@ -84,7 +84,7 @@ export class CrashCluster {
         observer: silentObserver,
         diskFreeBytes: () => undefined,
         linkVersions: new LinkVersions(),
-        pulse: new ShardPulse(),
+        pulse: new ShardSignal(),
         leaseBoard: new LeaseBoard(),
         soon: (run) => void this.#soon.push({ node: i, run }),
         timers: { after: (_delayMs, run) => (this.#soon.push({ node: i, run }), () => {}) },

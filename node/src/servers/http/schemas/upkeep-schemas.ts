@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { CollectedObject, RepairOutcome, ScrubFinding, UpkeepJob } from '../../../ports/chunk-upkeep.ts';
+import type { CollectedObject, RepairOutcome, ScrubFinding, MaintenanceJob } from '../../../ports/chunk-maintenance.ts';
 import { id, list, object, ref, text, timestamp, whole } from './schema-parts.ts';
 
-const states: Readonly<Record<UpkeepJob['state']['kind'], true>> = { running: true, done: true, failed: true };
+const states: Readonly<Record<MaintenanceJob['state']['kind'], true>> = { running: true, done: true, failed: true };
 const standings: Readonly<Record<CollectedObject['standing'], string>> = {
   garbage: 'a chunk that is no longer in use',
   orphan: 'it was never recorded as a chunk, and no longer can be',

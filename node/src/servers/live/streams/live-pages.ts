@@ -2,10 +2,10 @@
 // Follows a stream for one client: what it has, and then what is appended.
 import type { ServerResponse } from 'node:http';
 import type { Caller } from '../../../services/shared/dependencies.ts';
-import { followerWaitMs } from '../../../services/streams/stream-news.ts';
 import { isOvertaken } from '../../../services/streams/stream-offset.ts';
 import type { StreamPage } from '../../../services/streams/stream-page.ts';
 import type { FollowedStream } from '../../../services/streams/stream-tails.ts';
+import { followerWaitMs } from '../../../services/streams/stream-update.ts';
 import { recheckMs } from '../../auth/authenticator.ts';
 import { noStream } from './answer.ts';
 import { checkPlace } from './offset.ts';

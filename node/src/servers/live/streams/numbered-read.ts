@@ -2,9 +2,9 @@
 // Answers reads by position, which have what Durable Streams has no words for: the numbers of messages, and which are gone.
 import type { ServerResponse } from 'node:http';
 import { defined } from '@shortlink/common/assert.ts';
-import { followNews, isWorthTelling, readNews } from '../../../services/streams/stream-news.ts';
-import type { ReadStart, StreamNews } from '../../../services/streams/stream-news.ts';
 import { positionOf } from '../../../services/streams/stream-position.ts';
+import { followUpdates, shouldDeliver, readUpdate } from '../../../services/streams/stream-update.ts';
+import type { ReadStart, StreamUpdate } from '../../../services/streams/stream-update.ts';
 import { newsJson } from '../../http/message-json.ts';
 import { Refusal } from './answer.ts';
 import type { StreamAnswer } from './answer.ts';
@@ -24,7 +24,7 @@ export async function readNumbered(
   const start = await findStart(tools, request);
   const news =
     live === null
-      ? await readNews(tools.streams, name, start, { timeoutMs: tools.timeoutMs, consistency: 'linearizable' })
+      ? await readUpdate(tools.streams, name, start, { timeoutMs: tools.timeoutMs, consistency: 'linearizable' })
       : await awaitNews(tools, request, start, response);
   tools.uses.note(name, news.page.head, actor);
   return { status: 200, headers: { 'content-type': 'application/json' }, body: newsJson(news) };
@@ -41,14 +41,14 @@ async function awaitNews(
   { name, actor, isAllowed }: StreamRequest,
   start: ReadStart,
   response: ServerResponse,
-): Promise<StreamNews> {
+): Promise<StreamUpdate> {
   const followed = await tools.tails.open(name);
   const end = endOf(tools, followed, { response, isAllowed, limitMs: tools.pollMs });
   try {
-    let last: StreamNews | undefined;
-    for await (const news of followNews(followed, start, () => end.isOver || !isAllowed())) {
+    let last: StreamUpdate | undefined;
+    for await (const news of followUpdates(followed, start, () => end.isOver || !isAllowed())) {
       // Who has no position yet gets one at once: with it nothing is lost when a later request fails.
-      if (typeof start === 'number' || isWorthTelling(news)) return news;
+      if (typeof start === 'number' || shouldDeliver(news)) return news;
       tools.uses.note(name, news.page.head, actor);
       last = news;
     }

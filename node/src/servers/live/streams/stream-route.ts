@@ -3,7 +3,7 @@
 import type { ServerResponse } from 'node:http';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
 import type { Caller } from '../../../services/shared/dependencies.ts';
-import { StreamUses } from '../../../services/streams/stream-uses.ts';
+import { TtlRefresher } from '../../../services/streams/ttl-refresher.ts';
 import { endResponse } from '../../shared/end-response.ts';
 import { comeBack } from '../event-source.ts';
 import type { LiveRequest, LiveRoute } from '../live-route.ts';
@@ -34,7 +34,7 @@ const commonHeaders = {
 
 export function newStreamRoute(options: StreamRouteOptions): LiveRoute {
   const stopping = new AbortController();
-  const uses = new StreamUses(options.streams, options.clock);
+  const uses = new TtlRefresher(options.streams, options.clock);
   const tools = { ...defaults, ...options, uses, stopping: stopping.signal };
   return {
     owns: (path) => path.startsWith(root),

@@ -6,8 +6,8 @@ import type { Random } from '../../../ports/random.ts';
 import type { Caller } from '../../../services/shared/dependencies.ts';
 import type { LargeMessages } from '../../../services/streams/large/large-messages.ts';
 import type { StreamTails } from '../../../services/streams/stream-tails.ts';
-import type { StreamUses } from '../../../services/streams/stream-uses.ts';
 import type { StreamService } from '../../../services/streams/streams.ts';
+import type { TtlRefresher } from '../../../services/streams/ttl-refresher.ts';
 
 export interface StreamRouteOptions {
   readonly streams: StreamService;
@@ -25,7 +25,7 @@ export interface StreamRouteOptions {
 }
 
 export interface StreamTools extends Required<StreamRouteOptions> {
-  readonly uses: StreamUses;
+  readonly uses: TtlRefresher;
   /** Aborted when the node stops: live reads end then. */
   readonly stopping: AbortSignal;
 }

@@ -92,7 +92,7 @@ export async function freeHidden(dependencies: ServiceDependencies, name: string
 }
 
 /** Writes an entry that changes no row: the time of a shard stands still while nobody writes to it. `name`: of any hidden stream there. */
-export async function moveTimeOn({ shards }: ServiceDependencies, name: string): Promise<void> {
+export async function advanceShardTime({ shards }: ServiceDependencies, name: string): Promise<void> {
   await proposeCommand(shards, { type: 'freeParts', name, from: 1, count: 0, isLast: false }, { timeoutMs });
 }
 

@@ -14,8 +14,8 @@ import type { Append, StreamService } from '../streams.ts';
 import { wholeOrPieces } from './cut-parts.ts';
 import type { Pieces } from './cut-parts.ts';
 import { freeHidden } from './hidden-streams.ts';
+import { withIdleTimeout, withMinimumRate } from './minimum-rate.ts';
 import { readParts } from './read-parts.ts';
-import { beforeLong, steadyPieces } from './steady-pieces.ts';
 import { newPartsId, writeParts } from './write-parts.ts';
 import type { PartsTools } from './write-parts.ts';
 
@@ -49,8 +49,8 @@ export function newLargeMessages(tools: PartsTools, streams: StreamService): Lar
   let underWay = 0;
   return {
     maxBytes: tools.maxMessageBytes,
-    inTime: async (sent) => beforeLong(sent, tools.timers),
-    receive: async (pieces, wholeBytes) => wholeOrPieces(steadyPieces(pieces, tools), wholeBytes),
+    inTime: async (sent) => withIdleTimeout(sent, tools.timers),
+    receive: async (pieces, wholeBytes) => wholeOrPieces(withMinimumRate(pieces, tools), wholeBytes),
     append: async (stream, append, message, options) => {
       if (underWay >= appendsMax)
         throw new ServiceError('overloaded', `this node takes ${appendsMax} large messages at a time`);

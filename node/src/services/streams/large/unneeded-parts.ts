@@ -7,7 +7,7 @@ import { partsName, partsPrefix } from '../../../core/statemachine/rows/message-
 import type { PartsOwner, StreamHead } from '../../../core/statemachine/rows/stream-head.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { pageOf } from '../stream-page.ts';
-import { freeHidden, moveTimeOn } from './hidden-streams.ts';
+import { freeHidden, advanceShardTime } from './hidden-streams.ts';
 
 const options = { timeoutMs: 30_000, consistency: 'linearizable' } as const;
 const pageNames = 100;
@@ -26,7 +26,7 @@ export async function* hiddenStreamsOf(tools: ServiceDependencies, shard: ShardI
     assert(page?.kind === 'streams', 'a read of names is answered with them');
     const [first] = page.names;
     if (!isTimeMoved && first !== undefined) {
-      await moveTimeOn(tools, first);
+      await advanceShardTime(tools, first);
       isTimeMoved = true;
     }
     yield page.names;

@@ -9,7 +9,7 @@ import type { Caller, ServiceDependencies } from '../../shared/dependencies.ts';
 import { cutParts } from './cut-parts.ts';
 import type { Pieces } from './cut-parts.ts';
 import { appendPart } from './hidden-streams.ts';
-import { steadyPieces } from './steady-pieces.ts';
+import { withMinimumRate } from './minimum-rate.ts';
 
 export interface RunningHash {
   update(bytes: Uint8Array): unknown;
@@ -36,7 +36,7 @@ export async function writeParts(
   const hash = tools.newSha256();
   let bytes = 0;
   try {
-    for await (const part of cutParts(steadyPieces(pieces, tools), partBytes)) {
+    for await (const part of cutParts(withMinimumRate(pieces, tools), partBytes)) {
       bytes += part.length;
       if (bytes > tools.maxMessageBytes) throw tooLarge(tools.maxMessageBytes);
       hash.update(part);

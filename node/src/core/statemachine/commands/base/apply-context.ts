@@ -10,7 +10,7 @@ import type { GenerationInfo, ShardState } from '../../state/shard-state.ts';
 import { absorbEffect } from '../../state/state-hash.ts';
 import type { StateHasher } from '../../state/state-hash.ts';
 import type { StateTx } from '../../state/state-tx.ts';
-import type { ColdSight } from './cold-sight.ts';
+import type { ColdLookupResult } from './cold-lookup.ts';
 
 /** The surroundings in which the commands of one entry are applied. `state.timeMs` is already the entry's time. */
 export interface ApplyContext {
@@ -54,7 +54,7 @@ export function findRow(
   context: ApplyContext,
   namespace: Namespace,
   suffix: Uint8Array,
-  cold: ColdSight | undefined,
+  cold: ColdLookupResult | undefined,
 ): FoundRow {
   const { state, tx } = context;
   for (const { id } of state.generations) {
@@ -66,7 +66,7 @@ export function findRow(
 }
 
 /** Returns whether the leader's cold check is still valid, or there are no chunks to check. */
-export function knowsColdTier(state: ShardState, cold: ColdSight | undefined): boolean {
+export function knowsColdTier(state: ShardState, cold: ColdLookupResult | undefined): boolean {
   return state.chunkSetVersion === 0 || (cold !== undefined && cold.version >= state.retiredVersion);
 }
 

@@ -5,7 +5,7 @@ import type { Draw } from '../../codes/draw-codes.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import type { PointRow } from '../../rows/keys.ts';
 import type { ApplyContext } from './apply-context.ts';
-import type { ColdRow } from './cold-sight.ts';
+import type { ColdRow } from './cold-lookup.ts';
 
 /**
  * Specifies one type of command: its bytes, its limits, its shard, and its effect on links and keys. The types are

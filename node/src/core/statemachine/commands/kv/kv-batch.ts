@@ -7,8 +7,8 @@ import type { CommandResult } from '../../results/command-result.ts';
 import { readOptional, readOptionalNumber, writeOptional, writeOptionalNumber } from '../../rows/wire-fields.ts';
 import { nextRevision } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
-import { readColdSight, sightOf, writeColdSight } from '../base/cold-sight.ts';
-import type { ColdSight } from '../base/cold-sight.ts';
+import { readColdLookup, coldLookupOf, writeColdLookup } from '../base/cold-lookup.ts';
+import type { ColdLookupResult } from '../base/cold-lookup.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
 import type { Dedup } from '../base/dedup.ts';
@@ -30,7 +30,7 @@ export interface KvOperation {
   readonly value: Uint8Array | undefined;
   /** Revision that the key must have; 0: the key must not exist; undefined: any. */
   readonly ifRevision: Revision | undefined;
-  readonly cold?: ColdSight | undefined;
+  readonly cold?: ColdLookupResult | undefined;
 }
 
 export const kvBatch: CommandSpec<KvBatch> = {
@@ -42,7 +42,7 @@ export const kvBatch: CommandSpec<KvBatch> = {
       writer.bytes(key);
       writeOptional(writer, value, (bytes) => writer.bytes(bytes));
       writeOptionalNumber(writer, ifRevision);
-      writeColdSight(writer, cold);
+      writeColdLookup(writer, cold);
     }
   },
   read: (reader) => ({ type: 'kvBatch', dedup: readDedup(reader), operations: readOperations(reader) }),
@@ -53,7 +53,7 @@ export const kvBatch: CommandSpec<KvBatch> = {
     isDrawn: () => false,
     withColdRows: (command, coldRows) => ({
       ...command,
-      operations: command.operations.map((operation, i) => ({ ...operation, cold: sightOf(coldRows[i]) })),
+      operations: command.operations.map((operation, i) => ({ ...operation, cold: coldLookupOf(coldRows[i]) })),
     }),
   },
   apply,
@@ -65,7 +65,7 @@ function readOperations(reader: ByteReader): KvOperation[] {
   for (let i = 0; i < count; i++) {
     const key = reader.bytes();
     const value = readOptional(reader, () => reader.bytes());
-    operations.push({ key, value, ifRevision: readOptionalNumber(reader), cold: readColdSight(reader) });
+    operations.push({ key, value, ifRevision: readOptionalNumber(reader), cold: readColdLookup(reader) });
   }
   return operations;
 }

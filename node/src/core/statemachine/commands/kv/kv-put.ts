@@ -5,8 +5,8 @@ import type { CommandResult } from '../../results/command-result.ts';
 import { readOptionalNumber, writeOptionalNumber } from '../../rows/wire-fields.ts';
 import { nextRevision } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
-import { coldCheckOfOneRow, readColdSight, writeColdSight } from '../base/cold-sight.ts';
-import type { ColdSight } from '../base/cold-sight.ts';
+import { coldCheckOfOneRow, readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';
+import type { ColdLookupResult } from '../base/cold-lookup.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
 import type { Dedup } from '../base/dedup.ts';
@@ -19,7 +19,7 @@ export interface KvPut {
   readonly value: Uint8Array;
   /** Revision that the key must have; 0: the key must not exist; undefined: any. */
   readonly ifRevision: Revision | undefined;
-  readonly cold?: ColdSight | undefined;
+  readonly cold?: ColdLookupResult | undefined;
 }
 
 export const kvPut: CommandSpec<KvPut> = {
@@ -28,7 +28,7 @@ export const kvPut: CommandSpec<KvPut> = {
     writeDedup(writer, command.dedup);
     writer.bytes(command.key).bytes(command.value);
     writeOptionalNumber(writer, command.ifRevision);
-    writeColdSight(writer, command.cold);
+    writeColdLookup(writer, command.cold);
   },
   read: (reader) => ({
     type: 'kvPut',
@@ -36,7 +36,7 @@ export const kvPut: CommandSpec<KvPut> = {
     key: reader.bytes(),
     value: reader.bytes(),
     ifRevision: readOptionalNumber(reader),
-    cold: readColdSight(reader),
+    cold: readColdLookup(reader),
   }),
   problem: (command) => dedupProblem(command.dedup) ?? pairProblem(command),
   rows: ({ key }) => [kvRowOf(key)],

@@ -8,7 +8,7 @@ import { decodeKvValue, encodeKvValue } from '../../rows/kv-row.ts';
 import type { KvRowValue } from '../../rows/kv-row.ts';
 import { findRow, putRow, removeRow } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
-import type { ColdSight } from '../base/cold-sight.ts';
+import type { ColdLookupResult } from '../base/cold-lookup.ts';
 import { numberProblem } from '../base/field-problems.ts';
 
 /** All that a write may depend on: large values are not kept when their rows are read. */
@@ -17,7 +17,7 @@ type PairRevisions = Omit<KvRowValue, 'value'>;
 /** The row of a key; undefined where there is none or only a tombstone. */
 type FoundPair = { readonly row: PairRevisions | undefined } | 'lookAgain';
 
-export function findPair(context: ApplyContext, key: Uint8Array, cold: ColdSight | undefined): FoundPair {
+export function findPair(context: ApplyContext, key: Uint8Array, cold: ColdLookupResult | undefined): FoundPair {
   const found = findRow(context, namespaces.kv, key, cold);
   if (found === 'lookAgain') return found;
   if (found.value === undefined) return { row: undefined };

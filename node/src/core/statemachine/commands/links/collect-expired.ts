@@ -4,7 +4,7 @@ import type { CommandResult } from '../../results/command-result.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
 import { codeProblem, numberProblem } from '../base/field-problems.ts';
-import { buryLink, findLink, linkRowOf } from './link-rows.ts';
+import { tombstoneLink, findLink, linkRowOf } from './link-rows.ts';
 
 /** Replaces an expired link by a tombstone. Proposed by the leader, which finds expired links in their index. */
 export interface CollectExpired {
@@ -40,6 +40,6 @@ function apply(context: ApplyContext, command: CollectExpired): CommandResult {
   if (found.kind !== 'dead' || found.expired === undefined) return { kind: 'nothing' };
   const { revision, expiresAtMs } = found.expired;
   if (revision !== command.revision || expiresAtMs !== command.expiresAtMs) return { kind: 'nothing' };
-  buryLink(context, found.expired, 'expired');
+  tombstoneLink(context, found.expired, 'expired');
   return { kind: 'collected' };
 }

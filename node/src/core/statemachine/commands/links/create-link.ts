@@ -17,8 +17,8 @@ import {
 } from '../../rows/wire-fields.ts';
 import { nextRevision } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
-import { readColdSight, writeColdSight } from '../base/cold-sight.ts';
-import type { ColdSight } from '../base/cold-sight.ts';
+import { readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';
+import type { ColdLookupResult } from '../base/cold-lookup.ts';
 import type { CodesSpec, ColdCheckSpec, CommandSpec, ShortAnswer } from '../base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
 import type { Dedup } from '../base/dedup.ts';
@@ -38,7 +38,7 @@ export interface CreateLink {
   readonly expiresAtMs: number | undefined;
   /** Policy of the cluster at the time of the proposal: whether a deleted or expired code may be given again. */
   readonly reuseDeadCodes: boolean;
-  readonly cold?: ColdSight | undefined;
+  readonly cold?: ColdLookupResult | undefined;
 }
 
 const coldCheck: ColdCheckSpec<CreateLink> = {
@@ -93,7 +93,7 @@ export const createLink: CommandSpec<CreateLink> = {
     writer.varint(command.codeLength).text(command.url).text(command.creatorId);
     writeOptionalNumber(writer, command.expiresAtMs);
     writeFlag(writer, command.reuseDeadCodes);
-    writeColdSight(writer, command.cold);
+    writeColdLookup(writer, command.cold);
   },
   read: (reader) => ({
     type: 'createLink',
@@ -105,7 +105,7 @@ export const createLink: CommandSpec<CreateLink> = {
     creatorId: reader.text(),
     expiresAtMs: readOptionalNumber(reader),
     reuseDeadCodes: readFlag(reader),
-    cold: readColdSight(reader),
+    cold: readColdLookup(reader),
   }),
   problem: (command) =>
     dedupProblem(command.dedup) ??

@@ -5,13 +5,13 @@ import type { Revision } from '@shortlink/common/ids.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import { readOptionalNumber, writeOptionalNumber } from '../../rows/wire-fields.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
-import { coldCheckOfOneRow, readColdSight, writeColdSight } from '../base/cold-sight.ts';
-import type { ColdSight } from '../base/cold-sight.ts';
+import { coldCheckOfOneRow, readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';
+import type { ColdLookupResult } from '../base/cold-lookup.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
 import type { Dedup } from '../base/dedup.ts';
 import { codeProblem, numberProblem } from '../base/field-problems.ts';
-import { buryLink, findWantedLink, linkRowOf } from './link-rows.ts';
+import { tombstoneLink, findWantedLink, linkRowOf } from './link-rows.ts';
 
 export interface DeleteLink {
   readonly type: 'deleteLink';
@@ -19,7 +19,7 @@ export interface DeleteLink {
   readonly code: string;
   /** Revision that the link must have; undefined: any. */
   readonly ifRevision: Revision | undefined;
-  readonly cold?: ColdSight | undefined;
+  readonly cold?: ColdLookupResult | undefined;
 }
 
 export const deleteLink: CommandSpec<DeleteLink> = {
@@ -28,14 +28,14 @@ export const deleteLink: CommandSpec<DeleteLink> = {
     writeDedup(writer, command.dedup);
     writer.text(command.code);
     writeOptionalNumber(writer, command.ifRevision);
-    writeColdSight(writer, command.cold);
+    writeColdLookup(writer, command.cold);
   },
   read: (reader) => ({
     type: 'deleteLink',
     dedup: readDedup(reader),
     code: reader.text(),
     ifRevision: readOptionalNumber(reader),
-    cold: readColdSight(reader),
+    cold: readColdLookup(reader),
   }),
   problem: ({ dedup, code, ifRevision }) =>
     dedupProblem(dedup) ?? codeProblem(code) ?? numberProblem('ifRevision', ifRevision),
@@ -48,5 +48,5 @@ export const deleteLink: CommandSpec<DeleteLink> = {
 function apply(context: ApplyContext, command: DeleteLink): CommandResult {
   const found = findWantedLink(context, command);
   if (found.kind !== 'live') return found;
-  return { kind: 'deleted', revision: buryLink(context, found.link, 'deleted') };
+  return { kind: 'deleted', revision: tombstoneLink(context, found.link, 'deleted') };
 }

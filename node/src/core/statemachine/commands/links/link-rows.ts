@@ -12,7 +12,7 @@ import { decodeLinkRow, encodeDeadLink, encodeLiveLink, isExpired } from '../../
 import type { DeadReason, Link } from '../../rows/link.ts';
 import { findRow, nextRevision, putRow, removeRow } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
-import type { ColdSight } from '../base/cold-sight.ts';
+import type { ColdLookupResult } from '../base/cold-lookup.ts';
 
 /** The state of a code at the time of the entry. A link is dead from its expiry on, collected or not. */
 type FoundLink =
@@ -22,7 +22,7 @@ type FoundLink =
   | { readonly kind: 'dead'; readonly reason: DeadReason; readonly expired: Link | undefined }
   | { readonly kind: 'lookAgain' };
 
-export function findLink(context: ApplyContext, code: string, cold: ColdSight | undefined): FoundLink {
+export function findLink(context: ApplyContext, code: string, cold: ColdLookupResult | undefined): FoundLink {
   const found = findRow(context, namespaces.link, linkSuffix(code), cold);
   if (found === 'lookAgain') return { kind: 'lookAgain' };
   const { value } = found;
@@ -38,7 +38,7 @@ interface WantedLink {
   readonly code: string;
   /** Revision that the link must have; undefined: any. */
   readonly ifRevision: Revision | undefined;
-  readonly cold?: ColdSight | undefined;
+  readonly cold?: ColdLookupResult | undefined;
 }
 
 /** Finds the link that a client wants to change. Returns the answer to the client if the link may not be changed. */
@@ -75,7 +75,7 @@ export function putChangedLink(context: ApplyContext, link: Link, before: Link):
 }
 
 /** Replaces a link by its permanent tombstone. Returns the revision of the change. */
-export function buryLink(context: ApplyContext, link: Link, reason: DeadReason): Revision {
+export function tombstoneLink(context: ApplyContext, link: Link, reason: DeadReason): Revision {
   const revision = nextRevision(context);
   const tombstone = encodeDeadLink({ reason, timeMs: context.state.timeMs, revision });
   putRow(context, namespaces.link, linkSuffix(link.code), tombstone);

@@ -15,8 +15,8 @@ import {
 } from '../../rows/wire-fields.ts';
 import { nextRevision } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
-import { coldCheckOfOneRow, readColdSight, writeColdSight } from '../base/cold-sight.ts';
-import type { ColdSight } from '../base/cold-sight.ts';
+import { coldCheckOfOneRow, readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';
+import type { ColdLookupResult } from '../base/cold-lookup.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
 import type { Dedup } from '../base/dedup.ts';
@@ -34,7 +34,7 @@ export interface UpdateLink {
   readonly disabled: boolean | undefined;
   /** Revision that the link must have; undefined: any. */
   readonly ifRevision: Revision | undefined;
-  readonly cold?: ColdSight | undefined;
+  readonly cold?: ColdLookupResult | undefined;
 }
 
 export const updateLink: CommandSpec<UpdateLink> = {
@@ -46,7 +46,7 @@ export const updateLink: CommandSpec<UpdateLink> = {
     writeOptional(writer, command.expiresAtMs, (expiry) => writeOptionalNumber(writer, expiry ?? undefined));
     writeOptional(writer, command.disabled, (disabled) => writeFlag(writer, disabled));
     writeOptionalNumber(writer, command.ifRevision);
-    writeColdSight(writer, command.cold);
+    writeColdLookup(writer, command.cold);
   },
   read: (reader) => ({
     type: 'updateLink',
@@ -56,7 +56,7 @@ export const updateLink: CommandSpec<UpdateLink> = {
     expiresAtMs: readOptional(reader, () => readOptionalNumber(reader) ?? null),
     disabled: readOptional(reader, () => readFlag(reader)),
     ifRevision: readOptionalNumber(reader),
-    cold: readColdSight(reader),
+    cold: readColdLookup(reader),
   }),
   problem: ({ dedup, code, url, expiresAtMs, ifRevision }) =>
     dedupProblem(dedup) ??

@@ -2,7 +2,7 @@
 // Declares the command that writes to a stream.
 import type { MessageParts } from '../../rows/message-parts.ts';
 import type { StreamSettings } from '../../rows/stream-head.ts';
-import type { ColdSight } from '../base/cold-sight.ts';
+import type { ColdLookupResult } from '../base/cold-lookup.ts';
 import type { Dedup } from '../base/dedup.ts';
 
 export interface Producer {
@@ -40,7 +40,7 @@ export interface AppendStream {
   readonly maxBytes?: number | undefined;
   /** The value of the one message, if it is large: it is in a hidden stream already. */
   readonly parts?: Pick<MessageParts, 'id' | 'bytes'> | undefined;
-  readonly cold?: ColdSight | undefined;
-  readonly coldProducer?: ColdSight | undefined;
-  readonly coldParts?: ColdSight | undefined;
+  readonly cold?: ColdLookupResult | undefined;
+  readonly coldProducer?: ColdLookupResult | undefined;
+  readonly coldParts?: ColdLookupResult | undefined;
 }

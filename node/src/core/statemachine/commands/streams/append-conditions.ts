@@ -43,7 +43,11 @@ export function unmetCondition(command: AppendStream, head: StreamHead): 'fence'
 }
 
 /** Returns why the messages do not fit into the stream, which may be about to be created; undefined when they do. */
-export function misfitOf(command: AppendStream, head: StreamHead, timeMs: number): 'notJson' | 'full' | undefined {
+export function validateMessages(
+  command: AppendStream,
+  head: StreamHead,
+  timeMs: number,
+): 'notJson' | 'full' | undefined {
   const { messages, parts, maxBytes = Infinity } = command;
   const count = countOfMessages(messages);
   if (count === 0) return undefined;

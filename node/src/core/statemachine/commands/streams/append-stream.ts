@@ -23,11 +23,11 @@ import {
 } from '../../rows/wire-fields.ts';
 import { nextRevision } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
-import { readColdSight, sightOf, writeColdSight } from '../base/cold-sight.ts';
+import { readColdLookup, coldLookupOf, writeColdLookup } from '../base/cold-lookup.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
 import type { AppendStream } from './append-command.ts';
-import { misfitOf, refusalOf, unmetCondition } from './append-conditions.ts';
+import { validateMessages, refusalOf, unmetCondition } from './append-conditions.ts';
 import { applyLarge, partsProblem } from './large-message.ts';
 import {
   addBatch,
@@ -35,7 +35,7 @@ import {
   findHead,
   findStreamRow,
   hasNumbersFor,
-  livingHead,
+  liveHead,
   putHead,
   putStreamRow,
   streamResult,
@@ -68,8 +68,8 @@ export const appendStream: CommandSpec<AppendStream> = {
   coldCheck: {
     isDrawn: () => false,
     withColdRows(command, [head, ...others]) {
-      const coldParts = command.parts === undefined ? undefined : sightOf(others.shift());
-      return { ...command, cold: sightOf(head), coldParts, coldProducer: sightOf(others[0]) };
+      const coldParts = command.parts === undefined ? undefined : coldLookupOf(others.shift());
+      return { ...command, cold: coldLookupOf(head), coldParts, coldProducer: coldLookupOf(others[0]) };
     },
   },
   apply: (context, command) =>
@@ -97,8 +97,8 @@ function apply(context: ApplyContext, command: AppendStream): CommandResult {
   const unmet = unmetCondition(command, head);
   // Who expected another number learns the one that would be given, which after a rebuild is not the end of the stream.
   if (unmet !== undefined) return streamResult(unmet, unmet === 'expected' ? head : ground.living);
-  const misfit = misfitOf(command, base, timeMs);
-  if (misfit !== undefined) return streamResult(misfit, ground.living);
+  const violation = validateMessages(command, base, timeMs);
+  if (violation !== undefined) return streamResult(violation, ground.living);
   const bytes = messages.length + (parts?.bytes ?? 0);
   const revision = nextRevision(context);
   if (count > 0) addBatch(context, name, { number: head.next, batch: encodeBatch(timeMs, messages) }, revision);
@@ -121,7 +121,7 @@ function findGround(context: ApplyContext, command: AppendStream): Ground | Comm
   const { name, create, producer } = command;
   const found = findHead(context, name, command.cold);
   if (found === 'lookAgain') return { kind: 'lookAgain' };
-  const living = livingHead(context, found.value);
+  const living = liveHead(context, found.value);
   if (living === undefined && create === undefined) return streamResult('notFound', undefined);
   // The batches before were refused, and may still come.
   if (living === undefined && producer !== undefined && producer.sequence > 0)
@@ -210,10 +210,10 @@ function write(writer: ByteWriter, command: AppendStream): void {
   writeOptional(writer, command.producer, ({ id, epoch, sequence }) => writer.text(id).varint(epoch).varint(sequence));
   writeFlag(writer, command.isJson === true);
   writeOptionalNumber(writer, command.maxBytes);
-  writeColdSight(writer, command.cold);
-  writeColdSight(writer, command.coldProducer);
+  writeColdLookup(writer, command.cold);
+  writeColdLookup(writer, command.coldProducer);
   writeOptional(writer, command.parts, ({ id, bytes }) => writer.text(id).varint(bytes));
-  writeColdSight(writer, command.coldParts);
+  writeColdLookup(writer, command.coldParts);
 }
 
 function read(reader: ByteReader): AppendStream {
@@ -237,10 +237,10 @@ function read(reader: ByteReader): AppendStream {
     producer: readOptional(reader, () => ({ id: reader.text(), epoch: reader.varint(), sequence: reader.varint() })),
     isJson: readFlag(reader),
     maxBytes: readOptionalNumber(reader),
-    cold: readColdSight(reader),
-    coldProducer: readColdSight(reader),
+    cold: readColdLookup(reader),
+    coldProducer: readColdLookup(reader),
     parts: readOptional(reader, () => ({ id: reader.text(), bytes: reader.varint() })),
-    coldParts: readColdSight(reader),
+    coldParts: readColdLookup(reader),
   };
 }
 

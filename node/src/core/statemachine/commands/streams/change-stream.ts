@@ -20,12 +20,12 @@ import {
 } from '../../rows/wire-fields.ts';
 import { nextRevision } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
-import { readColdSight, sightOf, writeColdSight } from '../base/cold-sight.ts';
-import type { ColdSight } from '../base/cold-sight.ts';
+import { readColdLookup, coldLookupOf, writeColdLookup } from '../base/cold-lookup.ts';
+import type { ColdLookupResult } from '../base/cold-lookup.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
 import type { Dedup } from '../base/dedup.ts';
-import { findHead, findStreamRow, livingHead, putHead, putStreamRow, streamResult } from './stream-state.ts';
+import { findHead, findStreamRow, liveHead, putHead, putStreamRow, streamResult } from './stream-state.ts';
 import { streamTextProblem } from './stream-texts.ts';
 
 /** In the order of their numbers in the log: new ones go to the end. */
@@ -47,8 +47,8 @@ export interface ChangeStream {
   /** Undefined: that limit stays as it is. 0: none. */
   readonly retention: Retention;
   readonly marks?: readonly StreamMark[];
-  readonly cold?: ColdSight | undefined;
-  readonly coldBatch?: ColdSight | undefined;
+  readonly cold?: ColdLookupResult | undefined;
+  readonly coldBatch?: ColdLookupResult | undefined;
 }
 
 export const changeStream: CommandSpec<ChangeStream> = {
@@ -64,7 +64,11 @@ export const changeStream: CommandSpec<ChangeStream> = {
   routingKeys: ({ name }) => [streamPoint(name)],
   coldCheck: {
     isDrawn: () => false,
-    withColdRows: (command, [head, batch]) => ({ ...command, cold: sightOf(head), coldBatch: sightOf(batch) }),
+    withColdRows: (command, [head, batch]) => ({
+      ...command,
+      cold: coldLookupOf(head),
+      coldBatch: coldLookupOf(batch),
+    }),
   },
   apply,
 };
@@ -75,7 +79,7 @@ function apply(context: ApplyContext, command: ChangeStream): CommandResult {
   if (found === 'lookAgain') return { kind: 'lookAgain' };
   // Whoever deletes a hidden stream must learn how many parts are to be freed, also when it has ended by its time.
   const isEnd = action === 'delete' && isPartsName(name);
-  const head = isEnd ? found.value : livingHead(context, found.value);
+  const head = isEnd ? found.value : liveHead(context, found.value);
   if (head === undefined) return streamResult('notFound', undefined);
   if (action === 'erase') return erase(context, command, head);
   const after = { ...head, ...changed(head, command, context.state.timeMs) };
@@ -126,8 +130,8 @@ function write(writer: ByteWriter, command: ChangeStream): void {
   writeOptional(writer, command.text, (text) => writer.text(text));
   const { messages, seconds, bytes } = command.retention;
   for (const limit of [messages, seconds, bytes]) writeOptionalNumber(writer, limit);
-  writeColdSight(writer, command.cold);
-  writeColdSight(writer, command.coldBatch);
+  writeColdLookup(writer, command.cold);
+  writeColdLookup(writer, command.coldBatch);
   if (command.action !== 'keepMarked') return;
   const { marks = [] } = command;
   writer.varint(marks.length);
@@ -148,8 +152,8 @@ function read(reader: ByteReader): ChangeStream {
       seconds: readOptionalNumber(reader),
       bytes: readOptionalNumber(reader),
     },
-    cold: readColdSight(reader),
-    coldBatch: readColdSight(reader),
+    cold: readColdLookup(reader),
+    coldBatch: readColdLookup(reader),
   };
   if (command.action !== 'keepMarked') return command;
   const marks: StreamMark[] = [];

@@ -8,28 +8,28 @@ import type { EndReminder } from '../../rows/stream-index.ts';
 import { streamHeadKey, streamNameProblem, streamPoint, streamPointRow } from '../../rows/stream-keys.ts';
 import { nextRevision, removeRow } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
-import { coldCheckOfOneRow, readColdSight, writeColdSight } from '../base/cold-sight.ts';
-import type { ColdSight } from '../base/cold-sight.ts';
+import { coldCheckOfOneRow, readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';
+import type { ColdLookupResult } from '../base/cold-lookup.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
 import { numberProblem } from '../base/field-problems.ts';
-import { findHead, livingHead, putHead } from './stream-state.ts';
+import { findHead, liveHead, putHead } from './stream-state.ts';
 
 /** The head and the time of the shard decide, so it may come early, twice, or for an earlier stream of the name. */
 export interface CollectStream extends EndReminder {
   readonly type: 'collectStream';
-  readonly cold?: ColdSight | undefined;
+  readonly cold?: ColdLookupResult | undefined;
 }
 
 export const collectStream: CommandSpec<CollectStream> = {
   number: 29,
   write(writer, { name, dueMs, cold }) {
-    writeColdSight(writer.text(name).varint(dueMs), cold);
+    writeColdLookup(writer.text(name).varint(dueMs), cold);
   },
   read: (reader) => ({
     type: 'collectStream',
     name: reader.text(),
     dueMs: reader.varint(),
-    cold: readColdSight(reader),
+    cold: readColdLookup(reader),
   }),
   problem: ({ name, dueMs }) => streamNameProblem(name) ?? numberProblem('dueMs', dueMs),
   rows: ({ name }) => [streamPointRow(streamHeadKey(name))],
@@ -46,7 +46,7 @@ function apply(context: ApplyContext, command: CollectStream): CommandResult {
   removeRow(context, namespaces.streamByName, reminderKey(command), tombstone);
   const before = found.value;
   if (before === undefined) return { kind: 'nothing' };
-  const head = livingHead(context, before) ?? { ...before, isDeleted: true, first: before.next };
+  const head = liveHead(context, before) ?? { ...before, isDeleted: true, first: before.next };
   // A stream that lives on enters the index like a new one, with the end that it has now.
   putHead(context, command.name, { head, wasLiving: false }, revision);
   return { kind: 'nothing' };

@@ -5,7 +5,7 @@ import { partsName } from '../../rows/message-parts.ts';
 import { decodeMessages } from '../../rows/stream-batch.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
 import type { AppendStream } from './append-command.ts';
-import { findHead, livingHead, putHead, streamResult } from './stream-state.ts';
+import { findHead, liveHead, putHead, streamResult } from './stream-state.ts';
 
 /** Returns why the messages of an append do not fit to its field `parts`. @throws DecodeError */
 export function partsProblem({ messages, parts }: AppendStream): string | undefined {
@@ -26,7 +26,7 @@ export function applyLarge(
   const name = partsName(command.name, command.parts?.id ?? '');
   const found = findHead(context, name, command.coldParts);
   if (found === 'lookAgain') return { kind: 'lookAgain' };
-  const holder = livingHead(context, found.value);
+  const holder = liveHead(context, found.value);
   if (holder === undefined || holder.partsOf !== undefined) return streamResult('partsGone', undefined);
   const result = append(context, command);
   if (result.kind !== 'stream' || result.verdict !== 'done') return result;

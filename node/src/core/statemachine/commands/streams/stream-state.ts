@@ -13,7 +13,7 @@ import { streamBatchKey, streamHeadKey } from '../../rows/stream-keys.ts';
 import { numberAfter } from '../../rows/stream-retention.ts';
 import { findRow, NewRows, putRow, removeRow } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
-import type { ColdSight } from '../base/cold-sight.ts';
+import type { ColdLookupResult } from '../base/cold-lookup.ts';
 
 export type Found<T> = { readonly value: T | undefined } | 'lookAgain';
 
@@ -21,7 +21,7 @@ export type Found<T> = { readonly value: T | undefined } | 'lookAgain';
 export function findStreamRow<T>(
   context: ApplyContext,
   key: Uint8Array,
-  cold: ColdSight | undefined,
+  cold: ColdLookupResult | undefined,
   decode: (bytes: Uint8Array) => T,
 ): Found<T> {
   const found = findRow(context, namespaces.stream, key, cold);
@@ -30,12 +30,12 @@ export function findStreamRow<T>(
   return { value: content && decode(content) };
 }
 
-export function findHead(context: ApplyContext, name: string, cold: ColdSight | undefined): Found<StreamHead> {
+export function findHead(context: ApplyContext, name: string, cold: ColdLookupResult | undefined): Found<StreamHead> {
   return findStreamRow(context, streamHeadKey(name), cold, decodeStreamHead);
 }
 
 /** Returns the head when there is such a stream now. */
-export function livingHead(context: ApplyContext, head: StreamHead | undefined): StreamHead | undefined {
+export function liveHead(context: ApplyContext, head: StreamHead | undefined): StreamHead | undefined {
   return headAt(head, context.state.timeMs);
 }
 

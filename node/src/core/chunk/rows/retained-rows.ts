@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+// Decides what a merge of chunks keeps of the rows of streams: messages that nobody can read any more go.
+import { emptyBytes, equalBytes } from '@shortlink/common/bytes.ts';
+import { namespaces } from '../../statemachine/rows/keys.ts';
+import { decodeKvValue, encodeKvValue } from '../../statemachine/rows/kv-row.ts';
+import { decodeBatch, encodeBatch, encodeMessages } from '../../statemachine/rows/stream-batch.ts';
+import { decodeStreamHead, headAt } from '../../statemachine/rows/stream-head.ts';
+import { batchNumberOf, placeOfStreamRow } from '../../statemachine/rows/stream-keys.ts';
+import { decodeProducer } from '../../statemachine/rows/stream-producer.ts';
+import type { ChunkRow } from '../format/chunk-row.ts';
+
+/** What the newest head in a merge says about the other rows of its stream. */
+interface Lasting {
+  /** Messages with lower numbers are gone. */
+  readonly first: number;
+  /** Producers of earlier streams of the name are forgotten. */
+  readonly incarnation: number;
+}
+
+const everything: Lasting = { first: 0, incarnation: 0 };
+
+/**
+ * Receives the newest rows of a merge in the order of their keys, in which the head of a stream comes first. The first message
+ * of a stream never goes back, so the newest head of the merge is enough, even if there is a newer one elsewhere. Without a head
+ * everything stays.
+ */
+export class RetainedRows {
+  readonly #asOfMs: number;
+  #stream: Uint8Array = emptyBytes;
+  #lasting = everything;
+
+  /** `asOfMs`: shard time until which no head was written that is missing in the merge; 0: unknown, so limits of time do not count. */
+  constructor(asOfMs: number) {
+    this.#asOfMs = asOfMs;
+  }
+
+  /** Returns the row, or what remains of it; undefined: nothing. @throws DecodeError */
+  remainderOf(row: ChunkRow): ChunkRow | undefined {
+    if (row.key[0] !== namespaces.stream) return row;
+    const place = placeOfStreamRow(row.key.subarray(1));
+    const { value } = decodeKvValue(row.value);
+    if (place === undefined || value === undefined) return row;
+    if (place.kind === 'head') {
+      this.#stream = place.stream;
+      this.#lasting = this.#judge(value);
+      return row;
+    }
+    if (!equalBytes(place.stream, this.#stream)) return row;
+    const { first, incarnation } = this.#lasting;
+    if (place.kind === 'producer') return decodeProducer(value).incarnation < incarnation ? undefined : row;
+    return batchNumberOf(row.key) < first ? messagesFrom(first, row) : row;
+  }
+
+  #judge(value: Uint8Array): Lasting {
+    const head = decodeStreamHead(value);
+    const living = headAt(head, this.#asOfMs);
+    if (living === undefined) return { first: head.next, incarnation: head.incarnation + 1 };
+    return { first: living.first, incarnation: head.incarnation };
+  }
+}
+
+/** Returns a batch with holes for the messages before `first`; undefined when it has no others. */
+function messagesFrom(first: number, row: ChunkRow): ChunkRow | undefined {
+  const pair = decodeKvValue(row.value);
+  const { timeMs, messages } = decodeBatch(pair.value ?? emptyBytes);
+  const gone = first - batchNumberOf(row.key);
+  if (gone >= messages.length) return undefined;
+  if (messages.slice(0, gone).every((message) => message === undefined)) return row;
+  const left = messages.map((message, i) => (i < gone ? undefined : message));
+  return { key: row.key, value: encodeKvValue({ ...pair, value: encodeBatch(timeMs, encodeMessages(left)) }) };
+}

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+import { assert } from '@shortlink/common/assert.ts';
+import type { ByteReader } from '@shortlink/common/byte-reader.ts';
+import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import { readFlag, readOptional, writeFlag } from '../../rows/wire-fields.ts';
+
+/**
+ * Carries the row that the leader found for a key in chunks before it proposed a write. Apply uses it only where the
+ * hot tier has no row of the key, and refuses it when a generation has been retired since.
+ */
+export interface ColdLookupResult {
+  /** The chunk-set version at the time of the cold check. */
+  readonly version: number;
+  /** The newest row in any chunk, as it lies there; undefined: no chunk has one. */
+  readonly prior: Uint8Array | undefined;
+}
+
+/** The row in the cold tier before the proposal; undefined when the hot tier has the row, or nothing was looked up. */
+export type ColdRow = ColdLookupResult | 'perhapsTaken' | undefined;
+
+export function writeColdLookup(writer: ByteWriter, lookup: ColdLookupResult | undefined): void {
+  writeFlag(writer, lookup !== undefined);
+  if (lookup === undefined) return;
+  writeFlag(writer.varint(lookup.version), lookup.prior !== undefined);
+  if (lookup.prior !== undefined) writer.bytes(lookup.prior);
+}
+
+/** @throws DecodeError */
+export function readColdLookup(reader: ByteReader): ColdLookupResult | undefined {
+  if (!readFlag(reader)) return undefined;
+  return { version: reader.varint(), prior: readOptional(reader, () => reader.bytes()) };
+}
+
+/** The cold check of commands that depend on one row and have a field `cold` for what was seen of it. */
+export const coldCheckOfOneRow = {
+  isDrawn: () => false,
+  withColdRows: <Command extends { readonly cold?: ColdLookupResult | undefined }>(
+    command: Command,
+    [coldRow]: readonly ColdRow[],
+  ): Command => ({ ...command, cold: coldLookupOf(coldRow) }),
+};
+
+/** Returns what was seen of a row that the leader did not draw: its chunks were read, not only their filters. */
+export function coldLookupOf(coldRow: ColdRow): ColdLookupResult | undefined {
+  assert(coldRow !== 'perhapsTaken', 'only drawn codes are looked up in filters alone');
+  return coldRow;
+}

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, it } from 'vitest';
+import { applyMetaCommand } from '../../core/cluster/apply-meta.ts';
+import { emptyMetaState } from '../../core/cluster/meta-state.ts';
+import { DiskSpaceGuard } from './disk-space-guard.ts';
+
+const downAfterMs = 1000;
+
+it('a node that has died while it was full stays full, until it is there and does not say so any more', () => {
+  const node = (id: string) => {
+    const addresses = { peer: id, redirect: id, api: id, grpc: id };
+    return { id, name: id, zone: '', weight: 100, addresses };
+  };
+  const policy = { shardReplicas: 3, reuseDeadCodes: false };
+  const record = { clusterId: 'x', founders: ['a', 'b', 'c'].map(node), initialShards: 1, policy };
+  const { map } = applyMetaCommand(emptyMetaState, { type: 'initialize', record }).state;
+  let nowMs = 0;
+  const room = new DiskSpaceGuard({
+    nodeId: 'a',
+    clock: { nowMs: () => nowMs, monotonicMs: () => nowMs },
+    map: () => map,
+    diskShortage: () => 'rows',
+    diskFreeBytes: () => undefined,
+    config: { ring: { downAfterMs } },
+    ring: { isSilent: () => false },
+  });
+  expect(room.of(1)).toBe('streams');
+  room.heard('b', 'rows');
+  expect(room.of(1)).toBe('rows');
+  nowMs += 100 * downAfterMs;
+  expect(room.of(1)).toBe('rows');
+  room.heard('b', 'rows');
+  nowMs += downAfterMs;
+  room.met('b');
+  expect(room.of(1)).toBe('rows');
+  nowMs++;
+  room.met('b');
+  expect(room.of(1)).toBe('streams');
+  expect(room.wasFull('b'), 'for new replicas').toBe(true);
+  nowMs += 600_000;
+  expect(room.wasFull('b'), 'ten minutes later').toBe(false);
+});

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+import { ServiceError } from '@shortlink/common/errors.ts';
+import type { ShardId } from '@shortlink/common/ids.ts';
+import { referencedObjects } from '../../../core/lifecycle/object-status.ts';
+import type { FullLifecycle, ReferencedObject } from '../../../core/lifecycle/object-status.ts';
+import type { ChunkRecord } from '../../../core/lifecycle/types.ts';
+import type { Command } from '../../../core/statemachine/commands/table.ts';
+import type { RepairOutcome } from '../../../ports/chunk-maintenance.ts';
+import type { ChunkContext } from '../base/chunk-context.ts';
+import { readLifecycleNow } from '../base/read-lifecycle-now.ts';
+import { copySource } from '../copies/nearest-source.ts';
+import { isUndamaged } from '../object-store/verify-object.ts';
+
+const proposeTimeoutMs = 10_000;
+/** How long to wait for other merges and for the repair itself. Both are limited by `chunks.bytesPerSecond`. */
+const waitMaxMs = 30 * 60_000;
+const pollMs = 250;
+/** The most merges to wait for, including the repair itself. */
+const attemptsMax = 8;
+
+/**
+ * Repairs an object that is missing or damaged, using the ordinary steps, so that the result is checked as usual. A
+ * generation gives up its object and is uploaded again. The outputs of a merge are given up with the merge. A chunk
+ * becomes the only input of a merge, which reads a copy of it; another node verifies the new object, which then
+ * replaces the old one.
+ */
+export async function repairObject(
+  context: ChunkContext,
+  shard: ShardId,
+  referenced: ReferencedObject,
+): Promise<RepairOutcome> {
+  const { kind, object } = referenced;
+  try {
+    if (kind === 'chunk') return await rewriteChunk(context, shard, referenced.record);
+    const command: Command =
+      kind === 'generation'
+        ? { type: 'readback', generation: referenced.record.id, object: object.name, digest: undefined }
+        : { type: 'mergeAbandoned', merge: referenced.record.id };
+    await context.shards.write(shard, [command], { timeoutMs: proposeTimeoutMs });
+    // The command has no effect on an object that has become a chunk meanwhile.
+    const after = await referenceNow(context, shard, object.name);
+    if (after === undefined) return 'repaired';
+    return after.kind === 'chunk' ? await rewriteChunk(context, shard, after.record) : 'failed';
+  } catch (error) {
+    if (!(error instanceof ServiceError)) throw error;
+    context.observer.failed(`repairing ${object.name}`, error);
+    return 'failed';
+  }
+}
+
+/**
+ * Returns the record that names an object now, if any does.
+ * @throws ServiceError
+ */
+export async function referenceNow(
+  { shards }: ChunkContext,
+  shard: ShardId,
+  name: string,
+): Promise<ReferencedObject | undefined> {
+  const { records } = await readLifecycleNow(shards, shard);
+  return referencedObjects(records).find(({ object }) => object.name === name);
+}
+
+async function rewriteChunk(context: ChunkContext, shard: ShardId, chunk: ChunkRecord): Promise<RepairOutcome> {
+  const { object } = chunk;
+  if (!(await hasCopy(context, chunk))) return 'lost';
+  for (let attempt = 0; attempt < attemptsMax; attempt++) {
+    // Another merge of the shard may run first, and may include this chunk.
+    const view = await waitForQuiet(context, shard);
+    if (view === undefined) return 'failed';
+    if (view.records.chunks.every((one) => one.object.name !== object.name)) {
+      context.observer.count('repaired', object.sizeBytes);
+      return 'repaired';
+    }
+    const { chunkSetVersion } = view;
+    const merge: Command = { type: 'merge', node: context.self, inputs: [object.name], chunkSetVersion };
+    await context.shards.write(shard, [merge], { timeoutMs: proposeTimeoutMs });
+  }
+  return 'failed';
+}
+
+/** Returns whether any node has an undamaged copy. */
+async function hasCopy(context: ChunkContext, chunk: ChunkRecord): Promise<boolean> {
+  for (const node of [context.self, ...chunk.holders.filter((holder) => holder !== context.self)]) {
+    if (await isUndamaged(context, chunk.object, copySource(context, chunk.object, node))) return true;
+  }
+  return false;
+}
+
+/** Waits until no merge is in progress and returns the lifecycle. Undefined when that takes too long. */
+async function waitForQuiet(context: ChunkContext, shard: ShardId): Promise<FullLifecycle | undefined> {
+  const endMs = context.clock.monotonicMs() + waitMaxMs;
+  while (context.clock.monotonicMs() < endMs) {
+    const view = await readLifecycleNow(context.shards, shard);
+    if (view.records.merge === undefined) return view;
+    await new Promise<void>((resolve) => void context.timers.after(pollMs, resolve));
+  }
+  return undefined;
+}

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, it } from 'vitest';
+import { proposeHousekeeping } from './housekeeping.ts';
+import type { HousekeepingReplica } from './housekeeping.ts';
+import type { Router } from './router.ts';
+
+/** The leader of a shard that always has something to do, and whose log has 10 applied entries. */
+function startLeader() {
+  const log = { lastIndex: 10, appliedIndex: 10 };
+  /** For each question to the machine, whether it was to search for expired links. */
+  const searches: boolean[] = [];
+  const answers: ((reply: Uint8Array | undefined) => void)[] = [];
+  const machine = {
+    get appliedIndex() {
+      return log.appliedIndex;
+    },
+    housekeeping: (_nowMs: number, collects: boolean) => {
+      searches.push(collects);
+      return new Uint8Array(1);
+    },
+  };
+  const replica: HousekeepingReplica = {
+    shard: 1,
+    isLeader: true,
+    choresIndex: 0,
+    isCollectionDue: false,
+    machine,
+    status: () => log,
+  };
+  const call: Router['call'] = async () => new Promise((resolve) => void answers.push(resolve));
+  return {
+    log,
+    replica,
+    call,
+    searches,
+    /** Returns how many proposals there have been after another round. */
+    round: (collects = false) => {
+      proposeHousekeeping({ byShard: new Map([[1, replica]]) }, { call }, { nowMs: 1, collects, isDue: true });
+      return answers.length;
+    },
+    answer: async (reply: Uint8Array | undefined) => {
+      answers.at(-1)?.(reply);
+      await new Promise((resolve) => setImmediate(resolve));
+    },
+  };
+}
+
+it('proposes housekeeping again when the previous commands are applied', async () => {
+  const leader = startLeader();
+  expect([leader.round(), leader.round()]).toEqual([1, 1]);
+  leader.log.lastIndex = 11;
+  expect(leader.round()).toBe(1);
+  leader.log.appliedIndex = 11;
+  await leader.answer(new Uint8Array(0));
+  expect(leader.round()).toBe(2);
+});
+
+it('waits for housekeeping whose request was given up, but that is still in the log', async () => {
+  const leader = startLeader();
+  leader.round();
+  leader.log.lastIndex = 11;
+  await leader.answer(undefined);
+  expect(leader.round()).toBe(1);
+  leader.log.appliedIndex = 11;
+  expect(leader.round()).toBe(2);
+});
+
+it('does not wait for entries that another leader has replaced', async () => {
+  const leader = startLeader();
+  leader.round();
+  leader.log.lastIndex = 15;
+  await leader.answer(undefined);
+  Object.assign(leader.log, { lastIndex: 12, appliedIndex: 12 });
+  expect(leader.round()).toBe(2);
+});
+
+it('searches for expired links once a time, and later if other housekeeping is in progress', async () => {
+  const leader = startLeader();
+  leader.round();
+  leader.round(true);
+  expect(leader.searches).toEqual([false]);
+  await leader.answer(new Uint8Array(0));
+  leader.round();
+  await leader.answer(new Uint8Array(0));
+  leader.round();
+  expect(leader.searches).toEqual([false, true, false]);
+});
+
+it('between the regular times, only a shard with urgent housekeeping is asked', () => {
+  const [calm, busy] = [startLeader(), startLeader()];
+  const urgent = { ...busy.replica, shard: 2, machine: { ...busy.replica.machine, hasUrgentHousekeeping: true } };
+  const byShard = new Map([calm.replica, urgent].map((replica) => [replica.shard, replica]));
+  proposeHousekeeping({ byShard }, busy, { nowMs: 1, collects: false, isDue: false });
+  expect([calm.searches, busy.searches]).toEqual([[], [false]]);
+});

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
+import { metaShardId } from '@shortlink/common/ids.ts';
+import type { ClusterMap, ReplicaInfo } from '../../core/cluster/cluster-map.ts';
+
+/** Knows the node of each replica: from the cluster map, or from messages that arrived before the map. */
+export class ReplicaLocations {
+  #mapped = new Map<string, NodeId>();
+  readonly #heard = new Map<string, NodeId>();
+
+  useMap(map: ClusterMap): void {
+    this.#mapped = new Map();
+    const add = (shard: ShardId, replicas: readonly ReplicaInfo[]): void => {
+      for (const replica of replicas) this.#mapped.set(nameOf(shard, replica.id), replica.nodeId);
+    };
+    add(metaShardId, map.meta);
+    for (const shard of map.shards) add(shard.id, shard.replicas);
+    // A replica that the map lacks was removed or comes with a newer map, so what was heard of it stays.
+    for (const name of this.#heard.keys()) if (this.#mapped.has(name)) this.#heard.delete(name);
+  }
+
+  heard(shard: ShardId, replica: ReplicaId, node: NodeId): void {
+    const name = nameOf(shard, replica);
+    if (!this.#mapped.has(name) && this.#heard.size < maxHeard) this.#heard.set(name, node);
+  }
+
+  nodeOf(shard: ShardId, replica: ReplicaId): NodeId | undefined {
+    const name = nameOf(shard, replica);
+    return this.#mapped.get(name) ?? this.#heard.get(name);
+  }
+}
+
+const maxHeard = 10_000;
+
+function nameOf(shard: ShardId, replica: ReplicaId): string {
+  return `${shard}/${replica}`;
+}

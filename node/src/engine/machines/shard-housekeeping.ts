@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+import { findExpired } from '../../core/statemachine/collect.ts';
+import type { Command } from '../../core/statemachine/commands/table.ts';
+import type { ShardScope } from '../../core/statemachine/rows/keys.ts';
+import { hasOlderRows } from '../../core/statemachine/state/shard-state.ts';
+import type { ShardState } from '../../core/statemachine/state/shard-state.ts';
+import { newestMarkIndex, newestStateHash } from '../../core/statemachine/state/state-hash-marks.ts';
+import type { StateReader } from '../../core/statemachine/state/state-reader.ts';
+import { StreamSweep } from './stream-sweep.ts';
+
+interface ChoreOptions {
+  readonly reader: StateReader;
+  readonly scope: ShardScope;
+  /** The feature level of the cluster. */
+  readonly level: () => number;
+  readonly stateHashIntervalEntries: number;
+  readonly hasObjectStore: boolean;
+}
+
+/** Maximum number of expired links that one proposal deletes. */
+const collectLimit = 200;
+
+/** Finds what the leader of a shard proposes by itself: to remove what is gone, to compare the replicas, and to raise the level. */
+export class ShardHousekeeping {
+  readonly #options: ChoreOptions;
+  readonly #sweep = new StreamSweep();
+  #hashCheckedIndex = 0;
+
+  constructor(options: ChoreOptions) {
+    this.#options = options;
+  }
+
+  get areUrgent(): boolean {
+    return this.#sweep.isBusy;
+  }
+
+  due(state: ShardState, nowMs: number, collects: boolean): readonly Command[] {
+    const { reader, scope, stateHashIntervalEntries, hasObjectStore } = this.#options;
+    const commands: Command[] = collects ? findExpired({ reader, state, ...scope, nowMs, limit: collectLimit }) : [];
+    if (collects && !hasObjectStore && !hasOlderRows(state)) this.#sweep.begin(state.timeMs, nowMs);
+    commands.push(...this.#sweep.step({ reader, scope }, state));
+    const isHashDue = newestMarkIndex(state.appliedIndex) - this.#hashCheckedIndex >= stateHashIntervalEntries;
+    const mark = isHashDue ? newestStateHash(reader, scope, state.appliedIndex) : undefined;
+    if (mark !== undefined) {
+      this.#hashCheckedIndex = mark.index;
+      commands.push({ type: 'stateHashCheck', ...mark });
+    }
+    const level = this.#options.level();
+    if (level > state.level) commands.push({ type: 'raiseLevel', to: level });
+    return commands;
+  }
+}

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+// Starts a garbage collection or a scrub of the object store when a user orders it.
+import { ServiceError } from '@shortlink/common/errors.ts';
+import type { ChunkMaintenance, MaintenanceJob, MaintenanceRequest } from '../../ports/chunk-maintenance.ts';
+
+/** Jobs that clean up and check the chunks in the object store. They run on the node that is asked, for all shards. */
+export interface MaintenanceService {
+  /** Starts a job. @throws ServiceError conflict while another one runs, preconditionFailed without an object store */
+  start(request: MaintenanceRequest): Promise<MaintenanceJob>;
+  /** The job that runs on this node, or the last one since the node started. @throws ServiceError notFound */
+  job(): Promise<MaintenanceJob>;
+}
+
+/** `maintenance` is undefined when no object store is configured. */
+export function newMaintenanceService(maintenance: ChunkMaintenance | undefined): MaintenanceService {
+  const configured = (): ChunkMaintenance => {
+    if (maintenance !== undefined) return maintenance;
+    throw new ServiceError('preconditionFailed', 'no object store is configured: set objectStore.url');
+  };
+  return {
+    start: async (request) => {
+      const job = await configured().start(request);
+      if (job !== undefined) return job;
+      throw new ServiceError('conflict', 'this node already runs such a job; wait for its end, or ask another node');
+    },
+    job: async () => {
+      const job = await configured().job();
+      if (job !== undefined) return job;
+      throw new ServiceError('notFound', 'no such job has run on this node since it started');
+    },
+  };
+}

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+// The commands `drain`, `undrain`, `fence` and `unfence`, which change `spec.drainedNodes` and `spec.fencedNodes`.
+import { command } from '@shortlink/common/cli/command.ts';
+import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
+import { podName } from '../../desired/names.ts';
+import { changeCluster } from '../cluster/change-cluster.ts';
+import { clusterOfNode, nodeArgument, podNamed } from '../cluster/node-names.ts';
+import { printResult } from '../output/print.ts';
+import { clusterFlag, kubeFlags, outputFlags } from '../session/flags.ts';
+import { withSession } from '../session/session.ts';
+import type { Connect } from '../session/session.ts';
+
+/** Lists of the spec that name nodes. */
+type ListName = 'fencedNodes' | 'drainedNodes';
+
+interface Wish {
+  readonly path: string;
+  readonly summary: string;
+  readonly details: readonly string[];
+  readonly list: ListName;
+  readonly isListed: boolean;
+  /** What to print when the spec was changed. */
+  readonly done: (pod: string) => string;
+}
+
+const wishes: readonly Wish[] = [
+  {
+    path: 'drain',
+    summary: 'Drain a node: move its leaderships, replicas and chunks to other nodes, and remove it from the cluster',
+    details: [
+      'It adds the node to spec.drainedNodes, and the operator drains it as in a scale-down. The operator refuses when that would cost redundancy or when there is no space; status tells the reason. Pod and volume stay until undrain.',
+    ],
+    list: 'drainedNodes',
+    isListed: true,
+    done: (pod) => `${pod} will be drained; status shows what it waits for`,
+  },
+  {
+    path: 'undrain',
+    summary: 'Cancel the drain of a node; one that has left already joins again with an empty volume',
+    details: [],
+    list: 'drainedNodes',
+    isListed: false,
+    done: (pod) => `${pod} will stay in the cluster, or join again`,
+  },
+  {
+    path: 'fence',
+    summary: 'Fence a node: stop its process, but keep its pod and volume, so that you can examine them',
+    details: [
+      'It adds the node to spec.fencedNodes. Other nodes take over its leaderships at once, and its replicas and chunks after ring.outAfter.',
+    ],
+    list: 'fencedNodes',
+    isListed: true,
+    done: (pod) => `${pod} will be fenced`,
+  },
+  {
+    path: 'unfence',
+    summary: 'Let a fenced node run again',
+    details: [],
+    list: 'fencedNodes',
+    isListed: false,
+    done: (pod) => `${pod} will run again`,
+  },
+];
+
+/** The commands that add a node to a list of the spec or take it out. */
+export const nodeListCommands = (connect: Connect) => wishes.map((wish) => nodeListCommand(connect, wish));
+
+const nodeListCommand = (connect: Connect, wish: Wish) =>
+  command({
+    path: [wish.path],
+    summary: wish.summary,
+    details: [
+      ...wish.details,
+      'If you keep the object in Git, change the field there, or the next sync will undo this command.',
+    ],
+    args: [nodeArgument],
+    flags: {
+      ...clusterFlag,
+      ...kubeFlags,
+      ...outputFlags,
+    },
+    run: async ({ flags, args, io }) => {
+      const result = await withSession(connect, flags, async (session, signal) => {
+        let pod = '';
+        const name = flags.cluster ?? (await clusterOfNode(session, args.node, signal));
+        const { cluster, isChanged } = await changeCluster(
+          session,
+          name,
+          (one) => {
+            pod = podOf(one, wish, args.node);
+            return withNode(one, wish, pod);
+          },
+          signal,
+        );
+        return { cluster: cluster.metadata.name, node: pod, isChanged, [wish.list]: cluster.spec[wish.list] };
+      });
+      printResult(io, flags.output, result, () =>
+        result.isChanged ? wish.done(result.node) : `${result.node} is in that state already; nothing was changed`,
+      );
+    },
+  });
+
+/**
+ * Returns the pod that the user means. A name that is in the list can be taken out even if there is no such node any
+ * more.
+ */
+function podOf(cluster: ShortLinkCluster, { list, isListed }: Wish, text: string): string {
+  const listed = [text, podName(cluster.metadata.name, Number(text))].find((one) => cluster.spec[list].includes(one));
+  return !isListed && listed !== undefined ? listed : podNamed(cluster, text);
+}
+
+function withNode(cluster: ShortLinkCluster, { list, isListed }: Wish, pod: string): ShortLinkCluster | undefined {
+  const before = cluster.spec[list];
+  if (before.includes(pod) === isListed) return undefined;
+  const after = isListed ? [...before, pod] : before.filter((one) => one !== pod);
+  return { ...cluster, spec: { ...cluster.spec, [list]: after } };
+}
