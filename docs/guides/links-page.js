@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Serves a page that shows where links lead, and changes with them: links-page.js CODE…
+// Serves a live-updating list of links. Usage: links-page.js CODE…
 import { createServer } from 'node:http';
 import { nodes, token } from './cluster.js';
 
@@ -7,7 +7,7 @@ const port = Number(process.env.PORT ?? 3000);
 const query = new URLSearchParams(process.argv.slice(2).map((code) => ['code', code]));
 if (token !== undefined) query.set('access_token', token);
 
-// The API of each node leads to its port that tells changes. A node that is down keeps the address it had.
+// Each node's API redirects to its live port. If a node is down, keep its last known address.
 const addresses = [];
 async function findAddress(node, i) {
   const { headers } = await fetch(`${node}/api/v1/watch?${query}`, {
@@ -32,7 +32,7 @@ function show() {
   document.querySelector('ul').replaceChildren(...items);
 }
 
-// Each watch begins with how all these codes are now.
+// Every new watch starts with the current state, so no resume token is needed.
 function follow(turn) {
   const source = new EventSource(addresses[turn % addresses.length]);
   source.addEventListener('change', ({ data }) => {
@@ -41,7 +41,7 @@ function follow(turn) {
     else links.set(id, value);
     show();
   });
-  // By itself, an EventSource would come back only to the same node.
+  // EventSource only reconnects to the same node, so fail over manually.
   source.addEventListener('error', () => {
     source.close();
     setTimeout(follow, 500 + 2000 * Math.random(), turn + 1);
@@ -57,7 +57,7 @@ setInterval(show, 1000);
 async function serve(response) {
   await Promise.allSettled(nodes.map(findAddress));
   const known = addresses.filter(Boolean);
-  if (known.length === 0) response.writeHead(503).end('no node has named its address for watches');
+  if (known.length === 0) response.writeHead(503).end('no node returned a watch address; check SHORTLINK_NODES');
   else response.setHeader('content-type', 'text/html').end(page(known));
 }
 

@@ -1,30 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
-// Puts orders into a queue, and does them: order-queue.js add ORDER… | work
+// An at-most-once work queue. Usage: order-queue.js add ORDER… | work
 import { ShortlinkError } from '@shortlink/client';
 import { shortlink } from './cluster.js';
 
 const orders = shortlink.stream('orders');
-const placeKey = 'orders/place';
+const cursorKey = 'orders/place';
 
 // The first order creates the stream.
-async function untilThereIsAQueue() {
-  let hasSaidSo = false;
+async function waitForQueue() {
+  let hasLogged = false;
   for await (const { changes, mark } of shortlink.watch({ streams: ['orders'] })) {
     if (changes.some((change) => 'value' in change)) return;
-    if (mark === undefined || hasSaidSo) continue;
+    if (mark === undefined || hasLogged) continue;
     console.log('waiting for the first order');
-    hasSaidSo = true;
+    hasLogged = true;
   }
 }
 
 async function work() {
-  await untilThereIsAQueue();
-  const place = await shortlink.keys.get(placeKey);
-  let ifRevision = place?.revision ?? 0;
-  for await (const { messages } of orders.follow({ from: place?.value })) {
+  await waitForQueue();
+  const cursor = await shortlink.keys.get(cursorKey);
+  let ifRevision = cursor?.revision ?? 0;
+  for await (const { messages } of orders.follow({ from: cursor?.value })) {
     for (const { number, value: order } of messages) {
-      // Takes the order. Refused when another worker was faster: that one does it, and this one ends.
-      ({ revision: ifRevision } = await shortlink.keys.set(placeKey, `${number + 1}`, { ifRevision }));
+      // Claim the order. If another worker claimed it first, this throws 412 and we exit.
+      ({ revision: ifRevision } = await shortlink.keys.set(cursorKey, `${number + 1}`, { ifRevision }));
       console.log(`making ${order}`);
     }
   }

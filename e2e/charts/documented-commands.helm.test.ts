@@ -12,8 +12,7 @@ import type { Manifest } from './testing/chart.ts';
 const helm = await findHelm();
 const pages = [
   'README.md',
-  'docs/operations/install.md',
-  'docs/operations/openshift.md',
+  'docs/operations/kubernetes.md',
   'charts/shortlink-operator/README.md',
   'charts/shortlink-cluster/README.md',
 ];

@@ -80,7 +80,7 @@ it('the shared document refuses a change that is based on an older version', { t
   await run('shared-document', 'write', 'plan', revision, 'buy milk');
   for (const stale of ['0', revision]) {
     const refused = await start('shared-document', 'write', 'plan', stale, 'buy nothing').ended;
-    expect(refused).toEqual({ code: 1, errors: [expect.stringContaining('somebody else has changed it')] });
+    expect(refused).toEqual({ code: 1, errors: [expect.stringContaining('the document has changed')] });
   }
   await eventually('the second text', () => reader.lines.length > 2);
   expect(reader.lines).toEqual(['0: (empty)', `${revision}: buy tea`, expect.stringMatching(/^\d+: buy milk$/)]);

@@ -40,7 +40,7 @@ export interface RunningNode {
   readonly onFatal: (message: string) => void;
 }
 
-/** Stops a node in order, as docs/operations/running.md describes it. */
+/** Stops a node in order, as docs/operations/hosts.md describes it. */
 export async function shutDown(config: Config, { signal, fenced }: StopReasons, node: RunningNode): Promise<void> {
   const { ops, engine, listeners, parts, logger, onFatal } = node;
   await ops.drain();

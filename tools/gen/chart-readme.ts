@@ -22,7 +22,7 @@ export interface ChartText {
 export function chartReadme(root: string, { name, title, intro }: ChartText): Generated {
   const source = `charts/${name}/values.yaml`;
   const document = parseDocument(readFileSync(join(root, source), 'utf8'));
-  if (!isMap(document.contents)) throw new Error(`${source} is no map`);
+  if (!isMap(document.contents)) throw new Error(`${source} must be a YAML mapping`);
   const rows = valuesOf(document.contents, '').map(({ path, fallback, meaning }) => [
     code(path),
     code(fallback),

@@ -10,10 +10,18 @@ import { pluginProgram } from '../../operator/src/cli/program.ts';
 import { code, page, table } from './base/markdown.ts';
 
 const intro =
-  'Run it as `npx shortlink` from the root of the project. Results go to standard output, everything else to standard error; `--output json` gives what the API gave.';
+  'Run the CLI as `npx shortlink`. Results go to standard output and diagnostics to standard error. `--output json` prints the API response.';
 
 const pluginIntro =
-  'The plugin of kubectl: with `kubectl-shortlink` on the PATH (it lies in `node_modules/.bin` of the project), kubectl finds it. How to use it: [operations](../operations/kubectl-plugin.md). Results go to standard output, everything else to standard error.';
+  'See the [plugin guide](../operations/kubectl-plugin.md) for installation and examples. Results go to standard output and diagnostics to standard error.';
+
+/** A flag that this many commands define identically is described once, under "Common flags". */
+const minCommandsForCommonFlag = 6;
+
+interface Flag {
+  readonly usage: string;
+  readonly help: string;
+}
 
 export function cliPage(): string {
   const commands = [...shortlink.commands, ...shortlinkPlan.commands];
@@ -23,18 +31,49 @@ export function cliPage(): string {
 /** Renders the reference page of the kubectl plugin. */
 export function pluginPage(): string {
   const program = pluginProgram(() => {
-    throw new Error('a page is written without a Kubernetes');
+    throw new Error('generating the reference must not connect to Kubernetes');
   });
   return programPage('kubectl shortlink', 'operator/src/cli', pluginIntro, program);
 }
 
 function programPage(title: string, source: string, about: string, program: Program): string {
   const codes = Object.values(exitCodes).map((exit) => [String(exit.code), exit.meaning]);
-  const sections = program.commands.map((command) => section(program.name, command));
-  return page(title, source, [about, `## Exit codes\n\n${table(['code', 'meaning'], codes)}`, ...sections]);
+  const common = commonFlags(program);
+  return page(title, source, [
+    about,
+    '## Exit codes',
+    table(['code', 'meaning'], codes),
+    '## Common flags',
+    'Each command lists which of these flags it accepts.',
+    flagTable(common),
+    ...program.commands.map((command) => section(program.name, command, common)),
+  ]);
 }
 
-function section(program: string, command: Command): string {
+/** Returns a command's flags, excluding node options, which have their own page. */
+function flagsOf(command: Command): Flag[] {
+  return Object.entries(command.flags)
+    .filter(([name]) => !Object.hasOwn(options, name))
+    .map(([name, spec]) => flagLine(name, spec))
+    .map(([usage, help]) => ({ usage, help }));
+}
+
+/** Returns the widely shared flags. If a flag has several definitions, only the most frequent one qualifies. */
+function commonFlags(program: Program): Flag[] {
+  const byUsage = Map.groupBy(program.commands.flatMap(flagsOf), ({ usage }) => usage);
+  return [...byUsage.values()].flatMap((flags) => {
+    const variants = [...Map.groupBy(flags, ({ help }) => help).values()];
+    const [mostFrequent = []] = variants.toSorted((a, b) => b.length - a.length);
+    return mostFrequent.length >= minCommandsForCommonFlag ? mostFrequent.slice(0, 1) : [];
+  });
+}
+
+function flagTable(flags: readonly Flag[]): string {
+  const rows = flags.map(({ usage, help }) => [code(usage), help]);
+  return table(['flag', 'meaning'], rows);
+}
+
+function section(program: string, command: Command, common: readonly Flag[]): string {
   const parts = [
     `## ${command.path.join(' ')}`,
     `${command.summary}.`,
@@ -42,14 +81,16 @@ function section(program: string, command: Command): string {
     ...command.details,
   ];
   const args = command.args.map((arg) => [code(arg.name.toUpperCase()), arg.help]);
-  const flags = Object.entries(command.flags)
-    .filter(([name]) => !Object.hasOwn(options, name))
-    .map(([name, spec]) => flagLine(name, spec))
-    .map(([left, right]) => [code(left), right]);
+  const { shared, own } = Object.groupBy(flagsOf(command), (flag) =>
+    common.some(({ usage, help }) => usage === flag.usage && help === flag.help) ? 'shared' : 'own',
+  );
   if (args.length > 0) parts.push(table(['argument', 'meaning'], args));
-  if (flags.length > 0) parts.push(table(['flag', 'meaning'], flags));
+  if (own !== undefined) parts.push(flagTable(own));
+  if (shared !== undefined) {
+    parts.push(`[Common flags](#common-flags): ${shared.map(({ usage }) => code(usage)).join(', ')}.`);
+  }
   if (Object.keys(command.flags).some((name) => Object.hasOwn(options, name))) {
-    parts.push('Every option of [the configuration](configuration.md) is a flag too.');
+    parts.push('Every [configuration option](configuration.md) is also accepted as a flag.');
   }
   return parts.join('\n\n');
 }

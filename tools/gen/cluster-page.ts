@@ -4,12 +4,12 @@ import type { DescribedSchema, Rule } from '../../operator/src/crd/schema.ts';
 import { code, page, table } from './base/markdown.ts';
 import { crdPath } from './crd-source.ts';
 
-const before = `The resource of a cluster: group \`shortlink.dev\`, version \`v1alpha1\`, kind \`ShortLinkCluster\`, short name \`slc\`.
-This is enough; everything else has a default:`;
+const before = `A \`ShortLinkCluster\` (\`shortlink.dev/v1alpha1\`, short name \`slc\`) describes one cluster.
+In this minimal example, all other fields use their defaults:`;
 
-const after = `Times are numbers with units (\`500ms\`, \`30s\`, \`5m\`, \`1h30m\`), sizes are quantities (\`64Mi\`, \`1Gi\`). Where a field becomes an
-[option](configuration.md) of the nodes, the option is named. The API server holds all rules; \`kubectl explain slc.spec\`
-says the same as this page.`;
+const after = `Durations have units (\`500ms\`, \`30s\`, \`5m\`, \`1h30m\`), and sizes are quantities (\`64Mi\`, \`1Gi\`). Fields that set a
+[node option](configuration.md) name it. The API server enforces the validation rules, and \`kubectl explain slc.spec\`
+shows the same descriptions.`;
 
 const options: Readonly<Record<string, string>> = nodeOptions;
 
@@ -25,7 +25,7 @@ export function clusterPage(schema: DescribedSchema, example: string): string {
     '```',
   ].join('\n');
   const rules = ruleList(schema);
-  const names = rules === '' ? [] : [`## The object\n\n${rules}`];
+  const names = rules === '' ? [] : [`## Resource validation\n\n${rules}`];
   return page('ShortLinkCluster', crdPath, [
     before,
     yaml,
@@ -64,18 +64,18 @@ function typeOf(path: string, schema: DescribedSchema): string {
   if (schema.type === 'array') return `list of ${typeOf(`${path}[]`, schema.items ?? {})}`;
   if (schema.type === 'object') return objectType(path, schema);
   if (schema['x-kubernetes-int-or-string'] === true)
-    return schema.pattern?.includes('Ki|Mi|Gi|Ti') === true ? 'quantity' : 'text or integer';
+    return schema.pattern?.includes('Ki|Mi|Gi|Ti') === true ? 'quantity' : 'string or integer';
   if (schema.type !== 'string') return schema.type ?? '';
-  if (schema.format === 'date-time') return 'date and time';
-  if (schema.pattern?.includes('(ms|s|m|h)') === true) return 'time';
-  return schema.pattern?.includes('Ki|Mi|Gi|Ti') === true ? 'size' : 'text';
+  if (schema.format === 'date-time') return 'timestamp';
+  if (schema.pattern?.includes('(ms|s|m|h)') === true) return 'duration';
+  return schema.pattern?.includes('Ki|Mi|Gi|Ti') === true ? 'size' : 'string';
 }
 
 function objectType(path: string, schema: DescribedSchema): string {
   if (hasSection(schema)) return `[object](#${path.toLowerCase().replaceAll(/[^a-z0-9]/g, '')})`;
   if (schema.properties !== undefined) return code(`{ ${Object.keys(schema.properties).join(', ')} }`);
   return schema.additionalProperties === undefined
-    ? 'as in a pod'
+    ? 'Kubernetes object'
     : `map of ${typeOf(path, schema.additionalProperties)}`;
 }
 

@@ -3,19 +3,17 @@ import { conditionTable } from '../../operator/src/reconcile/status/condition-ta
 import { eventReason, eventTable, failedEventReason } from '../../operator/src/reconcile/status/event-table.ts';
 import { code, page, table } from './base/markdown.ts';
 
-const intro = `What a ShortLinkCluster says of itself, and what the operator writes about it. Look at \`kubectl get slc NAME -o wide\`,
-\`kubectl describe slc NAME\`, \`kubectl shortlink status NAME\`. Names of conditions, reasons and events can be relied on by programs; messages are
-for people and may change.
+const intro = `The operator reports a cluster's state through conditions and events. View them with \`kubectl get slc NAME -o wide\`,
+\`kubectl describe slc NAME\` or \`kubectl shortlink status NAME\`. Condition types and reasons are stable, as are event reasons.
+Messages may change between releases.
 
-Alert on \`Ready\`, \`Degraded\`, \`UploadsHealthy\` and \`CertificatesValid\`; the operator shows all of them as the metric
-\`shortlink_operator_cluster_condition\`. Others tell what is going on. What is under way, and what it waits for, is in \`status.plan\`.`;
+Alert on \`Ready\`, \`Degraded\`, \`UploadsHealthy\` and \`CertificatesValid\`. All conditions are exported in the metric
+\`shortlink_operator_cluster_condition\`. \`status.plan\` shows the current operation and what it is waiting for.`;
 
-const conditionsIntro = `Each has a status, a reason that programs can compare, a message for people, the generation of the specification that it
-is about, and the time at which its status last changed.`;
+const conditionsIntro = `Each condition has a status, a machine-readable reason, a message, the observed generation and the time of its last transition.`;
 
-const eventsIntro = `Each step of the operator is an event of the ShortLinkCluster, of type \`Normal\`, when it was done; its note says what it was about and why it was
-needed. A step that failed is one of type \`Warning\` with the reason of the step and \`Failed\`; it is tried again, ever less often, and \`Degraded\` is
-\`True\` with the reason \`StepFailed\` meanwhile. The same event again raises a counter. Kubernetes forgets events after an hour or so.`;
+const eventsIntro = `The operator records a \`Normal\` event for each completed step, with its target and cause. A failed step produces a \`Warning\` event
+and is retried with backoff, while \`Degraded\` reports \`StepFailed\`. Repeated events increment a counter. Kubernetes keeps events for about an hour.`;
 
 /** Renders the conditions and events of a ShortLinkCluster, with all their reasons. */
 export function conditionsPage(): string {
@@ -39,6 +37,6 @@ export function conditionsPage(): string {
     ...conditions,
     '## Events',
     eventsIntro,
-    table(['reason', 'what was done', 'when it failed', 'what to look at'], events),
+    table(['reason', 'meaning', 'reason on failure', 'what to check'], events),
   ]);
 }

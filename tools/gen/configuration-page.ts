@@ -5,12 +5,11 @@ import { options } from '../../node/src/config/options.ts';
 import { page } from './base/markdown.ts';
 import { optionTable } from './base/option-table.ts';
 
-const intro = `A node reads its options from flags (\`--redirect.status 307\`), then from variables (\`SHORTLINK_REDIRECT_STATUS=307\`), then
-from a YAML file (\`redirect: { status: 307 }\`), and else takes the default. The first source that names an option wins.
-Everything that is wrong is reported at once: \`npx shortlink node --config FILE --check\`.
+const intro = `In order of precedence, a node reads options from flags (\`--redirect.status 307\`), environment variables (\`SHORTLINK_REDIRECT_STATUS=307\`)
+and a YAML file (\`redirect: { status: 307 }\`). To list all configuration errors, run \`npx shortlink node --config FILE --check\`.
 
-Times are milliseconds or carry a unit (\`500ms\`, \`30s\`, \`5m\`, \`2h\`, \`1d\`); sizes are bytes or carry one (\`64KiB\`, \`8MiB\`, \`1GiB\`, \`1TiB\`).
-Lists are YAML lists, or text with commas. Relative paths in a file are relative to the file.`;
+Durations are in milliseconds unless they have a unit (\`500ms\`, \`30s\`, \`5m\`, \`2h\`, \`1d\`). Sizes are in bytes unless they have a unit (\`64KiB\`, \`8MiB\`, \`1GiB\`, \`1TiB\`).
+Lists are YAML sequences or comma-separated strings. Relative paths in a file are resolved against that file's directory.`;
 
 export function configurationPage(): string {
   const groups = Map.groupBy(Object.entries<OptionSpec>(options), ([name]) => name.split('.')[0] ?? name);

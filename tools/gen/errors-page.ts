@@ -15,14 +15,12 @@ const grpcNames: Readonly<Record<number, string>> = {
   16: 'UNAUTHENTICATED',
 };
 
-const intro = `An error has a kind that programs can rely on; the sentence beside it is for people and may change. HTTP answers carry it as
-problem details (RFC 9457, \`application/problem+json\`), gRPC answers as a status, messages on streams as \`shortlink.types.v1.Error\`.
-Trailers of gRPC have the kind (\`shortlink-error-kind\`), the field that is wrong (\`shortlink-error-field\`), and after a stale read how old the answer
-is at most (\`shortlink-age-ms\`).
+const intro = `Every error has a stable, machine-readable kind and a message that may change between releases. HTTP returns errors as problem details
+(RFC 9457, \`application/problem+json\`). gRPC returns a status, or a \`shortlink.types.v1.Error\` message within a streaming call.
+gRPC trailers contain the kind (\`shortlink-error-kind\`), the invalid field (\`shortlink-error-field\`) and the maximum age of a stale read (\`shortlink-age-ms\`).
 
-Of these, only \`timeout\` and \`internal\` leave open whether a write was done: repeat it with the same idempotency key.
-So does everything that does not come from a node: a connection that breaks, which gRPC libraries report as UNAVAILABLE, too, and a 502, 503 or
-504 of a proxy.`;
+After \`timeout\` or \`internal\`, a write may or may not have been applied, so retry it with the same idempotency key. All other kinds mean that it was not applied.
+The outcome is also unknown after a broken connection, which gRPC libraries report as \`UNAVAILABLE\`, and after a 502, 503 or 504 from a proxy.`;
 
 export function errorsPage(): string {
   const rows = Object.entries(errorKinds).map(([kind, info]) => [
@@ -32,6 +30,6 @@ export function errorsPage(): string {
     info.retryable ? 'yes' : 'no',
     info.title,
   ]);
-  const head = ['kind', 'HTTP', 'gRPC', 'the same request may succeed later', 'meaning'];
+  const head = ['kind', 'HTTP', 'gRPC', 'retryable', 'meaning'];
   return page('Errors', 'common/src/errors.ts', [intro, table(head, rows)]);
 }

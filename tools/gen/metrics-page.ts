@@ -4,18 +4,18 @@ import { nodeMetrics } from '../../node/src/telemetry/metrics.ts';
 import { operatorMetricTables } from '../../operator/src/metric-tables.ts';
 import { code, page, table } from './base/markdown.ts';
 
-const ofNodes = 'A node serves them in the Prometheus text format under `/metrics` at `ops.address`.';
+const ofNodes = 'Each node exposes these Prometheus metrics at `/metrics` on `ops.address`.';
 const ofOperator = [
-  'The operator serves them in the Prometheus text format under `/metrics` at `http.address`, beside the ones that every',
-  'process of Node.js has (`process_…`, `nodejs_…`).',
+  'The operator exposes these Prometheus metrics at `/metrics` on `http.address`, along with the standard',
+  'Node.js metrics (`process_…`, `nodejs_…`).',
 ].join('\n');
 const operatorParts = {
   clusters: [
     'Clusters',
-    'What the statuses of the clusters say. Every process of the operator has them: take the `max`.',
+    'These metrics reflect each cluster’s status. Every operator replica exports them, so aggregate with `max`.',
   ],
-  runtime: ['Runtime', 'Names and labels are those of controller-runtime where it has the metric.'],
-  rest: ['API server', 'The name and the labels are those of client-go.'],
+  runtime: ['Runtime', 'Names and labels match controller-runtime where it has an equivalent metric.'],
+  rest: ['API server', 'The name and labels match client-go.'],
 } as const satisfies Readonly<Record<keyof typeof operatorMetricTables, readonly [title: string, text: string]>>;
 
 export function metricsPage(): string {
@@ -27,7 +27,7 @@ export function operatorMetricsPage(): string {
     const [title, text] = operatorParts[part as keyof typeof operatorParts];
     return [`## ${title}`, text, metricTable(metrics)];
   });
-  return page('Metrics of the operator', 'operator/src/metric-tables.ts', [ofOperator, ...parts]);
+  return page('Operator metrics', 'operator/src/metric-tables.ts', [ofOperator, ...parts]);
 }
 
 function metricTable(metrics: MetricTable): string {
@@ -43,10 +43,10 @@ function metricTable(metrics: MetricTable): string {
 }
 
 const openLabels = {
-  shard: 'a shard',
+  shard: 'shard ID',
   node: 'a node',
-  cluster: 'of the cluster',
-  fixed: 'of the program or its configuration',
+  cluster: 'identifies the cluster',
+  fixed: 'set by the build or configuration',
 } as const;
 
 function labelText([name, values]: readonly [string, LabelValues]): string {

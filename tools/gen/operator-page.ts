@@ -6,22 +6,21 @@ import type { Permission } from '../../operator/src/rbac/permissions.ts';
 import { code, page, table } from './base/markdown.ts';
 import { optionTable } from './base/option-table.ts';
 
-const intro = `The operator reads its options from flags (\`--log.level debug\`), then from variables
-(\`SHORTLINK_OPERATOR_LOG_LEVEL=debug\`), and else takes the default. Its chart
-([values](../../charts/shortlink-operator/README.md)) sets them.`;
+const intro = `The operator reads its options from flags (\`--log.level debug\`), which take precedence over environment variables
+(\`SHORTLINK_OPERATOR_LOG_LEVEL=debug\`). The Helm chart sets them from its
+[values](../../charts/shortlink-operator/README.md).`;
 
-const rightsIntro = `What the operator asks of the API server, and nothing else: the roles of the chart are made of the same tables, and tests
-run the operator with these rights only.`;
+const rightsIntro = `The chart's RBAC roles are generated from these tables, and tests run the operator with exactly these permissions.`;
 
 export function operatorPage(): string {
   return page('Operator', 'operator/src/options.ts and operator/src/rbac/permissions.ts', [
     intro,
     '## Options',
     optionTable(Object.entries<OptionSpec>(operatorOptions), variableOf),
-    '## Rights',
+    '## Permissions',
     rightsIntro,
-    section('In the namespaces whose clusters it looks after', clusterPermissions),
-    section('In all of Kubernetes, unless `watch.machines` is off', machinePermissions),
+    section('In watched namespaces', clusterPermissions),
+    section('Cluster-wide, unless `watch.machines` is off', machinePermissions),
     section('In its own namespace', leasePermissions),
   ]);
 }
@@ -30,7 +29,12 @@ function section(title: string, rights: readonly Permission[]): string {
   const rows = rights.map(({ resource, subresource, verbs, ofLease, reason }) => {
     const group = resource.apiVersion.includes('/') ? (resource.apiVersion.split('/')[0] ?? '') : '';
     const name = `${resource.plural}${subresource === undefined ? '' : `/${subresource}`}`;
-    return [code(name), code(group), verbs.join(', '), ofLease === true ? `${reason} This one object only.` : reason];
+    return [
+      code(name),
+      code(group),
+      verbs.join(', '),
+      ofLease === true ? `${reason} Restricted to this object.` : reason,
+    ];
   });
-  return `### ${title}\n\n${table(['resource', 'API group', 'verbs', 'what for'], rows)}`;
+  return `### ${title}\n\n${table(['resource', 'API group', 'verbs', 'purpose'], rows)}`;
 }

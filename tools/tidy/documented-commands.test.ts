@@ -12,7 +12,7 @@ function flagsByCommand(page: string): ReadonlyMap<string, ReadonlySet<string>> 
   const sections = readSource(page).split(/^## /m).slice(1);
   return new Map(
     sections.map((section) => {
-      const rows = [...section.matchAll(/^\| `(-[^`]+)`/gm)].flatMap(
+      const rows = [...section.matchAll(/(?<=^\| |^\[Common flags\].* )`(-[^`]+)`/gm)].flatMap(
         ([, flags = '']) => flags.match(/-{1,2}[a-z-]+/gi) ?? [],
       );
       return [section.split('\n')[0] ?? '', new Set(rows)];

@@ -11,7 +11,7 @@ const scrubbed: Mutation = { profile: quietChunks({ isScrubbed: true }) };
 export const backupMutants: readonly Mutant[] = [
   {
     name: 'a scrub believes what the object store says of an object',
-    knownFrom: 'docs/operations/chunks.md: a scrub reads every byte of every object',
+    knownFrom: 'docs/operations/tiered-storage.md: a scrub reads every byte of every object',
     breaks: 'scrub',
     source: [
       {
@@ -24,7 +24,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'a repair leaves the damaged object in place',
-    knownFrom: 'docs/operations/chunks.md: a repair replaces what is damaged',
+    knownFrom: 'docs/operations/tiered-storage.md: a repair replaces what is damaged',
     breaks: 'scrub',
     source: [
       {

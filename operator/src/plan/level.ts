@@ -11,7 +11,7 @@ const hourMs = 60 * 60_000;
 const dayMs = 24 * hourMs;
 
 /**
- * Raises the feature level of the cluster (docs/operations/levels.md): to `spec.level` as soon as all nodes support it, and with
+ * Raises the feature level of the cluster (docs/operations/upgrade.md#feature-levels): to `spec.level` as soon as all nodes support it, and with
  * `Auto` after a day, in which users can go back to the old release.
  */
 export function planLevel(observed: Observed, intent: Intent): Part {

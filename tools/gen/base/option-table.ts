@@ -14,5 +14,5 @@ export function optionTable(
     const fallback = words ? describeDefault(spec) : code(describeDefault(spec));
     return [`${code(name)}<br>${code(variableOf(name))}`, fallback, values, spec.help];
   });
-  return table(['option', 'default', 'values', 'what it does'], rows);
+  return table(['option', 'default', 'values', 'description'], rows);
 }

@@ -25,16 +25,16 @@ const progressTexts = {
   ),
   Upgrading: on(
     'Pods are replaced one by one, because their template has changed.',
-    'Nothing, unless `Degraded` names a pod: see [a bad image](../operations/changes.md#a-bad-image-or-a-bad-option).',
+    'Nothing, unless `Degraded` names a pod: see [a bad image](../operations/upgrade.md#roll-back).',
   ),
-  Resizing: on('Volumes grow.', 'Nothing, unless it lasts: see [growth](../operations/volumes.md#growth).'),
+  Resizing: on('Volumes grow.', 'Nothing, unless it lasts: see [growth](../operations/scaling.md#expand-volumes).'),
   Replacing: on(
     'A lost node is being replaced, or a node is being drained.',
-    'See [lost pods, volumes and machines](../operations/replacing.md), if `status.plan.waitingFor` asks for something.',
+    'See [lost pods, volumes and machines](../operations/node-failure.md), if `status.plan.waitingFor` asks for something.',
   ),
   Recovering: on(
     'A member is not there: its pod starts again, or its machine does not answer.',
-    'Nothing, if it ends soon. Otherwise see [lost pods, volumes and machines](../operations/replacing.md).',
+    'Nothing, if it ends soon. Otherwise see [lost pods, volumes and machines](../operations/node-failure.md).',
   ),
   Suspending: on('The pods are being deleted; the volumes stay.', ''),
   Resuming: on('All pods of a suspended cluster are coming back.', ''),
@@ -43,7 +43,7 @@ const progressTexts = {
 
 const paused = unknown(
   '`spec.paused` is true: the operator does not work on it.',
-  'Set it to false when you are done: [pause](../operations/changes.md#pause).',
+  'Set it to false when you are done: [pause](../operations/upgrade.md#pause-reconciliation).',
 );
 
 /**
@@ -62,11 +62,11 @@ export const conditionTable = {
       ),
       NoAnswer: off(
         'Pods are ready, but none reports the state of the cluster to the operator; or the cluster has not formed yet.',
-        'Does a NetworkPolicy, a [service mesh](../operations/security.md#in-a-service-mesh) or a changed token keep the operator from port 8086, or 8082 for pods of release 0.1? Has the meta group [a quorum](../operations/nodes.md#when-a-quorum-is-lost)?',
+        'Does a NetworkPolicy, a [service mesh](../operations/security.md#in-a-service-mesh) or a changed token keep the operator from port 8086, or 8082 for pods of release 0.1? Has the meta group [a quorum](../operations/node-failure.md#quorum-loss)?',
       ),
       ShardsWithoutLeader: off(
         'Links of these shards cannot be written at the moment, and new ones not be followed.',
-        'An election takes seconds. If it lasts longer, [a quorum is missing](../operations/nodes.md#when-a-quorum-is-lost); start the pods that `Degraded` names.',
+        'An election takes seconds. If it lasts longer, [a quorum is missing](../operations/node-failure.md#quorum-loss); start the pods that `Degraded` names.',
       ),
     },
   },
@@ -89,15 +89,15 @@ export const conditionTable = {
       ),
       Refused: on(
         'The operator refuses a change of the spec that would cost redundancy or cannot succeed, or to delete a volume that may be of another cluster. Everything else goes on, unless it waits for the pod of such a volume.',
-        'The message says what makes it possible: see [scaling](../operations/scaling.md#what-refuses-and-why), [growth](../operations/volumes.md#growth) and [volumes of another cluster](../operations/replacing.md#volumes-of-another-cluster). Or set the old value again.',
+        'The message says what makes it possible: see [scaling](../operations/scaling.md#scale-down-is-rejected-or-stuck), [growth](../operations/scaling.md#expand-volumes) and [volumes of another cluster](../operations/backup.md#volumes-from-another-cluster). Or set the old value again.',
       ),
       OtherCluster: on(
         'The pods are members of different clusters, as after a rebuild beside volumes of the old cluster. The status describes the one in which most pods reach a leader.',
-        'Decide which cluster is to go on: [volumes of another cluster](../operations/replacing.md#volumes-of-another-cluster).',
+        'Decide which cluster is to go on: [volumes of another cluster](../operations/backup.md#volumes-from-another-cluster).',
       ),
       NodesFenced: on(
         'Nodes are stopped because `spec.fencedNodes` names them.',
-        'Take them out of the list when you have finished examining them: [fencing](../operations/fencing.md).',
+        'Take them out of the list when you have finished examining them: [fencing](../operations/node-failure.md#fence-a-node).',
       ),
       PodRefused: on(
         'Kubernetes does not create a pod or its volume claim; the message has the words of the quota, the LimitRange, Pod Security or the webhook that refuses it.',
@@ -105,11 +105,11 @@ export const conditionTable = {
       ),
       PodNotReady: on(
         'A pod does not start or run, or waits for more than a minute; the message has the words of the scheduler, the kubelet, the provisioner of its volume or the node.',
-        '`kubectl describe pod`, `kubectl logs --previous`; then [troubleshooting](../operations/troubleshooting.md#a-node-does-not-start), or [a bad image](../operations/changes.md#a-bad-image-or-a-bad-option).',
+        '`kubectl describe pod`, `kubectl logs --previous`; then [troubleshooting](../operations/troubleshooting.md#a-node-does-not-start), or [a bad image](../operations/upgrade.md#roll-back).',
       ),
       NodeNotAlive: on(
         'The other nodes get no heartbeat from a node: it is suspect, down or out.',
-        'Wait if the node is restarting. Otherwise: [lost pods, volumes and machines](../operations/replacing.md).',
+        'Wait if the node is restarting. Otherwise: [lost pods, volumes and machines](../operations/node-failure.md).',
       ),
     },
   },
@@ -143,7 +143,7 @@ export const conditionTable = {
       Uploading: on('Uploads succeed, and fewer than four generations of each shard wait for theirs.', ''),
       Failing: off(
         'A node could not write to the object store or read from it, in all its attempts; the message has the words of the object store. Reads and writes go on until too much data waits (`Behind`).',
-        'The message tells the cause: the address, an unknown host name, credentials, rights or a full bucket. See also [the object store is away](../operations/chunks.md#the-object-store-is-away).',
+        'The message tells the cause: the address, an unknown host name, credentials, rights or a full bucket. See also [the object store is away](../operations/tiered-storage.md#object-store-outages).',
       ),
       NoObjectStore: unknown(
         'The spec names no object store.',
@@ -156,7 +156,7 @@ export const conditionTable = {
       NoAnswer: unknown('No node reports on its uploads.', 'See `Ready`.'),
       Behind: off(
         'Four or more generations of a shard wait for the object store. At 16, and beyond `spec.chunks.maxHotSize`, writes are refused.',
-        '[The object store is away](../operations/chunks.md#the-object-store-is-away), or too slow.',
+        '[The object store is away](../operations/tiered-storage.md#object-store-outages), or too slow.',
       ),
       Late: off(
         'An upload that was requested more than an hour ago is not complete.',
@@ -171,7 +171,7 @@ export const conditionTable = {
       NoAnswer: unknown('No node reports the state of the ring.', 'See `Ready`.'),
       UnderReplicated: off(
         'Chunks have fewer copies on nodes than `spec.chunks.redundancy`. The object store still has them.',
-        'The cluster restores them by itself if enough nodes have free space: [a holder is missing](../operations/chunks.md#a-holder-is-missing). With fewer nodes than `spec.chunks.redundancy`, add nodes or lower it.',
+        'The cluster restores them by itself if enough nodes have free space: [a holder is missing](../operations/tiered-storage.md#under-replicated-chunks). With fewer nodes than `spec.chunks.redundancy`, add nodes or lower it.',
       ),
       Moving: off('Chunks are being copied to other nodes, after nodes joined or left.', ''),
     },
@@ -191,7 +191,7 @@ export const conditionTable = {
       ),
       ExpiresSoon: on(
         'Less than half of `spec.tls.renewBefore` is left, and the certificate has not been renewed.',
-        'Mode `Secret`: renew it. Otherwise find out what keeps it from being renewed: does the operator run, is `spec.paused` set, what does cert-manager report? See [security](../operations/security.md#tls-between-nodes).',
+        'Mode `Secret`: renew it. Otherwise find out what keeps it from being renewed: does the operator run, is `spec.paused` set, what does cert-manager report? See [security](../operations/security.md#certificates-on-kubernetes).',
       ),
       Disabled: off(
         '`spec.tls.mode` is `Disabled`: traffic between nodes is not encrypted.',
@@ -203,7 +203,7 @@ export const conditionTable = {
       ),
       NotYetValid: off(
         "By the operator's clock, the certificate or the CA is not valid yet. Unless that clock is behind, nodes cannot open new connections to each other with it.",
-        'Set the clocks right. If the reason stays, delete the Secret that the message names; in mode `Secret`, renew it. See [security](../operations/security.md#after-a-wrong-clock).',
+        'Set the clocks right. If the reason stays, delete the Secret that the message names; in mode `Secret`, renew it. See [security](../operations/security.md#certificates-that-are-not-yet-valid).',
       ),
       SecretMissing: off(
         'The Secret with the certificate does not exist yet. A new cluster waits for it.',
@@ -233,7 +233,7 @@ export const conditionTable = {
       Known: on('Each pod knows its zone.', ''),
       NodesNotReadable: off(
         'The operator may not read the Nodes of Kubernetes (`watchMachines: false`), or does not find this one.',
-        'Nothing, if zones do not matter to you. Otherwise grant the right: [its rights](../operations/install.md#its-rights).',
+        'Nothing, if zones do not matter to you. Otherwise grant the right: [its rights](../operations/kubernetes.md#rbac).',
       ),
       NoLabel: off(
         'The machine has no label `spec.scheduling.zoneLabel`. Pods are still spread over machines.',
@@ -247,7 +247,7 @@ export const conditionTable = {
       Apart: on('No two pods run on one machine.', ''),
       MachineShared: off(
         'Several pods run on one machine and are lost together with it; the message names them.',
-        'Add a machine if there are too few. Then [move a pod](../operations/replacing.md#two-pods-share-a-machine).',
+        'Add a machine if there are too few. Then [move a pod](../operations/node-failure.md#two-pods-share-a-machine).',
       ),
     },
   },
@@ -278,7 +278,7 @@ export const conditionTable = {
     reasons: {
       SpecPaused: on(
         '`spec.paused` is true.',
-        'Set it to false when you are done: [pause](../operations/changes.md#pause).',
+        'Set it to false when you are done: [pause](../operations/upgrade.md#pause-reconciliation).',
       ),
       NotPaused: off('The operator acts.', ''),
     },
@@ -286,7 +286,10 @@ export const conditionTable = {
   Suspended: {
     meaning: 'There are no pods, and the volumes are kept.',
     reasons: {
-      SpecSuspend: on('`spec.suspend` is true.', '[Suspend](../operations/changes.md#suspend) says how it ends.'),
+      SpecSuspend: on(
+        '`spec.suspend` is true.',
+        '[Suspend](../operations/upgrade.md#suspend-a-cluster) says how it ends.',
+      ),
       NotSuspended: off('The pods run.', ''),
     },
   },

@@ -15,7 +15,7 @@ export const eventTable: Readonly<Record<Action['kind'], { readonly meaning: str
   deleteObject: { meaning: 'An object that the spec does not ask for any more was deleted.', failed: '' },
   renewAuthority: {
     meaning:
-      'The CA of the cluster was created, or renewed before it expires. Nodes switch to it in [several steps](../operations/security.md#what-the-operator-makes).',
+      'The CA of the cluster was created, or renewed before it expires. Nodes switch to it in [several steps](../operations/security.md#certificate-renewal-and-ca-rotation).',
     failed: 'The right to write Secrets.',
   },
   renewCertificate: {
@@ -43,11 +43,12 @@ export const eventTable: Readonly<Record<Action['kind'], { readonly meaning: str
   },
   growClaim: {
     meaning: 'A larger volume was asked for.',
-    failed: 'Quotas, and whether the storage class can grow volumes: [growth](../operations/volumes.md#growth).',
+    failed:
+      'Quotas, and whether the storage class can grow volumes: [growth](../operations/scaling.md#expand-volumes).',
   },
   lowerClaim: {
     meaning: 'A growth that did not happen was taken back, since `spec.storage.size` was lowered.',
-    failed: 'Kubernetes can do this by default from 1.32 on: [growth](../operations/volumes.md#taking-it-back).',
+    failed: 'Kubernetes can do this by default from 1.32 on: [growth](../operations/scaling.md#cancel-an-expansion).',
   },
   deletePod: {
     meaning:
@@ -56,7 +57,7 @@ export const eventTable: Readonly<Record<Action['kind'], { readonly meaning: str
   },
   deleteClaim: {
     meaning:
-      'A claim was deleted: the cluster has forgotten the node of its volume, the volume is lost, or there never was one and the claim asked for the wrong class or size: [when volumes are deleted](../operations/volumes.md#what-becomes-of-volumes).',
+      'A claim was deleted: the cluster has forgotten the node of its volume, the volume is lost, or there never was one and the claim asked for the wrong class or size: [when volumes are deleted](../operations/scaling.md#volume-retention).',
     failed: '',
   },
   recordNode: {
@@ -91,14 +92,14 @@ export const eventTable: Readonly<Record<Action['kind'], { readonly meaning: str
   },
   raiseLevel: {
     meaning:
-      'The [feature level](../operations/levels.md) of the cluster was raised, as `spec.level` says. Nodes of an older release are refused from then on.',
+      'The [feature level](../operations/upgrade.md#feature-levels) of the cluster was raised, as `spec.level` says. Nodes of an older release are refused from then on.',
     failed: 'A node that does not support the level has joined or come back meanwhile.',
   },
   upload: {
     meaning:
       'All shards were ordered to upload the data that only the nodes have, by the schedule or by the annotation.',
     failed:
-      'As for `HoldNode`. Besides, a shard refuses while [16 of its generations](../operations/chunks.md#the-object-store-is-away) wait for upload.',
+      'As for `HoldNode`. Besides, a shard refuses while [16 of its generations](../operations/tiered-storage.md#object-store-outages) wait for upload.',
   },
 };
 

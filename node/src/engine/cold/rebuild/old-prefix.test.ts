@@ -15,7 +15,7 @@ async function oldCluster(): Promise<ChunkCluster> {
   return old;
 }
 
-// docs/operations/disaster-recovery.md tells operators to do this.
+// docs/operations/backup.md tells operators to do this.
 it('the checkpoints of an adopted cluster can be deleted once the new one has its own', async () => {
   const { bucket, cluster } = await oldCluster();
   const { platters, report } = await rebuildInMemory(rebuildContext(bucket, cluster.nowMs, 1), 1, { adopt: true });
