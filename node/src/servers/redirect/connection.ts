@@ -4,6 +4,7 @@ import type { Socket } from 'node:net';
 import type { Resolution } from '../../services/links/redirect.ts';
 import { firstRequestGraceMs } from '../shared/late-clients.ts';
 import type { CodeBatcher } from './code-batcher.ts';
+import { pastedCode } from './pasted-code.ts';
 import { RequestReader } from './request-reader.ts';
 import type { PageStatus, Responses } from './responses.ts';
 
@@ -116,7 +117,7 @@ export class Connection {
   }
 
   #read(wasInHead: boolean): void {
-    const { batcher, count, limits, monotonicMs } = this.#context;
+    const { limits, monotonicMs } = this.#context;
     let requests = 0;
     while (!this.#closing && this.#reader.hasPartial) {
       if (this.#slots.length >= limits.maxPipelined) {
@@ -134,17 +135,21 @@ export class Connection {
       const slot: Slot = { isHead: head.isHead, close, response: undefined };
       this.#slots.push(slot);
       if (close) this.#closing = true;
-      if (!batcher.add(head.code, (resolution) => this.#answer(slot, resolution))) {
-        count('unavailable');
-        this.#fill(slot, 503);
-      }
+      this.#lookUp(slot, head.code);
     }
     if (this.#ended) this.#close();
     // The time limit of a head counts from its first byte: further bytes do not extend it, nor empty lines the idle time.
     if (requests > 0 || (!wasInHead && this.#reader.isInHead)) this.#sinceMs = monotonicMs();
   }
 
-  #answer(slot: Slot, resolution: Resolution): void {
+  #lookUp(slot: Slot, code: string): void {
+    const { batcher, count } = this.#context;
+    if (batcher.add(code, (resolution) => this.#answer(slot, code, resolution))) return;
+    count('unavailable');
+    this.#fill(slot, 503);
+  }
+
+  #answer(slot: Slot, code: string, resolution: Resolution): void {
     if (this.#socket.destroyed) return;
     const { count, responses } = this.#context;
     if (resolution.kind === 'found' || resolution.kind === 'stale') {
@@ -159,6 +164,8 @@ export class Connection {
         return;
       }
     }
+    const repaired = resolution.kind === 'notFound' || resolution.kind === 'impossibleCode' ? pastedCode(code) : undefined;
+    if (repaired !== undefined) return this.#lookUp(slot, repaired);
     const kind = resolution.kind === 'gone' || resolution.kind === 'unavailable' ? resolution.kind : 'notFound';
     count(kind);
     this.#fill(slot, kind === 'notFound' ? 404 : kind === 'gone' ? 410 : 503);

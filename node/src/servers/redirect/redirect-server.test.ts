@@ -317,3 +317,10 @@ test('a code that no link can have gets the answer of an unknown one', async () 
   expect(answer).toMatch(/^HTTP\/1.1 404 /);
   expect(answer).toBe(await answerTo('unknown'));
 });
+
+test('pasted links resolve like clean ones, in the order of the requests', async () => {
+  const { ask } = await start();
+  const paths = ['soon).', 'dead,', '/soon', 'missing.', 'soon%E2%80%8B', 'soon%C3%A9'];
+  const text = await ask(paths.map((path) => get(path)).join(''));
+  expect(text.match(/(?<=HTTP\/1\.1 )\d+/g)).toEqual(['302', '410', '302', '404', '302', '404']);
+});

@@ -17,16 +17,16 @@ const redirectReasons: Readonly<Record<RedirectStatus, string>> = {
 const pages: Readonly<
   Record<PageStatus, { readonly reason: string; readonly text: string; readonly fields?: string }>
 > = {
-  400: { reason: 'Bad Request', text: 'This request cannot be read.' },
-  404: { reason: 'Not Found', text: 'There is no link here.' },
-  405: { reason: 'Method Not Allowed', text: 'Links can only be followed.', fields: 'Allow: GET, HEAD\r\n' },
-  408: { reason: 'Request Timeout', text: 'The request did not arrive in time.' },
+  400: { reason: 'Bad Request', text: 'The request is malformed.' },
+  404: { reason: 'Not Found', text: 'This short link does not exist.' },
+  405: { reason: 'Method Not Allowed', text: 'Only GET and HEAD requests are supported.', fields: 'Allow: GET, HEAD\r\n' },
+  408: { reason: 'Request Timeout', text: 'The request timed out.' },
   410: { reason: 'Gone', text: 'This link has been removed or has expired.' },
-  413: { reason: 'Content Too Large', text: 'A request for a link has no body.' },
-  414: { reason: 'URI Too Long', text: 'This address is too long.' },
-  431: { reason: 'Request Header Fields Too Large', text: 'The header fields of this request are too large.' },
-  503: { reason: 'Service Unavailable', text: 'Please try again in a moment.', fields: 'Retry-After: 1\r\n' },
-  505: { reason: 'HTTP Version Not Supported', text: 'This server speaks HTTP/1.1.' },
+  413: { reason: 'Content Too Large', text: 'The request must not have a body.' },
+  414: { reason: 'URI Too Long', text: 'The URL is too long.' },
+  431: { reason: 'Request Header Fields Too Large', text: 'The request headers are too large.' },
+  503: { reason: 'Service Unavailable', text: 'The service is temporarily unavailable. Please try again in a moment.', fields: 'Retry-After: 1\r\n' },
+  505: { reason: 'HTTP Version Not Supported', text: 'Only HTTP/1.0 and HTTP/1.1 are supported.' },
 };
 
 export interface ResponseOptions {

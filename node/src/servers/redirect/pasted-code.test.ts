@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { pastedCode } from './pasted-code.ts';
+
+/** Returns the codes that are looked up after the path itself, if none exists. */
+function candidates(path: string): string[] {
+  const code = pastedCode(Buffer.from(path).toString('latin1'));
+  return code === undefined ? [] : [code, ...candidates(code)];
+}
+
+const punctuation = [')', ',', ').', ']', '>', '!', '?', ':', '"', '”', '»', '**', '`', '\\', '.', '...', '/.', '/)'];
+const spacing = [' ', '\u00A0', '\u200B', '\u200E', '\r\n', '👍🏽', '❤️'];
+const text = ['">text</a>', '<br>', '|label>', '](https://s.example/a)', '&gt;', '&utm_source=x', '#top', '’s', '。次'];
+
+it.each([...punctuation, ...spacing, ...text])('removes %j after a code', (suffix) => {
+  expect(candidates(`docs/hello${suffix}`)).toEqual(['docs/hello']);
+});
+
+it.each(['/hello', '//hello)', ' hello', 'hel\u00ADlo', 'hel\r\nlo'])('repairs %j', (path) => {
+  expect(candidates(path)).toEqual(['hello']);
+});
+
+it('tries a code with its final period first', () => {
+  expect(candidates('etc.)')).toEqual(['etc.', 'etc']);
+});
+
+it.each(['hello', 'hello-', 'café', 'cafe\u0301', 'c++', 'c#', 'q&a', 'a b', 'a,b', "o'neil", 'a\0', '...', ''])('does not guess what %j means', (path) => {
+  expect(candidates(path)).toEqual([]);
+});
+
+it('does not take a Latin-1 letter for punctuation', () => {
+  expect(pastedCode('caf\u00E9')).toBeUndefined();
+});
+
+it('causes at most two more lookups', () => {
+  const paths = fc.string({ unit: fc.constantFrom('a', '.', '/', ')', ' ', '\u200B') });
+  fc.assert(fc.property(paths, (path) => { expect(candidates(path).length).toBeLessThanOrEqual(2); }));
+});
