@@ -30,6 +30,9 @@ export const actorLevel = 3;
 /** From this level on, shards store records, and links have attributes and a history. */
 export const recordLevel = 4;
 
+/** From this level on, the cluster map records the machine of each node, and placement treats it as a failure domain. */
+export const machineLevel = 4;
+
 /** A cluster that was formed so lately has no older release to go back to, and is raised at once. */
 export const newClusterMs = 60_000;
 
@@ -38,7 +41,7 @@ export const levels: Readonly<Record<number, { readonly release: string; readonl
   1: { release: '0.1', adds: 'everything that release 0.1 reads and writes' },
   2: { release: '0.2', adds: 'redirects from memory, by read leases; quicker writes of keys' },
   3: { release: '0.2', adds: 'streams; changes of several things at once; names of tokens in the log' },
-  4: { release: '0.3', adds: 'link titles, tags, notes and history; API keys' },
+  4: { release: '0.3', adds: 'link titles, tags, notes and history; API keys; machines as failure domains' },
 };
 
 /** Returns what a node needs for a level, for messages: "release 0.2 or later". */

@@ -18,6 +18,11 @@ export const nodeOptions = {
     default: '',
     help: 'Failure zone of the node. The replicas of a shard are placed in different zones.',
   },
+  'node.machine': {
+    kind: 'string',
+    default: '',
+    help: 'Name of the machine that runs this node. Within a zone, shard replicas and chunk copies are placed on different machines. If empty, the node is assumed to have a machine of its own. Takes effect at feature level 4.',
+  },
   'node.zoneFile': {
     kind: 'string',
     path: true,

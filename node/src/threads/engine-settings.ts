@@ -20,6 +20,7 @@ export function engineConfig(config: Config): EngineConfig {
   return {
     name: config.node.name,
     zone: config.node.zone === '' && config.node.zoneFile !== '' ? undefined : config.node.zone,
+    machine: config.node.machine === '' ? undefined : config.node.machine,
     weight: config.node.weight,
     addresses: { peer: peer.advertise, redirect: redirect.advertise, api: api.advertise, grpc: grpc.advertise },
     initialNodes: initialNodes(config).map(({ name, address }) => ({ name, address })),
@@ -30,6 +31,7 @@ export function engineConfig(config: Config): EngineConfig {
     idempotencyWindowMs: config.idempotency.windowMs,
     clockMaxJumpMs: config.clock.maxJumpMs,
     hasLeases: redirect.leases,
+    staleMaxMs: staleMaxMsOf(config),
     raft: {
       electionTicks: raft.electionTicks,
       heartbeatTicks: raft.heartbeatTicks,
@@ -67,4 +69,9 @@ export function rocksBudget({ rocksdb }: Config, random: Random): RocksBudget {
     raftCacheBytes: Math.min(defaultRocksBudget.raftCacheBytes, rocksdb.cacheBytes),
     raftMemtableBytes: upTo(Math.min(defaultRocksBudget.raftMemtableBytes, rocksdb.memtableBytes)),
   };
+}
+
+/** Returns the maximum age of a stale redirect; undefined if the configuration disables stale redirects. */
+export function staleMaxMsOf({ redirect }: Config): number | undefined {
+  return redirect.leases && redirect.cacheBytes > 0 && redirect.staleMaxMs > 0 ? redirect.staleMaxMs : undefined;
 }

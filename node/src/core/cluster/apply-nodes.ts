@@ -71,7 +71,7 @@ export function putNode(
 }
 
 function eventOf(known: NodeInfo | undefined, node: NodeDescription): NewEvent | undefined {
-  const reason = `${node.name}${zoneAndWeight(node)}`;
+  const reason = `${node.name}${placementText(node)}`;
   if (known === undefined) return { kind: 'nodeJoined', nodeId: node.id, reason: `as ${reason}` };
   // Each node adds the key that its tokens are checked with some time after the formation.
   const isKeyOnly = isSameDescription({ ...known, tokenKey: node.tokenKey }, node);
@@ -151,6 +151,6 @@ function withNode(map: ClusterMap, node: NodeInfo): ClusterMap {
   return { ...map, nodes: map.nodes.map((n) => (n.id === node.id ? node : n)) };
 }
 
-function zoneAndWeight({ zone, weight }: NodeDescription): string {
-  return `${zone === '' ? '' : `, zone ${zone}`}, weight ${weight}`;
+function placementText({ zone, machine, weight }: NodeDescription): string {
+  return `${zone === '' ? '' : `, zone ${zone}`}${machine === undefined ? '' : `, machine ${machine}`}, weight ${weight}`;
 }

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides when leaderships and replicas of shards move to other nodes to balance the load.
 import type { NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
+import type { NodeInfo } from './cluster-map.ts';
 import type { Fleet } from './fleet.ts';
 import { isReadyVoter } from './group-view.ts';
 import type { GroupView } from './group-view.ts';
-import { bestNode, surplusReplica, replicasInZone } from './replica-choice.ts';
+import { bestNode, surplusReplica } from './replica-choice.ts';
 
 export interface LeaderMove {
   readonly shard: ShardId;
@@ -43,15 +44,22 @@ export function balanceLeaders(fleet: Fleet, shards: readonly GroupView[]): Lead
 }
 
 /**
- * Plans one more replica in a zone that has at least two fewer of a group's replicas than another. The surplus replica
- * is then in the most used zone. Balancing the load never makes a group's zones less equal, so the moves end (P-I16).
+ * Plans one more replica if moving one there spreads the group better over zones or, failing that, over machines. The
+ * surplus replica is then the most crowded one. Balancing the load never makes the spread worse, so the moves end (P-I16).
  */
 export function spreadReplicas(fleet: Fleet, groups: readonly GroupView[]): ReplicaMove | undefined {
   for (const { shard, planned } of groups) {
-    const most = Math.max(...planned.map(({ nodeId }) => replicasInZone(fleet, planned, nodeId)));
-    const to = most < 2 ? undefined : bestNode(fleet, planned);
-    if (to === undefined || fleet.isFull(to.id) || replicasInZone(fleet, planned, to.id) > most - 2) continue;
-    return { shard, toNodeId: to.id, reason: `${most} of ${planned.length} replicas are in one zone` };
+    for (const from of planned) {
+      const others = planned.filter((replica) => replica !== from);
+      const crowding = fleet.crowding(others, from.nodeId);
+      const isBetter = ({ id }: NodeInfo): boolean =>
+        fleet.crowding(others, id) < crowding && others.every(({ nodeId }) => nodeId !== id);
+      // Cheaper than choosing a node, and rules out almost every group.
+      if (!fleet.map.nodes.some(isBetter)) continue;
+      const to = bestNode(fleet, others);
+      if (to === undefined || fleet.isFull(to.id) || !isBetter(to)) continue;
+      return { shard, toNodeId: to.id, reason: `the replica on node ${from.nodeId} shares a zone or machine with another` };
+    }
   }
   return undefined;
 }

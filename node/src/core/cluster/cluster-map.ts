@@ -18,6 +18,8 @@ export interface NodeDescription {
   readonly id: NodeId;
   readonly name: string;
   readonly zone: string;
+  /** The failure domain within the zone. Undefined if it is not configured, and below `machineLevel`. */
+  readonly machine?: string | undefined;
   /** Capacity in percent of a normal node; a node gets chunks in proportion to it. */
   readonly weight: number;
   readonly addresses: NodeAddresses;
@@ -89,7 +91,7 @@ export interface ClusterMap {
   readonly clusterId: ClusterId;
   /** Rises with every change, so the map with the higher epoch is newer. */
   readonly epoch: number;
-  /** Rises when the nodes that take chunks, their zones or their weights change. */
+  /** Rises when the nodes that take chunks, their zones, machines or weights change. */
   readonly ringEpoch: number;
   readonly policy: ClusterPolicy;
   readonly nodes: readonly NodeInfo[];
@@ -118,7 +120,7 @@ export function levelOf(map: Pick<ClusterMap, 'level'> | undefined): number {
 /** Returns true if both descriptions are the same. */
 export function isSameDescription(a: NodeDescription, b: NodeDescription): boolean {
   const text = ({ addresses: { peer, redirect, api, grpc }, ...node }: NodeDescription): string =>
-    JSON.stringify([node.id, node.name, node.zone, node.weight, peer, redirect, api, grpc, node.tokenKey]);
+    JSON.stringify([node.id, node.name, node.zone, node.machine, node.weight, peer, redirect, api, grpc, node.tokenKey]);
   return text(a) === text(b);
 }
 
@@ -129,7 +131,7 @@ export function takesData(node: NodeInfo): boolean {
 
 /** Returns the members of the ring, sorted by id. */
 export function ringMembers(nodes: readonly NodeInfo[]): readonly RingMember[] {
-  return nodes.filter(takesData).map(({ id, zone, weight }) => ({ id, zone, weight }));
+  return nodes.filter(takesData).map(({ id, zone, weight, machine }) => (machine === undefined ? { id, zone, weight } : { id, zone, weight, machine }));
 }
 
 /** Returns the shard that owns a routing key: the last one that starts at or before it. */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId, ReplicaId } from '@shortlink/common/ids.ts';
+import { overlap } from '../placement/failure-domains.ts';
 import { takesData } from './cluster-map.ts';
 import type { ClusterMap, NodeInfo, ReplicaInfo } from './cluster-map.ts';
 import type { ClusterLiveness } from './liveness.ts';
@@ -63,8 +64,15 @@ export class Fleet {
     return this.#silent.has(id);
   }
 
-  zoneOf(id: NodeId): string | undefined {
-    return this.#nodes.get(id)?.zone;
+  /** Returns how crowded the zone and the machine of a node are with those of the replicas that may stay. */
+  crowding(replicas: readonly ReplicaInfo[], id: NodeId): number {
+    const node = this.#nodes.get(id);
+    let sum = 0;
+    for (const { nodeId } of replicas) {
+      const other = this.#nodes.get(nodeId);
+      if (node !== undefined && other !== undefined && takesData(other)) sum += overlap(node, other);
+    }
+    return sum;
   }
 
   /**

@@ -28,6 +28,7 @@ const description = {
   id: isText,
   name: isText,
   zone: isText,
+  machine: isOptional(isText),
   weight: isCount,
   addresses,
   tokenKey: isOptional(isText),

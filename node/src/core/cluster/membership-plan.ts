@@ -12,7 +12,7 @@ import type { GroupObservation, GroupView } from './group-view.ts';
 import type { ClusterLiveness } from './liveness.ts';
 import type { MetaCommand } from './meta-commands.ts';
 import { replicasOf } from './meta-state.ts';
-import { bestNode, surplusReplica, replicasInZone } from './replica-choice.ts';
+import { bestNode, surplusReplica } from './replica-choice.ts';
 
 export type MembershipAction =
   | { readonly type: 'meta'; readonly command: MetaCommand }
@@ -137,12 +137,12 @@ function promote(fleet: Fleet, group: GroupView, replica: ReplicaInfo): PlannedA
     staying.length >= fleet.wantedReplicas || voters.some(({ id, nodeId }) => id !== leader && !fleet.keeps(nodeId));
   const grown = [...voters, replica];
   const leaving = isSurplus ? surplusReplica(fleet, grown, [leader, replica.id]) : undefined;
-  // The leader is never removed. If it is the one in the learner's zone, another zone would lose its replica.
-  const costsZone =
+  // The leader is never removed. If it is the one in the learner's failure domain, another domain would lose its replica.
+  const worsensSpread =
     leaving !== undefined &&
     fleet.keeps(leaving.nodeId) &&
-    replicasInZone(fleet, grown, leaving.nodeId) < replicasInZone(fleet, grown, replica.nodeId);
-  const transfer = costsZone ? handOver(fleet, group, `replica ${replica.id} is to replace the leader`) : undefined;
+    fleet.crowding(grown, leaving.nodeId) < fleet.crowding(grown, replica.nodeId);
+  const transfer = worsensSpread ? handOver(fleet, group, `replica ${replica.id} is to replace the leader`) : undefined;
   if (transfer !== undefined) return transfer;
   const changes: ConfChangeSingle[] = [{ type: 'addNode', nodeId: replica.id }];
   if (leaving !== undefined) changes.push({ type: 'removeNode', nodeId: leaving.id });

@@ -13,18 +13,13 @@ export function replicaLoads(map: ClusterMap): ReadonlyMap<NodeId, number> {
   return loads;
 }
 
-/** Returns how many of the replicas are in the zone of this node, and may stay there. */
-export function replicasInZone(fleet: Fleet, replicas: readonly ReplicaInfo[], id: NodeId): number {
-  return replicas.filter(({ nodeId }) => fleet.keeps(nodeId) && fleet.zoneOf(nodeId) === fleet.zoneOf(id)).length;
-}
-
 /**
- * Returns the node that should get a replica: one with room on its disk, then in the least used zone, then with the fewest
+ * Returns the node that should get a replica: one with room on its disk, then in the least used zone and machine, then with the fewest
  * replicas, then with the smallest id.
  */
 export function bestNode(fleet: Fleet, planned: readonly ReplicaInfo[]): NodeInfo | undefined {
   const loads = replicaLoads(fleet.map);
-  const crowd = ({ id }: NodeInfo): number => replicasInZone(fleet, planned, id);
+  const crowd = ({ id }: NodeInfo): number => fleet.crowding(planned, id);
   const load = ({ id }: NodeInfo): number => loads.get(id) ?? 0;
   const fullness = ({ id }: NodeInfo): number => Number(fleet.isFull(id));
   return fleet.map.nodes
@@ -34,7 +29,7 @@ export function bestNode(fleet: Fleet, planned: readonly ReplicaInfo[]): NodeInf
 
 /**
  * Returns the replica that should be removed if there are too many: on a node that is draining or OUT, a dead one first; then
- * in the most used zone, then on the node with the most replicas, then the newest one.
+ * in the most used zone and machine, then on the node with the most replicas, then the newest one.
  * @param excluded replicas that must stay, such as the leader.
  */
 export function surplusReplica(
@@ -43,7 +38,7 @@ export function surplusReplica(
   excluded: readonly ReplicaId[],
 ): ReplicaInfo | undefined {
   const loads = replicaLoads(fleet.map);
-  const crowd = ({ nodeId }: ReplicaInfo): number => replicasInZone(fleet, replicas, nodeId);
+  const crowd = ({ nodeId }: ReplicaInfo): number => fleet.crowding(replicas, nodeId);
   const load = ({ nodeId }: ReplicaInfo): number => loads.get(nodeId) ?? 0;
   const use = ({ nodeId }: ReplicaInfo): number => (fleet.keeps(nodeId) ? 2 : Number(fleet.isAlive(nodeId)));
   return replicas

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
+import { overlap } from './failure-domains.ts';
 import { hashText, mix32 } from './hash.ts';
 import type { Ring } from './ring.ts';
 
@@ -12,43 +14,26 @@ const probes = 8;
 /**
  * Decides which nodes keep a copy of a chunk, the preferred one first. There are fewer than `copies` when the ring has
  * fewer nodes. The chunk has eight points on the ring, and nodes are visited in the order in which their virtual nodes
- * follow any of these points. The first node visited in a zone is the first choice of that zone, the next one its
- * second choice, and so on. All first choices are taken before any second choice, so copies are spread over zones. A
- * new node takes over at most one copy of a chunk, and no other node gets one (P-I2).
+ * follow any of these points. Each copy goes to the first node in this order among those whose zone, and then whose
+ * machine, has the fewest copies so far. A new node takes over at most one copy of a chunk, and no other node gets one
+ * (P-I2).
  */
 export function place(ring: Ring, chunkId: string, copies: number): readonly NodeId[] {
-  const wanted = Math.min(copies, ring.members.length);
-  const quotas = quotasOf(ring, wanted);
-  const pickedByChoice = quotas.map((): NodeId[] => []);
-  const metOfZone = new Uint16Array(ring.zoneSizes.length);
-  const isMet = new Uint8Array(ring.members.length);
+  const { members } = ring;
   const walk = new Walk(ring, chunkId);
-  for (let left = wanted; left > 0;) {
-    const member = walk.next();
-    if (isMet[member] === 1) continue;
-    isMet[member] = 1;
-    const zone = ring.zoneOfMember[member] ?? 0;
-    const choice = metOfZone[zone] ?? 0;
-    metOfZone[zone] = choice + 1;
-    const picked = pickedByChoice[choice];
-    const id = ring.members[member]?.id;
-    if (picked === undefined || id === undefined || picked.length >= (quotas[choice] ?? 0)) continue;
-    picked.push(id);
-    left--;
+  const visited: number[] = [];
+  const chosen: NodeId[] = [];
+  const crowding = members.map(() => 0);
+  while (chosen.length < Math.min(copies, members.length)) {
+    const least = Math.min(...crowding);
+    let index = (visited[0] ??= walk.next());
+    for (let step = 1; crowding[index] !== least; step++) index = visited[step] ??= walk.next();
+    const holder = defined(members[index], 'a member of the ring');
+    chosen.push(holder.id);
+    for (const [i, member] of members.entries()) crowding[i] = (crowding[i] ?? 0) + overlap(member, holder);
+    crowding[index] = Number.POSITIVE_INFINITY;
   }
-  return pickedByChoice.flat();
-}
-
-/** Returns how many nodes are taken from the first choices of all zones, from the second choices, and so on. */
-function quotasOf({ zoneSizes }: Ring, wanted: number): readonly number[] {
-  const quotas: number[] = [];
-  for (let left = wanted; left > 0;) {
-    const choice = quotas.length;
-    const quota = Math.min(left, zoneSizes.filter((size) => size > choice).length);
-    quotas.push(quota);
-    left -= quota;
-  }
-  return quotas;
+  return chosen;
 }
 
 /** Walks the ring from all points of a chunk at once, and always visits the nearest virtual node next. */

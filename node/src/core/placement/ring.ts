@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds the consistent-hash ring, on which each node gets chunks in proportion to its weight (`node.weight`).
 import { assert } from '@shortlink/common/assert.ts';
-import type { NodeId } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import type { Located } from './failure-domains.ts';
 import { hashText, mix32 } from './hash.ts';
 
 /** A node that takes chunks. */
-export interface RingMember {
-  readonly id: NodeId;
-  /** Name of the node's zone. Copies of a chunk are spread over as many zones as possible. */
-  readonly zone: string;
+export interface RingMember extends Located {
   /** Capacity in percent of a normal node: an integer from 1 to 1000. A node gets chunks in proportion to it. */
   readonly weight: number;
 }
@@ -19,7 +16,7 @@ export interface RingMember {
  * circle of 2³². The ring depends on its members only.
  */
 export interface Ring {
-  /** Raised by the meta group whenever members, zones or weights change. */
+  /** Raised by the meta group whenever members, zones, machines or weights change. */
   readonly epoch: number;
   /** Sorted by id. */
   readonly members: readonly RingMember[];
@@ -27,9 +24,6 @@ export interface Ring {
   readonly points: Uint32Array;
   /** For each point, the index of its node in `members`. */
   readonly owners: Uint16Array;
-  /** For each member the index of its zone, and for each zone the number of its members. */
-  readonly zoneOfMember: Uint16Array;
-  readonly zoneSizes: readonly number[];
 }
 
 /**
@@ -59,15 +53,11 @@ export function buildRing(epoch: number, members: readonly RingMember[]): Ring {
     }
   });
   packed.sort();
-  const zones = [...new Set(sorted.map((member) => member.zone))];
-  const zoneOfMember = Uint16Array.from(sorted, (member) => zones.indexOf(member.zone));
   return {
     epoch,
     members: sorted,
     points: Uint32Array.from(packed, (value) => Math.floor(value / maxMembers)),
     owners: Uint16Array.from(packed, (value) => value % maxMembers),
-    zoneOfMember,
-    zoneSizes: zones.map((_, zone) => zoneOfMember.filter((z) => z === zone).length),
   };
 }
 

@@ -25,7 +25,9 @@ export type FormationQuestion =
   /** Starts the formation, after every founder has promised. */
   | { readonly kind: 'start'; readonly clusterId: ClusterId }
   /** `supportedLevel` is the highest feature level of the new node; release 0.1 does not send it. */
-  | { readonly kind: 'join'; readonly node: NodeDescription; readonly supportedLevel?: number | undefined };
+  | { readonly kind: 'join'; readonly node: NodeDescription; readonly supportedLevel?: number | undefined;
+/** Separate from `node`, because only the receiver knows whether the feature level allows it in the map. */
+readonly machine?: string | undefined };
 
 export type FormationAnswer =
   /** `supportedLevel` is as in `join`. */
@@ -59,6 +61,7 @@ const isQuestion = isVariant<'kind', FormationQuestion>('kind', {
   join: hasFields<FieldsOf<FormationQuestion, 'join'>>({
     node: isNodeDescription,
     supportedLevel: isOptional(isCount),
+    machine: isOptional(isText),
   }),
 });
 const isAnswer = isVariant<'kind', FormationAnswer>('kind', {

@@ -13,6 +13,7 @@ import type { EngineObserver } from '../contract/engine-observer.ts';
 import { mintClusterId } from './cluster-ids.ts';
 import { askNode, readQuestion } from './formation-messages.ts';
 import type { FormationAnswer, FormationQuestion, MemberPlace } from './formation-messages.ts';
+import { withMachine } from './own-description.ts';
 import type { Volume } from './volume.ts';
 
 export interface FormationOptions {
@@ -37,6 +38,7 @@ export interface FormationOptions {
   readonly admit: (node: NodeDescription, supportedLevel: number) => Promise<FormationAnswer>;
   /** The highest feature level that this node supports. */
   readonly supportedLevel: number;
+  readonly machine: string | undefined;
 }
 
 /** After a refusal, the object store is checked again once in this many attempts: its place may have been cleared. */
@@ -99,7 +101,7 @@ export class Formation {
       case 'join':
         if (volume.clusterId === undefined)
           return { kind: 'refused', message: `node ${this.#options.self().name} is no member yet` };
-        return this.#options.admit(question.node, question.supportedLevel ?? firstLevel);
+        return this.#options.admit(withMachine(question.node, question.machine, this.#options.volume.map), question.supportedLevel ?? firstLevel);
       default:
         return { kind: 'refused', message: 'this node does not know the question; the nodes run different versions' };
     }
@@ -238,7 +240,7 @@ export class Formation {
     const others = addresses.filter((address) => address !== node.addresses.peer);
     this.#waitingFor = `a member that lets this node join: ${others.join(', ')}`;
     for (const address of others) {
-      const answer = await this.#ask(address, { kind: 'join', node, supportedLevel });
+      const answer = await this.#ask(address, { kind: 'join', node, supportedLevel, machine: this.#options.machine });
       if (answer?.kind === 'refused') this.#waitingFor = answer.message;
       if (answer?.kind !== 'joined') continue;
       const tooNew = levelRefusal(levelOf(answer.map), supportedLevel);

@@ -49,6 +49,7 @@ export function newFormation(options: NewFormationOptions): Formation {
     moved: () => peerAddresses.moved,
     onMemberPlace: (place) => void peerAddresses.hear(place).catch(onFatal),
     supportedLevel: config.supportedLevel,
+    machine: config.machine,
     admit: async (node, supportedLevel) => admitNode(node, supportedLevel, options),
   });
 }

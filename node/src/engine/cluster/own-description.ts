@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import { signedTokenLevel } from '@shortlink/common/levels.ts';
+import { machineLevel, signedTokenLevel } from '@shortlink/common/levels.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
-import type { NodeDescription } from '../../core/cluster/cluster-map.ts';
+import type { ClusterMap, NodeDescription } from '../../core/cluster/cluster-map.ts';
 import type { EngineConfig } from '../contract/engine-config.ts';
 import type { Volume } from './volume.ts';
 
@@ -21,10 +21,10 @@ export class OwnDescription {
   }
 
   get current(): NodeDescription {
-    const { name, weight, addresses, tokenKey } = this.#config;
+    const { name, weight, addresses, tokenKey, machine } = this.#config;
     // While the zone is not known, the one in the map stays: an empty zone would move chunks to other nodes.
     const zone = this.#zone ?? zoneOf(this.#volume) ?? '';
-    const description = { id: this.#volume.nodeId, name, zone, weight, addresses };
+    const description = withMachine({ id: this.#volume.nodeId, name, zone, weight, addresses }, machine, this.#volume.map);
     // Older nodes would keep another map.
     return levelOf(this.#volume.map) < signedTokenLevel ? description : { ...description, tokenKey };
   }
@@ -38,4 +38,9 @@ export class OwnDescription {
 export function zoneOf({ map, nodeId }: Pick<Volume, 'map' | 'nodeId'>): string | undefined {
   const zone = map?.nodes.find((node) => node.id === nodeId)?.zone;
   return zone === '' ? undefined : zone;
+}
+
+/** Adds the machine to a description if the feature level allows it. Older nodes would compute a different ring. */
+export function withMachine(node: NodeDescription, machine: string | undefined, map: ClusterMap | undefined): NodeDescription {
+  return machine === undefined || levelOf(map) < machineLevel ? node : { ...node, machine };
 }

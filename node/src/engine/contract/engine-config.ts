@@ -15,6 +15,8 @@ export interface EngineConfig {
   readonly name: string;
   /** Undefined while it is not known; until then the zone in the cluster map stays. */
   readonly zone: string | undefined;
+  /** Undefined if the node does not share its machine. */
+  readonly machine?: string | undefined;
   /** Capacity in percent of a normal node. */
   readonly weight: number;
   readonly addresses: NodeAddresses;
@@ -29,6 +31,8 @@ export interface EngineConfig {
   readonly clockMaxJumpMs: number;
   /** False on a node that neither takes nor grants read leases. */
   readonly hasLeases: boolean;
+  /** Maximum age of a stale redirect; undefined if the node serves none. */
+  readonly staleMaxMs?: number | undefined;
   readonly raft: RaftSettings;
   readonly ring: RingSettings;
   /**

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+// Failure domains have two levels: zones, and machines within a zone. Shard replicas and chunk copies are both spread by
+// always choosing the least crowded place.
+import type { NodeId } from '@shortlink/common/ids.ts';
+
+export interface Located {
+  readonly id: NodeId;
+  readonly zone: string;
+  /** Undefined if the node has a machine of its own. */
+  readonly machine?: string | undefined;
+}
+
+/** Larger than any number of nodes, so that machines only break ties between equally used zones. */
+const zoneWeight = 2 ** 16;
+
+/** Returns how much a copy on `other` crowds the failure domains of `node`. Sums compare by zone first, then by machine. */
+export function overlap(node: Located, other: Located): number {
+  if (node.zone !== other.zone) return 0;
+  const sharesMachine = node.machine === undefined ? node.id === other.id : node.machine === other.machine;
+  return zoneWeight + Number(sharesMachine);
+}
