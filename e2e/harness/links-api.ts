@@ -93,7 +93,7 @@ export async function visitPatiently(node: LinksTarget, code: string): ReturnTyp
 }
 
 /** `isStale` tells that the node marked the answer as possibly outdated, which it does without a majority. */
-async function follow(node: LinksTarget, code: string) {
+export async function follow(node: LinksTarget, code: string) {
   const response = await fetch(`${node.redirect}/${code}`, {
     redirect: 'manual',
     signal: AbortSignal.timeout(callTimeoutMs),

@@ -22,6 +22,8 @@ import type { LinksService } from '../../src/services/links/links.ts';
 import type { CreateOutcome } from '../../src/services/links/propose-links.ts';
 import { newRedirectService } from '../../src/services/links/redirect.ts';
 import type { Resolution, Resolver } from '../../src/services/links/redirect.ts';
+import { options } from '../../src/config/options.ts';
+import { StaleLinks } from '../../src/services/links/stale-links.ts';
 import { StreamTails } from '../../src/services/streams/stream-tails.ts';
 import { newStreamService } from '../../src/services/streams/streams.ts';
 import type { StreamService } from '../../src/services/streams/streams.ts';
@@ -59,6 +61,8 @@ export class Gateway {
   readonly watches: WatchService;
   readonly streams: StreamService;
   readonly streamTails: StreamTails;
+  /** Redirects with the default fallback to stale data. The other methods must stay linearizable, and have none. */
+  readonly staleRedirects: Resolver;
   readonly #world: World;
   readonly #thread: SimThread;
   readonly #shards: ShardsClient;
@@ -109,6 +113,9 @@ export class Gateway {
     };
     const policy = { timeoutMs, consistency: linearizable } as const;
     this.#redirects = newRedirectService(this.#shards, policy, new LeasedLinks(known));
+    const [afterMs, maxMs] = [options['redirect.staleAfterMs'].default, options['redirect.staleMaxMs'].default];
+    const stale = new StaleLinks({ afterMs, maxMs, clock, timers });
+    this.staleRedirects = newRedirectService(this.#shards, policy, new LeasedLinks(known), stale);
     const sha256 = (bytes: Uint8Array): Uint8Array => createHash('sha256').update(bytes).digest();
     const dependencies = { shards: this.#shards, clock, random, sha256 };
     const destinations = { schemes: new Set(['https']), ownHosts: new Set<string>() };

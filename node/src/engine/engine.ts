@@ -19,7 +19,7 @@ import { Volume } from './cluster/volume.ts';
 import type { EngineApi, BarrierOutcome, ClientRequest, NodeRequest, EngineHealth } from './contract/engine-api.ts';
 import type { EngineConfig } from './contract/engine-config.ts';
 import type { EngineDeps } from './engine-deps.ts';
-import { engineHealth } from './health.ts';
+import { healthCheck } from './health.ts';
 import { ClockGuard } from './host/clock-guard.ts';
 import { Forwarder } from './host/forwarder.ts';
 import { Host } from './host/host.ts';
@@ -109,7 +109,7 @@ export class Engine implements EngineApi, PeerHandler {
     const router = new Router({ ...base, ring, lostMajorities, control: new GroupControl(replicas, ring, clock) });
     const { disk } = host;
     const member = new ClusterMember({ ...base, config, self, peerAddresses, ring, router, lifecycle, disk });
-    const health = (): EngineHealth => engineHealth({ ...base, router, formation: member.formation });
+    const health = healthCheck({ ...base, config, router, lostMajorities, formation: member.formation });
 
     this.#config = config;
     this.deps = deps;

@@ -1,5 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId } from '@shortlink/common/ids.ts';
+import { leaseLevel } from '@shortlink/common/levels.ts';
+import { levelOf } from '../core/cluster/cluster-map.ts';
+import type { ShardInfo } from '../core/cluster/cluster-map.ts';
+import type { EngineConfig } from './contract/engine-config.ts';
+import type { LostMajorities } from './host/lost-majorities.ts';
 import type { Peers } from '../ports/peers.ts';
 import type { Formation } from './cluster/formation.ts';
 import type { Volume } from './cluster/volume.ts';
@@ -13,24 +18,39 @@ export interface HealthParts {
   readonly replicas: Replicas;
   readonly router: Router;
   readonly peers: Peers;
+  readonly lostMajorities: LostMajorities;
+  readonly config: Pick<EngineConfig, 'staleMaxMs'>;
 }
 
 /**
  * Decides whether a node is ready for requests (`/readyz`), and says what it waits for. It is `ready` while every shard
  * can be read through it, and `writable` while each has a leader.
  */
-export function engineHealth(parts: HealthParts): EngineHealth {
-  const waitingFor = waitsFor(parts);
-  if (waitingFor !== undefined) return { ready: false, writable: false, waitingFor };
-  const shards = parts.volume.map?.shards ?? [];
-  const unreadable = shards.find((shard) => !isReachable(parts, shard.id));
-  if (unreadable !== undefined)
+export function healthCheck(parts: HealthParts): () => EngineHealth {
+  let wasReady = false;
+  return () => {
+    const waitingFor = waitsFor(parts);
+    if (waitingFor !== undefined) return { ready: false, writable: false, waitingFor };
+    const unreachable = parts.volume.map?.shards.filter((shard) => !isReachable(parts, shard.id)) ?? [];
+    const [first] = unreachable;
+    wasReady ||= first === undefined;
+    if (first === undefined) return { ready: true, writable: true, waitingFor: undefined };
+    // A node that is still connecting after its start must not attract traffic.
+    const isOutage = wasReady || unreachable.some(({ id }) => parts.lostMajorities.has(id));
     return {
       ready: false,
       writable: false,
-      waitingFor: `a leader of shard ${unreadable.id} that can be reached from here`,
+      servesStale: isOutage && unreachable.every((shard) => canReadStale(parts, shard)),
+      waitingFor: `a leader of shard ${first.id} that can be reached from here`,
     };
-  return { ready: true, writable: true, waitingFor: undefined };
+  };
+}
+
+function canReadStale({ replicas, peers, volume, config: { staleMaxMs } }: HealthParts, shard: ShardInfo): boolean {
+  if (staleMaxMs === undefined || levelOf(volume.map) < leaseLevel) return false;
+  const replica = replicas.byShard.get(shard.id);
+  if (replica?.canRead === true) return replica.leases.ageMs <= staleMaxMs;
+  return shard.replicas.some(({ nodeId }) => peers.isConnected(nodeId));
 }
 
 function waitsFor({ formation, volume }: HealthParts): string | undefined {

@@ -14,6 +14,8 @@ export interface Readiness {
   readonly waitingFor: string | undefined;
   /** Whether writes are possible as far as this node knows; a node that can only read is ready all the same. */
   readonly writable: boolean;
+  /** The node is not ready, but can serve stale redirects. That is enough for `/readyz?allow=stale`. */
+  readonly servesStale?: boolean | undefined;
   /** A warning for people although the node is ready; undefined: none. */
   readonly notice?: string | undefined;
 }
@@ -103,13 +105,14 @@ export class OpsServer {
 
   async #page(message: IncomingMessage): Promise<Page> {
     if (message.method !== 'GET' && message.method !== 'HEAD') return { status: 405, type: plain, text: 'GET only\n' };
-    switch (requestTarget(message.url ?? '/').path) {
+    const { path, query } = requestTarget(message.url ?? '/');
+    switch (path) {
       case '/startupz':
         return verdict(this.#options.isStarted(), 'starting');
       case '/livez':
         return verdict(this.#options.isLive(), 'stuck');
       case '/readyz':
-        return this.#readyPage();
+        return this.#readyPage(new URLSearchParams(query).get('allow') === 'stale');
       case '/metrics':
         return {
           status: 200,
@@ -121,10 +124,11 @@ export class OpsServer {
     }
   }
 
-  #readyPage(): Page {
+  #readyPage(allowsStale: boolean): Page {
     const { ready, waitingFor = null, writable, notice } = this.readiness;
     const text = `${JSON.stringify({ ready, waitingFor, writable, notice })}\n`;
-    return { status: ready ? 200 : 503, type: json, text };
+    const servesStale = this.#open && !this.#draining && this.#options.readiness().servesStale === true;
+    return { status: ready || (allowsStale && servesStale) ? 200 : 503, type: json, text };
   }
 }
 

@@ -262,12 +262,9 @@ const components: Readonly<Record<string, Component>> = {
   'redirects without a majority': {
     takes: ['redirect.staleAfterMs', 'redirect.staleMaxMs'],
     use: async ({ redirect: { staleAfterMs: afterMs, staleMaxMs: maxMs } }) => {
-      let nowMs = 0;
-      const stale = new StaleLinks({ afterMs, maxMs, monotonicMs: () => nowMs, lapsedMs: () => nowMs });
-      expect(stale.ask(1, 5000)).toBe(maxMs === 0 ? 5000 : Math.max(500, Math.min(5000, afterMs)));
-      for (nowMs of [afterMs, maxMs]) expect(stale.ageMs(1)).toBe(afterMs <= maxMs ? nowMs : undefined);
-      nowMs = maxMs + 1;
-      expect(stale.ageMs(1)).toBeUndefined();
+      const stale = new StaleLinks({ afterMs, maxMs, clock: { monotonicMs: () => 0 }, timers: systemTimers });
+      expect(stale.deadlineMs()).toBe(Math.max(500, afterMs));
+      expect(await stale.confirm(1, async () => 'confirmed')).toBe('confirmed');
     },
   },
   'the HTTP API': {

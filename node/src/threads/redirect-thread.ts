@@ -18,6 +18,7 @@ import { newRedirectService } from '../services/links/redirect.ts';
 import { StaleLinks } from '../services/links/stale-links.ts';
 import type { MetricsSink } from '../telemetry/sink.ts';
 import { limitConnections } from './connection-budget.ts';
+import { staleMaxMsOf } from './engine-settings.ts';
 import type { DrainOrder, DrainReport, RedirectThreadData } from './messages.ts';
 import { atOnce, portChannel } from './port-channel.ts';
 import { ThreadRoot } from './thread-root.ts';
@@ -41,7 +42,7 @@ root.run(async () => {
   const leases = new LeaseBoard(shares.leases);
   const reader = attachReader(shares.handle);
   const known = cache && new LeasedLinks({ leases, versions, cache, clock: systemClock, reader });
-  const stalePolicy = { afterMs: config.redirect.staleAfterMs, maxMs: config.redirect.staleMaxMs };
+  const maxMs = staleMaxMsOf(config);
   const shards = new ShardsClient({
     engine: new RemoteEngine(portChannel(enginePort), atOnce, systemTimers),
     clock: systemClock,
@@ -61,12 +62,7 @@ root.run(async () => {
       shards,
       { consistency: 'linearizable', timeoutMs: config.request.timeoutMs },
       known,
-      known &&
-        new StaleLinks({
-          ...stalePolicy,
-          monotonicMs: () => systemClock.monotonicMs(),
-          lapsedMs: (shard) => known.lapsedMs(shard),
-        }),
+      maxMs === undefined ? undefined : new StaleLinks({ afterMs: config.redirect.staleAfterMs, maxMs, clock: systemClock, timers: systemTimers }),
     ),
     clock: systemClock,
     metrics,

@@ -55,10 +55,4 @@ export class LeasedLinks {
     cache.keep(code, stamp, { slot, resolution });
     return resolution;
   }
-
-  /** Returns how long this node has had no lease for a shard; undefined when it has one, or never had one. */
-  lapsedMs(shard: ShardId): number | undefined {
-    const { leases, clock } = this.#options;
-    return leases.lapsedMs(shard, clock.monotonicMs());
-  }
 }

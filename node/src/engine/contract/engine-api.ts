@@ -39,6 +39,8 @@ export interface NodeRequest {
 export interface EngineHealth {
   readonly ready: boolean;
   readonly writable: boolean;
+  /** True if the node is not ready, but can serve at least stale redirects for every shard. */
+  readonly servesStale?: boolean;
   /** What the node waits for, as a message; undefined when it is ready. */
   readonly waitingFor: string | undefined;
 }

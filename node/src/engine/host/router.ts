@@ -182,6 +182,7 @@ export class Router {
     const [mode] = request.payload;
     const isStale = mode === readModes.stale;
     const isHot = mode === readModes.hot;
+    if (isStale && replica?.canRead !== true) return this.#toAnyReplica(request, answer);
     if (replica?.canRead !== true || (!isStale && this.#options.lostMajorities.has(request.shard)))
       return this.#toReplica(request, answer);
     if (!isStale && replica.isBehind) return this.#toLeader(request, answer);
@@ -222,6 +223,28 @@ export class Router {
     this.#toReplica(request, answer);
   }
 
+  /**
+   * Forwards a stale read. Unless a replica is known to respond, all are asked and the first success counts: without
+   * quorum, nothing reports which of the connected nodes hang.
+   */
+  #toAnyReplica(request: RoutedRequest, answer: Answer): void {
+    const nodes = this.#otherReplicas(request).filter((node) => this.#options.peers.isConnected(node));
+    if (request.hops > 0 || nodes.length === 0 || this.#leaderByShard.has(request.shard)) return this.#toReplica(request, answer);
+    let pending = nodes.length;
+    const onReply: Answer = (status, reply, notes) => {
+      if (pending === 0) return;
+      pending = status === 'ok' ? 0 : pending - 1;
+      if (pending === 0) answer(status, reply, notes);
+    };
+    for (const node of nodes) this.#forward(node, request, onReply);
+  }
+
+  #otherReplicas({ shard, from }: RoutedRequest): readonly NodeId[] {
+    const map = this.#options.map();
+    const replicas = (map === undefined ? undefined : replicasOf(map, shard)) ?? [];
+    return replicas.map(({ nodeId }) => nodeId).filter((node) => node !== this.#options.nodeId && node !== from);
+  }
+
   #toReplica(request: RoutedRequest, answer: Answer): void {
     const node = this.#replicaFor(request, []);
     if (node !== undefined) return this.#ask(node, request, answer);
@@ -249,11 +272,7 @@ export class Router {
 
   /** Returns the node whose replica should handle a request; undefined when there is none left to ask. */
   #replicaFor(request: RoutedRequest, cutOff: readonly NodeId[]): NodeId | undefined {
-    const map = this.#options.map();
-    const replicas = (map === undefined ? undefined : replicasOf(map, request.shard)) ?? [];
-    const nodes = replicas
-      .map((replica) => replica.nodeId)
-      .filter((node) => node !== this.#options.nodeId && node !== request.from && !cutOff.includes(node));
+    const nodes = this.#otherReplicas(request).filter((node) => !cutOff.includes(node));
     const near = nodes.filter((node) => this.#options.peers.isConnected(node));
     const well = near.filter((node) => !this.#options.ring.isSilent(node));
     const candidates = well.length > 0 ? well : near.length > 0 || cutOff.length > 0 ? near : nodes;

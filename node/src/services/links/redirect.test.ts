@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { beforeEach, expect, test } from 'vitest';
+import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { ReadOptions, Shards } from '../../ports/shards.ts';
 import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
 import { newLinksService } from './links.ts';
@@ -104,108 +104,81 @@ test.each([undefined, { find: () => undefined }])(
   },
 );
 
-test('without an answer of the shard, links are followed as they were, within the time that the policy allows', async () => {
-  let nowMs = 0;
-  let lapsedMs: number | undefined;
-  const stale = new StaleLinks({ afterMs: 3000, maxMs: 60_000, monotonicMs: () => nowMs, lapsedMs: () => lapsedMs });
-  const asked: string[] = [];
-  let isAnswering = true;
-  const source: Shards = Object.assign(Object.create(shards) as Shards, {
-    map: () => shards.map(),
-    resolve: async (shard: number, codes: readonly string[], options: ReadOptions) => {
-      asked.push(`${options.consistency} ${options.timeoutMs}`);
-      if (options.consistency === 'linearizable' && !isAnswering) throw new ServiceError('unavailable', 'no quorum');
-      return shards.resolve(shard, codes, options);
-    },
-  });
-  const service = newRedirectService(source, policy, undefined, stale);
-  const follow = async (...codes: string[]) => Promise.all((await service.resolve(codes)).map(async (one) => one));
-  const unavailable = { kind: 'unavailable' };
-  expect(await follow('a')).toMatchObject([{ kind: 'found' }]);
-
-  // An answer that is late once is no silence, however long ago the lease was lost.
-  isAnswering = false;
-  lapsedMs = 20_000;
-  nowMs = 10_000;
-  expect(await follow('a')).toEqual([unavailable]);
-  nowMs = 13_000;
-  expect(await follow('a', 'off', 'dead', 'none')).toEqual([
-    { kind: 'stale', url, ageMs: 13_000 },
-    unavailable,
-    unavailable,
-    unavailable,
-  ]);
-  // The shard is asked again now and then, and not for long.
-  asked.length = 0;
-  nowMs = 14_000;
-  await follow('a');
-  await follow('a');
-  expect(asked).toEqual(['linearizable 500', 'stale 1000', 'stale 1000']);
-  lapsedMs = 60_001;
-  nowMs = 70_000;
-  expect(await follow('a')).toEqual([unavailable]);
-
-  isAnswering = true;
-  expect(await follow('a')).toMatchObject([{ kind: 'found' }]);
-  isAnswering = false;
-  nowMs = 71_000;
-  expect(await follow('a')).toEqual([unavailable]);
-  nowMs = 74_000;
-  expect(await follow('a')).toEqual([{ kind: 'stale', url, ageMs: 4000 }]);
-});
-
-test('a shard that is known to have no majority need not be silent for each visitor first', async () => {
-  let nowMs = 0;
-  const stale = new StaleLinks({ afterMs: 3000, maxMs: 60_000, monotonicMs: () => nowMs, lapsedMs: () => nowMs });
+/** A service whose confirmed reads behave like `quorum.fault` while that is set. */
+function outage(fault: Shards['resolve'] | undefined) {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const quorum = { fault, reads: 0 };
   const source: Shards = Object.assign(Object.create(shards) as Shards, {
     map: () => shards.map(),
     resolve: async (shard: number, codes: readonly string[], options: ReadOptions) => {
       if (options.consistency === 'stale') return shards.resolve(shard, codes, options);
-      throw new ServiceError('unavailable', 'no majority', { lacksMajority: true });
+      quorum.reads++;
+      return quorum.fault?.(shard, codes, options) ?? shards.resolve(shard, codes, options);
     },
   });
-  const service = newRedirectService(source, policy, undefined, stale);
-  const follow = async () => Promise.all((await service.resolve(['a'])).map(async (one) => one));
-  nowMs = 2999;
-  expect(await follow()).toEqual([{ kind: 'unavailable' }]);
-  nowMs = 3000;
-  expect(await follow()).toEqual([{ kind: 'stale', url, ageMs: 3000 }]);
-});
-
-/** A shard that confirms no read, and a node whose lease ended at `leasedUntilMs`. */
-function withoutMajority() {
-  const time = { nowMs: 0, leasedUntilMs: 0 };
-  const lapsedMs = (): number => time.nowMs - time.leasedUntilMs;
-  const stale = new StaleLinks({ afterMs: 3000, maxMs: 60_000, monotonicMs: () => time.nowMs, lapsedMs });
-  const source: Shards = Object.assign(Object.create(shards) as Shards, {
-    map: () => shards.map(),
-    resolve: async (shard: number, codes: readonly string[], options: ReadOptions) => {
-      if (options.consistency === 'stale') return shards.resolve(shard, codes, options);
-      throw new ServiceError('unavailable', 'no answer');
-    },
-  });
-  const service = newRedirectService(source, policy, undefined, stale);
-  const followAt = async (nowMs: number) => {
-    time.nowMs = nowMs;
-    return (await service.resolve(['a']))[0];
+  const after = (delayMs: number, run: () => void) => {
+    const timer = setTimeout(run, delayMs);
+    return () => clearTimeout(timer);
   };
-  return { time, followAt };
+  const links = new StaleLinks({ afterMs: 3000, maxMs: 60_000, clock: { monotonicMs: Date.now }, timers: { after } });
+  const service = newRedirectService(source, policy, undefined, links);
+  const follow = async (...codes: string[]) => Promise.all((await service.resolve(codes)).map(async (one) => one));
+  return { quorum, follow };
 }
 
-test('a link is as old as the rows that it comes from, also when other nodes have answered since (L-I7)', async () => {
-  const { followAt } = withoutMajority();
-  await followAt(1000);
-  shards.staleAgeMs = 50_000;
-  expect(await followAt(5000)).toEqual({ kind: 'stale', url, ageMs: 50_000 });
-  shards.staleAgeMs = 60_001;
-  expect(await followAt(6000)).toEqual({ kind: 'unavailable' });
-});
+describe('without quorum', () => {
+  const stale = { kind: 'stale', url, ageMs: 1200 };
+  const unavailable = { kind: 'unavailable' };
+  const never = new Promise<never>(() => {});
+  const reject = async () => { throw new ServiceError('unavailable', 'no quorum'); };
 
-test('a silence is over when there was a lease again', async () => {
-  const { time, followAt } = withoutMajority();
-  await followAt(1000);
-  expect(await followAt(5000)).toMatchObject({ kind: 'stale' });
-  time.leasedUntilMs = 3_600_000;
-  expect(await followAt(3_600_100)).toEqual({ kind: 'unavailable' });
-  expect(await followAt(3_603_100)).toMatchObject({ kind: 'stale' });
+  test('the first rejected read already gives stale redirects, for live links only', async () => {
+    expect(await outage(reject).follow('a', 'off', 'dead', 'none')).toEqual([stale, unavailable, unavailable, unavailable]);
+  });
+
+  test.each([
+    ['the shard', async () => never],
+    ['the release of a change', async () => [never]],
+  ])('a visitor waits exactly staleAfterMs for %s (L-I10)', async (_what, fault) => {
+    const responded = vi.fn<(resolutions: unknown) => void>();
+    void outage(fault).follow('a').then(responded);
+    await vi.advanceTimersByTimeAsync(2999);
+    expect(responded).not.toHaveBeenCalled();
+    await vi.advanceTimersByTimeAsync(1);
+    expect(responded).toHaveBeenCalledWith([stale]);
+  });
+
+  test('later visitors do not wait for the single probe', async () => {
+    const { quorum, follow } = outage(reject);
+    await follow('a');
+    quorum.fault = async () => never;
+    for (let visit = 0; visit < 5; visit++) {
+      await vi.advanceTimersByTimeAsync(500);
+      expect(await follow('a')).toEqual([stale]);
+    }
+    expect(quorum.reads).toBe(2);
+  });
+
+  test.each([
+    ['a probe succeeds', [100, 1]],
+    ['no visitor came for a second', [1000]],
+  ])('redirects are confirmed again once %s', async (_when, pausesMs) => {
+    const { quorum, follow } = outage(reject);
+    let last = await follow('a');
+    quorum.fault = undefined;
+    for (const pauseMs of pausesMs) {
+      await vi.advanceTimersByTimeAsync(pauseMs);
+      last = await follow('a');
+    }
+    expect(last).toMatchObject([{ kind: 'found' }]);
+  });
+
+  test('a redirect has the age of its data, and fails beyond staleMaxMs (L-I7)', async () => {
+    const { follow } = outage(reject);
+    shards.staleAgeMs = 60_000;
+    expect(await follow('a')).toEqual([{ ...stale, ageMs: 60_000 }]);
+    shards.staleAgeMs = 60_001;
+    expect(await follow('a')).toEqual([unavailable]);
+  });
 });

@@ -2,6 +2,8 @@
 // Finds the URLs of codes for redirects, many with one read.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
+import { leaseLevel } from '@shortlink/common/levels.ts';
+import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { isLinkCode } from '../../core/statemachine/codes/link-code.ts';
 import type { LinkResolution } from '../../core/statemachine/reads/resolution.ts';
@@ -109,43 +111,47 @@ function placesByShard(map: ClusterMap, codes: readonly string[]): Map<ShardId, 
   return places;
 }
 
-/** Shows links as they were, where the shard cannot answer and the policy allows it. */
+/** Resolves codes with quorum confirmation, or else from the data that any replica has. */
 async function resolveOrStale(
   shards: Shards,
   shard: ShardId,
   codes: readonly string[],
   { stale, ...policy }: RedirectPolicy & { readonly stale: StaleLinks | undefined },
 ) {
-  if (stale === undefined) return resolveCodes(shards, shard, codes, policy);
-  if (stale.ageMs(shard) === undefined || stale.isWorthAsking(shard)) {
-    const timeoutMs = stale.ask(shard, policy.timeoutMs);
-    const onLostMajority = (): void => stale.lostMajority(shard);
-    const resolutions = await resolveCodes(shards, shard, codes, { ...policy, timeoutMs, onLostMajority });
-    if (resolutions !== undefined) {
-      stale.answered(shard);
-      return resolutions;
-    }
-  }
-  const leastAgeMs = stale.ageMs(shard);
-  if (leastAgeMs === undefined) return undefined;
-  let ageMs = leastAgeMs;
-  const onAge = (rowsMs: number): void => void (ageMs = Math.max(ageMs, rowsMs));
-  const before = await resolveCodes(shards, shard, codes, { ...policy, consistency: 'stale', onAge });
-  if (!stale.allows(ageMs)) return undefined;
-  return before?.map(async (resolution): Promise<Resolution> => {
+  const read = async () => resolveCodes(shards, shard, codes, policy);
+  if (stale === undefined || levelOf(shards.map()) < leaseLevel) return read();
+  const limits = { timeoutMs: policy.timeoutMs, maxAgeMs: stale.maxMs };
+  const deadlineMs = stale.deadlineMs();
+  const confirmed = await stale.confirm(shard, read);
+  if (confirmed === undefined) return resolveStale(shards, shard, codes, limits);
+  // A link that is being changed waits for the release of the change, and quorum may be lost meanwhile.
+  return confirmed.map((resolution, i) => {
+    if (!(resolution instanceof Promise)) return resolution;
+    const fallback = async () => (await resolveStale(shards, shard, codes.slice(i, i + 1), limits))?.[0] ?? resolution;
+    return stale.until<Resolution>(deadlineMs, resolution, fallback);
+  });
+}
+
+/** Returns undefined if no replica responds with data that is recent enough. */
+async function resolveStale(
+  shards: Shards,
+  shard: ShardId,
+  codes: readonly string[],
+  { timeoutMs, maxAgeMs }: { readonly timeoutMs: number; readonly maxAgeMs: number },
+) {
+  let ageMs = Number.POSITIVE_INFINITY;
+  const onAge = (reportedMs: number): void => void (ageMs = reportedMs);
+  const resolutions = await resolveCodes(shards, shard, codes, { timeoutMs, consistency: 'stale', onAge });
+  if (ageMs > maxAgeMs) return undefined;
+  return resolutions?.map(async (resolution): Promise<Resolution> => {
     const link = await resolution;
-    // Whoever deleted or disabled a link wants it gone, and this node may not know of its return.
+    // The link may have been created or restored since, so 404 or 410 could be wrong.
     return link.kind === 'found' ? { kind: 'stale', url: link.url, ageMs } : unavailable;
   });
 }
 
-/** Returns undefined when the shard cannot answer. */
-async function resolveCodes(
-  shards: Shards,
-  shard: ShardId,
-  codes: readonly string[],
-  { onLostMajority, ...policy }: ReadOptions & { readonly onLostMajority?: () => void },
-) {
+/** Returns undefined if the shard is unavailable. */
+async function resolveCodes(shards: Shards, shard: ShardId, codes: readonly string[], policy: ReadOptions) {
   try {
     const resolutions = await shards.resolve(shard, codes, policy);
     return resolutions.map((resolution) =>
@@ -153,7 +159,6 @@ async function resolveCodes(
     );
   } catch (error) {
     if (!(error instanceof ServiceError)) throw error;
-    if (error.lacksMajority) onLostMajority?.();
     return undefined;
   }
 }

@@ -1,102 +1,102 @@
 // SPDX-License-Identifier: Apache-2.0
+// Keeps known links redirecting while their shard has no quorum. A redirect without a read lease needs a read that a quorum
+// confirms. If that read fails or takes longer than `afterMs`, the link is read from any replica and marked with its age.
+// From then on visitors do not wait: they get stale redirects while one confirmed read at a time probes the shard.
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { leaseLengthMs } from '../../core/lease/lease-times.ts';
+import type { Clock, Timers } from '../../ports/clock.ts';
 
-/** How redirects go on while a shard has no quorum. */
-export interface StalePolicy {
-  /** Time without an answer of the shard after which links are followed as they were. */
+export interface StaleLinksOptions {
+  /** Longest wait for a confirmed read. */
   readonly afterMs: number;
-  /** After this time without a lease redirects end; 0: links are never followed as they were. */
+  /** Maximum age of a stale redirect. */
   readonly maxMs: number;
+  readonly clock: Pick<Clock, 'monotonicMs'>;
+  readonly timers: Pick<Timers, 'after'>;
 }
 
-/** How often a shard that could not answer is asked again, while stale links are served. */
-const probeEveryMs = 1000;
-/** Least time in which a shard must confirm a read, although stale links may be served. */
-const leastPatienceMs = 500;
+/** Lower limit of `afterMs`, so that a healthy shard always has time to confirm a read. */
+const minWaitMs = 500;
+const probeIntervalMs = 100;
+/** Without a probe for this long, the shard may have recovered unnoticed, so the next visitor waits for it again. */
+const outageTtlMs = 1000;
 
-export interface StaleLinksOptions extends StalePolicy {
-  readonly monotonicMs: () => number;
-  /** Returns how long this node has had no read lease for a shard; undefined when it has one, or never had one. */
-  readonly lapsedMs: (shard: ShardId) => number | undefined;
+interface ShardState {
+  /** When the newest read that succeeded was started. */
+  confirmedMs: number;
+  /** When a read last failed; -Infinity after a success. */
+  failedMs: number;
+  isProbing: boolean;
 }
 
-/** What is known of a shard that was asked and has not answered. */
-interface Silence {
-  /** When the first question was asked that had no answer. */
-  readonly sinceMs: number;
-  lastAskedMs: number;
-  /** The shard was found to have no majority, so it has been silent for as long as this node has heard nothing. */
-  lacksMajority: boolean;
-}
+/** Resolves with undefined if the shard is unavailable. */
+type Read<T> = () => Promise<T | undefined>;
 
-/**
- * Decides when redirects may show links as they were: only when their shard has not answered for a while, and never for longer
- * than the policy says.
- */
+/** Decides when redirects stop waiting for a shard. */
 export class StaleLinks {
+  readonly maxMs: number;
   readonly #options: StaleLinksOptions;
-  readonly #silences = new Map<ShardId, Silence>();
-  readonly #answeredMs = new Map<ShardId, number>();
+  readonly #shards = new Map<ShardId, ShardState>();
 
   constructor(options: StaleLinksOptions) {
+    this.maxMs = options.maxMs;
     this.#options = options;
   }
 
-  /** Returns the least age of what this node has of a shard, if it may be shown now; undefined otherwise. */
-  ageMs(shard: ShardId): number | undefined {
-    const { afterMs, maxMs, monotonicMs } = this.#options;
-    const silence = this.#silenceOf(shard);
-    const ageMs = this.#withoutWordMs(shard);
-    if (silence === undefined || ageMs === undefined || ageMs > maxMs) return undefined;
-    const silentMs = silence.lacksMajority ? ageMs : monotonicMs() - silence.sinceMs;
-    return silentMs >= afterMs ? ageMs : undefined;
+  /** Returns until when a visitor who arrives now waits for confirmation. */
+  deadlineMs(): number {
+    return this.#nowMs + Math.max(minWaitMs, this.#options.afterMs);
   }
 
-  /** Returns whether rows of this age may be shown. They may be older than the last answer, which another node can have given. */
-  allows(ageMs: number): boolean {
-    return ageMs <= this.#options.maxMs;
+  /** Runs a confirmed read. Resolves with undefined if stale links should be served instead. */
+  async confirm<T>(shard: ShardId, read: Read<T>): Promise<T | undefined> {
+    const state = this.#stateOf(shard);
+    const startMs = this.#nowMs;
+    const sinceFailureMs = startMs - state.failedMs;
+    if (state.isProbing || sinceFailureMs < outageTtlMs) {
+      if (!state.isProbing && sinceFailureMs >= probeIntervalMs) void this.#probe(state, read);
+      return undefined;
+    }
+    const result = await this.until(this.deadlineMs(), this.#track(state, read), async () => undefined);
+    // If a later read succeeded, only this one was slow.
+    if (result === undefined && state.confirmedMs <= startMs) state.failedMs = this.#nowMs;
+    return result;
   }
 
-  /** Returns whether to ask the shard before a stale link is shown: now and then. */
-  isWorthAsking(shard: ShardId): boolean {
-    const askedMs = this.#silences.get(shard)?.lastAskedMs;
-    return askedMs === undefined || this.#options.monotonicMs() - askedMs >= probeEveryMs;
+  /** Starts `fallback` if `work` is still pending at the deadline, and settles like the first of the two. */
+  async until<T>(deadlineMs: number, work: Promise<T>, fallback: () => Promise<T>): Promise<T> {
+    const late = Promise.withResolvers<T>();
+    const delayMs = Math.max(0, Math.ceil(deadlineMs - this.#nowMs));
+    const cancel = this.#options.timers.after(delayMs, () => late.resolve(fallback()));
+    return Promise.race([work, late.promise]).finally(cancel);
   }
 
-  /** Takes note of a question. Returns how long to wait for the answer: not for long when a stale link can be shown instead. */
-  ask(shard: ShardId, timeoutMs: number): number {
-    const nowMs = this.#options.monotonicMs();
-    const silence = this.#silenceOf(shard) ?? { sinceMs: nowMs, lastAskedMs: nowMs, lacksMajority: false };
-    silence.lastAskedMs = nowMs;
-    this.#silences.set(shard, silence);
-    const { afterMs, maxMs } = this.#options;
-    if (maxMs === 0 || this.#withoutWordMs(shard) === undefined) return timeoutMs;
-    return Math.min(timeoutMs, Math.max(leastPatienceMs, afterMs - (nowMs - silence.sinceMs)));
+  /** A success ends the outage, even if no visitor waits for it any more. */
+  async #track<T>(state: ShardState, read: Read<T>): Promise<T | undefined> {
+    const startMs = this.#nowMs;
+    const result = await read();
+    if (result !== undefined) {
+      state.confirmedMs = Math.max(state.confirmedMs, startMs);
+      state.failedMs = Number.NEGATIVE_INFINITY;
+    }
+    return result;
   }
 
-  /** Takes note that the shard refuses requests, because it has no majority. */
-  lostMajority(shard: ShardId): void {
-    const silence = this.#silences.get(shard);
-    if (silence !== undefined) silence.lacksMajority = true;
+  async #probe<T>(state: ShardState, read: Read<T>): Promise<void> {
+    state.isProbing = true;
+    const [outcome] = await Promise.allSettled([this.#track(state, read)]);
+    state.isProbing = false;
+    // An unexpected error does not extend the outage, so a visitor's own read will soon report it.
+    if (outcome.status === 'fulfilled' && outcome.value === undefined) state.failedMs = this.#nowMs;
   }
 
-  answered(shard: ShardId): void {
-    this.#silences.delete(shard);
-    this.#answeredMs.set(shard, this.#options.monotonicMs());
+  #stateOf(shard: ShardId): ShardState {
+    const never = Number.NEGATIVE_INFINITY;
+    const state = this.#shards.get(shard) ?? { confirmedMs: never, failedMs: never, isProbing: false };
+    this.#shards.set(shard, state);
+    return state;
   }
 
-  /** A lease that was granted after the last question ends a silence, too. */
-  #silenceOf(shard: ShardId): Silence | undefined {
-    const silence = this.#silences.get(shard);
-    const leaseEndMs = this.#options.monotonicMs() - (this.#options.lapsedMs(shard) ?? Infinity);
-    return silence !== undefined && leaseEndMs - leaseLengthMs > silence.lastAskedMs ? undefined : silence;
-  }
-
-  /** Returns for how long there was neither a lease nor an answer; undefined when there was never a lease. */
-  #withoutWordMs(shard: ShardId): number | undefined {
-    const lapsedMs = this.#options.lapsedMs(shard);
-    const answeredMs = this.#answeredMs.get(shard) ?? Number.NEGATIVE_INFINITY;
-    return lapsedMs === undefined ? undefined : Math.min(lapsedMs, this.#options.monotonicMs() - answeredMs);
+  get #nowMs(): number {
+    return this.#options.clock.monotonicMs();
   }
 }

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, it } from 'vitest';
+import { createLink, follow } from '../harness/links-api.ts';
+import { TestCluster } from '../harness/test-cluster.ts';
+import type { TestNode } from '../harness/test-node.ts';
+import { eventually, staysTrueFor } from '../harness/wait.ts';
+
+const url = 'https://example.com/';
+
+async function readiness({ ops }: TestNode): Promise<string> {
+  const responses = await Promise.all(['', '?allow=stale'].map(async (query) => fetch(`${ops}/readyz${query}`)));
+  return responses.map(({ status }) => status).join();
+}
+
+it('no redirect of a known link fails when two of three nodes freeze or are killed (L-I10)', async ({ annotate }) => {
+  await using cluster = await TestCluster.start({ nodes: 3 });
+  expect((await createLink(cluster.node(0), { url, code: 'known' })).status).toBe(201);
+  const untilLeased = async (node: TestNode) =>
+    eventually('a read lease', async () => /^shortlink_node_read_lease\S* 1$/m.test(await (await fetch(`${node.ops}/metrics`)).text()));
+
+  const loseQuorum = async (survivor: TestNode, signal: NodeJS.Signals): Promise<void> => {
+    await untilLeased(survivor);
+    for (const node of cluster.nodes) if (node !== survivor) node.signal(signal);
+    const statuses = new Set<number>();
+    let longestMs = 0;
+    const visit = async (code: string) => {
+      const startMs = performance.now();
+      const response = await follow(survivor, code);
+      longestMs = Math.max(longestMs, performance.now() - startMs);
+      return response;
+    };
+    const isStale = async (): Promise<boolean> => {
+      const response = await visit('known');
+      statuses.add(response.status);
+      return response.isStale;
+    };
+    // A lookup that no lease covers must not hold up the others.
+    const [unknown] = await Promise.all([visit('unknown'), eventually('a stale redirect', isStale)]);
+    await staysTrueFor(2000, 'redirects are stale', isStale);
+    expect([unknown.status, ...statuses]).toEqual([503, 302]);
+    await eventually('readiness for stale redirects only', async () => (await readiness(survivor)) === '503,200');
+    await annotate(`${signal}: the longest wait was ${Math.round(longestMs)} ms`);
+  };
+
+  await loseQuorum(await cluster.leader(), 'SIGSTOP');
+  for (const node of cluster.nodes) node.signal('SIGCONT');
+  await cluster.ready();
+  const follower = cluster.node(((await cluster.leader()).index + 1) % 3);
+  await eventually('a confirmed redirect', async () => !(await follow(follower, 'known')).isStale);
+  await loseQuorum(follower, 'SIGKILL');
+
+  await follower.kill();
+  follower.start();
+  await eventually('the restarted survivor', async () => (await readiness(follower).catch(String)) === '503,200', 60_000);
+  expect(await follow(follower, 'known).')).toEqual({ status: 302, location: url, isStale: true });
+});
