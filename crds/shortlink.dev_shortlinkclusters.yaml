@@ -536,6 +536,9 @@ spec:
                       description: HTTP status of a redirect. Clients may cache 301 and 308 for ever, so that changes and deletions no longer reach them.
                       enum: [301, 302, 303, 307, 308]
                       default: 302
+                    serveWithoutQuorum:
+                      type: boolean
+                      description: If true, pods stay ready while they can serve stale redirects, so that known links keep working through the Service when quorum is lost. A pod that is partitioned from the others then also keeps receiving requests. Changing this field restarts the pods. Requires release 0.3 on the nodes.
                     maxAgeSeconds:
                       type: integer
                       format: int32
@@ -1107,6 +1110,9 @@ spec:
                       default: { type: ClusterIP }
                       x-kubernetes-validations: *serviceRules
                       properties: *serviceProperties
+                    publishLivePort:
+                      type: boolean
+                      description: Whether the Service `NAME-api` has the plain-text port 8084 for watches and streams. If unset, the port is published, but never added to an existing NodePort or LoadBalancer Service.
                 networkPolicy:
                   type: object
                   description: The NetworkPolicy of the pods. It lets only nodes connect to the ports that nodes use among themselves.
@@ -1389,7 +1395,7 @@ spec:
                         maxLength: 317
                       state:
                         type: string
-                        description: ALIVE, SUSPECT, DOWN or OUT as the other nodes see it, DRAINING while its data moves away, or FENCED.
+                        description: ALIVE, SUSPECT, DOWN or OUT as the other nodes see it, DRAINING while its data moves away, FENCED, or UNKNOWN while no node reports the cluster state.
                         maxLength: 32
                       shardsLed:
                         type: integer

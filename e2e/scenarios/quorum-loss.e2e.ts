@@ -16,7 +16,9 @@ it('no redirect of a known link fails when two of three nodes freeze or are kill
   await using cluster = await TestCluster.start({ nodes: 3 });
   expect((await createLink(cluster.node(0), { url, code: 'known' })).status).toBe(201);
   const untilLeased = async (node: TestNode) =>
-    eventually('a read lease', async () => /^shortlink_node_read_lease\S* 1$/m.test(await (await fetch(`${node.ops}/metrics`)).text()));
+    eventually('a read lease', async () =>
+      /^shortlink_node_read_lease\S* 1$/m.test(await (await fetch(`${node.ops}/metrics`)).text()),
+    );
 
   const loseQuorum = async (survivor: TestNode, signal: NodeJS.Signals): Promise<void> => {
     await untilLeased(survivor);
@@ -51,6 +53,10 @@ it('no redirect of a known link fails when two of three nodes freeze or are kill
 
   await follower.kill();
   follower.start();
-  await eventually('the restarted survivor', async () => (await readiness(follower).catch(String)) === '503,200', 60_000);
+  await eventually(
+    'the restarted survivor',
+    async () => (await readiness(follower).catch(String)) === '503,200',
+    60_000,
+  );
   expect(await follow(follower, 'known).')).toEqual({ status: 302, location: url, isStale: true });
 });

@@ -16,6 +16,8 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
   readonly scripted = new ScriptedRuntime();
   /** The feature levels that older images support, by their names. */
   readonly oldImages = new Map<string, number>();
+  /** The version that nodes report unless they run release 0.1. */
+  version = '0.2.0';
   /** Orders that the nodes refuse. */
   refuses: (order: ClusterOrder) => boolean = () => false;
   /** Ids of nodes by the uid of the claim that holds their data. */
@@ -116,7 +118,7 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
     return {
       nodeId,
       name: pod.metadata.name,
-      version: this.#levelOf(pod) === 1 ? '0.1.0' : '0.2.0',
+      version: this.#levelOf(pod) === 1 ? '0.1.0' : this.version,
       waitingFor: '',
       map: isMember ? this.#map() : undefined,
       replicas: own.map(({ id }) => ({ shard: id, commitIndex: 10, appliedIndex: 10, isHealthy: true })),

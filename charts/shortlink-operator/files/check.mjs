@@ -2,7 +2,7 @@
 // `helm test`: whether the operator is ready, and whether its account may do what it has to do.
 import { readFile } from 'node:fs/promises';
 
-const { API, NAMESPACES, OPERATOR, RIGHTS } = process.env;
+const { API, NAMESPACES, OPERATOR, RIGHTS, VERSION } = process.env;
 const account = '/var/run/secrets/kubernetes.io/serviceaccount';
 const authorization = `Bearer ${(await readFile(`${account}/token`, 'utf8')).trim()}`;
 const limitMs = 10_000;
@@ -34,6 +34,14 @@ async function check(text, act) {
 await check(`the operator is ready at ${OPERATOR}`, async () => {
   const answer = await fetch(`${OPERATOR}/readyz`, { signal: AbortSignal.timeout(limitMs) });
   if (!answer.ok) throw new Error(await answer.text());
+});
+
+// `helm upgrade --reuse-values` keeps an image.tag that was set earlier, and with it the old operator.
+await check(`the operator runs version ${VERSION}, like the chart`, async () => {
+  const response = await fetch(`${OPERATOR}/metrics`, { signal: AbortSignal.timeout(limitMs) });
+  const running = /^shortlink_operator_build_info\{.*?version="([^"]*)"/m.exec(await response.text())?.[1];
+  if (running !== VERSION)
+    throw new Error(`it runs ${running ?? 'an unknown version'}; set image.tag to the new image`);
 });
 
 const namespaces = NAMESPACES === '' ? [''] : NAMESPACES.split(',');

@@ -203,6 +203,7 @@ spec:
     leases: false
     maxAgeSeconds: 0
     maxConnections: 20000
+    serveWithoutQuorum: true
     status: 307
     threads: 2
   replicas: 5
@@ -260,6 +261,7 @@ spec:
         - 10.0.0.0/8
         - fd00::/8
       type: LoadBalancer
+    publishLivePort: false
     redirect:
       annotations:
         example.com/dns: go.example.com

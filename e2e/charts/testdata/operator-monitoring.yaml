@@ -262,6 +262,8 @@ spec:
           value: https://kubernetes.default.svc
         - name: OPERATOR
           value: http://shortlink-operator.shortlink-system.svc:8080
+        - name: VERSION
+          value: 0.3.0-dev
         - name: NAMESPACES
           value: ""
         - name: RIGHTS

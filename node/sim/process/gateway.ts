@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { options } from '../../src/config/options.ts';
 import type { KvRow } from '../../src/core/statemachine/reads/reads.ts';
 import type { Link } from '../../src/core/statemachine/rows/link.ts';
 import type { FromEngine, ToEngine } from '../../src/engine/client/channel.ts';
@@ -22,7 +23,6 @@ import type { LinksService } from '../../src/services/links/links.ts';
 import type { CreateOutcome } from '../../src/services/links/propose-links.ts';
 import { newRedirectService } from '../../src/services/links/redirect.ts';
 import type { Resolution, Resolver } from '../../src/services/links/redirect.ts';
-import { options } from '../../src/config/options.ts';
 import { StaleLinks } from '../../src/services/links/stale-links.ts';
 import { StreamTails } from '../../src/services/streams/stream-tails.ts';
 import { newStreamService } from '../../src/services/streams/streams.ts';

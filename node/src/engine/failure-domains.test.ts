@@ -17,6 +17,13 @@ it('machines stay out of the map while a node runs an older release, and then se
   await upgrade(4);
   const machineOf = (id: string) => map().nodes.find((node) => node.id === id)?.machine ?? '';
   const groups = () => [map().meta, ...map().shards.map(({ replicas }) => replicas)];
-  const isSpread = () => groups().every((replicas) => replicas.map(({ nodeId }) => machineOf(nodeId)).toSorted().join() === 'm0,m1,m2');
+  const isSpread = () =>
+    groups().every(
+      (replicas) =>
+        replicas
+          .map(({ nodeId }) => machineOf(nodeId))
+          .toSorted()
+          .join() === 'm0,m1,m2',
+    );
   await cluster.until('one replica of each group on each machine', isSpread, 2000);
 });

@@ -3,12 +3,12 @@ import type { ShardId } from '@shortlink/common/ids.ts';
 import { leaseLevel } from '@shortlink/common/levels.ts';
 import { levelOf } from '../core/cluster/cluster-map.ts';
 import type { ShardInfo } from '../core/cluster/cluster-map.ts';
-import type { EngineConfig } from './contract/engine-config.ts';
-import type { LostMajorities } from './host/lost-majorities.ts';
 import type { Peers } from '../ports/peers.ts';
 import type { Formation } from './cluster/formation.ts';
 import type { Volume } from './cluster/volume.ts';
 import type { EngineHealth } from './contract/engine-api.ts';
+import type { EngineConfig } from './contract/engine-config.ts';
+import type { LostMajorities } from './host/lost-majorities.ts';
 import type { Replicas } from './host/replicas.ts';
 import type { Router } from './host/router.ts';
 

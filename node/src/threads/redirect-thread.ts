@@ -62,7 +62,9 @@ root.run(async () => {
       shards,
       { consistency: 'linearizable', timeoutMs: config.request.timeoutMs },
       known,
-      maxMs === undefined ? undefined : new StaleLinks({ afterMs: config.redirect.staleAfterMs, maxMs, clock: systemClock, timers: systemTimers }),
+      maxMs === undefined
+        ? undefined
+        : new StaleLinks({ afterMs: config.redirect.staleAfterMs, maxMs, clock: systemClock, timers: systemTimers }),
     ),
     clock: systemClock,
     metrics,

@@ -18,7 +18,7 @@ import {
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import type { ServiceClient } from '@shortlink/proto/grpc-service.ts';
 import type { NodeReport, ClusterApi, ClusterOrder, UploadReport } from '../ports/cluster-api.ts';
-import { ClusterError } from '../ports/cluster-api.ts';
+import { ClusterError, TokenRejectedError } from '../ports/cluster-api.ts';
 import { nodeReport, uploadReport } from './admin-messages.ts';
 import { UploadOrder } from './upload-order.ts';
 
@@ -196,6 +196,8 @@ async function send(
 
 function clusterError(error: unknown, address: string): unknown {
   if (!isServiceError(error)) return error;
+  if (error.code === status.UNAUTHENTICATED)
+    return new TokenRejectedError(`${address}: ${error.details}`, false, { cause: error });
   const isRefusal = error.code === status.FAILED_PRECONDITION || error.code === status.INVALID_ARGUMENT;
   return new ClusterError(`${address}: ${error.details}`, isRefusal, { cause: error });
 }

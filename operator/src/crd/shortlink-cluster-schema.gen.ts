@@ -429,6 +429,9 @@ export const shortLinkClusterSchema: Schema = {
                 308
               ]
             },
+            "serveWithoutQuorum": {
+              "type": "boolean"
+            },
             "maxAgeSeconds": {
               "type": "integer",
               "format": "int32",
@@ -1101,6 +1104,9 @@ export const shortLinkClusterSchema: Schema = {
                   ]
                 }
               }
+            },
+            "publishLivePort": {
+              "type": "boolean"
             }
           }
         },

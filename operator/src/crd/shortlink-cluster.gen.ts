@@ -326,6 +326,12 @@ export interface RedirectSpec {
    */
   readonly status: 301 | 302 | 303 | 307 | 308;
   /**
+   * If true, pods stay ready while they can serve stale redirects, so that known links keep working through the Service
+   * when quorum is lost. A pod that is partitioned from the others then also keeps receiving requests. Changing this
+   * field restarts the pods. Requires release 0.3 on the nodes.
+   */
+  readonly serveWithoutQuorum?: boolean;
+  /**
    * Seconds for which a client may cache a redirect (`Cache-Control`), at most until the link expires. 0 sends
    * no-store.
    */
@@ -576,6 +582,11 @@ export interface ServicesSpec {
    * TLS, 443, 8086 and 8087.
    */
   readonly api: ServicesApiSpec;
+  /**
+   * Whether the Service `NAME-api` has the plain-text port 8084 for watches and streams. If unset, the port is
+   * published, but never added to an existing NodePort or LoadBalancer Service.
+   */
+  readonly publishLivePort?: boolean;
 }
 
 /** The Service `NAME-redirect`, port 80, for clients that follow links. */
@@ -808,7 +819,10 @@ export interface NodesItemStatus {
   readonly pod?: string;
   /** Zone that the node reports; empty when unknown. */
   readonly zone?: string;
-  /** ALIVE, SUSPECT, DOWN or OUT as the other nodes see it, DRAINING while its data moves away, or FENCED. */
+  /**
+   * ALIVE, SUSPECT, DOWN or OUT as the other nodes see it, DRAINING while its data moves away, FENCED, or UNKNOWN while
+   * no node reports the cluster state.
+   */
   readonly state: string;
   /** Number of shards that it leads. */
   readonly shardsLed?: number;

@@ -45,6 +45,7 @@ function podInputOf(cluster: ShortLinkCluster, image: string): PodInput {
     credentialsSecret: objectStore?.credentialsSecretRef?.name,
     tlsSecret: tlsSecretOf(cluster),
     requiresTls: requiresApiTls(cluster, image) ? true : undefined,
+    servesWithoutQuorum: spec.redirect.serveWithoutQuorum === true ? true : undefined,
     tokensSecret: apiTokens.secretRef?.name ?? objectNames(metadata.name).adminToken,
     resources: { ...spec.resources },
     ...scheduling,

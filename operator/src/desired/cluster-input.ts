@@ -49,6 +49,8 @@ export interface PodInput {
   readonly tlsSecret?: string | undefined;
   /** True when only the ports for TLS serve the APIs; otherwise undefined. */
   readonly requiresTls?: true | undefined;
+  /** True when pods stay ready while they can only serve stale redirects; otherwise undefined. */
+  readonly servesWithoutQuorum?: true | undefined;
   /** Secret with the key `token` and, optionally, `tokens`. */
   readonly tokensSecret: string;
   /** `spec.resources`, whose default is in the CRD. */
@@ -94,7 +96,11 @@ export interface ClusterInput {
   /** Whether the cluster has no pods. All other objects stay. */
   readonly suspend: boolean;
   readonly storage: { readonly size: string; readonly storageClassName?: string | undefined };
-  readonly services: { readonly redirect: ServiceInput; readonly api: ServiceInput };
+  readonly services: {
+    readonly redirect: ServiceInput;
+    readonly api: ServiceInput;
+    readonly publishLivePort?: boolean | undefined;
+  };
   readonly networkPolicy: boolean;
   /** Whether new pods serve the APIs over TLS, too. Their image may be too old for it. */
   readonly offersTls: boolean;
@@ -122,6 +128,10 @@ export interface Facts {
   readonly claimSize?: string | undefined;
   /** Number of pods that stay, unready, although their nodes have left the cluster. */
   readonly drainedPods?: number | undefined;
+  /** Whether an eviction could cost a shard its quorum although Kubernetes sees enough ready pods. */
+  readonly blocksEvictions?: boolean | undefined;
+  /** Whether the API Service exists and has no plain-text port for watches and streams. */
+  readonly apiLacksLivePort?: boolean | undefined;
   /** Whether Kubernetes knows PodMonitors, which come with the Prometheus operator. */
   readonly servesPodMonitors?: boolean | undefined;
 }

@@ -13,6 +13,8 @@ export const zoneAnnotation = 'shortlink.dev/zone';
 export const fenceAnnotation = 'shortlink.dev/fenced';
 /** Annotation of pods: the hash of the input that they were made from. */
 export const podHashAnnotation = 'shortlink.dev/pod-hash';
+/** Annotation of pods that were created without the ports of release 0.2, because their image might have been older. */
+export const portsPendingAnnotation = 'shortlink.dev/ports-pending';
 /**
  * Annotations of the Secret with the nodes' certificate: when the newest CA was added to its bundle, and when its
  * certificate was issued.
@@ -43,6 +45,9 @@ export const retriedAtAnnotation = 'shortlink.dev/retried-at';
 export const nodeContainer = 'node';
 /** Name of the init container that rebuilds a volume. */
 export const rebuildContainer = 'rebuild';
+
+/** Readiness probe that also succeeds while a node can only serve stale redirects. Releases before 0.3 ignore the query. */
+export const staleReadinessPath = '/readyz?allow=stale';
 
 export const ports = { redirect: 8080, api: 8081, grpc: 8082, peer: 8083, ops: 9090 } as const;
 /**

@@ -13,12 +13,15 @@ export interface PodDisruptionBudget extends KubeObject {
  * Builds the PodDisruptionBudget of a cluster, which allows the eviction of one pod at a time. Pods that are not ready
  * may always be evicted: they serve no requests, and must not block the drain of their machine.
  */
-export function disruptionBudget(cluster: ClusterInput, { drainedPods = 0 }: Facts): PodDisruptionBudget {
+export function disruptionBudget(
+  cluster: ClusterInput,
+  { drainedPods = 0, blocksEvictions = false }: Facts,
+): PodDisruptionBudget {
   return {
     ...head(cluster, resources.disruptionBudget, objectNames(cluster.name).disruptionBudget),
     spec: {
       // Drained pods are never ready, and would use up the budget.
-      maxUnavailable: 1 + drainedPods,
+      maxUnavailable: (blocksEvictions ? 0 : 1) + drainedPods,
       unhealthyPodEvictionPolicy: 'AlwaysAllow',
       selector: { matchLabels: selector(cluster.name) },
     },

@@ -11,8 +11,10 @@ import {
   podHashAnnotation,
   podHost,
   ports,
+  portsPendingAnnotation,
   rebuildContainer,
   selector,
+  staleReadinessPath,
 } from './names.ts';
 import { newerVariables, variablesOf } from './node-options.ts';
 import { podHash } from './pod-hash.ts';
@@ -59,7 +61,12 @@ export function podTemplate(cluster: ClusterInput, facts: Pick<Facts, 'formed'>)
   return {
     metadata: {
       labels: { ...overlay?.labels, ...objectLabels(cluster.name) },
-      annotations: { ...keptByArgoCd, ...overlay?.annotations, [podHashAnnotation]: podHash(cluster.pod) },
+      annotations: {
+        ...keptByArgoCd,
+        ...overlay?.annotations,
+        ...(cluster.hasLive ? {} : { [portsPendingAnnotation]: 'true' }),
+        [podHashAnnotation]: podHash(cluster.pod),
+      },
     },
     spec: mergePod(mergePod(usual, fixedSpec(cluster)), facts.formed ? {} : rebuildSpec(cluster)),
   };
@@ -79,7 +86,7 @@ function usualSpec(cluster: ClusterInput): Fields {
     containers: [
       {
         name: nodeContainer,
-        env: [dualStackVariable],
+        env: [dualStackVariable, machineVariable],
         resources: pod.resources,
         securityContext: restricted,
         startupProbe: {
@@ -88,7 +95,11 @@ function usualSpec(cluster: ClusterInput): Fields {
           failureThreshold: startupLimitSeconds / 5,
         },
         livenessProbe: { ...probe('/livez'), periodSeconds: 10, failureThreshold: 3 },
-        readinessProbe: { ...probe('/readyz'), periodSeconds: 5, failureThreshold: 2 },
+        readinessProbe: {
+          ...probe(pod.servesWithoutQuorum === true ? staleReadinessPath : '/readyz'),
+          periodSeconds: 5,
+          failureThreshold: 2,
+        },
         terminationMessagePolicy: 'FallbackToLogsOnError',
       },
     ],
@@ -188,6 +199,12 @@ const podNameVariable = { name: 'POD_NAME', valueFrom: { fieldRef: { fieldPath: 
  * ignores unknown variables.
  */
 const dualStackVariable = { name: environmentName(environmentPrefix, 'node.dualStack'), value: 'true' };
+
+/** Lets the nodes keep the replicas of a shard on different machines. Releases before 0.3 ignore it. */
+const machineVariable = {
+  name: environmentName(environmentPrefix, 'node.machine'),
+  valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } },
+};
 
 function identityFlags(cluster: ClusterInput): readonly string[] {
   return [

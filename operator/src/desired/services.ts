@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds the Services of a cluster for redirects, for the APIs, and for the nodes among themselves.
 import type { KubeObject } from '../ports/kube-api.ts';
-import type { ClusterInput, Fields, ServiceInput } from './cluster-input.ts';
+import type { ClusterInput, Facts, Fields, ServiceInput } from './cluster-input.ts';
 import { head } from './metadata.ts';
 import { livePort, objectNames, ports, selector, tlsPorts } from './names.ts';
 import { resources } from './resources.ts';
@@ -39,19 +39,24 @@ export function redirectService(cluster: ClusterInput): Service {
  * The Service for programs that use the APIs. Its targets are names of ports, so each port leads to the pods that have it.
  * A load balancer gets ports for TLS only where TLS is required, because other listeners may share its address.
  */
-export function apiService(cluster: ClusterInput): Service {
+export function apiService(
+  cluster: ClusterInput,
+  { apiLacksLivePort = false }: Pick<Facts, 'apiLacksLivePort'> = {},
+): Service {
   const { apiService: name } = objectNames(cluster.name);
   const http = { ...servicePort('http', 80), targetPort: 'api' };
   const grpc = { ...servicePort('grpc', ports.grpc), appProtocol: 'kubernetes.io/h2c' };
   const https = { ...servicePort('https', 443), targetPort: 'tls-api', appProtocol: 'https' };
-  const live = servicePort('live', livePort);
   const tls = [https, servicePort('tls-grpc', tlsPorts['tls-grpc']), servicePort('tls-live', tlsPorts['tls-live'])];
-  const { api } = cluster.services;
+  const { api, publishLivePort } = cluster.services;
+  // An operator upgrade must not open a plain-text port on a Service that is reachable from outside.
+  const hasLive = publishLivePort ?? (api.type === 'ClusterIP' || !apiLacksLivePort);
+  const plain = [http, grpc, ...(hasLive ? [servicePort('live', livePort)] : [])];
   const { tlsSecret, requiresTls = false } = cluster.pod;
   // Some load balancers judge the health of a pod by the first port.
-  if (requiresTls) return clientService(cluster, name, api, [...tls, http, grpc, live]);
+  if (requiresTls) return clientService(cluster, name, api, [...tls, ...plain]);
   const offersTls = tlsSecret !== undefined && api.type === 'ClusterIP';
-  return clientService(cluster, name, api, [http, grpc, live, ...(offersTls ? tls : [])]);
+  return clientService(cluster, name, api, [...plain, ...(offersTls ? tls : [])]);
 }
 
 function clientService(

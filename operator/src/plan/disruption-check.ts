@@ -53,6 +53,9 @@ export function unreadyPod(observed: Observed, intent: Intent, ordinals: readonl
     const pod = podOf(observed, ordinal);
     if (pod?.problem !== undefined && !pod.isReady && !pod.isDeleting) return readinessOf(pod);
   }
+  // The surviving pods are not ready either, and must not be named as the cause.
+  if (observed.quorumLoss !== undefined && expected.length > 0)
+    return 'quorum to be restored (see the Degraded condition)';
   for (const ordinal of expected) {
     const pod = podOf(observed, ordinal);
     if (pod === undefined) return `pod ${podName(intent.name, ordinal)} to be created`;

@@ -30,6 +30,8 @@ export interface Intent {
   /** Number of pods that have to found the cluster together; undefined once it has formed. */
   readonly founders?: number | undefined;
   readonly templateHash: string;
+  /** Whether new pods get the ports that release 0.1 lacks. */
+  readonly hasAllPorts?: boolean | undefined;
   readonly volumeBytes: number;
   /** Undefined when volumes have the default class. */
   readonly storageClass?: string | undefined;

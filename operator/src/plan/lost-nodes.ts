@@ -118,11 +118,13 @@ function lossOf(observed: Observed, { name, isSuspended }: Intent, node: Cluster
  * operator deletes nothing by force, since the processes of that machine may still run. Pods of a machine that was
  * deleted from Kubernetes are deleted by Kubernetes itself.
  */
-export function unreachableAdvice({ pods, kubeNodes }: Observed): string | undefined {
+export function unreachableAdvice({ pods, kubeNodes, quorumLoss }: Observed): string | undefined {
   for (const pod of pods) {
     const machine = kubeNodes.find(({ name }) => name === pod.kubeNode);
     if (machine === undefined || machine.isReady) continue;
-    return `machine ${machine.name} of pod ${pod.name} does not answer: make sure that it is off, then taint it with node.kubernetes.io/out-of-service=nodeshutdown:NoExecute, or delete the pod and its volume claim by force`;
+    // Without quorum, the data of a deleted volume cannot be replicated again.
+    const alternative = quorumLoss === undefined ? ', or force-delete the pod and its volume claim' : '';
+    return `machine ${machine.name} of pod ${pod.name} does not answer: make sure that it is off, then taint it with node.kubernetes.io/out-of-service=nodeshutdown:NoExecute${alternative}`;
   }
   return undefined;
 }

@@ -167,6 +167,7 @@ function podCountProgress({ statefulSet, claims }: Observed): Progress {
 
 /** Returns what it means that pods are waited for: new nodes join, or members come back. */
 function arrivalProgress(observed: Observed, { name, replicas }: Intent): Progress {
+  if (observed.quorumLoss !== undefined) return 'Recovering';
   if (observed.clusterState === undefined && observed.claims.every(({ nodeId }) => nodeId === undefined))
     return 'Creating';
   const running = Math.min(observed.statefulSet?.replicas ?? 0, replicas);

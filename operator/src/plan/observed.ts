@@ -27,7 +27,16 @@ export interface PodState extends ObjectVersion {
   readonly ordinal: number;
   /** Hash of the template that the pod was made from. */
   readonly templateHash: string;
+  /** Whether it is ready and its node has quorum. A pod that only serves stale redirects does not count. */
   readonly isReady: boolean;
+  /** Whether Kubernetes reports it as ready. */
+  readonly isProbeReady?: boolean | undefined;
+  /** Whether Kubernetes keeps it ready while it only serves stale redirects. */
+  readonly servesWithoutQuorum?: boolean | undefined;
+  /** Whether its node rejects the operator's admin token. */
+  readonly rejectsToken?: boolean | undefined;
+  /** Whether it must be replaced once its image is known to support the ports that release 0.1 lacks. */
+  readonly hasPortsPending?: boolean | undefined;
   readonly isDeleting: boolean;
   /** The machine that it runs on; undefined until it is scheduled. */
   readonly kubeNode: string | undefined;
@@ -183,6 +192,18 @@ export interface CertificatesState {
   readonly isTied: boolean;
 }
 
+/** An outage in which at least one Raft group has no majority of its voters. */
+export interface QuorumLoss {
+  /** The groups without quorum; empty when no running node has a cluster map that names them. */
+  readonly shards: readonly number[];
+  /** Pods whose node does not respond, but whose volume may be intact. */
+  readonly unavailablePods: readonly string[];
+  /** Claims that no longer hold the data of their member. */
+  readonly lostVolumes: readonly string[];
+  /** Claims of all other members. They may hold the only copy of recent writes. */
+  readonly volumesToKeep: readonly string[];
+}
+
 export interface Observed {
   readonly nowMs: number;
   /**
@@ -203,4 +224,5 @@ export interface Observed {
   readonly certificates: CertificatesState | undefined;
   /** Undefined while no node reports it. */
   readonly clusterState: ClusterState | undefined;
+  readonly quorumLoss?: QuorumLoss | undefined;
 }

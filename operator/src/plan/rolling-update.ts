@@ -34,8 +34,12 @@ export function outdatedPods(observed: Observed, intent: Intent): readonly PodSt
   const goesSoon = ({ ordinal, isReady }: PodState): boolean =>
     isReady && ordinal >= intent.replicas && refusals.length === 0;
   return observed.pods.filter(
-    (pod) => pod.templateHash !== intent.templateHash && !goesSoon(pod) && !hasLeft(observed, intent, pod.ordinal),
+    (pod) => !isCurrent(pod, intent) && !goesSoon(pod) && !hasLeft(observed, intent, pod.ordinal),
   );
+}
+
+function isCurrent({ templateHash, hasPortsPending = false }: PodState, intent: Intent): boolean {
+  return templateHash === intent.templateHash && !(hasPortsPending && intent.hasAllPorts === true);
 }
 
 /** Returns whether the next step of the rolling update replaces a broken pod. Other work may be waiting for that pod. */
@@ -118,7 +122,7 @@ export function planHoldReleases(observed: Observed, intent: Intent): Part {
   const steps = (observed.clusterState?.nodes ?? []).flatMap((node): Step[] => {
     const ordinal = ordinalOf(intent.name, node.name);
     const pod = ordinal === undefined ? undefined : podOf(observed, ordinal);
-    const isBack = pod?.isReady === true && !pod.isDeleting && pod.templateHash === intent.templateHash;
+    const isBack = pod?.isReady === true && !pod.isDeleting && isCurrent(pod, intent);
     if (!node.isHeld || !isBack || node.liveness !== 'alive') return [];
     return [{ action: { kind: 'releaseNode', nodeId: node.id }, reason: `pod ${pod.name} is back` }];
   });

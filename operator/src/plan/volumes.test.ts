@@ -35,9 +35,7 @@ describe('volumes', () => {
 
   it('that cannot grow are explained', () => {
     const stuck = observe(3, { claims: [claim(0, { canGrow: false }), claim(1), claim(2)] });
-    expect(plan(stuck, { volumeBytes: 2000 }).refusals[0]).toContain(
-      'its storage class does not allow volumes to grow',
-    );
+    expect(plan(stuck, { volumeBytes: 2000 }).refusals[0]).toContain('its storage class does not allow expansion');
     const unknown = observe(3, { claims: [claim(0, { canGrow: undefined }), claim(1), claim(2)] });
     const refused = plan(unknown, { volumeBytes: 2000 });
     expect(refused.refusals[0]).toContain('set the size that PersistentVolumeClaim data-links-0 requests yourself');

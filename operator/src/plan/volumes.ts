@@ -73,7 +73,7 @@ function planExcess(
 
 function growthProblem({ name, canGrow }: ClaimState): string {
   return canGrow === false
-    ? 'its storage class does not allow volumes to grow; replace its node, change the class, or set the old size again'
+    ? 'its storage class does not allow expansion; set allowVolumeExpansion on the class, replace the node, or restore the previous size'
     : `its storage class cannot be read; let the operator read it (watchMachines: true), or set the size that PersistentVolumeClaim ${name} requests yourself`;
 }
 

@@ -139,3 +139,6 @@ export class ClusterError extends Error {
     this.isRefusal = isRefusal;
   }
 }
+
+/** The node does not know the admin token, for example because the kubelet has not updated the mounted Secret yet. */
+export class TokenRejectedError extends ClusterError {}

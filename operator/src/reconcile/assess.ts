@@ -3,7 +3,7 @@ import type { Random } from '@shortlink/common/random.ts';
 import type { ShortLinkCluster } from '../crd/shortlink-cluster.gen.ts';
 import { makePlan } from '../plan/make-plan.ts';
 import { countDrainedPods } from '../plan/nodes-of-pods.ts';
-import type { CertificatesState, Observed, ClusterState } from '../plan/observed.ts';
+import type { CertificatesState, Observed } from '../plan/observed.ts';
 import type { Plan } from '../plan/step.ts';
 import type { Applier } from '../runtime/writes/applier.ts';
 import type { SecretsRead } from './certificates/read-secrets.ts';
@@ -12,6 +12,8 @@ import type { Desire } from './desire.ts';
 import { intentOf } from './intent-of.ts';
 import type { CachedObjects, Caches } from './kube/caches.ts';
 import { observe } from './observe/observe.ts';
+import { findQuorumLoss } from './observe/quorum-loss.ts';
+import type { ClusterView } from './observe/view-cluster.ts';
 import type { Warnings } from './observe/warnings.ts';
 import { dueUpload } from './uploads/uploads.ts';
 import type { DueUpload } from './uploads/uploads.ts';
@@ -27,10 +29,7 @@ export interface AssessmentInput {
   /** Tells which objects differ from what they should be. */
   readonly applier: Pick<Applier, 'reasonToApply'>;
   readonly random: Random;
-  /** Undefined while no node reports it. */
-  readonly clusterState: ClusterState | undefined;
-  /** What nodes report to be waiting for, by the names of their pods. */
-  readonly waits: ReadonlyMap<string, string>;
+  readonly view: ClusterView;
   /** What events of Kubernetes warn of. */
   readonly warnings: Warnings;
   /** Image for clusters whose spec names none. Each cluster keeps the one that it was created with. */
@@ -54,15 +53,14 @@ export interface Assessment {
  */
 export function assess(cluster: ShortLinkCluster, input: AssessmentInput): Assessment {
   const { metadata, spec, status } = cluster;
-  const { cached, certificates, clusterState, waits, warnings, defaultImage, nowMs } = input;
+  const { cached, certificates, view, warnings, defaultImage, nowMs } = input;
   const image = spec.image ?? status?.defaultImage ?? defaultImage;
-  const formed = clusterState !== undefined || status?.clusterID !== undefined;
+  const formed = view.state !== undefined || status?.clusterID !== undefined;
   const found = observe({
     cluster: { name: metadata.name, uid: metadata.uid ?? '' },
     cached,
     certificates,
-    clusterState,
-    waits,
+    view,
     warnings,
     zoneLabel: spec.scheduling.zoneLabel,
     nowMs,
@@ -72,10 +70,27 @@ export function assess(cluster: ShortLinkCluster, input: AssessmentInput): Asses
     replicas: spec.replicas,
     drainedPods: spec.drainedNodes,
   });
-  const wanted = desire({ ...input, cluster, image, formed, drainedPods });
-  const observed = { ...found, outdatedObjects: wanted.outdated, strayObjects: wanted.stray };
+  const health = { formed, drainedPods, blocksEvictions: blocksEvictions(found, drainedPods) };
+  // The ports of new pods depend on the feature level, and the stored status is one round behind.
+  const level = view.state?.level;
+  const current = level === undefined ? cluster : { ...cluster, status: { ...status, level } };
+  const wanted = desire({ ...input, cluster: current, image, health });
+  const quorumLoss = findQuorumLoss(cluster, view, found.claims);
+  const observed = { ...found, quorumLoss, outdatedObjects: wanted.outdated, strayObjects: wanted.stray };
   const due = dueUpload(cluster, nowMs);
   const { founders, templateHash } = wanted;
-  const settled = { founders, templateHash, uploadReason: due?.because, tls: input.secrets.tls };
+  const settled = {
+    founders,
+    templateHash,
+    hasAllPorts: wanted.input.hasLive,
+    uploadReason: due?.because,
+    tls: input.secrets.tls,
+  };
   return { image, wanted, observed, due, plan: makePlan(observed, intentOf(cluster, settled)) };
+}
+
+/** A PodDisruptionBudget counts ready pods. Where readiness does not imply quorum, the operator has to count instead. */
+function blocksEvictions({ pods, statefulSet }: Pick<Observed, 'pods' | 'statefulSet'>, drainedPods: number): boolean {
+  const healthy = pods.filter(({ isReady }) => isReady).length;
+  return pods.some((pod) => pod.servesWithoutQuorum === true) && healthy + drainedPods < (statefulSet?.replicas ?? 0);
 }

@@ -17,7 +17,7 @@ import type { KubeObject } from '../ports/kube-api.ts';
 import type { Applier } from '../runtime/writes/applier.ts';
 import type { SecretsRead } from './certificates/read-secrets.ts';
 import type { Caches } from './kube/caches.ts';
-import type { StatefulSetObject } from './kube/kube-views.ts';
+import type { ServiceObject, StatefulSetObject } from './kube/kube-views.ts';
 
 /** The desired objects of a cluster, and the names of those that differ. */
 export interface Desire {
@@ -36,26 +36,29 @@ export interface Desire {
 interface DesireInput {
   readonly cluster: ShortLinkCluster;
   readonly image: string;
-  readonly formed: boolean;
-  readonly drainedPods: number;
+  readonly health: Pick<Facts, 'formed' | 'drainedPods' | 'blocksEvictions'>;
   readonly caches: Caches;
   readonly secrets: SecretsRead;
   readonly applier: Pick<Applier, 'reasonToApply'>;
   readonly random: Random;
 }
 
-export function desire({ cluster, image, formed, drainedPods, caches, secrets, applier, random }: DesireInput): Desire {
+export function desire({ cluster, image, health, caches, secrets, applier, random }: DesireInput): Desire {
   const input = clusterInputOf(cluster, image);
   const { name, namespace } = input;
   const inCache = ({ resource, object }: DesiredObject) =>
     caches.get(resource, { namespace, name: object.metadata.name });
   const set: StatefulSetObject | undefined = caches.get(resources.statefulSet, { namespace, name });
   const config = caches.get(resources.configMap, { namespace, name: objectNames(name).config });
+  const api: ServiceObject | undefined = caches.get(resources.service, {
+    namespace,
+    name: objectNames(name).apiService,
+  });
   const facts: Facts = {
     replicas: set?.spec?.replicas ?? cluster.spec.replicas,
     initialReplicas: settledInitialReplicas(config) ?? cluster.spec.replicas,
-    formed,
-    drainedPods,
+    ...health,
+    apiLacksLivePort: api?.spec?.ports?.every((port) => port.name !== 'live'),
     servesPodMonitors: caches.absence(resources.podMonitor) === undefined,
     claimSize: set?.spec?.volumeClaimTemplates?.[0]?.spec?.resources?.requests?.storage,
   };
@@ -81,7 +84,7 @@ export function desire({ cluster, image, formed, drainedPods, caches, secrets, a
     outdated: [...missing, ...changed],
     stray,
     templateHash: podHash(input.pod),
-    founders: formed ? undefined : founderCount(input, facts),
+    founders: facts.formed ? undefined : founderCount(input, facts),
     statefulSet: (replicas) => statefulSetOf(input, { ...facts, replicas }),
   };
 }

@@ -9,7 +9,7 @@ import type { Intent, NewerField } from '../plan/intent.ts';
 /** Converts the spec of a cluster into the intent that the planner carries out in several ordered steps. */
 export function intentOf(
   cluster: ShortLinkCluster,
-  settled: Pick<Intent, 'founders' | 'templateHash' | 'uploadReason' | 'tls'>,
+  settled: Pick<Intent, 'founders' | 'templateHash' | 'hasAllPorts' | 'uploadReason' | 'tls'>,
 ): Intent {
   const { metadata, spec } = cluster;
   return {
@@ -28,12 +28,17 @@ export function intentOf(
   };
 }
 
-/** Returns the fields with other values than their defaults that release 0.1 ignores. */
+/** Returns the fields with other values than their defaults that older releases ignore. */
 function newerFields(cluster: ShortLinkCluster): NewerField[] {
   const values = nodeOptionValues(cluster);
   const ofOptions = Object.entries(nodeOptions).flatMap(([field, option]) => {
     const release = optionReleases[option];
     return release === undefined || values[option] === undefined ? [] : [{ field, release }];
   });
-  return cluster.spec.tls.api === 'Required' ? [...ofOptions, { field: 'spec.tls.api', release: '0.2' }] : ofOptions;
+  const { tls, redirect } = cluster.spec;
+  return [
+    ...ofOptions,
+    ...(tls.api === 'Required' ? [{ field: 'spec.tls.api', release: '0.2' }] : []),
+    ...(redirect.serveWithoutQuorum === true ? [{ field: 'spec.redirect.serveWithoutQuorum', release: '0.3' }] : []),
+  ];
 }

@@ -43,3 +43,12 @@ describe('the feature level of a cluster that is upgraded', () => {
     expect((await scene.settle()).status?.level).toEqual({ current: 2, possible: 2 });
   });
 });
+
+it('pods whose tag names no release get all ports once the level rules out release 0.1', async () => {
+  const scene = await released();
+  const lacksPorts = async () => JSON.stringify((await scene.settle()).status).includes('no ports for TLS');
+  await scene.want({ image: 'shortlink/node:dev' });
+  expect(await lacksPorts()).toBe(true);
+  await scene.want({ level: 2 });
+  expect(await lacksPorts()).toBe(false);
+});

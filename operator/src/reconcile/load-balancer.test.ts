@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, it } from 'vitest';
-import type { PodObject } from './kube/kube-views.ts';
+import { resources } from '../desired/resources.ts';
+import type { PodObject, ServiceObject } from './kube/kube-views.ts';
 import { isTrue } from './kube/kube-views.ts';
 import { timeText } from './kube/time-text.ts';
 import { pods } from './kube/watched.ts';
@@ -50,4 +51,23 @@ it('a rolling restart waits until the load balancer sends to the new pod, where 
 
   await restart('first');
   expect(await restart('second')).toBe(2);
+});
+
+it('an existing load balancer gets the plain-text live port only on request, and keeps it', async () => {
+  const scene = new Scene();
+  const hasLivePort = async (services: object) => {
+    await scene.want({ services: { api: { type: 'LoadBalancer' }, ...services } });
+    await scene.settle();
+    const api: ServiceObject | undefined = await scene.kubectl.get(
+      resources.service,
+      { namespace: 'default', name: 'links-api' },
+      never,
+    );
+    return api?.spec?.ports?.some(({ name }) => name === 'live');
+  };
+  // The Service as release 0.1 created it.
+  expect(await hasLivePort({ publishLivePort: false })).toBe(false);
+  expect(await hasLivePort({})).toBe(false);
+  expect(await hasLivePort({ publishLivePort: true })).toBe(true);
+  expect(await hasLivePort({})).toBe(true);
 });

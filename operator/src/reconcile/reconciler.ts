@@ -102,7 +102,12 @@ export class Reconciler {
       expectations.forget(key);
       return {};
     }
-    return this.#reconcileCluster(withDefaults(storedCluster(stored), this.#options), signal);
+    try {
+      return await this.#reconcileCluster(withDefaults(storedCluster(stored), this.#options), signal);
+    } catch (error) {
+      if (isNamespaceTerminating(error)) return {};
+      throw error;
+    }
   }
 
   async #reconcileCluster(stored: ShortLinkCluster, signal: AbortSignal): Promise<ReconcileResult> {
@@ -120,9 +125,8 @@ export class Reconciler {
       this.#view(clusterApi, cached.pods, signal),
     );
     const nowMs = clock.nowMs();
-    const { state: clusterState, waits } = view;
     const warnings = await this.#options.warnings.read(cached, signal);
-    const seen = { caches, cached, secrets, certificates, clusterState, waits, warnings };
+    const seen = { caches, cached, secrets, certificates, view, warnings };
     const input = { ...seen, applier, random, defaultImage, nowMs };
     const { image, wanted, observed, plan, due } = assess(cluster, input);
     const { tls } = secrets;
@@ -205,7 +209,7 @@ export class Reconciler {
       publishEvent(cluster, step, undefined);
       return { step, failure: undefined };
     } catch (error) {
-      if (signal.aborted) throw error;
+      if (signal.aborted || isNamespaceTerminating(error)) throw error;
       const cause = error instanceof Error ? error : new Error(String(error));
       const failure = `${stepText(step.action)} failed: ${cause.message}`;
       // Another client wrote the object first. The next round reads it and tries again.
@@ -260,6 +264,14 @@ export class Reconciler {
     const observed = cached !== undefined && cached.metadata.uid === metadata.uid ? cached : cluster;
     await applier.applyStatus(keyText(key), clusters, { object, observed }, signal);
   }
+}
+
+/**
+ * Kubernetes empties a namespace in no fixed order, so a cluster can outlive its objects. It is about to be deleted too.
+ * The operator has no permission to read namespaces, and learns of this from the rejection.
+ */
+function isNamespaceTerminating(error: unknown): boolean {
+  return error instanceof KubeError && error.status === 403 && error.message.includes('because it is being terminated');
 }
 
 /**

@@ -51,6 +51,8 @@ spec:
           value: https://kubernetes.default.svc
         - name: OPERATOR
           value: http://{{ include "shortlink-operator.fullname" . }}.{{ .Release.Namespace }}.svc:8080
+        - name: VERSION
+          value: {{ .Chart.AppVersion | quote }}
         - name: NAMESPACES
           value: {{ join "," .Values.watchNamespaces | quote }}
         - name: RIGHTS

@@ -9,6 +9,7 @@ const release = 'shortlink-operator';
 const selector = `app.kubernetes.io/instance=${release}`;
 const limitMs = 240_000;
 const logLines = 20_000;
+const chart = join('charts', 'shortlink-operator');
 
 export interface HelmOperatorOptions {
   readonly kubeconfig: string;
@@ -30,19 +31,18 @@ export class HelmOperator implements OperatorControl {
     this.#options = options;
   }
 
-  async install(tag = this.#options.tag): Promise<void> {
-    const { watchNamespace, ownCrd = false } = this.#options;
+  async install(): Promise<void> {
+    const { tag, watchNamespace, ownCrd = false } = this.#options;
     if (ownCrd) {
       const file = join('crds', 'shortlink.dev_shortlinkclusters.yaml');
       await this.#kubectl('apply', '--server-side', '--force-conflicts', '-f', file);
     }
     const values = [
       `image.tag=${tag}`,
-      `nodeImage.tag=${this.#options.tag}`,
+      `nodeImage.tag=${tag}`,
       ...(ownCrd ? ['crds.create=false'] : []),
       ...(watchNamespace === undefined ? [] : [`watchNamespaces={${watchNamespace}}`]),
     ].flatMap((value) => ['--set', value]);
-    const chart = join('charts', 'shortlink-operator');
     const where = ['--namespace', namespace, '--create-namespace'];
     await this.#helm('upgrade', '--install', release, chart, ...where, ...values, '--wait', '--timeout', '3m');
   }
@@ -81,8 +81,11 @@ export class HelmOperator implements OperatorControl {
     await this.#kubectl('-n', namespace, 'rollout', 'status', 'deployment', '-l', selector, '--timeout=180s');
   }
 
+  /** Follows docs/operations/upgrade.md, but keeps the default node image, which other scenarios rely on. */
   async upgrade(): Promise<void> {
-    await this.install(this.#options.nextTag);
+    const values = ['--reuse-values', '--set', `image.tag=${this.#options.nextTag}`];
+    await this.#helm('upgrade', release, chart, '--namespace', namespace, ...values, '--wait', '--timeout', '3m');
+    await this.#helm('test', release, '--namespace', namespace);
   }
 
   async scale(count: number): Promise<void> {

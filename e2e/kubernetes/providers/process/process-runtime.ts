@@ -56,8 +56,8 @@ export class ProcessRuntime implements PodRuntime {
     const podIp = this.#network.of(nameOf(pod));
     const [container] = pod.spec.containers;
     running.process = this.#run(pod, container, {
-      flags: this.#network.flags(nameOf(pod), environmentOf(container).has('SHORTLINK_LIVE_ADDRESS')),
-      readiness: `http://${formatHostPort({ host: podIp, port: ports.ops })}/readyz`,
+      flags: this.#network.flags(nameOf(pod), environmentOf(pod, container).has('SHORTLINK_LIVE_ADDRESS')),
+      readiness: `http://${formatHostPort({ host: podIp, port: ports.ops })}${container?.readinessProbe?.httpGet?.path ?? '/readyz'}`,
     });
     return { outcome: 'started', podIp };
   }
@@ -154,7 +154,7 @@ export class ProcessRuntime implements PodRuntime {
     const local = (text: string): string => this.#localized(pod, text.replaceAll('$(POD_NAME)', pod.metadata.name));
     return new PodProcess([...args.map(local), ...flags], {
       enter: this.#network.enter(nameOf(pod)),
-      env: Object.fromEntries([...environmentOf(container)].map(([name, value]) => [name, local(value)])),
+      env: Object.fromEntries([...environmentOf(pod, container)].map(([name, value]) => [name, local(value)])),
       log: this.#logOf(pod),
       readiness,
     });
@@ -210,10 +210,12 @@ function mountsOf({ spec }: Pod): readonly Mount[] {
   });
 }
 
-/** Returns the variables that have a value in the spec itself. */
-function environmentOf(container: Container | undefined): ReadonlyMap<string, string> {
-  const { env = [] } = (container ?? {}) as {
-    readonly env?: readonly { readonly name: string; readonly value?: string }[];
-  };
-  return new Map(env.flatMap(({ name, value }) => (value === undefined ? [] : [[name, value]])));
+/** Returns the variables whose value is in the spec itself, or is the name of the machine. */
+function environmentOf({ spec }: Pod, container: Container | undefined): ReadonlyMap<string, string> {
+  return new Map(
+    container?.env?.flatMap(({ name, value, valueFrom }): [string, string][] => {
+      const resolved = valueFrom?.fieldRef?.fieldPath === 'spec.nodeName' ? spec.nodeName : value;
+      return resolved === undefined ? [] : [[name, resolved]];
+    }),
+  );
 }

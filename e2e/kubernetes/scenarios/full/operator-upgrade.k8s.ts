@@ -8,8 +8,8 @@ import { scenario } from '../../world/scenario.ts';
 const watchedMs = 30_000;
 
 scenario(
-  'an upgrade of the operator restarts no pod',
-  { limitMs: 480_000, needs: ['helm', 'operatorUpgrade'] },
+  'an upgrade of the operator restarts no pod, and one of the nodes ends with all ports open',
+  { limitMs: 780_000, needs: ['helm', 'kubectl', 'operatorUpgrade'] },
   async (world) => {
     const cluster = await world.cluster();
     const uids = await cluster.podUids();
@@ -24,6 +24,23 @@ scenario(
     await cluster.untilWhole(240_000);
     const now = await cluster.podUids();
     for (const [pod, uid] of uids) expect(now.get(pod)).toBe(uid);
+
+    const { images } = world.provider;
+    const get = async (namespace: string, path: string, ...what: readonly string[]) =>
+      world.provider.kubectl('get', ...what, '-n', namespace, '-o', `jsonpath={.items[*]${path}}`);
+    const operatorImage = await get('shortlink-system', '.spec.template.spec.containers[0].image', 'deployments');
+    expect(operatorImage.trim().split(':').at(-1)).toBe(images.next.split(':').at(-1));
+    await cluster.apply({ image: images.next });
+    await cluster.untilWhole(300_000);
+    // Pods that lack a named port would be listed in an EndpointSlice without it.
+    const ports = await get(
+      world.namespace,
+      '.ports[*].name',
+      'endpointslices',
+      '-l',
+      'kubernetes.io/service-name=links-api',
+    );
+    expect(ports.trim().split(' ').toSorted()).toEqual(['grpc', 'http', 'https', 'live', 'tls-grpc', 'tls-live']);
     expect(await load.verdict()).toEqual([]);
     expect(load.failures).toEqual([]);
   },

@@ -93,33 +93,53 @@ describe('replicas that share a machine (P-I16)', () => {
     });
   }
 
-  const machineZones = fc.oneof(fc.constant<string[]>([]), fc.array(fc.constantFrom('a', 'b', 'c'), { minLength: 5, maxLength: 5 }));
+  const machineZones = fc.oneof(
+    fc.constant<string[]>([]),
+    fc.array(fc.constantFrom('a', 'b', 'c'), { minLength: 5, maxLength: 5 }),
+  );
   const machines = (minLength: number) => fc.array(fc.nat(4), { minLength, maxLength: 6 });
 
   it('move apart once the machines are known, and no step of a scale-up brings them together again', () => {
     fc.assert(
-      fc.property(machineZones, machines(3), machines(0), fc.integer({ min: 1, max: 8 }), (zones, old, added, shards) => {
-        const cluster = new FakeGroups(formed({ nodes: old.length, shards, zones: old.map((at) => zones[at] ?? '') }));
-        const put = (id: string, at: number): void => {
-          cluster.state = run(cluster.state, { type: 'putNode', node: { ...nodeInfo(id, zones[at]), machine: `m${at}` } });
-        };
-        const expectBestSpread = (): void => {
-          settleSlowly(cluster);
-          cluster.expectVoters(3);
-          const possible = (domain: 'zone' | 'machine') => Math.min(3, new Set(cluster.map.nodes.map((node) => node[domain])).size);
-          expect(new Set(machineCounts(cluster))).toEqual(new Set([possible('machine')]));
-          expect(new Set(zoneCounts(cluster))).toEqual(new Set([possible('zone')]));
-        };
-        for (const [i, at] of old.entries()) put(`n${i}`, at);
-        expectBestSpread();
+      fc.property(
+        machineZones,
+        machines(3),
+        machines(0),
+        fc.integer({ min: 1, max: 8 }),
+        (zones, old, added, shards) => {
+          const cluster = new FakeGroups(
+            formed({ nodes: old.length, shards, zones: old.map((at) => zones[at] ?? '') }),
+          );
+          const put = (id: string, at: number): void => {
+            cluster.state = run(cluster.state, {
+              type: 'putNode',
+              node: { ...nodeInfo(id, zones[at]), machine: `m${at}` },
+            });
+          };
+          const expectBestSpread = (): void => {
+            settleSlowly(cluster);
+            cluster.expectVoters(3);
+            const possible = (domain: 'zone' | 'machine') =>
+              Math.min(3, new Set(cluster.map.nodes.map((node) => node[domain])).size);
+            expect(new Set(machineCounts(cluster))).toEqual(new Set([possible('machine')]));
+            expect(new Set(zoneCounts(cluster))).toEqual(new Set([possible('zone')]));
+          };
+          for (const [i, at] of old.entries()) put(`n${i}`, at);
+          expectBestSpread();
 
-        const before = Math.min(...machineCounts(cluster));
-        for (const [i, at] of added.entries()) put(`new${i}`, at);
-        settleSlowly(cluster, () => expect(Math.min(...machineCounts(cluster))).toBeGreaterThanOrEqual(before));
-        expectBestSpread();
-      }),
+          const before = Math.min(...machineCounts(cluster));
+          for (const [i, at] of added.entries()) put(`new${i}`, at);
+          settleSlowly(cluster, () => expect(Math.min(...machineCounts(cluster))).toBeGreaterThanOrEqual(before));
+          expectBestSpread();
+        },
+      ),
       // Five nodes on three machines without zones: after a scale-up, and as an existing cluster.
-      { examples: [[[], [0, 1, 2], [0, 1], 4], [[], [0, 1, 2, 0, 1], [], 4]] },
+      {
+        examples: [
+          [[], [0, 1, 2], [0, 1], 4],
+          [[], [0, 1, 2, 0, 1], [], 4],
+        ],
+      },
     );
   });
 });

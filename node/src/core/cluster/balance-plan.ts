@@ -58,7 +58,11 @@ export function spreadReplicas(fleet: Fleet, groups: readonly GroupView[]): Repl
       if (!fleet.map.nodes.some(isBetter)) continue;
       const to = bestNode(fleet, others);
       if (to === undefined || fleet.isFull(to.id) || !isBetter(to)) continue;
-      return { shard, toNodeId: to.id, reason: `the replica on node ${from.nodeId} shares a zone or machine with another` };
+      return {
+        shard,
+        toNodeId: to.id,
+        reason: `the replica on node ${from.nodeId} shares a zone or machine with another`,
+      };
     }
   }
   return undefined;

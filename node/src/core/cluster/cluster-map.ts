@@ -120,7 +120,18 @@ export function levelOf(map: Pick<ClusterMap, 'level'> | undefined): number {
 /** Returns true if both descriptions are the same. */
 export function isSameDescription(a: NodeDescription, b: NodeDescription): boolean {
   const text = ({ addresses: { peer, redirect, api, grpc }, ...node }: NodeDescription): string =>
-    JSON.stringify([node.id, node.name, node.zone, node.machine, node.weight, peer, redirect, api, grpc, node.tokenKey]);
+    JSON.stringify([
+      node.id,
+      node.name,
+      node.zone,
+      node.machine,
+      node.weight,
+      peer,
+      redirect,
+      api,
+      grpc,
+      node.tokenKey,
+    ]);
   return text(a) === text(b);
 }
 
@@ -131,7 +142,11 @@ export function takesData(node: NodeInfo): boolean {
 
 /** Returns the members of the ring, sorted by id. */
 export function ringMembers(nodes: readonly NodeInfo[]): readonly RingMember[] {
-  return nodes.filter(takesData).map(({ id, zone, weight, machine }) => (machine === undefined ? { id, zone, weight } : { id, zone, weight, machine }));
+  return nodes
+    .filter(takesData)
+    .map(({ id, zone, weight, machine }) =>
+      machine === undefined ? { id, zone, weight } : { id, zone, weight, machine },
+    );
 }
 
 /** Returns the shard that owns a routing key: the last one that starts at or before it. */

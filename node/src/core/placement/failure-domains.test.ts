@@ -7,7 +7,9 @@ import { buildRing } from './ring.ts';
 /** Nodes on up to six machines in one to three zones. */
 const clusters = fc
   .tuple(fc.array(fc.nat(5), { minLength: 2, maxLength: 9 }), fc.integer({ min: 1, max: 3 }))
-  .map(([machines, zones]) => machines.map((at, i) => ({ id: `n${i}`, zone: `z${at % zones}`, machine: `m${at}`, weight: 5 })));
+  .map(([machines, zones]) =>
+    machines.map((at, i) => ({ id: `n${i}`, zone: `z${at % zones}`, machine: `m${at}`, weight: 5 })),
+  );
 const copyCounts = fc.integer({ min: 1, max: 3 });
 
 it('places the copies of a chunk in as many zones and on as many machines as possible (P-I3)', () => {
@@ -34,7 +36,11 @@ it('moves copies only to the new node when nodes share machines (P-I2)', () => {
 it('moves nothing when every node turns out to have its own machine (P-I1)', () => {
   fc.assert(
     fc.property(clusters, fc.string(), copyCounts, (members, chunk, copies) => {
-      const ring = (isKnown: boolean) => buildRing(1, members.map((node) => ({ ...node, machine: isKnown ? node.id : undefined })));
+      const ring = (isKnown: boolean) =>
+        buildRing(
+          1,
+          members.map((node) => ({ ...node, machine: isKnown ? node.id : undefined })),
+        );
       expect(place(ring(true), chunk, copies)).toEqual(place(ring(false), chunk, copies));
     }),
   );

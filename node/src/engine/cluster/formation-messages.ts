@@ -25,9 +25,13 @@ export type FormationQuestion =
   /** Starts the formation, after every founder has promised. */
   | { readonly kind: 'start'; readonly clusterId: ClusterId }
   /** `supportedLevel` is the highest feature level of the new node; release 0.1 does not send it. */
-  | { readonly kind: 'join'; readonly node: NodeDescription; readonly supportedLevel?: number | undefined;
-/** Separate from `node`, because only the receiver knows whether the feature level allows it in the map. */
-readonly machine?: string | undefined };
+  | {
+      readonly kind: 'join';
+      readonly node: NodeDescription;
+      readonly supportedLevel?: number | undefined;
+      /** Separate from `node`, because only the receiver knows whether the feature level allows it in the map. */
+      readonly machine?: string | undefined;
+    };
 
 export type FormationAnswer =
   /** `supportedLevel` is as in `join`. */

@@ -101,7 +101,10 @@ export class Formation {
       case 'join':
         if (volume.clusterId === undefined)
           return { kind: 'refused', message: `node ${this.#options.self().name} is no member yet` };
-        return this.#options.admit(withMachine(question.node, question.machine, this.#options.volume.map), question.supportedLevel ?? firstLevel);
+        return this.#options.admit(
+          withMachine(question.node, question.machine, this.#options.volume.map),
+          question.supportedLevel ?? firstLevel,
+        );
       default:
         return { kind: 'refused', message: 'this node does not know the question; the nodes run different versions' };
     }

@@ -24,7 +24,11 @@ export class OwnDescription {
     const { name, weight, addresses, tokenKey, machine } = this.#config;
     // While the zone is not known, the one in the map stays: an empty zone would move chunks to other nodes.
     const zone = this.#zone ?? zoneOf(this.#volume) ?? '';
-    const description = withMachine({ id: this.#volume.nodeId, name, zone, weight, addresses }, machine, this.#volume.map);
+    const description = withMachine(
+      { id: this.#volume.nodeId, name, zone, weight, addresses },
+      machine,
+      this.#volume.map,
+    );
     // Older nodes would keep another map.
     return levelOf(this.#volume.map) < signedTokenLevel ? description : { ...description, tokenKey };
   }
@@ -41,6 +45,10 @@ export function zoneOf({ map, nodeId }: Pick<Volume, 'map' | 'nodeId'>): string 
 }
 
 /** Adds the machine to a description if the feature level allows it. Older nodes would compute a different ring. */
-export function withMachine(node: NodeDescription, machine: string | undefined, map: ClusterMap | undefined): NodeDescription {
+export function withMachine(
+  node: NodeDescription,
+  machine: string | undefined,
+  map: ClusterMap | undefined,
+): NodeDescription {
   return machine === undefined || levelOf(map) < machineLevel ? node : { ...node, machine };
 }

@@ -229,7 +229,8 @@ export class Router {
    */
   #toAnyReplica(request: RoutedRequest, answer: Answer): void {
     const nodes = this.#otherReplicas(request).filter((node) => this.#options.peers.isConnected(node));
-    if (request.hops > 0 || nodes.length === 0 || this.#leaderByShard.has(request.shard)) return this.#toReplica(request, answer);
+    if (request.hops > 0 || nodes.length === 0 || this.#leaderByShard.has(request.shard))
+      return this.#toReplica(request, answer);
     let pending = nodes.length;
     const onReply: Answer = (status, reply, notes) => {
       if (pending === 0) return;

@@ -164,7 +164,8 @@ export class Connection {
         return;
       }
     }
-    const repaired = resolution.kind === 'notFound' || resolution.kind === 'impossibleCode' ? pastedCode(code) : undefined;
+    const repaired =
+      resolution.kind === 'notFound' || resolution.kind === 'impossibleCode' ? pastedCode(code) : undefined;
     if (repaired !== undefined) return this.#lookUp(slot, repaired);
     const kind = resolution.kind === 'gone' || resolution.kind === 'unavailable' ? resolution.kind : 'notFound';
     count(kind);

@@ -25,9 +25,12 @@ it('tries a code with its final period first', () => {
   expect(candidates('etc.)')).toEqual(['etc.', 'etc']);
 });
 
-it.each(['hello', 'hello-', 'café', 'cafe\u0301', 'c++', 'c#', 'q&a', 'a b', 'a,b', "o'neil", 'a\0', '...', ''])('does not guess what %j means', (path) => {
-  expect(candidates(path)).toEqual([]);
-});
+it.each(['hello', 'hello-', 'café', 'cafe\u0301', 'c++', 'c#', 'q&a', 'a b', 'a,b', "o'neil", 'a\0', '...', ''])(
+  'does not guess what %j means',
+  (path) => {
+    expect(candidates(path)).toEqual([]);
+  },
+);
 
 it('does not take a Latin-1 letter for punctuation', () => {
   expect(pastedCode('caf\u00E9')).toBeUndefined();
@@ -35,5 +38,9 @@ it('does not take a Latin-1 letter for punctuation', () => {
 
 it('causes at most two more lookups', () => {
   const paths = fc.string({ unit: fc.constantFrom('a', '.', '/', ')', ' ', '\u200B') });
-  fc.assert(fc.property(paths, (path) => { expect(candidates(path).length).toBeLessThanOrEqual(2); }));
+  fc.assert(
+    fc.property(paths, (path) => {
+      expect(candidates(path).length).toBeLessThanOrEqual(2);
+    }),
+  );
 });

@@ -19,13 +19,21 @@ const pages: Readonly<
 > = {
   400: { reason: 'Bad Request', text: 'The request is malformed.' },
   404: { reason: 'Not Found', text: 'This short link does not exist.' },
-  405: { reason: 'Method Not Allowed', text: 'Only GET and HEAD requests are supported.', fields: 'Allow: GET, HEAD\r\n' },
+  405: {
+    reason: 'Method Not Allowed',
+    text: 'Only GET and HEAD requests are supported.',
+    fields: 'Allow: GET, HEAD\r\n',
+  },
   408: { reason: 'Request Timeout', text: 'The request timed out.' },
   410: { reason: 'Gone', text: 'This link has been removed or has expired.' },
   413: { reason: 'Content Too Large', text: 'The request must not have a body.' },
   414: { reason: 'URI Too Long', text: 'The URL is too long.' },
   431: { reason: 'Request Header Fields Too Large', text: 'The request headers are too large.' },
-  503: { reason: 'Service Unavailable', text: 'The service is temporarily unavailable. Please try again in a moment.', fields: 'Retry-After: 1\r\n' },
+  503: {
+    reason: 'Service Unavailable',
+    text: 'The service is temporarily unavailable. Please try again in a moment.',
+    fields: 'Retry-After: 1\r\n',
+  },
   505: { reason: 'HTTP Version Not Supported', text: 'Only HTTP/1.0 and HTTP/1.1 are supported.' },
 };
 

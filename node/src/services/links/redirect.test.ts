@@ -131,10 +131,17 @@ describe('without quorum', () => {
   const stale = { kind: 'stale', url, ageMs: 1200 };
   const unavailable = { kind: 'unavailable' };
   const never = new Promise<never>(() => {});
-  const reject = async () => { throw new ServiceError('unavailable', 'no quorum'); };
+  const reject = async () => {
+    throw new ServiceError('unavailable', 'no quorum');
+  };
 
   test('the first rejected read already gives stale redirects, for live links only', async () => {
-    expect(await outage(reject).follow('a', 'off', 'dead', 'none')).toEqual([stale, unavailable, unavailable, unavailable]);
+    expect(await outage(reject).follow('a', 'off', 'dead', 'none')).toEqual([
+      stale,
+      unavailable,
+      unavailable,
+      unavailable,
+    ]);
   });
 
   test.each([

@@ -57,6 +57,7 @@ function phaseOf({ metadata, spec, status }: ShortLinkCluster): string {
   if (status?.conditions === undefined) return 'Unseen';
   if (spec.suspend) return 'Suspended';
   const find = (type: string) => status.conditions?.find((one) => one.type === type);
+  if (find('Ready')?.reason === 'QuorumLost') return 'NotReady, QuorumLost';
   const going = find('Progressing');
   if (!isTrue(status.conditions, 'Ready')) return going?.status === 'True' ? `NotReady, ${going.reason}` : 'NotReady';
   const isDegraded = isTrue(status.conditions, 'Degraded');

@@ -10,7 +10,7 @@ import { SecretStates } from '../../reconcile/certificates/secret-states.ts';
 import { CachedReads } from '../../reconcile/kube/cached-reads.ts';
 import { Caches } from '../../reconcile/kube/caches.ts';
 import type { PodObject } from '../../reconcile/kube/kube-views.ts';
-import { viewCluster } from '../../reconcile/observe/view-cluster.ts';
+import { emptyView, viewCluster } from '../../reconcile/observe/view-cluster.ts';
 import type { ClusterView } from '../../reconcile/observe/view-cluster.ts';
 import { WarningReader } from '../../reconcile/observe/warnings.ts';
 import { applyReason } from '../../runtime/writes/apply-reason.ts';
@@ -51,8 +51,7 @@ export function planFromNothing(cluster: ShortLinkCluster): Plan {
     random,
     secrets: noSecrets(cluster),
     certificates,
-    clusterState: undefined,
-    waits: new Map(),
+    view: emptyView,
     warnings: new Map(),
     defaultImage: unsettledImage,
     nowMs: 0,
@@ -81,8 +80,7 @@ export async function planLive(session: Session, cluster: ShortLinkCluster, sign
     random,
     secrets,
     certificates,
-    clusterState: view.state,
-    waits: view.waits,
+    view,
     warnings: await new WarningReader(session.kube, clock).read(cached, signal),
     defaultImage: unsettledImage,
     nowMs: clock.nowMs(),
@@ -109,8 +107,8 @@ async function viewOrWarn(
   cluster: ShortLinkCluster,
   pods: readonly PodObject[],
   signal: AbortSignal,
-): Promise<Pick<ClusterView, 'state' | 'waits'> & { readonly warnings: readonly string[] }> {
-  if (pods.length === 0) return { state: undefined, waits: new Map(), warnings: [] };
+): Promise<ClusterView & { readonly warnings: readonly string[] }> {
+  if (pods.length === 0) return { ...emptyView, warnings: [] };
   try {
     const view = await viewCluster(session.clusterApiOf(cluster, pods, signal), pods, new Map(), signal);
     const warning = `${view.answers.length} of ${pods.length} nodes answer, and none of them reaches the leader of the meta group`;
@@ -118,6 +116,6 @@ async function viewOrWarn(
   } catch (error) {
     if (!isForbidden(error)) throw error;
     const warning = `you have no permission to ask the nodes (${error.message}): the plan assumes that none answers`;
-    return { state: undefined, waits: new Map(), warnings: [warning] };
+    return { ...emptyView, warnings: [warning] };
   }
 }

@@ -362,6 +362,10 @@ spec:
           env:
             - name: SHORTLINK_NODE_DUAL_STACK
               value: 'true'
+            - name: SHORTLINK_NODE_MACHINE
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
             - name: POD_NAME
               valueFrom:
                 fieldRef:

@@ -277,6 +277,7 @@ spec:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: Prune=false
         example.com/note: hello
+        shortlink.dev/ports-pending: 'true'
         shortlink.dev/pod-hash: 0c1e671e14c4c73d
     spec:
       securityContext:
@@ -314,6 +315,10 @@ spec:
           env:
             - name: SHORTLINK_NODE_DUAL_STACK
               value: 'true'
+            - name: SHORTLINK_NODE_MACHINE
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
             - name: NODE_OPTIONS
               value: --max-old-space-size=2048
             - name: POD_NAME

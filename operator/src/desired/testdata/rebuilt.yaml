@@ -296,6 +296,7 @@ spec:
       annotations:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: Prune=false
+        shortlink.dev/ports-pending: 'true'
         shortlink.dev/pod-hash: e831af26f44640dd
     spec:
       securityContext:
@@ -328,6 +329,10 @@ spec:
           env:
             - name: SHORTLINK_NODE_DUAL_STACK
               value: 'true'
+            - name: SHORTLINK_NODE_MACHINE
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
             - name: POD_NAME
               valueFrom:
                 fieldRef:

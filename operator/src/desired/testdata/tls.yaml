@@ -330,6 +330,7 @@ spec:
       annotations:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: Prune=false
+        shortlink.dev/ports-pending: 'true'
         shortlink.dev/pod-hash: a5ea20772b407b2f
     spec:
       securityContext:
@@ -362,6 +363,10 @@ spec:
           env:
             - name: SHORTLINK_NODE_DUAL_STACK
               value: 'true'
+            - name: SHORTLINK_NODE_MACHINE
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
             - name: POD_NAME
               valueFrom:
                 fieldRef:

@@ -10,6 +10,7 @@ export interface PodObject extends KubeObject {
       readonly name: string;
       readonly image?: string;
       readonly ports?: readonly { readonly name?: string }[];
+      readonly readinessProbe?: { readonly httpGet?: { readonly path?: string } };
     }[];
   };
   readonly status?: {
@@ -19,6 +20,10 @@ export interface PodObject extends KubeObject {
     readonly initContainerStatuses?: readonly ContainerStatusView[];
     readonly containerStatuses?: readonly ContainerStatusView[];
   };
+}
+
+export interface ServiceObject extends KubeObject {
+  readonly spec?: { readonly ports?: readonly { readonly name?: string }[] };
 }
 
 export interface ConditionView {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { nodeContainer, ports, tlsPorts } from '../../desired/names.ts';
 import type { NodeReport, ClusterApi } from '../../ports/cluster-api.ts';
-import { ClusterError } from '../../ports/cluster-api.ts';
+import { ClusterError, TokenRejectedError } from '../../ports/cluster-api.ts';
 import type { PodObject } from '../kube/kube-views.ts';
 
 export interface Answer {
@@ -10,12 +10,19 @@ export interface Answer {
   readonly report: NodeReport;
 }
 
+export interface NodeResponses {
+  readonly answers: readonly Answer[];
+  /** Names of the pods that rejected the admin token. */
+  readonly rejectingPods: readonly string[];
+}
+
 /** Asks the nodes of all running pods, ready or not, for their reports. Nodes that do not answer are left out. */
 export async function askNodes(
   clusterApi: ClusterApi,
   pods: readonly PodObject[],
   signal: AbortSignal,
-): Promise<Answer[]> {
+): Promise<NodeResponses> {
+  const rejectingPods: string[] = [];
   const answers = await Promise.all(
     pods.map(async (pod): Promise<Answer[]> => {
       const address = nodeAddress(pod);
@@ -23,12 +30,13 @@ export async function askNodes(
       try {
         return [{ pod: pod.metadata.name, address, report: await clusterApi.report(address, signal) }];
       } catch (error) {
+        if (error instanceof TokenRejectedError) rejectingPods.push(pod.metadata.name);
         if (error instanceof ClusterError) return [];
         throw error;
       }
     }),
   );
-  return answers.flat();
+  return { answers: answers.flat(), rejectingPods };
 }
 
 /**

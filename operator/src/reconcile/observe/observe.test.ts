@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { CachedObjects } from '../kube/caches.ts';
 import { observe } from './observe.ts';
+import { emptyView } from './view-cluster.ts';
 
 const meta = (name: string, more: object = {}) => ({
   name,
@@ -27,11 +28,16 @@ const claim = (name: string, more: object, annotations: object = {}) => ({
 const nothing: CachedObjects = { statefulSet: undefined, pods: [], claims: [], machines: [], storageClasses: [] };
 
 function seen(cached: Partial<CachedObjects>, waits: ReadonlyMap<string, string> = new Map()) {
+  const empty = { nodeId: undefined, version: '', map: undefined, replicas: [], leaders: [], ring: undefined };
+  const answers = [...waits].map(([name, waitingFor]) => ({
+    pod: name,
+    address: '',
+    report: { ...empty, name, waitingFor },
+  }));
   const rest = {
     certificates: undefined,
-    clusterState: undefined,
+    view: { ...emptyView, answers },
     nowMs: 1,
-    waits,
     warnings: new Map<string, string>(),
   };
   return observe({

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { quantityBytes } from '../../crd/quantity.ts';
-import { fenceAnnotation, nodeContainer, podHashAnnotation, zoneAnnotation } from '../../desired/names.ts';
+import {
+  fenceAnnotation,
+  nodeContainer,
+  podHashAnnotation,
+  portsPendingAnnotation,
+  staleReadinessPath,
+  zoneAnnotation,
+} from '../../desired/names.ts';
 import { ordinalOf } from '../../plan/nodes-of-pods.ts';
-import type {
-  ClaimState,
-  KubeNodeState,
-  Observed,
-  PodState,
-  StatefulSetState,
-  ClusterState,
-} from '../../plan/observed.ts';
+import type { ClaimState, KubeNodeState, Observed, PodState, StatefulSetState } from '../../plan/observed.ts';
 import type { KubeObject } from '../../ports/kube-api.ts';
 import type { CachedObjects } from '../kube/caches.ts';
 import type {
@@ -25,6 +25,7 @@ import type {
 import { isTrue } from '../kube/kube-views.ts';
 import { hasTlsPorts } from './ask-nodes.ts';
 import { missingImage } from './missing-image.ts';
+import type { ClusterView } from './view-cluster.ts';
 import type { Warnings } from './warnings.ts';
 
 /** Annotation of claims: id of the node whose data the volume holds. */
@@ -36,9 +37,7 @@ export interface ObserveInput {
   readonly cluster: { readonly name: string; readonly uid: string };
   readonly cached: CachedObjects;
   readonly certificates: Observed['certificates'];
-  readonly clusterState: ClusterState | undefined;
-  /** What nodes report to be waiting for, by the names of their pods. */
-  readonly waits: ReadonlyMap<string, string>;
+  readonly view: ClusterView;
   /** What events of Kubernetes warn of. */
   readonly warnings: Warnings;
   readonly zoneLabel: string;
@@ -49,14 +48,13 @@ export interface ObserveInput {
 export function observe({
   cluster,
   cached,
-  clusterState,
-  waits,
+  view,
   warnings,
   zoneLabel,
   ...rest
 }: ObserveInput): Omit<Observed, 'outdatedObjects' | 'strayObjects'> {
   const { statefulSet, pods, claims, machines, storageClasses } = cached;
-  const told = { waits, warnings, claims };
+  const told = { view, warnings, claims };
   const exists = (name: string): boolean => [...pods, ...claims].some(({ metadata }) => metadata.name === name);
   return {
     ...rest,
@@ -66,7 +64,7 @@ export function observe({
     claims: claims.flatMap((claim) => claimState(cluster, claim, storageClasses) ?? []),
     defaultStorageClass: defaultClassOf(storageClasses),
     kubeNodes: machines.map((machine) => machineState(machine, zoneLabel)),
-    clusterState,
+    clusterState: view.state,
   };
 }
 
@@ -97,7 +95,7 @@ function statefulSetState(set: StatefulSetObject): StatefulSetState {
 function podState(
   cluster: string,
   pod: PodObject,
-  { waits, warnings, claims }: Pick<ObserveInput, 'waits' | 'warnings'> & Pick<CachedObjects, 'claims'>,
+  { view, warnings, claims }: Pick<ObserveInput, 'view' | 'warnings'> & Pick<CachedObjects, 'claims'>,
 ): PodState | undefined {
   const { name, annotations, deletionTimestamp } = pod.metadata;
   const ordinal = ordinalOf(cluster, name);
@@ -107,12 +105,20 @@ function podState(
   const warning = warnings.get(name);
   const claim = claims.find(({ metadata }) => metadata.name === `data-${name}`);
   const problems = [podProblem(pod) ?? warning, claim && claimProblem(claim, warnings)];
+  const isProbeReady = !isDeleting && isTrue(pod.status?.conditions, 'Ready');
+  const waitingFor = view.answers.find((answer) => answer.pod === name)?.report.waitingFor;
+  const servesWithoutQuorum =
+    pod.spec?.containers?.some(({ readinessProbe }) => readinessProbe?.httpGet?.path === staleReadinessPath) === true;
   return {
     ...versionOf(pod),
     name,
     ordinal,
     templateHash: annotations?.[podHashAnnotation] ?? '',
-    isReady: !isDeleting && isTrue(pod.status?.conditions, 'Ready'),
+    isProbeReady,
+    isReady: isProbeReady && (!servesWithoutQuorum || waitingFor === ''),
+    servesWithoutQuorum,
+    rejectsToken: view.rejectingPods.includes(name),
+    hasPortsPending: annotations?.[portsPendingAnnotation] === 'true',
     isDeleting,
     kubeNode: pod.spec?.nodeName,
     zone: annotations?.[zoneAnnotation],
@@ -120,7 +126,7 @@ function podState(
     isStopped: isStopped(pod),
     isWaiting: isWaiting(pod),
     problem: isFenced ? 'it is fenced' : problems.filter((one) => one !== undefined).join('; ') || undefined,
-    waitsFor: waits.get(name),
+    waitsFor: waitingFor === '' ? undefined : waitingFor,
     unreadySinceMs: unreadySinceMs(pod),
     isInMesh: containersOf(pod).some((container) => meshProxies.has(container.name)),
     lacksTlsPorts: !hasTlsPorts(pod),

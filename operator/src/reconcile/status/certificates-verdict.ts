@@ -47,8 +47,9 @@ export function certificatesVerdict(
     .toSorted((a, b) => a.ordinal - b.ordinal)
     .map(({ name }) => name);
   if (plain.length === 0) return found;
-  const restart = 'they get one when they are made anew by release 0.2 or later';
-  const text = `The operator sends the admin token in plain text to ${plain.join(', ')}, which have no port for TLS; ${restart}.`;
+  const restart =
+    'upgrade to release 0.2 or later and raise the feature level, then run `kubectl shortlink restart` if this message remains';
+  const text = `The operator sends the admin token in plain text to ${plain.join(', ')}, which have no ports for TLS, watches or streams; ${restart}.`;
   return { ...found, message: `${found.message} ${text}` };
 }
 

@@ -80,14 +80,15 @@ function publishCluster(metrics: ClusterMetrics, { metadata, spec, status = {} }
     const count = states.filter((one) => one === state).length;
     metrics.set('shortlink_operator_cluster_nodes', count, { ...labels, state });
   }
-  const led = (status.shards ?? []).map(({ leader }) => (leader === undefined ? 'none' : 'known'));
-  for (const leader of ['known', 'none'] as const) {
-    const count = led.filter((one) => one === leader).length;
-    metrics.set('shortlink_operator_cluster_shards', count, { ...labels, leader });
+  const known = status.shards?.filter(({ leader }) => leader !== undefined).length ?? 0;
+  const shardCount = status.shards?.length ?? status.shardCount ?? 0;
+  metrics.set('shortlink_operator_cluster_shards', known, { ...labels, leader: 'known' });
+  metrics.set('shortlink_operator_cluster_shards', shardCount - known, { ...labels, leader: 'none' });
+  // A cluster that has not formed has no chunks. In an outage their number is unknown.
+  if (status.chunks !== undefined || status.clusterID === undefined) {
+    for (const chunks of ['total', 'underReplicated'] as const)
+      metrics.set('shortlink_operator_cluster_chunks', status.chunks?.[chunks] ?? 0, { ...labels, chunks });
   }
-  const { total = 0, underReplicated = 0 } = status.chunks ?? {};
-  metrics.set('shortlink_operator_cluster_chunks', total, { ...labels, chunks: 'total' });
-  metrics.set('shortlink_operator_cluster_chunks', underReplicated, { ...labels, chunks: 'underReplicated' });
   const sinceMs = Date.parse(status.plan?.since ?? '');
   const stepMs = Number.isNaN(sinceMs) ? 0 : Math.max(0, nowMs - sinceMs);
   metrics.set('shortlink_operator_cluster_step_seconds', stepMs / 1000, labels);

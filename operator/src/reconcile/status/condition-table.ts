@@ -41,6 +41,11 @@ const progressTexts = {
   Updating: on('Objects such as Services are being changed to what the spec asks for.', ''),
 } as const;
 
+const quorumLost = [
+  'A shard or the meta group has lost the majority of its voters. The message names the unavailable pods, the lost volumes and the volumes to keep.',
+  'Do not delete the volumes to keep. Bring the unavailable pods back; if too many volumes are lost, see [lost quorum](../operations/node-failure.md#quorum-loss).',
+] as const;
+
 const paused = unknown(
   '`spec.paused` is true: the operator does not work on it.',
   'Set it to false when you are done: [pause](../operations/upgrade.md#pause-reconciliation).',
@@ -56,6 +61,11 @@ export const conditionTable = {
     reasons: {
       Serving: on('A pod is ready, and every shard has a leader.', ''),
       Suspended: off('The cluster is suspended, and has no pods.', 'Set `spec.suspend` to false.'),
+      QuorumLost: off(...quorumLost),
+      TokenRejected: unknown(
+        'The nodes reject the admin token, so the operator cannot read their state. Redirects are not affected.',
+        'Wait until the kubelet has updated the Secret in the pods, which takes about a minute.',
+      ),
       NoPodReady: off(
         'No pod serves requests.',
         'Wait while the cluster is being created. Otherwise look at `Degraded`, and at the events and logs of the pods.',
@@ -83,6 +93,7 @@ export const conditionTable = {
         'No node reports which nodes are alive, and no pod shows a problem. That is usual while a cluster starts.',
         'See `Ready`.',
       ),
+      QuorumLost: on(...quorumLost),
       StepFailed: on(
         'The API server or the cluster refused the last step; the message has its words. The step is tried again, with growing pauses.',
         'Do what the message asks for: missing rights, a quota, an admission webhook. "Another operator is in charge" ends by itself, unless two operators watch the same namespace.',

@@ -15,6 +15,7 @@ import { uploadSchedule } from '../uploads/upload-schedule.ts';
 import { isPending } from '../uploads/uploads.ts';
 import { certificatesVerdict } from './certificates-verdict.ts';
 import type { ConditionType, ReasonOf } from './condition-table.ts';
+import { quorumLossText, sharedMachineText } from './outage-text.ts';
 import { verdict } from './verdict.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -130,11 +131,20 @@ function during<T extends 'Scaling' | 'Upgrading' | 'StorageResizing'>(
 const meshText =
   'The pods are in a service mesh: let the operator reach their ports 8082 and 8086 without its TLS (docs/operations/security.md, "In a service mesh").';
 
+const tokenText =
+  'The nodes do not accept the admin token yet, so the operator cannot read their state. A changed Secret takes about a minute to reach the pods. Redirects are not affected.';
+
 /** True when redirects and writes are served: a pod is ready, and every shard has a leader. */
-function ready({ cluster, observed: { pods, clusterState } }: Situation): Verdict {
+function ready({ cluster, observed }: Situation): Verdict {
+  const { pods, clusterState, quorumLoss } = observed;
   if (cluster.spec.suspend) return verdict('Ready', 'Suspended', 'spec.suspend is true.');
+  if (quorumLoss !== undefined) return verdict('Ready', 'QuorumLost', quorumLossText(quorumLoss, observed));
   const count = pods.filter(({ isReady }) => isReady).length;
-  if (count === 0) return verdict('Ready', 'NoPodReady', 'No pod is ready.');
+  const hasLeaders = clusterState?.shards.every(({ leaderNodeId }) => leaderNodeId !== undefined) === true;
+  if (!hasLeaders && pods.some((pod) => pod.rejectsToken === true)) return verdict('Ready', 'TokenRejected', tokenText);
+  // Such a pod is ready for Kubernetes, so the missing report is the more precise cause.
+  const isSilent = (pod: PodState): boolean => pod.isProbeReady === true && pod.waitsFor === undefined;
+  if (count === 0 && !pods.some(isSilent)) return verdict('Ready', 'NoPodReady', 'No pod is ready.');
   if (clusterState === undefined) {
     const text = 'No pod reports the state of the cluster, or the cluster has not formed yet.';
     return verdict('Ready', 'NoAnswer', pods.some(({ isInMesh }) => isInMesh) ? `${text} ${meshText}` : text);
@@ -154,6 +164,8 @@ function ready({ cluster, observed: { pods, clusterState } }: Situation): Verdic
 }
 
 function degraded({ cluster, observed, plan, failure }: Situation): Verdict {
+  if (observed.quorumLoss !== undefined)
+    return verdict('Degraded', 'QuorumLost', quorumLossText(observed.quorumLoss, observed));
   if (failure !== undefined) return verdict('Degraded', 'StepFailed', failure);
   const { clusterId = '', strangers = [] } = observed.clusterState ?? {};
   if (strangers.length > 0) {
@@ -259,16 +271,14 @@ function zones({ pods, kubeNodes }: Observed): Verdict {
     : verdict('ZonesKnown', 'NoLabel', `Node ${machine.name} has no label that names its zone.`);
 }
 
-function podsSpread({ pods }: Observed): Verdict {
-  const machines = Map.groupBy(pods, ({ kubeNode }) => kubeNode);
+function podsSpread(observed: Observed): Verdict {
+  const machines = Map.groupBy(observed.pods, ({ kubeNode }) => kubeNode);
   const shared = [...machines].flatMap(([machine, its]) =>
-    machine === undefined || its.length < 2
-      ? []
-      : [`${its.map(({ name }) => name).join(' and ')} run on machine ${machine}`],
+    machine === undefined || its.length < 2 ? [] : [sharedMachineText(machine, its, observed)],
   );
   return shared.length === 0
     ? verdict('PodsSpread', 'Apart', 'No two pods run on one machine.')
-    : verdict('PodsSpread', 'MachineShared', `${shared.join('; ')}: if it fails, they are lost together.`);
+    : verdict('PodsSpread', 'MachineShared', shared.join(' '));
 }
 
 /** Present only when the spec asks for a PodMonitor. */

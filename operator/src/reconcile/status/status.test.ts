@@ -134,10 +134,10 @@ describe('the status', () => {
     });
   });
 
-  it('keeps the last known facts while no node answers', () => {
+  it('keeps the members, in an unknown state, while no node responds', () => {
     const before = status();
     const after = status({ cluster: cluster({}, before), observed: { ...observed, clusterState: undefined } });
-    expect(after.nodes).toEqual(before.nodes);
+    expect(after.nodes).toMatchObject(['a', 'b'].map((id) => ({ id, state: 'UNKNOWN' })));
     expect(condition(after, 'RingBalanced')).toMatchObject({ status: 'Unknown', reason: 'NoAnswer' });
     expect(condition(after, 'Ready')).toMatchObject({ status: 'False', reason: 'NoPodReady' });
   });

@@ -29,7 +29,7 @@ export function statusOf(input: StatusInput): ShortLinkClusterStatus {
   const { metadata, status: before } = cluster;
   const { pods, clusterState } = observed;
   const fenced = pods.filter(({ isFenced }) => isFenced).map(({ name }) => name);
-  const seen = clusterState === undefined ? undefined : clusterStatus(clusterState, fenced);
+  const seen = clusterState === undefined ? unknownStatus(before, fenced) : clusterStatus(clusterState, fenced);
   return {
     ...(metadata.generation === undefined ? {} : { observedGeneration: metadata.generation }),
     conditions: conditionsOf(input),
@@ -38,20 +38,7 @@ export function statusOf(input: StatusInput): ShortLinkClusterStatus {
     readyReplicas: pods.filter(({ isReady }) => isReady).length,
     volumeSize: volumeSize(observed),
     selector: selectorText(metadata.name),
-    // While no node answers, the last known facts are kept. The conditions say that they are old.
-    ...pick(before, [
-      'defaultImage',
-      'defaultImagePullPolicy',
-      'caBundle',
-      'clusterID',
-      'nodes',
-      'version',
-      'shards',
-      'shardCount',
-      'ring',
-      'chunks',
-      'operatorEpoch',
-    ]),
+    ...pick(before, ['defaultImage', 'defaultImagePullPolicy', 'caBundle']),
     ...seen,
     ...levelStatus(input),
     ...(upload === undefined ? {} : { upload }),
@@ -71,6 +58,19 @@ type Seen = Pick<
   ShortLinkClusterStatus,
   'clusterID' | 'nodes' | 'version' | 'shards' | 'shardCount' | 'ring' | 'chunks' | 'operatorEpoch'
 >;
+
+/** While no node reports the cluster state, identities are kept, and everything that may have changed is left out. */
+function unknownStatus(before: ShortLinkClusterStatus | undefined, fenced: readonly string[]): Seen {
+  const nodes = before?.nodes?.map((node) => ({
+    ...pick(node, ['pod', 'zone', 'version']),
+    id: node.id,
+    state: fenced.includes(node.pod ?? '') ? 'FENCED' : 'UNKNOWN',
+  }));
+  return {
+    ...pick(before, ['clusterID', 'version', 'shardCount', 'operatorEpoch']),
+    ...(nodes === undefined ? {} : { nodes }),
+  };
+}
 
 function clusterStatus(clusterState: ClusterState, fenced: readonly string[]): Seen {
   const { clusterId, nodes, shards, chunks, ringEpoch, operatorEpoch, brake } = clusterState;

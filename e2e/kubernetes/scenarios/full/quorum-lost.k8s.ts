@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect } from 'vitest';
+import { createLink, follow } from '../../../harness/links-api.ts';
+import { eventually, staysTrueFor } from '../../../harness/wait.ts';
+import { asTarget } from '../../contract/provider.ts';
+import { kinds } from '../../world/objects.ts';
+import { scenario } from '../../world/scenario.ts';
+import { condition } from '../../world/tested-cluster.ts';
+
+const url = 'https://example.com/';
+/** Longer than it takes two failed readiness probes to remove a pod from its Service. */
+const watchedMs = 20_000;
+
+scenario(
+  'after two of three volumes are lost, the Service keeps redirecting and the status names the volume to keep',
+  { limitMs: 480_000 },
+  async (world) => {
+    const { namespace, objects } = world;
+    const cluster = await world.cluster({ redirect: { serveWithoutQuorum: true } });
+    const service = asTarget(await world.expose(cluster), await cluster.token());
+    const visit = async () => follow(service, 'known').catch(() => undefined);
+    await eventually('the Service', async () => (await visit())?.status === 404);
+    expect((await createLink(service, { url, code: 'known' })).status).toBe(201);
+    await staysTrueFor(2000, 'the link redirects', async () => (await visit())?.location === url);
+
+    for (const ordinal of [1, 2]) await objects.delete(kinds.claims, { namespace, name: `data-links-${ordinal}` });
+    await Promise.all([1, 2].map(async (ordinal) => cluster.deletePod(ordinal)));
+    const diagnosis = /Lost or empty volumes: data-links-1, data-links-2\. Keep [^:]*: data-links-0\./;
+    const untilDiagnosed = async () =>
+      cluster.until('the diagnosis', (seen) => diagnosis.test(condition(seen, 'Degraded')?.message ?? ''), 180_000);
+    await world.timed('until the status names the volumes', untilDiagnosed);
+    await eventually('a stale redirect', async () => (await visit())?.isStale === true);
+    await staysTrueFor(watchedMs, 'the Service redirects', async () => (await visit())?.location === url);
+
+    await untilDiagnosed();
+    expect(await cluster.condition('Ready')).toMatchObject({ status: 'False', reason: 'QuorumLost' });
+    expect((await cluster.read())?.status?.nodes?.map(({ state }) => state)).toEqual(['UNKNOWN', 'UNKNOWN', 'UNKNOWN']);
+    expect(await objects.get(kinds.budgets, { namespace, name: 'links' })).toMatchObject({
+      spec: { maxUnavailable: 0 },
+    });
+    await expect(objects.evict({ namespace, name: 'links-0' })).rejects.toMatchObject({ status: 429 });
+  },
+);

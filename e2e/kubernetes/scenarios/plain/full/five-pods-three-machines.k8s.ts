@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect } from 'vitest';
+import { scenario } from '../../../world/scenario.ts';
+import { condition } from '../../../world/tested-cluster.ts';
+
+const stepMs = 300_000;
+
+scenario(
+  'without zones, five pods on three machines keep the quorum of every shard when a machine with two pods fails',
+  { limitMs: 1_200_000, needs: ['power'] },
+  async (world) => {
+    const cluster = await world.cluster({ shards: { initial: 4 }, scheduling: { zoneLabel: 'example.com/no-zone' } });
+    await using load = await world.load(cluster);
+    await cluster.apply({ replicas: 5 });
+    await cluster.untilWhole(stepMs);
+    await cluster.until(
+      'the new nodes to take over shards',
+      ({ status }) =>
+        status?.nodes?.every(({ shardsLed = 0 }) => shardsLed <= 1) === true &&
+        status.shards?.every(({ voters, learners }) => voters === 3 && learners === 0) === true,
+      stepMs,
+    );
+    // The condition compares the voters of every shard with the pods of every shared machine.
+    const spread = (await cluster.condition('PodsSpread'))?.message;
+    expect(spread).toContain('every shard keeps quorum');
+    expect(spread).not.toContain('quorum is lost');
+
+    const machine = (await cluster.pod(4))?.spec.nodeName ?? '';
+    await world.provider.machines.off(machine);
+    try {
+      await cluster.until(
+        'a leader for every shard with two nodes down',
+        (seen) =>
+          (seen.status?.nodes?.filter(({ state }) => state === 'DOWN').length ?? 0) >= 2 &&
+          condition(seen, 'Ready')?.status === 'True',
+        stepMs,
+      );
+      await load.goesOn(stepMs);
+    } finally {
+      await world.provider.machines.on(machine);
+    }
+    await cluster.untilWhole(stepMs);
+    expect(await load.verdict()).toEqual([]);
+    world.measure('load', load.summary);
+  },
+);

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+// Diagnoses a loss of quorum. The cluster cannot report one itself, because liveness comes from the leader of the meta
+// group. So the voters in the newest cluster map that any node remembers are compared with the nodes that respond.
+import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
+import { claimName } from '../../desired/names.ts';
+import { ordinalOf } from '../../plan/nodes-of-pods.ts';
+import type { ClaimState, QuorumLoss } from '../../plan/observed.ts';
+import type { MapNode, MapShard } from '../../ports/cluster-api.ts';
+import type { ClusterView } from './view-cluster.ts';
+
+/** Returns undefined while every group has quorum, and when the responses prove nothing. */
+export function findQuorumLoss(
+  { metadata, spec, status }: ShortLinkCluster,
+  view: ClusterView,
+  claims: readonly ClaimState[],
+): QuorumLoss | undefined {
+  const clusterId = view.state?.clusterId ?? status?.clusterID;
+  if (status?.clusterID === undefined || spec.suspend || view.rejectingPods.length > 0) return undefined;
+  const [map] = view.answers
+    .flatMap(({ report }) => (report.map?.clusterId === clusterId ? (report.map ?? []) : []))
+    .toSorted((a, b) => b.epoch - a.epoch);
+  const shards = map?.shards.filter((shard) => lacksQuorum(shard, view)).map(({ id }) => id) ?? [];
+  if (map !== undefined && shards.length === 0) return undefined;
+
+  const members = map?.nodes ?? status.nodes?.map(({ id, pod = '' }) => ({ id, name: pod })) ?? [];
+  const damage = assessMembers(metadata.name, members, view, claims);
+  // Without a map, silent nodes may be healthy and merely unreachable for the operator.
+  if (map === undefined && damage.lostVolumes.length < Math.max(1, damage.volumesToKeep.length)) return undefined;
+  return { shards, ...damage };
+}
+
+/** A volume counts as lost only with proof, because users may delete it. */
+function assessMembers(
+  cluster: string,
+  members: readonly Pick<MapNode, 'id' | 'name'>[],
+  { answers }: ClusterView,
+  claims: readonly ClaimState[],
+): Omit<QuorumLoss, 'shards'> {
+  const unavailablePods: string[] = [];
+  const lostVolumes: string[] = [];
+  const volumesToKeep: string[] = [];
+  for (const pod of new Set(members.map(({ name }) => name).toSorted())) {
+    const ordinal = ordinalOf(cluster, pod);
+    if (ordinal === undefined) continue;
+    const claim = claims.find((one) => one.ordinal === ordinal);
+    const report = answers.find((answer) => answer.pod === pod)?.report;
+    const isLost =
+      report === undefined
+        ? claim === undefined || claim.isLost || !claim.hadVolume
+        : report.map === undefined && members.every(({ id }) => id !== report.nodeId);
+    (isLost ? lostVolumes : volumesToKeep).push(claimName(cluster, ordinal));
+    if (!isLost && report === undefined) unavailablePods.push(pod);
+  }
+  return { unavailablePods, lostVolumes, volumesToKeep };
+}
+
+/** A group with a leader has quorum even if the operator cannot reach most of its voters. */
+function lacksQuorum({ id, replicas }: MapShard, { answers }: ClusterView): boolean {
+  const voters = replicas.filter(({ isLearner }) => !isLearner);
+  const responding = answers.filter(({ report }) => voters.some(({ nodeId }) => nodeId === report.nodeId));
+  const hasLeader = responding.some(({ report }) => report.leaders.some(({ shard }) => shard === id));
+  return !hasLeader && responding.length * 2 <= voters.length;
+}

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+import { describe, expect, it } from 'vitest';
+import { resources } from '../desired/resources.ts';
+import { ClusterError, TokenRejectedError } from '../ports/cluster-api.ts';
+import type { NodeReport } from '../ports/cluster-api.ts';
+import { pods } from './kube/watched.ts';
+import { Scene } from './testing/scene.ts';
+
+const never = new AbortController().signal;
+const namespace = 'default';
+
+type Fault = (report: NodeReport) => NodeReport;
+const healthy: Fault = (report) => report;
+const leaderless: Fault = (report) => ({ ...report, waitingFor: 'a leader', leaders: [], ring: undefined });
+const empty: Fault = (report) => ({ ...leaderless(report), nodeId: 'new', map: undefined, replicas: [] });
+const down: Fault = () => {
+  throw new ClusterError('connection refused', false);
+};
+const rejecting: Fault = () => {
+  throw new TokenRejectedError('unknown token', false);
+};
+
+async function running(spec: Parameters<Scene['want']>[0] = {}) {
+  const scene = new Scene();
+  scene.nodes.version = '0.3.0';
+  await scene.want(spec);
+  await scene.settle();
+  const report = scene.nodes.report.bind(scene.nodes);
+  /** Distorts the reports of the pods, in the order of their ordinals, and returns the resulting status. */
+  const suffer = async (...faults: readonly Fault[]) => {
+    scene.nodes.report = async (address) => {
+      const real = await report(address);
+      return (faults[Number(real.name.at(-1))] ?? healthy)(real);
+    };
+    for (let round = 0; round < 8; round++) await scene.round();
+    const { status } = await scene.cluster();
+    return { status, conditions: Object.fromEntries(status?.conditions?.map((one) => [one.type, one]) ?? []) };
+  };
+  return { scene, suffer };
+}
+
+describe('the status in an outage', () => {
+  it('names lost quorum, the lost volumes and the volume to keep, and drops outdated figures', async () => {
+    const { suffer } = await running();
+    const { status, conditions } = await suffer(leaderless, empty, empty);
+    const message =
+      'Quorum is lost for the meta group, shard 1, shard 2, shard 3. Lost or empty volumes: data-links-1, data-links-2. Keep these volumes, which hold the remaining data: data-links-0. See docs/operations/backup.md.';
+    expect(conditions).toMatchObject({
+      Ready: { status: 'False', reason: 'QuorumLost', message },
+      Degraded: { status: 'True', reason: 'QuorumLost', message },
+      Progressing: { reason: 'Recovering' },
+    });
+    expect(status?.nodes?.map(({ state }) => state)).toEqual(['UNKNOWN', 'UNKNOWN', 'UNKNOWN']);
+    expect([status?.shards, status?.ring, status?.chunks]).toEqual([undefined, undefined, undefined]);
+    expect((await suffer()).conditions).toMatchObject({ Ready: { status: 'True' }, Degraded: { status: 'False' } });
+  });
+
+  it('distinguishes unavailable pods, lost volumes, an unreachable cluster and a rejected token', async () => {
+    const { suffer } = await running();
+    const ready = async (...faults: readonly Fault[]) => (await suffer(...faults)).conditions['Ready'];
+    expect((await ready(leaderless, down, empty))?.message).toMatch(
+      /volumes: data-links-2\. Keep .*: data-links-0, data-links-1\. .* pods: links-1\./,
+    );
+    expect((await ready(empty, empty, empty))?.message).toContain(
+      'volumes: data-links-0, data-links-1, data-links-2. See',
+    );
+    expect(await ready(healthy, down, down)).toMatchObject({ reason: 'Serving' });
+    expect(await ready(down, down, down)).toMatchObject({ reason: 'NoAnswer' });
+    expect(await ready(rejecting, rejecting, rejecting)).toMatchObject({ status: 'Unknown', reason: 'TokenRejected' });
+  });
+});
+
+it('with serveWithoutQuorum, a ready pod without quorum blocks evictions and rolling updates', async () => {
+  const { scene, suffer } = await running({ redirect: { serveWithoutQuorum: true } });
+  const evict = async () => scene.kubectl.evict({ namespace, name: 'links-1' }, {}, never);
+  const uids = async () => (await scene.kubectl.list(pods, {}, never)).items.map(({ metadata }) => metadata.uid);
+  expect((await suffer(leaderless)).status?.readyReplicas).toBe(2);
+  await expect(evict()).rejects.toMatchObject({ status: 429 });
+
+  const before = await uids();
+  await scene.want({ logLevel: 'debug' });
+  for (let i = 0; i < 4; i++) await suffer(leaderless);
+  expect((await uids()).slice(1)).toEqual(before.slice(1));
+  await suffer();
+  await scene.settle();
+  await expect(evict()).resolves.toBeUndefined();
+});
+
+it('a namespace that is being deleted causes no reconcile errors', async () => {
+  const { scene } = await running();
+  const namespaces = { apiVersion: 'v1', kind: 'Namespace', plural: 'namespaces', namespaced: false };
+  await scene.kubectl.delete(resources.service, { namespace, name: 'links-api' }, {}, never);
+  await scene.double.settle();
+  await scene.kubectl.delete(namespaces, { namespace: undefined, name: namespace }, {}, never);
+  expect(await scene.life.reconcile(`${namespace}/links`)).toBeUndefined();
+  expect(await scene.kubectl.get(resources.service, { namespace, name: 'links-api' }, never)).toBeUndefined();
+});

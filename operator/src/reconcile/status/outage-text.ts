@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+// Describes lost quorum, and the machines whose failure would cause it.
+import { shardName } from '../../plan/disruption-check.ts';
+import type { Observed, PodState, QuorumLoss } from '../../plan/observed.ts';
+
+const maxNamedShards = 5;
+
+/** Names the affected shards, the lost volumes, the volumes to keep, and the next step. */
+export function quorumLossText(loss: QuorumLoss, { pods, refusedPods }: Observed): string {
+  const { shards, unavailablePods, lostVolumes, volumesToKeep } = loss;
+  const withCause = (name: string): string => {
+    const cause = refusedPods?.get(name) ?? pods.find((pod) => pod.name === name)?.problem;
+    return cause === undefined ? name : `${name} (${cause})`;
+  };
+  return [
+    shards.length === 0 ? 'Quorum is lost.' : `Quorum is lost for ${shardList(shards)}.`,
+    ...listed('Lost or empty volumes', lostVolumes),
+    ...listed('Keep these volumes, which hold the remaining data', volumesToKeep),
+    ...listed('Bring back these unavailable pods', unavailablePods.map(withCause)),
+    `See docs/operations/${unavailablePods.length === 0 ? 'backup' : 'node-failure'}.md.`,
+  ].join(' ');
+}
+
+/** Describes a machine that runs several pods, and what its failure would cost. */
+export function sharedMachineText(machine: string, pods: readonly PodState[], { clusterState }: Observed): string {
+  const names = pods.map(({ name }) => name).toSorted();
+  const shared = `${names.join(' and ')} run on machine ${machine}`;
+  if (clusterState === undefined) return `${shared}.`;
+  const ids = new Set(clusterState.nodes.filter(({ name }) => names.includes(name)).map(({ id }) => id));
+  const atRisk = clusterState.shards.filter(({ replicas }) => {
+    const voters = replicas.filter(({ isLearner }) => !isLearner);
+    return voters.filter(({ nodeId }) => ids.has(nodeId)).length * 2 >= voters.length;
+  });
+  const effect =
+    atRisk.length === 0 ? 'every shard keeps quorum' : `quorum is lost for ${shardList(atRisk.map(({ id }) => id))}`;
+  return `${shared}; if it fails, ${effect}.`;
+}
+
+function shardList(ids: readonly number[]): string {
+  const more = ids.length > maxNamedShards ? ` and ${ids.length - maxNamedShards} more` : '';
+  return `${ids.slice(0, maxNamedShards).map(shardName).join(', ')}${more}`;
+}
+
+function listed(label: string, items: readonly string[]): readonly string[] {
+  return items.length === 0 ? [] : [`${label}: ${items.join(', ')}.`];
+}
