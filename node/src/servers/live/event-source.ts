@@ -1,10 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tells an `EventSource` of a browser to come back: at 4xx and 5xx it gives up for good.
+// Accommodates EventSource clients. They fail permanently on any 4xx or 5xx status, so a temporary error is sent as a
+// 200 response that contains only a `retry:` field.
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
-/** Other clients see the status, and decide by themselves. */
-export function isEventSource({ method, headers }: IncomingMessage): boolean {
-  return method === 'GET' && headers.authorization === undefined && headers.accept === 'text/event-stream';
+/** Whether the client is an EventSource or a library that behaves like one. Durable Streams clients are neither. */
+export function acceptsOnlyEvents({ method, headers }: IncomingMessage): boolean {
+  return method === 'GET' && headers.accept === 'text/event-stream';
+}
+
+/** A browser's EventSource cannot send a bearer token, but the browser may add a site's Basic credentials. */
+export function isEventSource(message: IncomingMessage): boolean {
+  return acceptsOnlyEvents(message) && !/^bearer\b/i.test(message.headers.authorization ?? '');
+}
+
+/** Returns the ID from which a client resumes. EventSource polyfills send it in the query instead of the header. */
+export function lastEventIdOf({ headers }: IncomingMessage, query: URLSearchParams): string | undefined {
+  const ids = [headers['last-event-id'], query.get('lastEventId')];
+  return ids.find((id): id is string => typeof id === 'string' && id !== '');
 }
 
 export function comeBack(

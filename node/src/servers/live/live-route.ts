@@ -3,26 +3,26 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Caller } from '../../services/shared/dependencies.ts';
 import type { Permission } from '../auth/grants.ts';
 
-/** A request whose client has a token that counts. */
+/** An authenticated request. */
 export interface LiveRequest {
   readonly message: IncomingMessage;
   readonly response: ServerResponse;
-  /** As it was sent, percent-encoded. */
+  /** The path, still percent-encoded. */
   readonly path: string;
-  /** The same, without the question mark. */
+  /** The raw query string, without the question mark. */
   readonly query: string;
-  /** To be called before anything is looked up. Returns the client. @throws ServiceError forbidden when the client may not do all of this */
+  /** Checks permissions and returns the caller. Call it before any lookup. @throws ServiceError forbidden */
   readonly demand: (...rights: readonly Permission[]) => Caller;
-  /** Returns whether the client may still do what was demanded: a token can be taken back while an answer goes on. */
+  /** Rechecks those permissions, because a token can expire or be revoked during a response. */
   readonly isAllowed: () => boolean;
 }
 
-/** A path, or all paths below one, of the listener `live`. */
+/** A path or path prefix on the live port. */
 export interface LiveRoute {
   readonly owns: (path: string) => boolean;
   readonly methods: readonly string[];
-  /** Answers the request. What it throws before the answer begins becomes the answer. */
+  /** Handles the request. An error thrown before the headers are sent becomes the response. */
   readonly handle: (request: LiveRequest) => Promise<void>;
-  /** Ends the answers that go on for ever, and those that come later. */
+  /** Ends current and future long-lived responses, for a graceful shutdown. */
   readonly drain: () => void;
 }

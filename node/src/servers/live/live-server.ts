@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Serves answers that go on for as long as the client stays: checks who asks, and finds the route.
+// The HTTP server of the live port, which handles long-lived requests (watches and streams) on its own thread. For each
+// request it applies CORS, finds the route and authenticates the token from the header, query or cookie. The route then
+// declares the permissions it needs, and rechecks them for as long as the response stays open.
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { SecureContextOptions, TlsOptions } from 'node:tls';
 import { ServiceError } from '@shortlink/common/errors.ts';
@@ -8,6 +10,7 @@ import type { Caller } from '../../services/shared/dependencies.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
 import type { Permission } from '../auth/grants.ts';
 import { HttpError, problemAnswer } from '../http/error-body.ts';
+import { contentEncodingProblem } from '../shared/body-encoding.ts';
 import { corsHeaders, originsWithoutTokens, preflightHeaders } from '../shared/cors.ts';
 import { endResponse } from '../shared/end-response.ts';
 import { HttpListener } from '../shared/http-listener.ts';
@@ -19,7 +22,7 @@ import type { LiveRoute } from './live-route.ts';
 export interface LiveServerOptions {
   readonly routes: readonly LiveRoute[];
   readonly authenticator: Authenticator;
-  /** Origins of web pages that may read the answers; `*`: all. */
+  /** Origins allowed by CORS; `*` allows all. */
   readonly origins: readonly string[];
   readonly maxConnections: number;
   /** How long a connection may be open without a request. */
@@ -29,14 +32,14 @@ export interface LiveServerOptions {
   readonly onError: (error: unknown) => void;
 }
 
-/** A watch names up to 1,000 links and keys in its URL. */
+/** A watch lists up to 1,000 items in its URL. */
 const headMaxBytes = 64 * 1024;
-/** A message for a stream may be large, and the line slow. */
+/** Allows for a large message on a slow connection. */
 const requestTimeoutMs = 60 * 60_000;
 
 const endedRetryMs = 3000;
 
-/** One port of the listener `live`. */
+/** One plain or TLS port. */
 export class LiveServer {
   readonly #options: LiveServerOptions;
   readonly #listener: HttpListener;
@@ -55,7 +58,7 @@ export class LiveServer {
     return this.#listener.listen(address);
   }
 
-  /** Uses this certificate for new connections; open ones stay as they are. Does nothing without TLS. */
+  /** Uses this certificate for new connections. Has no effect without TLS. */
   useCertificate(context: SecureContextOptions): void {
     this.#listener.useCertificate(context);
   }
@@ -81,17 +84,23 @@ export class LiveServer {
     for (const [name, value] of Object.entries(common)) response.setHeader(name, value);
     if (this.#draining.signal.aborted) response.setHeader('connection', 'close');
     try {
-      const isForeign = message.headers.origin !== undefined && cors['access-control-allow-origin'] === undefined;
-      // A token shows that the page is meant to come here. Without tokens, any page that somebody opens could read and write.
-      // A preflight request does neither, and its answer tells the browser enough.
+      const { origin, 'sec-fetch-site': site } = message.headers;
+      // Comparing Origin with Host would admit DNS rebinding. Browsers send Sec-Fetch-Site only to HTTPS and loopback URLs.
+      const isForeign =
+        origin !== undefined && site !== 'same-origin' && cors['access-control-allow-origin'] === undefined;
+      // Without authentication, any page that a user opens could read and write, so foreign origins are rejected.
+      // Preflight requests are harmless, and the missing CORS headers already stop the browser.
       if (isForeign && !authenticator.isConfigured && message.method !== 'OPTIONS')
-        throw new ServiceError('forbidden', 'name the origin of the page in live.origins, or use tokens');
+        throw new ServiceError(
+          'forbidden',
+          `origin ${origin} is not allowed; add it to live.origins or enable authentication`,
+        );
       await this.#answer(message, response);
     } catch (error) {
       if (!(error instanceof ServiceError) && !(error instanceof HttpError)) onError(error);
       if (response.headersSent) response.destroy();
       else if (error instanceof EndedToken && isEventSource(message))
-        // Its page may have a new cookie soon.
+        // The page may be about to renew its cookie.
         comeBack(response, { reason: error.message, retryMs: endedRetryMs });
       else await this.#sendProblem(message, response, error);
     }
@@ -100,7 +109,11 @@ export class LiveServer {
   async #answer(message: IncomingMessage, response: ServerResponse): Promise<void> {
     const { path, query } = requestTarget(message.url ?? '/');
     const route = this.#options.routes.find(({ owns }) => owns(path));
-    if (route === undefined) throw new HttpError('noSuchResource', 'no such path on this port');
+    if (route === undefined)
+      throw new HttpError(
+        'noSuchResource',
+        'unknown path: this port serves only /api/v1/watch, /api/v1/tokens and /streams/; use the API port for other requests',
+      );
     const { method = '' } = message;
     if (method === 'OPTIONS') {
       response.writeHead(204, preflightHeaders(route.methods, message.headers)).end();
@@ -108,7 +121,7 @@ export class LiveServer {
     }
     if (!route.methods.includes(method)) {
       const allow = route.methods.join(', ');
-      throw new HttpError('methodNotAllowed', `allowed: ${allow}`, { allow });
+      throw new HttpError('methodNotAllowed', `method ${method} is not allowed here; use ${allow}`, { allow });
     }
     const { authenticator, origins } = this.#options;
     const credentials = browserCredentials(message, query, origins);
@@ -119,13 +132,17 @@ export class LiveServer {
       return check();
     };
     check();
+    const problem = ['POST', 'PUT'].includes(method)
+      ? contentEncodingProblem(message.headers['content-encoding'])
+      : undefined;
+    if (problem !== undefined) throw new HttpError('unsupportedMediaType', problem, { 'accept-encoding': 'identity' });
     await route.handle({ message, response, path, query, demand, isAllowed: () => succeeds(check) });
   }
 
   async #sendProblem(message: IncomingMessage, response: ServerResponse, error: unknown): Promise<void> {
     const { status, headers, body } = problemAnswer(error);
     const text = JSON.stringify(body);
-    // The rest of a body that was not read would be taken for the next request.
+    // An unread request body would be parsed as the next request.
     if (!message.complete) response.setHeader('connection', 'close');
     const length = { 'cache-control': 'no-store', 'content-length': Buffer.byteLength(text) };
     response.writeHead(status, { ...length, ...headers });

@@ -7,6 +7,7 @@ import type { Server as TlsServer } from 'node:https';
 import type { Socket } from 'node:net';
 import type { SecureContextOptions, TlsOptions } from 'node:tls';
 import type { HostPort } from '@shortlink/common/host-port.ts';
+import { clientErrorResponse } from './client-error.ts';
 import { firstRequestGraceMs, untilNoneConnects } from './late-clients.ts';
 import { boundAddress, handshakeTimeoutMs, listen, openConnections } from './listen.ts';
 
@@ -47,6 +48,15 @@ export class HttpListener {
     this.#server.on(options.tls === undefined ? 'connection' : 'secureConnection', (socket: Socket) => {
       this.#unused.add(socket);
       socket.once('close', () => this.#unused.delete(socket));
+    });
+    this.#server.on('checkContinue', (message: IncomingMessage, response: ServerResponse) => {
+      continueOnRead(message, response);
+      this.#server.emit('request', message, response);
+    });
+    this.#server.on('clientError', (error: NodeJS.ErrnoException, socket: Socket) => {
+      if (socket.writable && this.#answering.get(socket)?.headersSent !== true)
+        socket.write(clientErrorResponse(error, options.headMaxBytes));
+      socket.destroy();
     });
     this.#server.on('request', ({ socket }: IncomingMessage, response: ServerResponse) => {
       this.#unused.delete(socket);
@@ -105,4 +115,14 @@ function destroyAfterReading(socket: Socket, isStillDue: () => boolean): void {
   setImmediate(() => {
     if (isStillDue()) socket.destroy();
   });
+}
+
+/** Defers "100 Continue" until the handler reads the body, so that a rejected upload is never sent. */
+function continueOnRead(message: IncomingMessage, response: ServerResponse): void {
+  const onListener = (event: string | symbol): void => {
+    if (event !== 'data' && event !== 'readable') return;
+    message.off('newListener', onListener);
+    if (!response.headersSent) response.writeContinue();
+  };
+  message.on('newListener', onListener);
 }

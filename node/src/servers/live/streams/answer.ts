@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Makes the answers of the HTTP dialect of streams, and those that refuse.
+// Builds the success and error responses of the Durable Streams protocol.
 import { STATUS_CODES } from 'node:http';
 import { formatPlace } from '../../../services/streams/stream-offset.ts';
 import { problemAnswer } from '../../http/error-body.ts';
@@ -13,7 +13,7 @@ export interface StreamAnswer {
   readonly body?: string | Uint8Array | LongBody;
 }
 
-/** The protocol or the stream refuses the request. The message says what to do about it. */
+/** An error with a status and headers defined by the protocol. */
 export class Refusal extends Error {
   override readonly name = 'Refusal';
   readonly status: number;
@@ -27,14 +27,14 @@ export class Refusal extends Error {
 }
 
 export function noStream(): Refusal {
-  return new Refusal(404, 'there is no such stream; PUT creates it');
+  return new Refusal(404, 'stream not found; create it with PUT');
 }
 
-/** Answers a request that failed with a problem (RFC 9457). */
+/** Converts an error to a problem response (RFC 9457). */
 export function failureAnswer(error: unknown): StreamAnswer {
   if (!(error instanceof Refusal)) {
     const { status, headers, body } = problemAnswer(error);
-    // The protocol knows 400 for all that is wrong with a request.
+    // The protocol uses 400 for every invalid request.
     const known = status === 422 ? 400 : status;
     return { status: known, headers, body: JSON.stringify({ ...body, status: known }) };
   }
@@ -43,7 +43,7 @@ export function failureAnswer(error: unknown): StreamAnswer {
   return { status, headers: { 'content-type': 'application/problem+json', ...headers }, body: JSON.stringify(body) };
 }
 
-/** Tells where a stream goes on, and whether it is closed. */
+/** Returns the headers that report the next offset and whether the stream is closed. */
 export function placeHeaders(
   { next, lineage }: { readonly next: number; readonly lineage: number },
   isClosed: boolean,

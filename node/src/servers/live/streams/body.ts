@@ -1,23 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the bodies of requests as they come, and writes those of answers as clients take them.
+// Streams request and response bodies with backpressure.
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Timers } from '../../../ports/clock.ts';
 import type { Pieces } from '../../../services/streams/large/cut-parts.ts';
 import type { LargeMessages } from '../../../services/streams/large/large-messages.ts';
 
-/** A body that is not in memory as a whole. */
+/** A response body that is streamed instead of buffered. */
 export interface LongBody {
   readonly length: number;
   readonly pieces: Pieces;
 }
 
-/** A client that sends nothing, or takes nothing, for this long has gone. */
+/** A client that neither sends nor reads for this long is disconnected. */
 const silenceMs = 30_000;
 
-/** Yields the body of a request. Nothing more is taken from the client until the next piece is asked for. */
+/** Yields the request body, reading from the socket only on demand. */
 export async function* piecesOf(message: IncomingMessage, timers: Timers): AsyncGenerator<Uint8Array> {
-  // The answer to a body that was not read to its end goes over the same connection.
+  // Keep the socket open, because an error response may still have to be sent on it.
   const pieces = message.iterator({ destroyOnReturn: false });
   const next = async (): Promise<IteratorResult<Uint8Array>> => {
     const cancel = timers.after(silenceMs, () => message.destroy());
@@ -38,10 +38,10 @@ export async function* piecesOf(message: IncomingMessage, timers: Timers): Async
 }
 
 function endedEarly(): ServiceError {
-  return new ServiceError('malformed', 'the body ended early');
+  return new ServiceError('malformed', 'the request body is incomplete; send it again');
 }
 
-/** Sends a text or bytes to the client. Resolves when there is room for more, or the client has left. */
+/** Writes to the client. Resolves when the buffer has drained or the client has disconnected. */
 export async function sendPiece(response: ServerResponse, piece: string | Uint8Array, timers: Timers): Promise<void> {
   if (response.destroyed || response.write(piece)) return;
   const { promise, resolve } = Promise.withResolvers<void>();
@@ -54,7 +54,7 @@ export async function sendPiece(response: ServerResponse, piece: string | Uint8A
   response.off('close', resolve);
 }
 
-/** Sends pieces until the client has left. Breaks the connection when its right is lost, so that a part is not taken for the whole. */
+/** Writes all pieces. If the permission is revoked, aborts the connection so that the body does not look complete. */
 export async function sendPieces(
   response: ServerResponse,
   pieces: AsyncIterable<string | Uint8Array>,
@@ -68,13 +68,13 @@ export async function sendPieces(
 }
 
 export interface BodyLimits {
-  /** A longer body stays in pieces. */
+  /** Larger bodies are streamed. */
   readonly wholeBytes: number;
   readonly maxBytes: number;
 }
 
 /**
- * Returns the body of a request, in pieces if it is long. One that says that it is too long is refused at once.
+ * Returns the request body, as a stream if it is large. An excessive Content-Length is rejected immediately.
  * @throws ServiceError malformed, timeout or tooLarge
  */
 export async function readBody(
@@ -82,14 +82,18 @@ export async function readBody(
   { timers, largeMessages }: { readonly timers: Timers; readonly largeMessages: LargeMessages },
   { wholeBytes, maxBytes }: BodyLimits,
 ): Promise<Uint8Array | Pieces> {
-  const tooLarge = () => new ServiceError('tooLarge', `a body has at most ${maxBytes} bytes here`);
+  const tooLarge = () =>
+    new ServiceError(
+      'tooLarge',
+      `the request body exceeds the limit of ${maxBytes} bytes; split it into several appends`,
+    );
   if (Number(message.headers['content-length'] ?? 0) > maxBytes) throw tooLarge();
   const body = await largeMessages.receive(piecesOf(message, timers), wholeBytes);
   if (!(body instanceof Uint8Array) && wholeBytes >= maxBytes) throw tooLarge();
   return body;
 }
 
-/** Passes on the body of a long request for as long as the node serves it. @throws ServiceError */
+/** Forwards a large request body until the node shuts down. @throws ServiceError */
 export async function* piecesWhile(
   pieces: Pieces,
   { isAllowed, stopping }: { readonly isAllowed: () => boolean; readonly stopping: AbortSignal },
@@ -101,7 +105,7 @@ export async function* piecesWhile(
   checkStillAllowed(isAllowed);
 }
 
-/** To be called when a body has come: its client may have taken an hour, and the token may have been taken back. @throws ServiceError */
+/** Call this after reading a body: the token may have been revoked during the upload. @throws ServiceError */
 export function checkStillAllowed(isAllowed: () => boolean): void {
-  if (!isAllowed()) throw new ServiceError('forbidden', 'the token is not for this any more');
+  if (!isAllowed()) throw new ServiceError('forbidden', 'the token expired or lost its permission during the upload');
 }

@@ -1,45 +1,84 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes pages of a stream as server-sent events.
+// Encodes stream pages as server-sent events.
+import { isUtf8 } from 'node:buffer';
+import { TextDecoder } from 'node:util';
+import { emptyBytes } from '@shortlink/common/bytes.ts';
+import { isJson } from '@shortlink/common/json-type.ts';
 import type { Pieces } from '../../../services/streams/large/cut-parts.ts';
 import { formatPlace } from '../../../services/streams/stream-offset.ts';
 import type { StreamPage } from '../../../services/streams/stream-page.ts';
+import { charsetOf } from '../../shared/body-encoding.ts';
 import { isText } from '../../shared/content-type.ts';
 import { joinMessages } from './messages.ts';
 
 const lineEnd = /\r\n|\r|\n/g;
-/** Readers at the same place get the same page. Its bytes are made once, and their sockets share them. */
-const dataEvents = new WeakMap<StreamPage, Uint8Array>();
+const carriageReturn = 0x0d;
+/** Consumers at the same offset receive the same page, so its event is encoded once and shared. */
+const sharedEvents = new WeakMap<StreamPage, Uint8Array>();
 
-/** Returns the event `data` with the messages of a page. */
-export function dataEventOf(page: StreamPage): Uint8Array {
-  const bytes = dataEvents.get(page) ?? Buffer.from(event('data', dataOf(page), offsetOf(page)));
-  dataEvents.set(page, bytes);
-  return bytes;
-}
+/** Encodes the `data` events of one connection. A character or CRLF that spans pages is sent once, and intact. */
+export class DataEvents {
+  readonly #contentType: string;
+  readonly #charset: string;
+  /** Undefined while the previous page is known to have ended on a character and line boundary. */
+  #decoder: TextDecoder | undefined;
+  #isAfterCr = false;
 
-/**
- * Yields both events of a page with a large message. It is one event for readers, too, who get nothing of it when the connection breaks
- * before its end.
- */
-export async function* longEventsOf(page: StreamPage, cursor: string, pieces: Pieces): AsyncGenerator<string> {
-  yield 'event: data\ndata: ';
-  yield* isText(page.head.settings.contentType) ? linesOf(pieces) : base64LinesOf(pieces);
-  yield `\nid: ${offsetOf(page)}\n\n${controlOf(page, cursor)}`;
-}
-
-async function* linesOf(pieces: Pieces): AsyncGenerator<string> {
-  const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
-  let held = '';
-  for await (const piece of pieces) {
-    const text = held + decoder.decode(piece, { stream: true });
-    // What follows may belong to this line end.
-    held = text.endsWith('\r') ? '\r' : '';
-    yield text.slice(0, text.length - held.length).replace(lineEnd, '\ndata: ');
+  /** `preceding`: the last bytes before the first page, if that page may start in the middle of a character. */
+  constructor(contentType: string, preceding: Uint8Array) {
+    this.#contentType = contentType;
+    this.#charset = isJson(contentType) ? 'utf-8' : charsetOf(contentType);
+    if (preceding.length > 0 && this.#charset === 'utf-8') this.#decode(preceding, false);
   }
-  yield (held + decoder.decode()).replace(lineEnd, '\ndata: ');
+
+  /** Returns undefined if the page completes no character. */
+  encode(page: StreamPage): Uint8Array | undefined {
+    if (page.messages.length === 0 && this.#decoder === undefined) return undefined;
+    const isAtBoundary = this.#decoder === undefined;
+    const shared = isAtBoundary ? sharedEvents.get(page) : undefined;
+    if (shared !== undefined) return shared;
+    const data = this.#dataOf(page);
+    if (data === '' && this.#decoder !== undefined) return undefined;
+    const encoded = Buffer.from(event('data', data, offsetOf(page)));
+    if (isAtBoundary && this.#decoder === undefined) sharedEvents.set(page, encoded);
+    return encoded;
+  }
+
+  /** Streams a page with a large message as a single event, which clients discard if the connection breaks. */
+  async *encodeLarge(page: StreamPage, pieces: Pieces): AsyncGenerator<string> {
+    yield 'event: data\ndata: ';
+    if (isText(this.#contentType)) {
+      for await (const piece of pieces) yield this.#decode(piece, false).replace(lineEnd, '\ndata: ');
+      yield this.#decode(emptyBytes, isLastPage(page));
+    } else {
+      yield* base64LinesOf(pieces);
+    }
+    yield `\nid: ${offsetOf(page)}\n\n`;
+  }
+
+  #dataOf(page: StreamPage): string {
+    const bytes = joinMessages(this.#contentType, page.messages);
+    if (!isText(this.#contentType)) return Buffer.from(bytes).toString('base64');
+    const text = this.#decode(bytes, isLastPage(page));
+    if (this.#charset === 'utf-8' && bytes.length > 0 && bytes.at(-1) !== carriageReturn && isUtf8(bytes))
+      this.#decoder = undefined;
+    return text;
+  }
+
+  #decode(bytes: Uint8Array, isLast: boolean): string {
+    this.#decoder ??= new TextDecoder(this.#charset, { ignoreBOM: true });
+    const text = this.#decoder.decode(bytes, { stream: !isLast });
+    const completesCrlf = this.#isAfterCr && text.startsWith('\n');
+    if (text !== '') this.#isAfterCr = text.endsWith('\r');
+    return completesCrlf ? text.slice(1) : text;
+  }
 }
 
-/** Readers put the lines together before they decode them, so only the last one may be padded. */
+export function isLastPage({ isAtEnd, head }: StreamPage): boolean {
+  return isAtEnd && head.isClosed;
+}
+
+/** Clients join the lines before decoding, so only the last line may be padded. */
 async function* base64LinesOf(pieces: Pieces): AsyncGenerator<string> {
   let left: Uint8Array = new Uint8Array(0);
   let isFirst = true;
@@ -56,7 +95,7 @@ function offsetOf({ head, next }: StreamPage): string {
   return formatPlace({ number: next, lineage: head.lineage });
 }
 
-/** Returns the event `control`, which says where a page ends. */
+/** Returns the `control` event, which carries the offset after a page. */
 export function controlOf(page: StreamPage, cursor: string): string {
   const { head, isAtEnd } = page;
   const control = {
@@ -67,15 +106,7 @@ export function controlOf(page: StreamPage, cursor: string): string {
   return event('control', JSON.stringify(control), offsetOf(page));
 }
 
-function dataOf({ head, messages }: StreamPage): string {
-  const { contentType } = head.settings;
-  const bytes = joinMessages(contentType, messages);
-  return isText(contentType)
-    ? new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes)
-    : Buffer.from(bytes).toString('base64');
-}
-
-/** Readers drop one space at the beginning of a line, and take each of the three line ends for one. */
+/** SSE parsers strip one leading space from each line, and treat CR, LF and CRLF as line breaks. */
 function event(name: string, data: string, id: string): string {
   const lines = data.split(lineEnd).map((line) => `data:${line.startsWith(' ') ? ' ' : ''}${line}\n`);
   return `event: ${name}\n${lines.join('')}id: ${id}\n\n`;

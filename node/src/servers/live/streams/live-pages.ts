@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Follows a stream for one client: what it has, and then what is appended.
+// Reads a stream for one consumer: first the existing messages, then new ones as they are appended.
 import type { ServerResponse } from 'node:http';
 import type { Caller } from '../../../services/shared/dependencies.ts';
 import { isOvertaken } from '../../../services/streams/stream-offset.ts';
@@ -24,10 +24,10 @@ export interface LiveRead {
 }
 
 /**
- * Yields what there is from the start on, then each change, which may bring no message. Reads nothing before the last page was taken.
- * Ends when the stream ends, with the client, at the time limit, with the right to read, and when the node stops.
+ * Yields the existing pages, then a page (possibly empty) for each change. Pages are read on demand. Stops when the
+ * stream closes, the client disconnects, the time limit passes, the permission is revoked or the node shuts down.
  * @throws Refusal
- * @throws ServiceError when this node cannot say any more whether there is something new
+ * @throws ServiceError if this node can no longer confirm that it is up to date
  */
 export async function* livePages(
   tools: StreamTools,
@@ -54,14 +54,14 @@ export async function* livePages(
   }
 }
 
-/** Returns the page, unless the stream is another one, or messages before the page are gone: the next request tells the client. */
+/** Returns undefined if the stream was recreated or trimmed past the consumer. Its next request reports why. */
 function following(last: StreamPage, page: StreamPage | undefined): StreamPage | undefined {
   return page?.head.incarnation === last.head.incarnation && !isOvertaken(last.next, page.head) ? page : undefined;
 }
 
-/** Stops to wait for changes when the read is over. */
+/** Tracks the conditions that end a live read, and interrupts its wait when one occurs. */
 export function endOf(
-  { timers, stopping }: StreamTools,
+  { timers, stopping, liveReads }: StreamTools,
   followed: FollowedStream,
   { response, isAllowed, limitMs }: Pick<LiveRead, 'response' | 'isAllowed' | 'limitMs'>,
 ) {
@@ -71,7 +71,7 @@ export function endOf(
       cancel();
       clearInterval(look);
       response.off('close', stop);
-      stopping.removeEventListener('abort', stop);
+      liveReads.delete(stop);
     },
   };
   const stop = (): void => {
@@ -81,6 +81,6 @@ export function endOf(
   const cancel = timers.after(limitMs, stop);
   const look = setInterval(() => void (isAllowed() || stop()), recheckMs);
   response.once('close', stop);
-  stopping.addEventListener('abort', stop);
+  liveReads.add(stop);
   return end;
 }

@@ -5,6 +5,8 @@ import { Duplex } from 'node:stream';
 import { setImmediate as settle } from 'node:timers/promises';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { systemClock } from '../../../adapters/system/system-clock.ts';
+import { systemTimers } from '../../../adapters/system/system-timers.ts';
 import { serveStreams } from './testing/stream-server.ts';
 import type { StreamFixture } from './testing/stream-server.ts';
 
@@ -121,7 +123,7 @@ it('a client that takes nothing causes no more reads', async () => {
   await served;
 });
 
-it('a reader of events is told to come back while a stream cannot be read, and other requests get the status', async () => {
+it('asks an EventSource to reconnect while a stream is unavailable, and returns 503 to other clients', async () => {
   for (const { id } of fixture.shards.map()?.shards ?? [])
     fixture.shards.failures.set(id, new ServiceError('unavailable', 'no leader'));
   const read = 'a?offset=-1&live=sse';
@@ -129,8 +131,64 @@ it('a reader of events is told to come back while a stream cannot be read, and o
   const answer = await fixture.ask('GET', read, { headers: accept });
   expect([answer.status, answer.headers.get('content-type')]).toEqual([200, 'text/event-stream']);
   expect(await answer.text()).toMatch(/^: no leader\nretry: \d+\n\n$/);
-  expect((await fixture.ask('GET', read)).status).toBe(200);
+  expect((await fixture.ask('GET', read)).status).toBe(503);
   expect((await fixture.ask('GET', read, { headers: { ...accept, authorization: 'Bearer x' } })).status).toBe(200);
   expect((await fixture.ask('GET', 'a?offset=-1&live=long-poll')).status).toBe(503);
   expect((await fixture.ask('POST', 'a?live=sse', { headers: { ...text, ...accept }, body: 'x' })).status).toBe(503);
+});
+
+function textIn(received: string): string {
+  return eventsIn(received)
+    .flatMap(([type, data]) => (type === 'data' ? [data] : []))
+    .join('');
+}
+
+it('returns 503 for new event requests during a graceful shutdown', async () => {
+  fixture.route.drain();
+  expect((await fixture.ask('GET', 'a?offset=-1&live=sse')).status).toBe(503);
+});
+
+it('stops an EventSource or polyfill that reconnects at the end of a closed stream', async () => {
+  const id = (await fixture.ask('POST', 'a', { headers: closing })).headers.get('stream-next-offset') ?? '';
+  expect((await fixture.ask('GET', 'a?offset=-1&live=sse', { headers: { 'last-event-id': id } })).status).toBe(204);
+  expect((await fixture.ask('GET', `a?offset=-1&live=sse&lastEventId=${id}`)).status).toBe(204);
+  expect(await (await fixture.ask('GET', `a?offset=${id}&live=sse`)).text()).toContain('streamClosed');
+});
+
+it.each([true, false])('keeps text intact that is appended byte by byte (reconnecting: %s)', async (reconnects) => {
+  const open = async (offset: string) =>
+    (await fixture.ask('GET', `a?offset=${offset}&live=sse`)).body?.pipeThrough(new TextDecoderStream()).getReader();
+  let reader = await open('now');
+  let received = '';
+  for (const byte of Buffer.from('a€😀\r\nü\n\nb')) {
+    const { headers } = await fixture.ask('POST', 'a', { headers: text, body: Uint8Array.of(byte) });
+    const offset = headers.get('stream-next-offset') ?? '';
+    while (!received.endsWith(`}\nid: ${offset}\n\n`))
+      received += (await reader?.read())?.value ?? expect.unreachable();
+    if (reconnects) reader = await open(offset);
+  }
+  expect(textIn(received)).toBe('a€😀\nü\n\nb');
+});
+
+it('decodes events with the charset of the stream', async () => {
+  const headers = { 'content-type': 'text/plain; charset=iso-8859-1', ...closing };
+  await fixture.ask('PUT', 'latin', { headers, body: Buffer.from('Müller', 'latin1') });
+  expect(textIn(await (await fixture.ask('GET', 'latin?offset=-1&live=sse')).text())).toBe('Müller');
+});
+
+it('disables proxy buffering and sends heartbeats on an idle connection', async () => {
+  const due: (() => void)[] = [];
+  const after = (ms: number, run: () => void) => {
+    if (ms === 15_000) due.push(run);
+    return ms === 15_000 ? () => {} : systemTimers.after(ms, run);
+  };
+  await using idle = await serveStreams({}, { ...systemClock, after });
+  await idle.ask('PUT', 'a', { headers: text });
+  due.length = 0;
+  const response = await idle.ask('GET', 'a?offset=now&live=sse');
+  expect(response.headers.get('x-accel-buffering')).toBe('no');
+  // The first timer of the request is the heartbeat, which schedules the next one.
+  due[0]?.();
+  due.at(-1)?.();
+  expect(await readUntil(response, ':\n\n:\n\n')).toMatch(/\n\n:\n\n:\n\n$/);
 });

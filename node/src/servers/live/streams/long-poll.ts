@@ -8,7 +8,7 @@ import { startOf } from './offset.ts';
 import { pageAnswer, pageHeaders } from './read-stream.ts';
 import type { StreamRequest, StreamTools } from './tools.ts';
 
-/** Answers with messages as soon as there are some, and with 204 when none came. */
+/** Responds as soon as there are messages, or with 204 after the timeout. */
 export async function longPoll(
   tools: StreamTools,
   { name, actor, query, isAllowed }: StreamRequest,

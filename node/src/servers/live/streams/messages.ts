@@ -1,36 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
-// Takes the body of a request apart into messages, and puts messages together to a body.
+// Splits request bodies into messages, and joins messages into response bodies.
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { isJson } from '@shortlink/common/json-type.ts';
 import type { Pieces } from '../../../services/streams/large/cut-parts.ts';
 import type { StreamPage } from '../../../services/streams/stream-page.ts';
+import { decodeBody } from '../../shared/body-encoding.ts';
 import { Refusal } from './answer.ts';
 import type { StreamTools } from './tools.ts';
 
-const decoder = new TextDecoder('utf-8', { fatal: true });
 /** A string, or a character that nests or separates values. */
 const jsonToken = /"[^"\\]*(?:\\.[^"\\]*)*"|[[\]{},]/g;
 
-/** Returns the messages of a body: each element of a JSON array is one, any other body is one as a whole. */
+/** Each element of a JSON array is a message. Any other body is a single message. */
 export function messagesOf(contentType: string, body: Uint8Array): readonly Uint8Array[] {
   if (body.length === 0) return [];
   return isJson(contentType) ? jsonValues(body).map(utf8) : [body];
 }
 
-/** Returns what readers get: the messages one after the other, or a JSON array of them. */
+/** Concatenates the messages, or for a JSON stream wraps them in an array. */
 export function joinMessages(contentType: string, messages: readonly { readonly value: Uint8Array }[]): Uint8Array {
   const values = messages.map(({ value }) => value);
   return isJson(contentType) ? utf8(`[${values.map(fromUtf8).join(',')}]`) : Buffer.concat(values);
 }
 
-/** Values keep their text: numbers that JavaScript cannot hold would change otherwise. */
+/** Preserves the source text of each value, because parsing would round large numbers. */
 function jsonValues(body: Uint8Array): readonly string[] {
   let text: string;
   try {
-    text = decoder.decode(body);
+    text = decodeBody(body);
     JSON.parse(text);
-  } catch {
-    throw new Refusal(400, 'the body is not JSON in UTF-8');
+  } catch (error) {
+    throw new Refusal(400, `the body is not JSON: ${(error as Error).message}`);
   }
   const value = text.trim();
   return value.startsWith('[') ? elementsOf(value.slice(1, -1)) : [value];
@@ -52,7 +52,7 @@ function elementsOf(list: string): readonly string[] {
   return last === '' ? elements : [...elements, last];
 }
 
-/** Returns the same as `joinMessages` in pieces, for messages of which one is large. Those of JSON streams never are. */
+/** A streaming `joinMessages`, for pages with a large message. JSON streams have no large messages. */
 export async function* piecesOfPage(
   { largeMessages, timeoutMs }: Pick<StreamTools, 'largeMessages' | 'timeoutMs'>,
   name: string,

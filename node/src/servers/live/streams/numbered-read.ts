@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Answers reads by position, which have what Durable Streams has no words for: the numbers of messages, and which are gone.
+// Serves reads by position, an extension to Durable Streams that reports message numbers and deletions.
 import type { ServerResponse } from 'node:http';
 import { defined } from '@shortlink/common/assert.ts';
 import { positionOf } from '../../../services/streams/stream-position.ts';
@@ -20,7 +20,7 @@ export async function readNumbered(
   const { name, actor, query } = request;
   const live = query.get('live');
   if (query.has('offset') || (live !== null && live !== 'long-poll'))
-    throw new Refusal(400, 'a read by position has no offset, and live is long-poll or left out');
+    throw new Refusal(400, 'position cannot be combined with offset, and supports only live=long-poll');
   const start = await findStart(tools, request);
   const news =
     live === null
@@ -47,7 +47,7 @@ async function awaitNews(
   try {
     let last: StreamUpdate | undefined;
     for await (const news of followUpdates(followed, start, () => end.isOver || !isAllowed())) {
-      // Who has no position yet gets one at once: with it nothing is lost when a later request fails.
+      // Give a new consumer a position immediately, so that it misses nothing if a later request fails.
       if (typeof start === 'number' || shouldDeliver(news)) return news;
       tools.uses.note(name, news.page.head, actor);
       last = news;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Answers with what a stream has: its head, or messages from an offset on.
+// Serves HEAD requests and non-live reads.
 import { isJson } from '@shortlink/common/json-type.ts';
 import type { StreamHead } from '../../../core/statemachine/rows/stream-head.ts';
 import { formatPlace } from '../../../services/streams/stream-offset.ts';
 import type { StreamPage } from '../../../services/streams/stream-page.ts';
 import { formatTimestamp } from '../../http/timestamp.ts';
-import { noStream, placeHeaders } from './answer.ts';
+import { noStream, placeHeaders, Refusal } from './answer.ts';
 import type { Headers, StreamAnswer } from './answer.ts';
 import { isLarge, joinMessages, piecesOfPage } from './messages.ts';
 import { checkPlace, startOf } from './offset.ts';
@@ -49,8 +49,14 @@ export async function readOnce(
   checkPlace(start, page.head);
   const etag = etagOf(page, start.number);
   const headers = { ...pageHeaders(page), etag, 'cache-control': 'private, no-cache' };
-  const known = message.headers['if-none-match']?.split(',').map((tag) => tag.trim().replace(/^W\//, ''));
-  return known?.includes(etag) === true ? { status: 304, headers } : pageAnswer(tools, name, page, headers);
+  const { 'if-match': required = '*', 'if-none-match': cached = '' } = message.headers;
+  if (!matchesEtag(required, etag)) throw new Refusal(412, `If-Match failed: the current ETag is ${etag}`);
+  return matchesEtag(cached, etag) ? { status: 304, headers } : pageAnswer(tools, name, page, headers);
+}
+
+/** Compares weakly, because a compressing proxy adds the W/ prefix. */
+function matchesEtag(header: string, etag: string): boolean {
+  return header === '*' || header.split(',').some((tag) => tag.trim().replace(/^W\//, '') === etag);
 }
 
 export function pageAnswer(tools: StreamTools, name: string, page: StreamPage, headers: Headers): StreamAnswer {
@@ -61,7 +67,7 @@ export function pageAnswer(tools: StreamTools, name: string, page: StreamPage, h
   return { status: 200, headers, body: joinMessages(page.head.settings.contentType, page.messages) };
 }
 
-/** Tells how far a page reaches. */
+/** Returns the headers that describe where a page ends. */
 export function pageHeaders({ head, next, isAtEnd }: StreamPage): Headers {
   return {
     'content-type': head.settings.contentType,
@@ -79,9 +85,9 @@ function emptyAnswer(head: StreamHead): StreamAnswer {
   return { status: 200, headers, body: isJson(contentType) ? '[]' : '' };
 }
 
-/** Messages never change, and can only be deleted: with the same number of them, a range has the same ones. */
+/** Messages are immutable and can only be deleted, so a range and a count identify the content. */
 function etagOf({ head, next, isAtEnd, messages }: StreamPage, from: number): string {
-  // A cache keeps the headers that a 304 lacks, so it would go on saying that the page is the last one.
+  // A cache keeps headers that a 304 omits, so the ETag must change when the page is no longer the last one.
   const end = isAtEnd ? (head.isClosed ? 'closed' : 'open') : 'more';
   const place = formatPlace({ number: next, lineage: head.lineage });
   return `"${head.incarnation}-${Math.max(from, head.first)}-${place}-${messages.length}-${end}"`;

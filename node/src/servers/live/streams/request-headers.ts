@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the headers of the protocol: settings of a new stream, and who writes.
+// Parses the protocol's request headers: stream settings, producer identity and conditions.
 import type { IncomingHttpHeaders } from 'node:http';
+import { fitsUtf8 } from '@shortlink/common/bytes.ts';
+import { limits } from '@shortlink/common/limits.ts';
 import type { Producer } from '../../../core/statemachine/commands/streams/append-command.ts';
 import type { StreamSettings } from '../../../core/statemachine/rows/stream-head.ts';
 import { parseTimestamp } from '../../http/timestamp.ts';
@@ -14,7 +16,7 @@ export function headerOf(headers: IncomingHttpHeaders, name: string): string | u
   return Array.isArray(value) ? value.join(', ') : value;
 }
 
-/** Any other value than `true` means nothing. */
+/** The protocol requires ignoring any value other than `true`. */
 export function closesStream(headers: IncomingHttpHeaders): boolean {
   return headerOf(headers, 'stream-closed')?.toLowerCase() === 'true';
 }
@@ -24,10 +26,10 @@ export function settingsOf(headers: IncomingHttpHeaders): StreamSettings {
   const ttl = headerOf(headers, 'stream-ttl');
   const expiresAt = headerOf(headers, 'stream-expires-at');
   if (ttl !== undefined && expiresAt !== undefined)
-    throw new Refusal(400, 'a stream has stream-ttl or stream-expires-at, not both');
+    throw new Refusal(400, 'Stream-TTL cannot be combined with Stream-Expires-At');
   const expiresAtMs = expiresAt === undefined ? undefined : parseTimestamp(expiresAt);
   if (expiresAt !== undefined && (expiresAtMs === undefined || expiresAtMs < 0))
-    throw new Refusal(400, 'stream-expires-at is a time as in RFC 3339');
+    throw new Refusal(400, `Stream-Expires-At must be an RFC 3339 timestamp, not "${expiresAt}"`);
   return {
     contentType: contentTypeOf(headers['content-type']) ?? defaultType,
     ttlSeconds: ttl === undefined ? undefined : wholeNumber('stream-ttl', ttl),
@@ -43,13 +45,32 @@ export function producerOf(headers: IncomingHttpHeaders): Producer | undefined {
   );
   if (id === undefined && epoch === undefined && sequence === undefined) return undefined;
   if (id === undefined || id === '' || epoch === undefined || sequence === undefined)
-    throw new Refusal(400, 'a producer sends producer-id, producer-epoch and producer-seq');
+    throw new Refusal(400, 'Producer-Id, Producer-Epoch and Producer-Seq must be sent together');
   return { id, epoch: wholeNumber('producer-epoch', epoch), sequence: wholeNumber('producer-seq', sequence) };
+}
+
+/** Rejects headers of a write that would otherwise be ignored, or reported under an internal name. @throws Refusal */
+export function checkWriteHeaders(method: string, headers: IncomingHttpHeaders): void {
+  // PUT implements "If-None-Match: *". POST and DELETE require an existing stream, which is what "If-Match: *" asks for.
+  const supported = method === 'PUT' ? 'If-None-Match' : 'If-Match';
+  for (const name of ['If-Match', 'If-None-Match', 'If-Unmodified-Since']) {
+    const value = headerOf(headers, name.toLowerCase());
+    if (value !== undefined && (name !== supported || value !== '*'))
+      throw new Refusal(
+        400,
+        `${name} is not supported for ${method} on a stream; for a conditional append, use Stream-Seq, or expectedNumber in POST /api/v1/changes`,
+      );
+  }
+  if (headers['content-range'] !== undefined)
+    throw new Refusal(400, 'Content-Range is not supported; send each message in a single request');
+  for (const name of ['Stream-Seq', 'Producer-Id'])
+    if (!fitsUtf8(headerOf(headers, name.toLowerCase()) ?? '', limits.streamTextMaxBytes))
+      throw new Refusal(400, `${name} must not exceed ${limits.streamTextMaxBytes} bytes`);
 }
 
 function wholeNumber(name: string, text: string): number {
   const value = /^(0|[1-9]\d*)$/.test(text) ? Number(text) : Number.NaN;
   if (!Number.isSafeInteger(value))
-    throw new Refusal(400, `${name} is a whole number without leading zeros, at most 2^53-1`);
+    throw new Refusal(400, `${name} must be an integer from 0 to 2^53-1 without leading zeros, not "${text}"`);
   return value;
 }

@@ -1,21 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ServerResponse } from 'node:http';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import type { StreamPage } from '../../../services/streams/stream-page.ts';
 import { isText } from '../../shared/content-type.ts';
+import { lastEventIdOf } from '../event-source.ts';
+import { placeHeaders } from './answer.ts';
 import type { Headers } from './answer.ts';
 import { sendPiece, sendPieces } from './body.ts';
 import { nextCursor } from './cursor.ts';
-import { controlOf, dataEventOf, longEventsOf } from './event-text.ts';
+import { controlOf, DataEvents, isLastPage } from './event-text.ts';
 import { livePages } from './live-pages.ts';
+import type { LiveRead } from './live-pages.ts';
 import { isLarge, piecesOfPage } from './messages.ts';
 import { startOf } from './offset.ts';
-import { headerOf } from './request-headers.ts';
+import { precedingBytes } from './preceding-bytes.ts';
 import type { StreamRequest, StreamTools } from './tools.ts';
 
-/** Browsers wait for this time before they connect again. */
+/** The reconnection delay for an EventSource. */
 const retryMs = 1000;
+/** A comment at this interval keeps proxies from closing an idle connection (HTML standard, §9.2.7). */
+const heartbeatMs = 15_000;
 
 /**
- * Sends the messages of a stream as server-sent events. The next page is read when the client has taken the last one.
+ * Sends a stream as server-sent events: a `data` and a `control` event for each page, both with the next offset as
+ * their ID. The next page is read only after the client has consumed the previous one.
  * @throws Refusal, ServiceError
  */
 export async function sendEvents(
@@ -23,26 +31,68 @@ export async function sendEvents(
   { name, actor, query, message, isAllowed }: StreamRequest,
   { response, headers }: { readonly response: ServerResponse; readonly headers: Headers },
 ): Promise<void> {
-  const start = startOf(query, headerOf(message.headers, 'last-event-id'));
+  // The Durable Streams client retries a 503, but stops silently after a few successful responses that end immediately.
+  if (tools.stopping.aborted) throw new ServiceError('unavailable', 'the node is shutting down');
+  const { timers } = tools;
+  const lastEventId = lastEventIdOf(message, query);
+  const start = startOf(query, lastEventId);
   const cursor = nextCursor(query.get('cursor'), tools.clock.nowMs(), tools.random);
-  for await (const page of livePages(tools, { name, actor, start, response, isAllowed, limitMs: tools.eventsMs })) {
-    const isFirst = !response.headersSent;
-    if (isFirst) {
-      const encoding: Headers = isText(page.head.settings.contentType) ? {} : { 'stream-sse-data-encoding': 'base64' };
-      const type = { 'content-type': 'text/event-stream', 'cache-control': 'no-cache, no-transform' };
-      response.writeHead(200, { ...headers, ...type, ...encoding });
-      response.write(`retry: ${retryMs}\n\n`);
+  let events: DataEvents | undefined;
+  let isInsideEvent = false;
+  const heartbeat = (): void => {
+    if (response.headersSent && !isInsideEvent && !response.writableNeedDrain) response.write(':\n\n');
+    cancelHeartbeat = timers.after(heartbeatMs, heartbeat);
+  };
+  let cancelHeartbeat = timers.after(heartbeatMs, heartbeat);
+  try {
+    for await (const page of livePages(tools, { name, actor, start, response, isAllowed, limitMs: tools.eventsMs })) {
+      const { contentType } = page.head.settings;
+      const isEmpty = page.messages.length === 0;
+      if (!response.headersSent) {
+        // An EventSource reconnects after every 200. Only 204 tells it that the stream has ended.
+        if (lastEventId !== undefined && isEmpty && isLastPage(page)) {
+          response.writeHead(204, { ...headers, ...placeHeaders(page.head, true), 'cache-control': 'no-store' });
+          break;
+        }
+        response.writeHead(200, { ...headers, ...eventHeaders(contentType) }).write(`retry: ${retryMs}\n\n`);
+      } else if (isEmpty && !page.head.isClosed) continue;
+      if (!isEmpty) events ??= new DataEvents(contentType, await precedingBytes(tools, name, page));
+      isInsideEvent = true;
+      if (events !== undefined) await sendData(tools, { name, isAllowed, response }, events, page);
+      isInsideEvent = false;
+      await sendPiece(response, controlOf(page, cursor), timers);
+      if (response.destroyed) return;
     }
-    if (!isFirst && page.messages.length === 0 && !page.head.isClosed) continue;
-    if (isLarge(page)) {
-      const texts = longEventsOf(page, cursor, piecesOfPage(tools, name, page));
-      await sendPieces(response, texts, { timers: tools.timers, isAllowed });
-    } else {
-      // Both events leave together, and the wait for the second one is that for both.
-      if (page.messages.length > 0) response.write(dataEventOf(page));
-      await sendPiece(response, controlOf(page, cursor), tools.timers);
-    }
-    if (response.destroyed) return;
+  } finally {
+    cancelHeartbeat();
   }
   response.end();
+}
+
+async function sendData(
+  tools: StreamTools,
+  { name, isAllowed, response }: Pick<LiveRead, 'name' | 'isAllowed' | 'response'>,
+  events: DataEvents,
+  page: StreamPage,
+): Promise<void> {
+  if (isLarge(page)) {
+    await sendPieces(response, events.encodeLarge(page, piecesOfPage(tools, name, page)), {
+      timers: tools.timers,
+      isAllowed,
+    });
+    return;
+  }
+  const event = events.encode(page);
+  // The control event that follows applies backpressure for both.
+  if (event !== undefined) response.write(event);
+}
+
+function eventHeaders(contentType: string): Headers {
+  return {
+    'content-type': 'text/event-stream',
+    'cache-control': 'no-cache, no-transform',
+    // Disables response buffering in nginx.
+    'x-accel-buffering': 'no',
+    ...(isText(contentType) ? {} : { 'stream-sse-data-encoding': 'base64' }),
+  };
 }

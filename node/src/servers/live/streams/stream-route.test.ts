@@ -60,7 +60,7 @@ it('what is too large is refused with 413', async () => {
 
 it('refuses forks and subscriptions, and says what to do', async () => {
   const fork = await fixture.ask('PUT', 'b', { headers: { ...text, 'stream-forked-from': '/streams/a' } });
-  expect([fork.status, await fork.text()]).toEqual([501, expect.stringContaining('cannot be forked')]);
+  expect([fork.status, await fork.text()]).toEqual([501, expect.stringContaining('forks are not supported')]);
   expect(await statusOf('PUT', '__ds/subscriptions/x')).toBe(501);
 });
 
@@ -78,7 +78,7 @@ it('an offset before the messages that are left is gone', async () => {
 it('an offset of a lost cluster, behind all that was saved, is gone', async () => {
   await fixture.ask('PUT', 'a', { headers: text, body: 'new' });
   const answer = await fixture.ask('GET', 'a?offset=0000000000000003_0badcafe');
-  expect([answer.status, await answer.text()]).toEqual([410, expect.stringContaining('lost with the cluster')]);
+  expect([answer.status, await answer.text()]).toEqual([410, expect.stringContaining('lost in a restore')]);
 });
 
 it('a reader at the end of a backup has missed nothing when all before the next message is cut off', async () => {

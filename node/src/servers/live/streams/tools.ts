@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Declares what the HTTP dialect of streams needs, and what each request brings.
+// The dependencies and the request type shared by the stream handlers.
 import type { IncomingMessage } from 'node:http';
 import type { Clock, Timers } from '../../../ports/clock.ts';
 import type { Random } from '../../../ports/random.ts';
@@ -16,26 +16,28 @@ export interface StreamRouteOptions {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;
-  /** Time limit of a call of the service. */
+  /** Timeout for each service call. */
   readonly timeoutMs: number;
   /** How long a long-poll waits for messages. */
   readonly pollMs?: number;
-  /** How long server-sent events flow until the client must connect again. */
+  /** How long an event response lasts before the client must reconnect. */
   readonly eventsMs?: number;
 }
 
 export interface StreamTools extends Required<StreamRouteOptions> {
   readonly uses: TtlRefresher;
-  /** Aborted when the node stops: live reads end then. */
+  /** Aborted when the node starts to shut down. */
   readonly stopping: AbortSignal;
+  /** The stop function of each live read. Adding a listener to `stopping` instead would take linear time. */
+  readonly liveReads: Set<() => void>;
 }
 
 export interface StreamRequest {
-  /** Of the stream. */
+  /** The stream name. */
   readonly name: string;
   readonly query: URLSearchParams;
   readonly message: IncomingMessage;
   readonly actor: Caller;
-  /** Returns whether the client may still use the API. */
+  /** Whether the client is still authorized. */
   readonly isAllowed: () => boolean;
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Creates, appends to, closes and deletes streams.
 import type { IncomingMessage } from 'node:http';
-import { TLSSocket } from 'node:tls';
 import { isJson } from '@shortlink/common/json-type.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { Producer } from '../../../core/statemachine/commands/streams/append-command.ts';
@@ -11,10 +10,13 @@ import type { Pieces } from '../../../services/streams/large/cut-parts.ts';
 import { refusalOf } from '../../../services/streams/stream-errors.ts';
 import type { Append } from '../../../services/streams/streams.ts';
 import { contentTypeOf } from '../../shared/content-type.ts';
+import { publicOrigin, publicPrefix, requestHead } from '../../shared/public-url.ts';
+import { requestTarget } from '../../shared/request-target.ts';
 import { noStream, placeHeaders, Refusal } from './answer.ts';
 import type { Headers, StreamAnswer } from './answer.ts';
 import { checkStillAllowed, piecesWhile, readBody } from './body.ts';
 import { messagesOf } from './messages.ts';
+import { headOf } from './read-stream.ts';
 import { closesStream, headerOf, producerOf, settingsOf } from './request-headers.ts';
 import type { StreamRequest, StreamTools } from './tools.ts';
 
@@ -22,13 +24,15 @@ export async function createStream(tools: StreamTools, request: StreamRequest): 
   const { message } = request;
   const { headers } = message;
   if (Object.keys(headers).some((header) => header.startsWith('stream-fork')))
-    throw new Refusal(501, 'streams cannot be forked here: create a stream, and append what it should begin with');
+    throw new Refusal(501, 'forks are not supported; create a new stream and copy the messages to it');
   const create = settingsOf(headers);
   const content = await readContent(tools, create.contentType, message);
   const result = await append(tools, request, { create, onlyCreates: true }, content);
   if (result.verdict === 'full' || result.verdict === 'noNumbers') throw refusedWith(result, undefined);
+  if (headers['if-none-match'] === '*' && (result.verdict === 'exists' || result.verdict === 'differs'))
+    throw new Refusal(412, 'If-None-Match failed: the stream already exists');
   if (result.verdict === 'differs')
-    throw new Refusal(409, 'the stream exists with another type or time of life, or one of the two is closed');
+    throw new Refusal(409, 'the stream already exists with a different content type, expiry or closed state');
   const isNew = result.verdict === 'done';
   return {
     status: isNew ? 201 : 200,
@@ -46,13 +50,18 @@ export async function appendToStream(tools: StreamTools, request: StreamRequest)
   const closes = closesStream(headers);
   const producer = producerOf(headers);
   const type = contentTypeOf(headers['content-type']);
+  await checkExpiryUnchanged(tools, request);
   const content = await readContent(tools, type ?? '', message);
-  // Many clients name a type also when they send nothing.
+  // Many clients send a Content-Type even with an empty body.
   const contentType = content.isEmpty ? undefined : type;
-  if (!content.isEmpty && type === undefined) throw new Refusal(400, 'send the content-type of the stream');
+  if (!content.isEmpty && type === undefined)
+    throw new Refusal(400, 'the Content-Type header is required and must match the stream');
   const isMessage = content.messages?.length !== 0;
   if (!isMessage && (!content.isEmpty || !closes))
-    throw new Refusal(400, 'there is nothing to append; stream-closed: true closes the stream without a message');
+    throw new Refusal(
+      400,
+      'the body contains no messages; to close the stream without one, send an empty body with Stream-Closed: true',
+    );
   const order = headerOf(headers, 'stream-seq');
   const result = await append(tools, request, { contentType, closes, order, producer }, content);
   if (refusalOf(result) !== undefined) throw refusedWith(result, producer);
@@ -60,6 +69,18 @@ export async function appendToStream(tools: StreamTools, request: StreamRequest)
     status: producer !== undefined && result.verdict === 'done' && isMessage ? 200 : 204,
     headers: { ...placeHeaders(result, result.isClosed), ...(producer === undefined ? {} : producerHeaders(result)) },
   };
+}
+
+/** An append may repeat the stream's expiry headers, but cannot change the expiry. */
+async function checkExpiryUnchanged(tools: StreamTools, { name, message }: StreamRequest): Promise<void> {
+  if (message.headers['stream-ttl'] === undefined && message.headers['stream-expires-at'] === undefined) return;
+  const { ttlSeconds, expiresAtMs } = settingsOf(message.headers);
+  const { settings } = await headOf(tools, name);
+  if (ttlSeconds !== settings.ttlSeconds || expiresAtMs !== settings.expiresAtMs)
+    throw new Refusal(
+      400,
+      'an append cannot change Stream-TTL or Stream-Expires-At; set them when you create the stream',
+    );
 }
 
 export async function deleteStream(
@@ -72,7 +93,7 @@ export async function deleteStream(
   return { status: 204, headers: {} };
 }
 
-/** What a request brings: some messages, or one that is so large that it is still on its way. */
+/** A request's content: buffered messages, or one large message that is still being received. */
 type Content =
   | {
       readonly isEmpty: boolean;
@@ -87,7 +108,7 @@ async function readContent(
   contentType: string,
   message: IncomingMessage,
 ): Promise<Content> {
-  // JSON must be read as a whole before any of it can be kept: the end may show that it is none.
+  // JSON is buffered, because it must be validated before any of it is stored.
   const bodyLimits = isJson(contentType)
     ? { wholeBytes: limits.streamBatchMaxBytes, maxBytes: limits.streamBatchMaxBytes }
     : { wholeBytes: limits.streamMessageMaxBytes, maxBytes: largeMessages.maxBytes };
@@ -99,22 +120,26 @@ async function readContent(
 
 async function append(
   { streams, largeMessages, timeoutMs, stopping }: StreamTools,
-  { name, actor, isAllowed }: StreamRequest,
+  { name, actor, isAllowed, message: { headers } }: StreamRequest,
   asked: Omit<Append, 'messages'>,
   content: Content,
 ): Promise<StreamResult> {
+  const options = { timeoutMs, actor, idempotencyKey: headerOf(headers, 'idempotency-key') };
   if (content.pieces !== undefined) {
     const message = { headers: [], pieces: piecesWhile(content.pieces, { isAllowed, stopping }) };
-    return largeMessages.append(name, asked, message, { timeoutMs, actor });
+    return largeMessages.append(name, asked, message, options);
   }
   checkStillAllowed(isAllowed);
   const { messages, isJson: areJson } = content;
-  return streams.append(name, { ...asked, messages, isJson: areJson }, { timeoutMs, actor });
+  return streams.append(name, { ...asked, messages, isJson: areJson }, options);
 }
 
-/** Each refusal has the status and the headers of the protocol. */
+/** Maps a rejected write to the status and headers that the protocol specifies. */
 function refusedWith(result: StreamResult, producer: Producer | undefined): Refusal {
-  const reason = refusalOf(result)?.message ?? '';
+  const reason =
+    result.verdict === 'order'
+      ? 'Stream-Seq must be greater than that of the previous append'
+      : (refusalOf(result)?.message ?? '');
   const { verdict, epoch, sequence, isClosed } = result;
   if (verdict === 'notFound') return noStream();
   if (verdict === 'full') return new Refusal(413, reason);
@@ -128,9 +153,8 @@ function producerHeaders({ epoch, sequence }: StreamResult): Headers {
   return { 'producer-epoch': String(epoch), 'producer-seq': String(sequence) };
 }
 
-/** Returns the URL as the client sees it; proxies that end TLS say so. */
-function urlOf({ headers, socket, url = '' }: IncomingMessage): string {
-  const isTls = socket instanceof TLSSocket || headers['x-forwarded-proto'] === 'https';
-  const path = url.replace(/\?.*$/s, '');
-  return headers.host === undefined ? path : `${isTls ? 'https' : 'http'}://${headers.host}${path}`;
+/** Returns the stream's URL as the client sees it. */
+function urlOf(message: IncomingMessage): string {
+  const head = requestHead(message);
+  return `${publicOrigin(head) ?? ''}${publicPrefix(head)}${requestTarget(message.url ?? '').path}`;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes the events of watches as server-sent events (HTML standard, §9.2).
+// Encodes watch events as server-sent events (HTML standard, §9.2).
 import { fromUtf8, isUtf8 } from '@shortlink/common/bytes.ts';
 import type { StreamHead } from '../../../core/statemachine/rows/stream-head.ts';
 import type { Change } from '../../../services/watch/changes.ts';
@@ -10,27 +10,27 @@ import { formatTimestamp } from '../../http/timestamp.ts';
 
 const pieceMaxBytes = 64 * 1024;
 
-/** Changes that many clients watch are written once. */
+/** A change is encoded once, however many clients watch it. */
 const written = new WeakMap<Change, Buffer>();
 
-/** Writes the events of one client, and keeps account of the last id that the client has. */
+/** Encodes the events for one client and tracks its last event ID. */
 export class EventWriter {
   #id: string | undefined;
-  /** `nowhere`: the client has only a part of what it watches. */
+  /** `nowhere` means that the client's state is incomplete, so resuming causes a reset. */
   readonly #from: string;
 
-  /** `from`: the token with which the client came. `lastEventId`: what it takes for its last id already. */
+  /** `from` is the client's resume token. `lastEventId` is the event ID that it already holds. */
   constructor(from: string | undefined, lastEventId: string | undefined) {
     this.#from = from ?? nowhere;
     this.#id = lastEventId;
   }
 
-  /** Returns the text in pieces, each of which the client should have taken before the next one is sent. */
+  /** Returns the encoded event in pieces. Wait for each piece to be flushed before sending the next. */
   write(event: WatchEvent): readonly Uint8Array[] {
     if (event.type === 'reset') return [this.#plain('reset', nowhere)];
     if (event.type === 'mark') return [this.#plain('mark', event.token)];
     if (event.changes.length === 0) return [this.#plain('progress', event.token)];
-    // The token counts once the last change has arrived, and an event without an id leaves the one before it as it is.
+    // The resume token is valid only after the last change. Events without an ID keep the previous ID.
     const last = event.changes.length - 1;
     const parts = event.changes.flatMap((change, i) => {
       const id = i === last ? event.token : (this.#id ?? this.#from);
@@ -50,7 +50,7 @@ export class EventWriter {
   }
 }
 
-/** Joins small texts. A large one stays as it is, since many clients may share it. */
+/** Concatenates small buffers. Large ones are not copied, because many clients may share them. */
 function joined(parts: readonly Buffer[]): readonly Buffer[] {
   const pieces: Buffer[] = [];
   let waiting: Buffer[] = [];
@@ -91,13 +91,13 @@ function valueOf(value: object | undefined): object {
   return value === undefined ? { deleted: true } : { value };
 }
 
-/** How far a stream has come, and when it ends. */
+/** A stream's range of message numbers, closed state and expiry. */
 function streamJson(head: StreamHead, endMs: number | undefined): object {
   const end = endMs === undefined ? {} : { expiresAt: formatTimestamp(endMs) };
   return { firstNumber: head.first, nextNumber: head.next, isClosed: head.isClosed, ...end };
 }
 
-/** A field with text; where the bytes are no UTF-8, `<name>Base64`. */
+/** Returns a text field, or `<name>Base64` if the bytes are not valid UTF-8. */
 function bytesField(name: string, bytes: Uint8Array): Readonly<Record<string, string>> {
   return isUtf8(bytes) ? { [name]: fromUtf8(bytes) } : { [`${name}Base64`]: Buffer.from(bytes).toString('base64') };
 }

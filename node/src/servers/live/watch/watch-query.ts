@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads what a client wants to watch from the query of its request.
+// Parses the query string of a watch request.
 import { fromUtf8, isUtf8, prefixEnd } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { checkInterest } from '../../../services/watch/interest.ts';
@@ -8,13 +8,13 @@ import type { Permission } from '../../auth/grants.ts';
 
 export interface WatchQuery {
   readonly interest: Interest;
-  /** That a client needs for it. */
+  /** The permissions that the watch requires. */
   readonly rights: readonly Permission[];
-  /** Where to go on. */
+  /** The resume token. */
   readonly from: string | undefined;
 }
 
-const known = ['code', 'key', 'prefix', 'creatorId', 'stream', 'from', 'access_token'];
+const known = ['code', 'key', 'prefix', 'creatorId', 'stream', 'from', 'lastEventId', 'access_token'];
 
 /** @throws ServiceError malformed or invalid */
 export function readWatchQuery(query: string): WatchQuery {
@@ -35,7 +35,7 @@ export function readWatchQuery(query: string): WatchQuery {
     else if (name === 'stream') streams.push(textOf(name, value));
     else if (name === 'from') from = textOf(name, value);
     else if (!known.includes(name))
-      throw new ServiceError('invalid', `the parameter ${name} is unknown; known: ${known.join(', ')}`, {
+      throw new ServiceError('invalid', `unknown query parameter "${name}"; expected one of: ${known.join(', ')}`, {
         field: name,
       });
   }
@@ -57,7 +57,7 @@ interface Parameter {
   readonly value: Uint8Array;
 }
 
-/** Divides a query as forms and `URLSearchParams` write it. Values stay bytes, since a key may be no text. */
+/** Parses a form-encoded query. Values remain bytes, because keys can be binary. */
 function parametersOf(query: string): readonly Parameter[] {
   return query
     .split('&')
@@ -65,13 +65,13 @@ function parametersOf(query: string): readonly Parameter[] {
     .map((pair) => {
       const at = pair.indexOf('=');
       const [name, value] = at < 0 ? [pair, ''] : [pair.slice(0, at), pair.slice(at + 1)];
-      return { name: textOf('a name', decodePercent(name)), value: decodePercent(value) };
+      return { name: textOf('a parameter name', decodePercent(name)), value: decodePercent(value) };
     });
 }
 
 function textOf(name: string, bytes: Uint8Array): string {
   if (isUtf8(bytes)) return fromUtf8(bytes);
-  throw new ServiceError('malformed', `${name} in the query is not percent-encoded UTF-8`);
+  throw new ServiceError('malformed', `${name} in the query must be percent-encoded UTF-8`);
 }
 
 /** @throws ServiceError malformed */
@@ -86,7 +86,7 @@ function decodePercent(text: string): Uint8Array {
     }
     const digits = text.slice(i + 1, i + 3);
     if (!/^[0-9A-Fa-f]{2}$/.test(digits))
-      throw new ServiceError('malformed', 'the query has a % that is not followed by two hexadecimal digits');
+      throw new ServiceError('malformed', 'the query contains an invalid percent escape; write a literal % as %25');
     bytes[length++] = Number.parseInt(digits, 16);
     i += 2;
   }

@@ -140,9 +140,9 @@ describe('what a client cannot mend by waiting', () => {
     ['code=a%20b', 422, /not a link code/],
     ['key=', 422, /a key has 1 to/],
     ['stream=', 422, /stream/],
-    ['keys=a', 422, /the parameter keys is unknown/],
-    ['key=%f', 400, /two hexadecimal digits/],
-    ['code=%ff', 400, /not percent-encoded UTF-8/],
+    ['keys=a', 422, /unknown query parameter "keys"/],
+    ['key=%f', 400, /invalid percent escape/],
+    ['code=%ff', 400, /must be percent-encoded UTF-8/],
   ])('%j is answered with %d', async (query, status, detail) => {
     const response = await live.ask(query);
     expect(response.status).toBe(status);
@@ -184,7 +184,7 @@ describe('what passes by itself is an event stream that ends, and says when to c
     vi.spyOn(live.shards, 'read').mockRejectedValue(new TypeError('defect'));
     using reader = await live.watch('key=k');
     expect(await reader.next()).toBeUndefined();
-    expect(reader.text).toMatch(/: the node failed\nretry: \d+\n\n$/);
+    expect(reader.text).toMatch(/: internal error; see the node log\nretry: \d+\n\n$/);
     expect(live.errors.splice(0)).toEqual([new TypeError('defect')]);
   });
 });
@@ -209,7 +209,7 @@ it('a watch ends with its right, and those beside it go on', async () => {
   await Promise.all([page.untilMark(), other.untilMark()]);
   tokens = entries('watch key=l');
   while ((await page.next()) !== undefined);
-  expect(page.text).toMatch(/: the token does not count any more\nretry: \d+\n\n$/);
+  expect(page.text).toMatch(/: the token has expired or was revoked\nretry: \d+\n\n$/);
   await put('k', '1');
   await other.untilMark();
   expect(other.text).toContain('"value":"1"');

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Answers `GET /api/v1/watch` with server-sent events.
+// Serves `GET /api/v1/watch` as server-sent events. Each request opens a watch and pulls one event at a time, so a slow
+// client causes changes to be coalesced instead of buffered. Event IDs are resume tokens that work on any node.
+// Periodic bookmarks double as heartbeats.
 import type { ServerResponse } from 'node:http';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
 import type { Random } from '../../../ports/random.ts';
@@ -7,6 +9,7 @@ import type { Watch, WatchEvent } from '../../../services/watch/watch.ts';
 import type { WatchService } from '../../../services/watch/watches.ts';
 import type { MetricsSink } from '../../../telemetry/sink.ts';
 import { recheckMs } from '../../auth/authenticator.ts';
+import { lastEventIdOf } from '../event-source.ts';
 import type { LiveRequest, LiveRoute } from '../live-route.ts';
 import { EventWriter } from './event-text.ts';
 import { readWatchQuery } from './watch-query.ts';
@@ -16,7 +19,7 @@ export interface WatchRouteOptions {
   readonly random: Random;
   readonly metrics: MetricsSink;
   readonly maxWatches: number;
-  /** A client that takes nothing for this long is closed. */
+  /** A client that reads nothing for this long is disconnected. */
   readonly stuckAfterMs: number;
   /** Called with unexpected errors. */
   readonly onError: (error: unknown) => void;
@@ -27,18 +30,18 @@ export const watchPath = '/api/v1/watch';
 const streamHeaders = {
   'content-type': 'text/event-stream',
   'cache-control': 'no-store',
-  // nginx would collect events before it sends them on.
+  // Disables response buffering in nginx.
   'x-accel-buffering': 'no',
   connection: 'close',
 };
 
-/** Label of all metrics here. */
+/** The `transport` label of the metrics. */
 const transport = 'http';
 const retryMinMs = 500;
-/** The clients of a node come back over at least this time. With many of them it is longer: one a millisecond. */
+/** Reconnections are spread over at least this interval, and to about one per millisecond. */
 const retrySpreadMs = 2000;
 
-/** An `EventSource` gives up at 4xx and 5xx. So these are for what only its user can mend; the rest is 200, `retry:` and an end. */
+/** An EventSource fails permanently on 4xx and 5xx, so retryable errors are sent as 200 with `retry:`. */
 export function watchRoute(options: WatchRouteOptions): LiveRoute {
   const streams = new WatchStreams(options);
   return {
@@ -62,8 +65,7 @@ class WatchStreams {
     const { message, response } = request;
     const { interest, from, rights } = readWatchQuery(request.query);
     request.demand(...rights);
-    const header = message.headers['last-event-id'];
-    const lastEventId = typeof header === 'string' && header !== '' ? header : undefined;
+    const lastEventId = lastEventIdOf(message, new URLSearchParams(request.query));
     const token = lastEventId ?? from;
     let watch: Watch;
     try {
@@ -110,7 +112,7 @@ class WatchStreams {
     const look = setInterval(() => {
       if (isAllowed()) return;
       watch.close();
-      this.#endForNow(response, new ServiceError('unauthenticated', 'the token does not count any more'));
+      this.#endForNow(response, new ServiceError('unauthenticated', 'the token has expired or was revoked'));
     }, recheckMs);
     response.once('close', () => {
       clearInterval(look);
@@ -119,7 +121,7 @@ class WatchStreams {
       metrics.set('shortlink_node_watches', this.#open.size, { transport });
     });
     response.setTimeout(stuckAfterMs, () => {
-      // Nothing may have happened because there was nothing to tell. The next write starts the time anew.
+      // The connection is idle, not stuck. The next write restarts the timer.
       if (response.writableLength === 0) return;
       metrics.add('shortlink_node_watches_dropped_total', 1, { transport, result: 'stuck' });
       response.destroy();
@@ -127,8 +129,8 @@ class WatchStreams {
   }
 
   /**
-   * Resolves with false once there is no more to tell. The next event is asked for when the client has taken this one, so that
-   * nothing else waits here for a slow client. A call for each event: a loop that waits would keep its earlier texts alive.
+   * Sends one event and waits until it is flushed. Resolves to false when the watch has ended. This is a separate
+   * function because a suspended loop would retain the buffers of earlier events.
    */
   async #tellNext(watch: Watch, writer: EventWriter, response: ServerResponse): Promise<boolean> {
     const told = await nextText(watch, writer);
@@ -141,13 +143,13 @@ class WatchStreams {
     return true;
   }
 
-  /** Ends an answer whose client should come back, with the reason as a comment. */
+  /** Ends the response and asks the client to reconnect, with the reason in a comment. */
   #endForNow(response: ServerResponse, error: unknown): void {
     if (response.writableEnded || response.destroyed) return;
     const isKnown = error instanceof ServiceError;
     if (!isKnown) this.#options.onError(error);
     if (!response.headersSent) response.writeHead(200, streamHeaders);
-    response.end(`: ${isKnown ? error.message : 'the node failed'}\nretry: ${this.#retryMs()}\n\n`);
+    response.end(`: ${isKnown ? error.message : 'internal error; see the node log'}\nretry: ${this.#retryMs()}\n\n`);
   }
 
   #retryMs(): number {
@@ -160,7 +162,7 @@ interface ToldText {
   readonly pieces: readonly Uint8Array[];
 }
 
-/** Only the text waits for a slow client: the rows that it was made of are free once this has returned. */
+/** Returns only the encoded event, so that its rows can be garbage-collected while a slow client reads. */
 async function nextText(watch: Watch, writer: EventWriter): Promise<ToldText | undefined> {
   const event = await watch.next();
   return event && { type: event.type, pieces: writer.write(event) };

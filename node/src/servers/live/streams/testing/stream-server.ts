@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Serves streams of a fake cluster on a port of the loopback.
+// Serves the streams of a fake cluster on a loopback port.
 import { createHash } from 'node:crypto';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -20,13 +20,13 @@ export interface StreamFixture extends AsyncDisposable {
   readonly streams: StreamService;
   readonly tails: StreamTails;
   readonly route: LiveRoute;
-  /** Without a slash at the end. */
+  /** Has no trailing slash. */
   readonly url: string;
-  /** Sends a request for a stream, whose name may have a query behind it. */
+  /** Sends a request for a stream. The name may be followed by a query string. */
   readonly ask: (method: string, name: string, init?: Ask) => Promise<Response>;
-  /** The rights that requests have needed so far. */
+  /** The permissions that requests have required so far. */
   readonly demanded: Permission[];
-  /** Takes all rights away. */
+  /** Revokes all permissions. */
   readonly forbid: () => void;
 }
 

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+import { once } from 'node:events';
+import { request } from 'node:http';
+import type { IncomingMessage } from 'node:http';
+import { afterAll, expect, it } from 'vitest';
+import { startLive } from './testing/live-fixture.ts';
+
+const live = await startLive({ isOpen: true });
+const tokens = new URL('tokens', live.url);
+afterAll(async () => live.server.close());
+
+it('resumes a watch from the lastEventId parameter of a polyfill', async () => {
+  // An ID from which a watch cannot resume causes a reset; a new watch starts without one.
+  const { body } = await live.ask('key=a&lastEventId=none');
+  let text = '';
+  for await (const part of body?.pipeThrough(new TextDecoderStream()) ?? [])
+    if ((text += part).includes('event: mark')) break;
+  expect(text).toContain('event: reset');
+});
+
+it.each([
+  ['same-origin', 200],
+  ['cross-site', 403],
+])('without authentication, a %s page behind a proxy gets %i', async (site, status) => {
+  const headers = { origin: 'https://a.example', 'sec-fetch-site': site };
+  expect((await live.ask('key=a', { headers })).status).toBe(status);
+});
+
+it('states the limit when the URL is too long', async () => {
+  const response = await live.ask(`key=${'a'.repeat(70_000)}`);
+  expect(await response.json()).toMatchObject({ status: 431, detail: expect.stringContaining('65536 bytes') });
+});
+
+it.each([
+  ['gzip', 415, false],
+  ['identity', 400, true],
+])('sends 100 Continue only for a body that it will read: %s', async (encoding, status, isRead) => {
+  const headers = { expect: '100-continue', 'content-type': 'application/json', 'content-encoding': encoding };
+  const sent = request(tokens, { method: 'POST', headers, agent: false }).on('continue', () => sent.end('{'));
+  const [response] = (await once(sent, 'response')) as [IncomingMessage];
+  expect([response.statusCode, sent.writableEnded]).toEqual([status, isRead]);
+  sent.destroy();
+});

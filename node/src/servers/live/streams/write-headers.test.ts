@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { serveStreams } from './testing/stream-server.ts';
+import type { StreamFixture } from './testing/stream-server.ts';
+
+let fixture: StreamFixture;
+beforeEach(async () => {
+  fixture = await serveStreams();
+  await write('PUT', { 'stream-ttl': '600' }, '');
+});
+afterEach(async () => fixture[Symbol.asyncDispose]());
+
+async function write(method: string, headers: Record<string, string>, body = 'x'): Promise<Response> {
+  return fixture.ask(method, 'a', { headers: { 'content-type': 'text/plain', ...headers }, body });
+}
+
+it.each([1, 1_100_000])('appends %i bytes once per Idempotency-Key', async (length) => {
+  const key = { 'idempotency-key': 'k' };
+  for (let i = 0; i < 2; i++) expect((await write('POST', key, 'x'.repeat(length))).status).toBe(204);
+  expect((await write('POST', key, 'y'.repeat(length))).status).toBe(400);
+  expect((await fixture.ask('HEAD', 'a')).headers.get('stream-next-offset')).toMatch(/^0*2\D/);
+});
+
+it.each([
+  ['POST', 'If-Match', '"nope"', 400],
+  ['POST', 'If-None-Match', '*', 400],
+  ['POST', 'Content-Range', 'bytes 5-5/6', 400],
+  ['POST', 'Stream-TTL', '5', 400],
+  ['POST', 'Stream-Seq', 'x'.repeat(1025), 400],
+  ['DELETE', 'If-Match', '"nope"', 400],
+  ['DELETE', 'If-Unmodified-Since', 'Thu, 01 Jan 1970 00:00:00 GMT', 400],
+  ['PUT', 'If-None-Match', '*', 412],
+])('%s does not ignore %s', async (method, name, value, status) => {
+  expect(await (await write(method, { [name]: value })).json()).toMatchObject({
+    status,
+    detail: expect.stringContaining(name),
+  });
+  expect(await (await fixture.ask('GET', 'a')).text()).toBe('');
+});
+
+it('accepts conditions that hold', async () => {
+  expect((await write('POST', { 'if-match': '*', 'stream-ttl': '600' })).status).toBe(204);
+  expect((await fixture.ask('PUT', 'b', { headers: { 'if-none-match': '*' } })).status).toBe(201);
+  const headers = { 'if-match': `W/${(await fixture.ask('GET', 'a')).headers.get('etag')}` };
+  expect((await fixture.ask('GET', 'a', { headers })).status).toBe(200);
+  await write('POST', {});
+  expect((await fixture.ask('GET', 'a', { headers })).status).toBe(412);
+});
