@@ -17,6 +17,10 @@ export const limits = {
   batchMaxLinks: 1000,
   /** Links in one page of a list. */
   listMaxLinks: 1000,
+  /** Versions in the history of one link, including the current one. */
+  historyMaxVersions: 20,
+  recordIdMaxBytes: 512,
+  recordValueMaxBytes: 64 * 1024,
   kvKeyMaxBytes: 4096,
   kvValueMaxBytes: 1024 * 1024,
   kvBatchMaxOperations: 1000,

@@ -32,6 +32,14 @@ export const linkOptions = {
     default: false,
     help: 'Whether the code of a deleted or expired link may be used again. Only read when the cluster is formed, and then kept in its policy.',
   },
+  'links.historyDays': {
+    kind: 'int',
+    default: 30,
+    min: 0,
+    max: 3650,
+    unit: 'days',
+    help: 'How long earlier versions of a link and deleted links can be restored. 0 disables history.',
+  },
   'links.schemes': {
     kind: 'list',
     default: ['http', 'https'],

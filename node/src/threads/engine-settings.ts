@@ -50,6 +50,7 @@ export function engineConfig(config: Config): EngineConfig {
     supportedLevel: newestLevel,
     levelSoakMs: config.cluster.levelSoakMs,
     tickMs: raft.tickMs,
+    historyMs: config.links.historyDays * 24 * 3_600_000,
     stateHashIntervalEntries: config.stateHash.intervalEntries,
     slowTicks: ticks(slowIntervalMs),
     collectTicks: ticks(config.expiry.collectIntervalMs),

@@ -103,7 +103,11 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     maxMessageBytes: config.streams.maxMessageBytes,
   };
   const destinations = { schemes: new Set(config.links.schemes), ownHosts };
-  const policy = { destinations, codeLength: config.links.codeLength };
+  const policy = {
+    destinations,
+    codeLength: config.links.codeLength,
+    historyMs: config.links.historyDays * 24 * 3_600_000,
+  };
   return {
     links: newLinksService(dependencies, policy),
     kv: newKvService(dependencies),

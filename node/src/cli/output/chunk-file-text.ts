@@ -2,6 +2,7 @@
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { fromUtf8, toHex } from '@shortlink/common/bytes.ts';
 import { renderPairs, renderTable } from '@shortlink/common/cli/table.ts';
+import { attributesOf } from '@shortlink/common/link-attributes.ts';
 import type { ChunkRow } from '../../core/chunk/format/chunk-row.ts';
 import { chunkFormatVersion } from '../../core/chunk/tail/chunk-footer.ts';
 import type { NamespaceProperties } from '../../core/chunk/tail/chunk-properties.ts';
@@ -121,6 +122,8 @@ function knownRow(key: Uint8Array, value: Uint8Array): Record<string, unknown> {
       const isTombstone = decodeIndexRow(value) === undefined;
       return { expiresAt: timeText(getUint64(key, 1)), code: fromUtf8(key.subarray(9)), removed: isTombstone };
     }
+    case namespaces.record:
+    case namespaces.trash:
     case namespaces.stream:
     case namespaces.streamByName:
     case namespaces.kv:
@@ -145,6 +148,7 @@ function linkJson(code: string, value: Uint8Array): Record<string, unknown> {
     updatedAt: timeText(updatedAtMs),
     expiresAt: expiresAtMs === undefined ? null : timeText(expiresAtMs),
     disabled,
+    ...attributesOf(row.link),
     createRevision,
     revision,
   };

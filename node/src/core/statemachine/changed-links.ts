@@ -26,6 +26,7 @@ function codesChangedBy(command: Command): readonly string[] {
   switch (command.type) {
     case 'updateLink':
     case 'deleteLink':
+    case 'restoreLink':
       return [command.code];
     case 'createLink':
       return command.reuseDeadCodes && command.code !== undefined ? [command.code] : [];
@@ -59,6 +60,7 @@ export function reportsChange(result: CommandResult, isChanged: (code: string) =
       return isChanged(result.link.code);
     case 'deleted':
     case 'notFound':
+    case 'versionNotFound':
     case 'gone':
     case 'revisionMismatch':
     case 'idempotencyMismatch':

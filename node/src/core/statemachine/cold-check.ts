@@ -5,11 +5,12 @@ import { specOf } from './commands/table.ts';
 import type { Command } from './commands/table.ts';
 import type { ColdFound, ColdNeed } from './reads/cold-overlay.ts';
 import { generationKey, namespaces } from './rows/keys.ts';
+import type { PointRow } from './rows/keys.ts';
 import { withoutValue } from './rows/kv-row.ts';
 import type { HotTier } from './state/generations.ts';
 import { readForWrites } from './state/read-for-writes.ts';
 
-type RowNeed = Exclude<ColdNeed, { readonly kind: 'page' }>;
+type RowNeed = Exclude<ColdNeed, { readonly kind: 'page' }> & Pick<PointRow, 'isCompanion'>;
 
 export interface ColdCheckPlan {
   /** The rows that no generation has: only chunks know whether they exist. */
@@ -47,7 +48,7 @@ function needsOf(command: Command, mayDraw: boolean): RowNeed[] {
   const spec = specOf(command);
   if (spec.coldCheck === undefined) return [];
   const kind = mayDraw && spec.coldCheck.isDrawn(command) ? 'free' : 'row';
-  return spec.rows(command).map(({ namespace, suffix }) => ({ kind, namespace, suffix }));
+  return spec.rows(command).map((row) => ({ kind, ...row }));
 }
 
 function areHot(rows: readonly Omit<RowNeed, 'kind'>[], { reader, scope, generations }: HotTier): boolean[] {
@@ -56,7 +57,8 @@ function areHot(rows: readonly Omit<RowNeed, 'kind'>[], { reader, scope, generat
   );
   const values = readForWrites(reader, keys);
   const { length } = generations;
-  return rows.map((_, i) => values.slice(i * length, (i + 1) * length).some((value) => value !== undefined));
+  const isHot = rows.map((_, i) => values.slice(i * length, (i + 1) * length).some((value) => value !== undefined));
+  return isHot.map((hot, i) => hot || (rows[i]?.isCompanion === true && isHot[i - 1] === true));
 }
 
 /** The old value of a key has no effect on a write, and would make the log entry as large as all old values together. */

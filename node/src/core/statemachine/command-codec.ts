@@ -4,6 +4,7 @@ import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { areSameActors, readActors, skipActors, writeActors } from './commands/base/actors.ts';
 import type { Acted } from './commands/base/actors.ts';
+import { readNumbered, typeNumberOf, writeNumbered } from './commands/base/numbered-command.ts';
 import { isHeavy, specOf, specOfNumber } from './commands/table.ts';
 import type { Command } from './commands/table.ts';
 import { expectVersion } from './rows/wire-fields.ts';
@@ -38,14 +39,13 @@ export function isHeavyCommand(bytes: Uint8Array): boolean {
     skipActors(reader);
     number = reader.uint8();
   }
-  return specOfNumber(number)?.isHeavy !== undefined && isHeavy(decodeCommand(bytes));
+  return specOfNumber(typeNumberOf(number))?.isHeavy !== undefined && isHeavy(decodeCommand(bytes));
 }
 
 /** Writes the actors only if they differ from those of the command `before` it. */
 export function writeCommand(writer: ByteWriter, command: Command, before?: Acted): void {
   if (!areSameActors(command.actors, before?.actors)) writeActors(writer.uint8(actorsFollow), command.actors);
-  const spec = specOf(command);
-  spec.write(writer.uint8(spec.number), command);
+  writeNumbered(writer, specOf(command), command);
 }
 
 /** Reads a command whose proposer has made the expensive checks, and which follows `before`. @throws DecodeError */
@@ -56,9 +56,9 @@ export function readCommand(reader: ByteReader, before?: Acted): Command {
     actors = readActors(reader);
     number = reader.uint8();
   }
-  const spec = specOfNumber(number);
+  const spec = specOfNumber(typeNumberOf(number));
   if (spec === undefined) throw new DecodeError(`command of unknown type ${number}`);
-  const command = spec.read(reader);
+  const command = readNumbered(reader, spec, number);
   refuse(command, spec.problem(command));
   return actors === undefined ? command : { ...command, actors };
 }

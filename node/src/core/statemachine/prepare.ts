@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 import { drawCodes } from './codes/draw-codes.ts';
 import type { Draw, DrawContext } from './codes/draw-codes.ts';
+import { actorAt } from './commands/base/actors.ts';
 import { commandProblem, specOf } from './commands/table.ts';
 import type { Command } from './commands/table.ts';
 import { isOwned } from './routing.ts';
 
-export type PrepareContext = DrawContext;
+export interface PrepareContext extends DrawContext {
+  /** How long link history is kept; 0 or undefined: changes are not recorded. */
+  readonly historyMs?: number | undefined;
+}
 
 export type Prepared =
   | { readonly kind: 'prepared'; readonly commands: readonly Command[] }
@@ -28,7 +32,13 @@ export function prepareCommands(commands: readonly Command[], context: PrepareCo
     if (problem !== undefined) return { kind: 'invalid', command: place, problem };
     if (!isOwned(command, context.shardRange)) return { kind: 'wrongShard', command: place };
   }
-  return drawMissing(commands, context);
+  const { historyMs = 0 } = context;
+  return drawMissing(historyMs === 0 ? commands : commands.map((command) => withHistory(command, historyMs)), context);
+}
+
+/** Returns the command set up to record the link changes that it makes. */
+export function withHistory(command: Command, keepMs: number): Command {
+  return specOf(command).withHistory?.(command, { keepMs, actor: actorAt(command) }) ?? command;
 }
 
 /** The codes that one command lacks, by row. */

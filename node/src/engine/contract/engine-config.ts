@@ -53,6 +53,8 @@ export interface EngineConfig {
   /** Length of a tick. */
   readonly tickMs: number;
   readonly stateHashIntervalEntries: number;
+  /** How long link history is kept; 0 disables it. */
+  readonly historyMs: number;
   /** Ticks between two attempts of work that is not urgent: formation, membership, refreshing the map, comparing state hashes. */
   readonly slowTicks: number;
   /** Ticks between two proposals that delete expired links. */

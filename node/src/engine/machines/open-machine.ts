@@ -22,7 +22,10 @@ export interface MachineOptions {
   readonly pulse: ShardSignal;
   /** Says what the disks of a shard have no room for. */
   readonly room: { of(shard: ShardId): Shortage | undefined };
-  readonly settings: Pick<EngineConfig, 'idempotencyWindowMs' | 'stateHashIntervalEntries' | 'maxHotBytes'>;
+  readonly settings: Pick<
+    EngineConfig,
+    'idempotencyWindowMs' | 'historyMs' | 'stateHashIntervalEntries' | 'maxHotBytes'
+  >;
   readonly map: () => ClusterMap | undefined;
   /** Runs the callback soon: an apply that noticed something must write its own batch first. */
   readonly soon: (run: () => void) => void;
@@ -54,6 +57,7 @@ export function machineOpener(options: MachineOptions): OpenMachine {
       pulse,
       level: () => levelOf(options.map()),
       idempotencyWindowMs: settings.idempotencyWindowMs,
+      historyMs: settings.historyMs,
       stateHashIntervalEntries: settings.stateHashIntervalEntries,
       maxHotBytes: settings.maxHotBytes,
       shortage: () => room.of(shard),

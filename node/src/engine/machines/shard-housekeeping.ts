@@ -6,6 +6,7 @@ import { hasOlderRows } from '../../core/statemachine/state/shard-state.ts';
 import type { ShardState } from '../../core/statemachine/state/shard-state.ts';
 import { newestMarkIndex, newestStateHash } from '../../core/statemachine/state/state-hash-marks.ts';
 import type { StateReader } from '../../core/statemachine/state/state-reader.ts';
+import { RecordSweep } from './record-sweep.ts';
 import { StreamSweep } from './stream-sweep.ts';
 
 interface ChoreOptions {
@@ -24,6 +25,7 @@ const collectLimit = 200;
 export class ShardHousekeeping {
   readonly #options: ChoreOptions;
   readonly #sweep = new StreamSweep();
+  readonly #recordSweep = new RecordSweep();
   #hashCheckedIndex = 0;
 
   constructor(options: ChoreOptions) {
@@ -31,14 +33,17 @@ export class ShardHousekeeping {
   }
 
   get areUrgent(): boolean {
-    return this.#sweep.isBusy;
+    return this.#sweep.isBusy || this.#recordSweep.isBusy;
   }
 
   due(state: ShardState, nowMs: number, collects: boolean): readonly Command[] {
     const { reader, scope, stateHashIntervalEntries, hasObjectStore } = this.#options;
     const commands: Command[] = collects ? findExpired({ reader, state, ...scope, nowMs, limit: collectLimit }) : [];
-    if (collects && !hasObjectStore && !hasOlderRows(state)) this.#sweep.begin(state.timeMs, nowMs);
+    const sweeps = collects && !hasObjectStore && !hasOlderRows(state);
+    if (sweeps) this.#sweep.begin(state.timeMs, nowMs);
     commands.push(...this.#sweep.step({ reader, scope }, state));
+    if (sweeps || this.#recordSweep.isBusy)
+      commands.push(...this.#recordSweep.step({ reader, scope, generations: state.generations }, nowMs));
     const isHashDue = newestMarkIndex(state.appliedIndex) - this.#hashCheckedIndex >= stateHashIntervalEntries;
     const mark = isHashDue ? newestStateHash(reader, scope, state.appliedIndex) : undefined;
     if (mark !== undefined) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert } from '@shortlink/common/assert.ts';
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
-import { leaseLevel, streamLevel } from '@shortlink/common/levels.ts';
+import { leaseLevel, recordLevel, streamLevel } from '@shortlink/common/levels.ts';
 import type { ShardInfo } from '../../core/cluster/cluster-map.ts';
 import type { ConfState } from '../../core/raft/model/types.ts';
 import { applyEntry } from '../../core/statemachine/apply.ts';
@@ -71,6 +71,7 @@ export interface ShardMachineOptions {
   readonly level: () => number;
   readonly idempotencyWindowMs: number;
   readonly stateHashIntervalEntries: number;
+  readonly historyMs: number;
   /**
    * Bytes of rows in the hot tier beyond which writes are refused until the object store takes some; undefined without
    * one.
@@ -315,9 +316,10 @@ export class ShardMachine implements Machine {
   #prepareContext(): PrepareContext | undefined {
     const shardRange = this.#options.range();
     const { random, scope } = this.#options;
+    const historyMs = this.#options.level() >= recordLevel ? this.#options.historyMs : 0;
     return shardRange === undefined
       ? undefined
-      : { reader: this.#reader, state: this.#state, scope, shardRange, random };
+      : { reader: this.#reader, state: this.#state, scope, shardRange, random, historyMs };
   }
 
   /** Returns what a serving thread needs in order to read the rows by itself. */

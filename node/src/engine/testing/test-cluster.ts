@@ -46,6 +46,7 @@ export const testConfig: Omit<EngineConfig, 'name' | 'addresses' | 'initialNodes
   compactEntries: 50,
   compactBytes: 1024 * 1024,
   tickMs: 100,
+  historyMs: 3_600_000,
   stateHashIntervalEntries: 64,
   slowTicks: 5,
   collectTicks: 10,

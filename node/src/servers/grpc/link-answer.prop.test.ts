@@ -18,6 +18,9 @@ const link = fc.record({
   updatedAtMs: ms,
   expiresAtMs: fc.option(ms, { nil: undefined }),
   disabled: fc.boolean(),
+  title: fc.constantFrom(undefined, 'Café'),
+  tags: fc.constantFrom(undefined, ['a', 'b']),
+  notes: fc.constantFrom(undefined, 'n'.repeat(4096)),
   createRevision: fc.constant(1),
   revision: fc.oneof(fc.constantFrom(0, 127, 128), fc.maxSafeNat()),
 });

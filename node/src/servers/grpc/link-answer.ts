@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Encodes the gRPC answers that have a link. They are the most frequent ones, and the general encoder takes eight times as long.
+import { create, toBinary } from '@bufbuild/protobuf';
 import { varintSize } from '@shortlink/common/byte-writer.ts';
+import { attributesOf } from '@shortlink/common/link-attributes.ts';
+import { LinkSchema } from '@shortlink/proto/links.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 
 /** The wire types of Protobuf that a link needs. */
@@ -32,7 +35,9 @@ function encodeWithLink(requestId: bigint, field: number, link: Link): Buffer {
   const created = timestampSize(link.createdAtMs);
   const updated = timestampSize(link.updatedAtMs);
   const expires = link.expiresAtMs === undefined ? 0 : timestampSize(link.expiresAtMs);
+  const attributes = attributeFields(link);
   const linkSize =
+    (attributes?.length ?? 0) +
     textSize(codeBytes) +
     textSize(urlBytes) +
     textSize(creatorBytes) +
@@ -54,7 +59,14 @@ function encodeWithLink(requestId: bigint, field: number, link: Link): Buffer {
   if (link.expiresAtMs !== undefined) writer.timestamp(6, link.expiresAtMs, expires);
   if (link.disabled) writer.varint(7, 1);
   if (link.revision !== 0) writer.varint(8, link.revision);
+  if (attributes !== undefined) writer.raw(attributes);
   return writer.finish();
+}
+
+/** Attributes have the highest field numbers, so the general encoder's output for them can be appended. */
+function attributeFields(link: Link): Uint8Array | undefined {
+  const attributes = attributesOf(link);
+  return attributes && toBinary(LinkSchema, Object.assign(create(LinkSchema), attributes));
 }
 
 function textSize(bytes: number): number {
@@ -116,6 +128,11 @@ class AnswerWriter {
       this.#bytes[this.#length++] = Number(rest & 0x7fn) | 0x80;
     }
     this.#varint(Number(rest));
+  }
+
+  raw(bytes: Uint8Array): void {
+    this.#bytes.set(bytes, this.#length);
+    this.#length += bytes.length;
   }
 
   finish(): Buffer {

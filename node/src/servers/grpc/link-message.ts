@@ -2,6 +2,8 @@
 // Converts links between gRPC messages and the form that the services use.
 import { create } from '@bufbuild/protobuf';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { attributesOf, linkAttributeNames, linkAttributes } from '@shortlink/common/link-attributes.ts';
+import type { AttributeValue, LinkAttributeChanges } from '@shortlink/common/link-attributes.ts';
 import { LinkSchema } from '@shortlink/proto/links.ts';
 import type { Link as LinkMessage, NewLink as NewLinkMessage, UpdateLinkRequest } from '@shortlink/proto/links.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
@@ -18,6 +20,7 @@ export function newLinkOf(message: NewLinkMessage | undefined, field: string): N
     codeLength: message.codeLength === 0 ? undefined : message.codeLength,
     expiresAtMs: millisecondsOf(message.expireTime, `${field}.expire_time`),
     creatorId: textOf(message.creatorId),
+    ...attributesOf(message),
   };
 }
 
@@ -35,11 +38,29 @@ export function changesOf(request: UpdateLinkRequest): LinkChanges {
     expiresAtMs: clearExpireTime ? null : expiresAtMs,
     disabled,
     ifRevision: numberOf(ifRevision, 'if_revision'),
+    ...attributeChangesOf(request),
   };
 }
 
+function attributeChangesOf(request: UpdateLinkRequest): LinkAttributeChanges {
+  const changes: Record<string, AttributeValue | null> = {};
+  for (const name of linkAttributeNames) {
+    const value = request[name];
+    // Protobuf cannot distinguish an empty list from an absent one.
+    if (value !== undefined && (typeof value === 'string' || value.length > 0)) changes[name] = value;
+  }
+  const field = 'clear_attributes';
+  for (const name of new Set(request.clearAttributes)) {
+    if (!Object.hasOwn(linkAttributes, name))
+      throw new ServiceError('invalid', `${field} must contain only: ${linkAttributeNames.join(', ')}`, { field });
+    if (name in changes) throw new ServiceError('invalid', `${name} cannot be both set and cleared`, { field });
+    changes[name] = null;
+  }
+  return changes;
+}
+
 export function linkMessage(link: Link): LinkMessage {
-  return create(LinkSchema, {
+  const message = create(LinkSchema, {
     code: link.code,
     url: link.url,
     creatorId: link.creatorId,
@@ -49,4 +70,5 @@ export function linkMessage(link: Link): LinkMessage {
     disabled: link.disabled,
     revision: BigInt(link.revision),
   });
+  return Object.assign(message, attributesOf(link));
 }

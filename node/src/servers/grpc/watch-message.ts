@@ -2,6 +2,7 @@
 // Converts what is watched, and what changes, between gRPC messages and the form that the service of watches uses.
 import { create } from '@bufbuild/protobuf';
 import { prefixEnd } from '@shortlink/common/bytes.ts';
+import { attributeBytes } from '@shortlink/common/link-attributes.ts';
 import { ChangeSchema, ChangesSchema, MarkSchema, ResetSchema, StreamStateSchema } from '@shortlink/proto/watch.ts';
 import type { AddWatch, Change as ChangeMessage, WatchResponse } from '@shortlink/proto/watch.ts';
 import type { Change } from '../../services/watch/changes.ts';
@@ -52,7 +53,8 @@ function* changesMessages(changes: readonly Change[], token: string): Generator<
 }
 
 function sizeOf(change: Change): number {
-  if (change.kind === 'link') return change.code.length + (change.link?.url.length ?? 0);
+  if (change.kind === 'link')
+    return change.code.length + (change.link?.url.length ?? 0) + attributeBytes(change.link ?? {});
   if (change.kind === 'stream') return change.name.length;
   return change.key.length + (change.row?.value.length ?? 0);
 }

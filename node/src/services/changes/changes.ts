@@ -12,7 +12,8 @@ import type { SingleResult } from '../../core/statemachine/results/command-resul
 import { checkOperation, dedupOf } from '../kv/kv-operations.ts';
 import { deleteCommand, updateCommand } from '../links/change-links.ts';
 import type { LinkChanges } from '../links/change-links.ts';
-import type { LinkPolicy, NewLink } from '../links/link-fields.ts';
+import { requireLevelFor } from '../links/check-attributes.ts';
+import type { LinkPolicy, NewLink, OwnerRestriction } from '../links/link-fields.ts';
 import { checkNewLink, createLinkCommand } from '../links/new-links.ts';
 import type { CreateContext } from '../links/new-links.ts';
 import type { MutationOptions, ServiceDependencies } from '../shared/dependencies.ts';
@@ -57,7 +58,7 @@ export interface Changed {
 
 export interface ChangeService {
   /** Makes all changes or none, in their order. @throws ServiceError that names the part that was refused */
-  change(parts: readonly Change[], options: MutationOptions): Promise<Changed>;
+  change(parts: readonly Change[], options: MutationOptions & OwnerRestriction): Promise<Changed>;
 }
 
 export function newChangeService(dependencies: ServiceDependencies, policy: LinkPolicy): ChangeService {
@@ -66,6 +67,7 @@ export function newChangeService(dependencies: ServiceDependencies, policy: Link
     change: async (parts, options) => {
       await requireLevel(dependencies, { level: streamLevel, feature: 'transactions' }, options);
       const command = commandOf(context, parts, options);
+      for (const part of command.parts) if ('code' in part) await requireLevelFor(dependencies, part, options);
       const result = await proposeCommand(dependencies.shards, command, options);
       if (result.kind === 'atomicChangeRefused') throw errorOfPart(result.part, failureOfPart(result.reason));
       if (result.kind !== 'atomicChange') throw failureOf(result);
@@ -74,7 +76,7 @@ export function newChangeService(dependencies: ServiceDependencies, policy: Link
   };
 }
 
-function commandOf(context: CreateContext, asked: readonly Change[], keyed: Keyed): AtomicChange {
+function commandOf(context: CreateContext, asked: readonly Change[], keyed: Keyed & OwnerRestriction): AtomicChange {
   const max = limits.changeMaxParts;
   if (asked.length === 0 || asked.length > max)
     throw new ServiceError('invalid', `a change has 1 to ${max} parts, not ${asked.length}`, { field: 'parts' });
@@ -82,7 +84,7 @@ function commandOf(context: CreateContext, asked: readonly Change[], keyed: Keye
   const parts: ChangePart[] = [];
   for (const [place, one] of asked.entries()) {
     try {
-      const part = partOf(context, one);
+      const part = partOf(context, one, keyed);
       canonical.raw(part.dedup.fingerprint);
       parts.push({ ...part, dedup: noDedup });
       if (!sharesShardWithFirst(part, { parts }))
@@ -102,7 +104,7 @@ function commandOf(context: CreateContext, asked: readonly Change[], keyed: Keye
 }
 
 /** Returns the command that does this by itself. Its fingerprint says what was asked for. */
-function partOf(context: CreateContext, asked: Change): ChangePart {
+function partOf(context: CreateContext, asked: Change, { ifCreator }: OwnerRestriction): ChangePart {
   switch (asked.type) {
     case 'createLink':
       if (asked.link.code === undefined)
@@ -111,9 +113,9 @@ function partOf(context: CreateContext, asked: Change): ChangePart {
         });
       return createLinkCommand(context, checkNewLink(context, asked.link), requestKey(undefined, context.random), 0);
     case 'updateLink':
-      return updateCommand(context, asked.code, asked.changes, undefined);
+      return updateCommand(context, asked.code, asked.changes, { ifCreator });
     case 'deleteLink':
-      return deleteCommand(context, asked.code, asked);
+      return deleteCommand(context, asked.code, { ifRevision: asked.ifRevision, ifCreator });
     case 'writeKey': {
       const { key, value, ifRevision } = asked;
       const operation = { key, value, ifRevision };

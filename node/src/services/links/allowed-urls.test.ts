@@ -27,9 +27,9 @@ test.each([
   ['data:text/html,x', 'scheme data'],
   ['file:///etc/passwd', 'scheme file'],
   ['ftp://example.org/', 'scheme ftp'],
-  ['//example.org/', 'not an absolute URL'],
-  ['example.org', 'not an absolute URL'],
-  ['', 'not an absolute URL'],
+  ['//example.org/', 'must be an absolute URL'],
+  ['example.org', 'must be an absolute URL'],
+  ['', 'must be an absolute URL'],
   ['http://user@example.org/', 'user name'],
   ['http://:secret@example.org/', 'user name'],
   ['http://exa\tmple.org/', 'control character'],
@@ -46,11 +46,11 @@ test.each([
 test('the length counts bytes, before and after the encoding', () => {
   const base = 'http://example.org/';
   expect(outcome(base + 'a'.repeat(8192 - base.length))).toHaveLength(8192);
-  expect(outcome(base + 'a'.repeat(8193 - base.length))).toContain('longer than 8192 bytes');
-  expect(outcome(base + 'ü'.repeat(4090))).toContain('longer than 8192 bytes');
-  expect(outcome(base + 'ü'.repeat(2000))).toContain('longer than 8192 bytes once it is encoded');
+  expect(outcome(base + 'a'.repeat(8193 - base.length))).toContain('at most 8192 bytes');
+  expect(outcome(base + 'ü'.repeat(4090))).toContain('at most 8192 bytes');
+  expect(outcome(base + 'ü'.repeat(2000))).toContain('at most 8192 bytes after percent-encoding');
   const telephone = parseDestination(`tel:1${' '.repeat(4000)}1`, { ...policy, schemes: new Set(['tel']) });
-  expect(telephone).toEqual({ ok: false, reason: 'is longer than 8192 bytes once it is encoded' });
+  expect(telephone).toEqual({ ok: false, reason: 'is at most 8192 bytes after percent-encoding' });
 });
 
 interface UrlCase {
@@ -97,8 +97,10 @@ describe.skipIf(!existsSync(file))(
       const readable = absolute.filter((entry) => /^https?:/.test(entry.href ?? ''));
       const reasons = readable
         .map((entry) => parseDestination(entry.input, policy))
-        .flatMap((result) => (result.ok ? [] : [result.reason]));
-      expect(new Set(reasons)).toEqual(new Set(['contains a control character', 'contains a user name or password']));
+        .flatMap((result) => (result.ok ? [] : [result.reason.split(',')[0]]));
+      expect(new Set(reasons)).toEqual(
+        new Set(['must not contain a control character', 'must not contain a user name or password']),
+      );
     });
   },
 );

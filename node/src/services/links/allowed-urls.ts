@@ -3,6 +3,7 @@
 import { fitsUtf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { describeCharacter } from './describe-character.ts';
 
 export interface DestinationPolicy {
   /** Schemes without the colon, in lower case. */
@@ -31,18 +32,24 @@ export function checkUrl(url: string, policy: DestinationPolicy): string {
  * output (ASCII: Punycode host, percent-encoded path) is stored, so that every client goes to the same place.
  */
 export function parseDestination(input: string, policy: DestinationPolicy): Destination {
-  const tooLong = `is longer than ${limits.urlMaxBytes} bytes`;
-  if (!fitsUtf8(input, limits.urlMaxBytes)) return refused(tooLong);
-  if (controlCharacter.test(input)) return refused('contains a control character');
-  const parsed = URL.parse(input);
-  if (parsed === null) return refused('is not an absolute URL');
+  const tooLong = `must be at most ${limits.urlMaxBytes} bytes`;
+  if (!fitsUtf8(input, limits.urlMaxBytes)) return rejected(tooLong);
+  // A line from a file may come with a byte order mark and a line ending.
+  const trimmed = input.trimStart().replace(/(?<![ \t\r\n])[ \t\r\n]+$/, '');
+  const [control] = controlCharacter.exec(trimmed) ?? [];
+  if (control !== undefined)
+    return rejected(`must not contain a control character, but contains ${describeCharacter(control)}`);
+  const parsed = URL.parse(trimmed);
+  if (parsed === null) return rejected('must be an absolute URL, such as https://example.com/page');
   const scheme = parsed.protocol.slice(0, -1);
   if (!policy.schemes.has(scheme))
-    return refused(`has the scheme ${scheme}, allowed: ${[...policy.schemes].join(', ')}`);
-  if (parsed.username !== '' || parsed.password !== '') return refused('contains a user name or password');
-  if (isOwnHost(parsed, policy.ownHosts)) return refused(`leads to this service itself (${parsed.host})`);
+    return rejected(`has the scheme ${scheme}, which is not allowed; use one of: ${[...policy.schemes].join(', ')}`);
+  if (parsed.username !== '' || parsed.password !== '') return rejected('must not contain a user name or password');
+  if (isOwnHost(parsed, policy.ownHosts)) return rejected(`must not point to this service itself (${parsed.host})`);
   const url = parsed.href;
-  return fitsUtf8(encodeSpaces(url), limits.urlMaxBytes) ? { ok: true, url } : refused(`${tooLong} once it is encoded`);
+  return fitsUtf8(encodeSpaces(url), limits.urlMaxBytes)
+    ? { ok: true, url }
+    : rejected(`${tooLong} after percent-encoding`);
 }
 
 /**
@@ -78,6 +85,6 @@ function canonicalHost(text: string): string {
   return port === undefined ? hostname : `${hostname}:${port}`;
 }
 
-function refused(reason: string): Destination {
+function rejected(reason: string): Destination {
   return { ok: false, reason };
 }

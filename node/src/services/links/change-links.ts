@@ -3,17 +3,23 @@
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
+import { linkAttributeNames } from '@shortlink/common/link-attributes.ts';
+import type { LinkAttributeChanges } from '@shortlink/common/link-attributes.ts';
 import type { DeleteLink } from '../../core/statemachine/commands/links/delete-link.ts';
+import { linkExtension } from '../../core/statemachine/commands/links/link-extension.ts';
+import type { LinkExtension } from '../../core/statemachine/commands/links/link-extension.ts';
 import type { UpdateLink } from '../../core/statemachine/commands/links/update-link.ts';
 import { checkRevision } from '../shared/check-revision.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
 import { requestDedup, writeOptionalNumber, writeOptionalText } from '../shared/idempotency-keys.ts';
 import type { Keyed } from '../shared/idempotency-keys.ts';
 import { checkUrl } from './allowed-urls.ts';
+import { checkAttributes } from './check-attributes.ts';
 import { checkExpiry, knownCode } from './link-fields.ts';
+import type { OwnerRestriction } from './link-fields.ts';
 import type { CreateContext } from './new-links.ts';
 
-export interface LinkChanges {
+export interface LinkChanges extends LinkAttributeChanges {
   readonly url?: string | undefined;
   /** Null removes the expiry; undefined leaves it as it is. */
   readonly expiresAtMs?: number | null | undefined;
@@ -26,11 +32,18 @@ export function updateCommand(
   context: CreateContext,
   code: string,
   changes: LinkChanges,
-  keyed: Keyed | undefined,
+  options: Keyed & OwnerRestriction,
 ): UpdateLink {
   const { expiresAtMs, disabled, ifRevision } = changes;
-  if (changes.url === undefined && expiresAtMs === undefined && disabled === undefined) {
-    throw new ServiceError('invalid', 'nothing to change: give url, expiresAt or disabled');
+  const extension = { attributes: checkAttributes(changes), ifCreator: options.ifCreator };
+  if (
+    changes.url === undefined &&
+    extension.attributes === undefined &&
+    expiresAtMs === undefined &&
+    disabled === undefined
+  ) {
+    const fields = ['url', 'expiresAt', 'disabled', ...linkAttributeNames].join(', ');
+    throw new ServiceError('invalid', `nothing to change; specify at least one of: ${fields}`);
   }
   knownCode(code);
   checkRevision(ifRevision);
@@ -40,20 +53,26 @@ export function updateCommand(
   writeOptionalText(canonical, url).uint8(expiresAtMs === null ? 1 : 0);
   writeOptionalNumber(canonical, expiresAtMs ?? undefined).uint8(disabled === undefined ? 2 : Number(disabled));
   writeOptionalNumber(canonical, ifRevision);
-  const dedup = requestDedup(context, keyed, canonical.finish());
-  return { type: 'updateLink', dedup, code, url, expiresAtMs, disabled, ifRevision };
+  const dedup = requestDedup(context, options, withExtension(canonical, extension));
+  return { type: 'updateLink', dedup, code, url, expiresAtMs, disabled, ifRevision, ...extension };
 }
 
 /** @throws ServiceError */
 export function deleteCommand(
   dependencies: ServiceDependencies,
   code: string,
-  options: Keyed & { readonly ifRevision?: Revision | undefined },
+  options: Keyed & OwnerRestriction & { readonly ifRevision?: Revision | undefined },
 ): DeleteLink {
-  const { ifRevision } = options;
+  const { ifRevision, ifCreator } = options;
   knownCode(code);
   checkRevision(ifRevision);
   const canonical = writeOptionalNumber(new ByteWriter().text('deleteLink').text(code), ifRevision);
-  const dedup = requestDedup(dependencies, options, canonical.finish());
-  return { type: 'deleteLink', dedup, code, ifRevision };
+  const dedup = requestDedup(dependencies, options, withExtension(canonical, { ifCreator }));
+  return { type: 'deleteLink', dedup, code, ifRevision, ifCreator };
+}
+
+/** A request without the newer fields keeps the fingerprint it had in release 0.2, so that it can be retried across an upgrade. */
+function withExtension(canonical: ByteWriter, extension: LinkExtension): Uint8Array {
+  if (linkExtension.isUsed(extension)) linkExtension.write(canonical, extension);
+  return canonical.finish();
 }

@@ -3,11 +3,13 @@
 import { fitsUtf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import type { LinkAttributeChanges } from '@shortlink/common/link-attributes.ts';
 import { isLinkCode } from '../../core/statemachine/codes/link-code.ts';
 import { notFound } from '../shared/result-errors.ts';
 import type { DestinationPolicy } from './allowed-urls.ts';
+import { describeCharacter } from './describe-character.ts';
 
-export interface NewLink {
+export interface NewLink extends LinkAttributeChanges {
   readonly url: string;
   /** Undefined: a code is generated. */
   readonly code?: string | undefined;
@@ -20,6 +22,13 @@ export interface NewLink {
 export interface LinkPolicy {
   readonly destinations: DestinationPolicy;
   readonly codeLength: number;
+  /** How far back the trash lists removed links; undefined: without a limit. */
+  readonly historyMs?: number | undefined;
+}
+
+export interface OwnerRestriction {
+  /** A link of any other creator is reported as not found, also after it was deleted. */
+  readonly ifCreator?: string | undefined;
 }
 
 /** Creator of links that were created without one, so that they can be listed. */
@@ -38,31 +47,36 @@ export function checkNewCode(code: string): void {
 }
 
 function codeProblem(code: string): string | undefined {
-  if (code.length > limits.codeMaxBytes) return `is longer than ${limits.codeMaxBytes} bytes`;
-  if (!isLinkCode(code)) return 'may hold letters, digits, "-", "_", "." and, inside, "/"';
+  if (code.length > limits.codeMaxBytes) return `must be at most ${limits.codeMaxBytes} bytes`;
+  const [character] = /[^\w./-]/u.exec(code) ?? [];
+  if (character !== undefined)
+    return `must contain only a-z, A-Z, 0-9, "-", "_", "." and "/", but contains ${describeCharacter(character)}`;
+  if (!isLinkCode(code)) return 'must not be empty, or start or end with "/"';
   const segments = code.split('/');
   if (segments.some((segment) => segment === '' || segment === '.' || segment === '..')) {
-    return 'may not have empty segments or segments "." and ".."';
+    return 'must not contain "//" or a path segment "." or ".."';
   }
   return undefined;
 }
 
 /** Treats a code that no link can have like one that no link has. @throws ServiceError notFound */
 export function knownCode(code: string): string {
-  if (!isLinkCode(code)) throw notFound();
-  return code;
+  if (isLinkCode(code)) return code;
+  throw new ServiceError('notFound', `${notFound().message}: a code ${codeProblem(code)}`);
 }
 
 export function checkCodeLength(length: number): void {
   const { generatedCodeMinLength: min, generatedCodeMaxLength: max } = limits;
   if (!Number.isInteger(length) || length < min || length > max) {
-    throw new ServiceError('invalid', `a generated code has ${min} to ${max} characters`, { field: 'codeLength' });
+    throw new ServiceError('invalid', `the code length must be between ${min} and ${max}, got ${length}`, {
+      field: 'codeLength',
+    });
   }
 }
 
 export function checkExpiry(expiresAtMs: number, nowMs: number): void {
   if (!Number.isSafeInteger(expiresAtMs) || expiresAtMs <= nowMs || expiresAtMs > latestMs) {
-    throw new ServiceError('invalid', 'the expiry must lie in the future and before the year 10000', {
+    throw new ServiceError('invalid', 'the expiry must be in the future and before the year 10000', {
       field: 'expiresAt',
     });
   }
@@ -71,6 +85,16 @@ export function checkExpiry(expiresAtMs: number, nowMs: number): void {
 export function checkCreatorId(creatorId: string): void {
   const fits = creatorId.length > 0 && fitsUtf8(creatorId, limits.creatorIdMaxBytes);
   if (fits && creatorId.isWellFormed() && !/\p{Cc}/u.test(creatorId)) return;
-  const message = `a creator id has 1 to ${limits.creatorIdMaxBytes} bytes and no control characters`;
+  const [control] = /\p{Cc}/u.exec(creatorId) ?? [];
+  const message =
+    control === undefined
+      ? `the creator ID must be 1 to ${limits.creatorIdMaxBytes} bytes of valid Unicode`
+      : `the creator ID must not contain a control character, but contains ${describeCharacter(control)}`;
   throw new ServiceError('invalid', message, { field: 'creatorId' });
+}
+
+export function checkLimit(limit: number): void {
+  if (!Number.isInteger(limit) || limit < 1 || limit > limits.listMaxLinks) {
+    throw new ServiceError('invalid', `limit must be between 1 and ${limits.listMaxLinks}`, { field: 'limit' });
+  }
 }

@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert } from '@shortlink/common/assert.ts';
-import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision, ShardId } from '@shortlink/common/ids.ts';
-import { limits } from '@shortlink/common/limits.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { QueryOptions, ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap } from '../shared/find-shard.ts';
 import { timeLeft } from '../shared/time-left.ts';
 import { answerBytes } from './answer-size.ts';
-import { checkCreatorId } from './link-fields.ts';
+import { checkCreatorId, checkLimit } from './link-fields.ts';
 import { decodeListCursor, encodeListCursor } from './list-cursor.ts';
 
 export interface ListQuery {
@@ -64,9 +62,7 @@ export async function listAcrossShards(
 ): Promise<LinkPage> {
   const { creatorId, limit, cursor, maxBytes = Infinity } = query;
   checkCreatorId(creatorId);
-  if (!Number.isInteger(limit) || limit < 1 || limit > limits.listMaxLinks) {
-    throw new ServiceError('invalid', `limit is 1 to ${limits.listMaxLinks}`, { field: 'limit' });
-  }
+  checkLimit(limit);
   const positions =
     cursor === undefined ? new Map<ShardId, Revision>() : decodeListCursor(dependencies.sha256, creatorId, cursor);
   const map = currentMap(dependencies.shards);

@@ -3,7 +3,9 @@
 import { assert, defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
+import { recordLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { CommandResult } from '../../core/statemachine/results/command-result.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { CallOptions } from '../../ports/shards.ts';
@@ -14,12 +16,17 @@ import { proposeCommand } from '../shared/propose-command.ts';
 import { failureOf, gone, notFound } from '../shared/result-errors.ts';
 import { deleteCommand, updateCommand } from './change-links.ts';
 import type { LinkChanges } from './change-links.ts';
+import { requireLevelFor } from './check-attributes.ts';
 import { knownCode } from './link-fields.ts';
-import type { LinkPolicy, NewLink } from './link-fields.ts';
+import type { LinkPolicy, NewLink, OwnerRestriction } from './link-fields.ts';
+import { linkHistory, restoreLink } from './link-history.ts';
+import type { HistoryEntry, RestoreOptions } from './link-history.ts';
 import { listAcrossShards } from './link-pages.ts';
 import type { LinkPage, ListQuery } from './link-pages.ts';
 import { newCreateMany } from './propose-links.ts';
 import type { CreateMany, CreateOutcome, CreateRequest } from './propose-links.ts';
+import { listTrash } from './trash.ts';
+import type { TrashPage, TrashQuery } from './trash.ts';
 
 /** The operations on links, for the servers of all protocols. Failures are ServiceErrors. */
 export interface LinksService {
@@ -27,15 +34,23 @@ export interface LinksService {
   /** Returns one outcome per link, in the order of the links; those that fail do not affect the others. */
   createBatch(links: readonly NewLink[], options: MutationOptions): Promise<readonly CreateOutcome[]>;
   readonly createMany: CreateMany;
-  get(code: string, options: QueryOptions): Promise<Link>;
-  update(code: string, changes: LinkChanges, options: MutationOptions): Promise<Link>;
+  get(code: string, options: QueryOptions & OwnerRestriction): Promise<Link>;
+  update(code: string, changes: LinkChanges, options: MutationOptions & OwnerRestriction): Promise<Link>;
   /** Returns the revision of the deletion. */
-  delete(code: string, options: MutationOptions & { readonly ifRevision?: Revision | undefined }): Promise<Revision>;
+  delete(
+    code: string,
+    options: MutationOptions & OwnerRestriction & { readonly ifRevision?: Revision | undefined },
+  ): Promise<Revision>;
   list(query: ListQuery, options: QueryOptions): Promise<LinkPage>;
+  /** Returns the versions of a live, deleted or expired link, newest first. */
+  history(code: string, options: QueryOptions & OwnerRestriction): Promise<readonly HistoryEntry[]>;
+  restore(code: string, options: RestoreOptions): Promise<Link>;
+  trash(query: TrashQuery, options: QueryOptions): Promise<TrashPage>;
 }
 
 export function newLinksService(dependencies: ServiceDependencies, policy: LinkPolicy): LinksService {
   const { shards } = dependencies;
+  const context = { ...dependencies, policy };
   const createMany = newCreateMany(dependencies, policy);
   return {
     create: async (link, { timeoutMs, idempotencyKey, actor }) => {
@@ -46,7 +61,7 @@ export function newLinksService(dependencies: ServiceDependencies, policy: LinkP
     },
     createBatch: async (links, { timeoutMs, idempotencyKey, actor }) => {
       if (links.length === 0 || links.length > limits.batchMaxLinks) {
-        const message = `a batch has 1 to ${limits.batchMaxLinks} links, not ${links.length}`;
+        const message = `a batch must have 1 to ${limits.batchMaxLinks} links, got ${links.length}`;
         throw new ServiceError('invalid', message, { field: 'links' });
       }
       // These two fail the batch, not each of its rows.
@@ -56,23 +71,43 @@ export function newLinksService(dependencies: ServiceDependencies, policy: LinkP
       return outcomesOf(createMany, requests, { timeoutMs });
     },
     createMany,
-    get: async (code, options) => {
-      const shard = shardOfCode(currentMap(shards), knownCode(code));
-      const [result] = await shards.read(shard, [{ type: 'link', code }], options);
-      if (result?.kind === 'link') return result.link;
-      throw result?.kind === 'gone' ? gone(result.reason) : notFound();
-    },
+    get: (code, options) => getLink(dependencies, code, options),
     update: async (code, changes, options) => {
-      const command = updateCommand({ ...dependencies, policy }, code, changes, options);
+      const command = updateCommand(context, code, changes, options);
+      await requireLevelFor(dependencies, command, options);
       const result = await proposeCommand(shards, command, options);
       return result.kind === 'link' ? result.link : fail(result);
     },
     delete: async (code, options) => {
-      const result = await proposeCommand(shards, deleteCommand(dependencies, code, options), options);
+      const command = deleteCommand(dependencies, code, options);
+      await requireLevelFor(dependencies, command, options);
+      const result = await proposeCommand(shards, command, options);
       return result.kind === 'deleted' ? result.revision : fail(result);
     },
     list: (query, options) => listAcrossShards(dependencies, query, options),
+    history: (code, options) => linkHistory(dependencies, code, options),
+    restore: (code, options) => restoreLink(context, code, options),
+    trash: (query, options) => listTrash(context, query, options),
   };
+}
+
+async function getLink(
+  dependencies: ServiceDependencies,
+  code: string,
+  options: QueryOptions & OwnerRestriction,
+): Promise<Link> {
+  const { shards } = dependencies;
+  const { ifCreator } = options;
+  const map = currentMap(shards);
+  const [result] = await shards.read(shardOfCode(map, knownCode(code)), [{ type: 'link', code }], options);
+  if (result?.kind === 'link' && (ifCreator === undefined || ifCreator === result.link.creatorId)) return result.link;
+  if (result?.kind !== 'gone') throw notFound();
+  if (ifCreator !== undefined) {
+    // Only the history names the creator of a removed link. Reading it fails for anyone else.
+    if (levelOf(map) < recordLevel) throw notFound();
+    await linkHistory(dependencies, code, options);
+  }
+  throw gone(result.reason);
 }
 
 async function outcomesOf(

@@ -26,7 +26,9 @@ export function decodeListCursor(sha256: Sha256, creatorId: string, cursor: stri
   const bytes = fromBase64Url(cursor);
   const positions = bytes === undefined ? undefined : readPositions(bytes, owner(sha256, creatorId));
   if (positions === undefined) {
-    throw new ServiceError('invalid', 'the cursor does not come from a page of this list', { field: 'cursor' });
+    throw new ServiceError('invalid', 'invalid cursor; pass the cursor from the previous page of the same list', {
+      field: 'cursor',
+    });
   }
   return positions;
 }

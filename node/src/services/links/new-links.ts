@@ -2,14 +2,18 @@
 // Checks new links, and builds the commands that create them.
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { attributesOf } from '@shortlink/common/link-attributes.ts';
+import type { LinkAttributeName, LinkAttributes } from '@shortlink/common/link-attributes.ts';
 import type { CreateLink } from '../../core/statemachine/commands/links/create-link.ts';
 import type { CreateLinks } from '../../core/statemachine/commands/links/create-links.ts';
+import { encodeAttributes } from '../../core/statemachine/rows/attribute-block.ts';
 import { writeNewLink } from '../../core/statemachine/rows/new-link-rows.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap } from '../shared/find-shard.ts';
 import { requestKey, rowDedup, writeOptionalNumber, writeOptionalText } from '../shared/idempotency-keys.ts';
 import type { RequestKey } from '../shared/idempotency-keys.ts';
 import { checkUrl } from './allowed-urls.ts';
+import { checkAttributes } from './check-attributes.ts';
 import { anonymousCreatorId, checkCodeLength, checkCreatorId, checkExpiry, checkNewCode } from './link-fields.ts';
 import type { LinkPolicy, NewLink } from './link-fields.ts';
 
@@ -18,7 +22,9 @@ export interface CreateContext extends ServiceDependencies {
 }
 
 /** A new link that has passed all checks, with its URL in the form that is stored. */
-export interface CheckedLink extends NewLink {
+export interface CheckedLink extends Omit<NewLink, LinkAttributeName> {
+  /** Undefined for a plain link. */
+  readonly attributes: LinkAttributes | undefined;
   readonly isChecked: true;
 }
 
@@ -29,13 +35,22 @@ export function checkNewLink({ policy, clock }: CreateContext, link: NewLink): C
   if (code !== undefined) checkNewCode(code);
   if (codeLength !== undefined) checkCodeLength(codeLength);
   if (code !== undefined && codeLength !== undefined) {
-    throw new ServiceError('invalid', 'give a code or the length of a generated one, not both', {
+    throw new ServiceError('invalid', 'code and codeLength cannot be combined', {
       field: 'codeLength',
     });
   }
   if (expiresAtMs !== undefined) checkExpiry(expiresAtMs, clock.nowMs());
   if (creatorId !== undefined) checkCreatorId(creatorId);
-  return { isChecked: true, url, code, codeLength, expiresAtMs, creatorId };
+  const attributes = checkAttributes(link);
+  return {
+    isChecked: true,
+    attributes: attributes && attributesOf(attributes),
+    url,
+    code,
+    codeLength,
+    expiresAtMs,
+    creatorId,
+  };
 }
 
 /**
@@ -48,13 +63,14 @@ export function createLinkCommand(
   key: RequestKey,
   row: number,
 ): CreateLink {
-  const { url, code, codeLength, expiresAtMs, creatorId } = link;
+  const { url, code, codeLength, expiresAtMs, creatorId, attributes } = link;
   // Written before defaults are filled in: when a default changes between two tries, they are still the same request.
   const canonical = new ByteWriter().text('createLink').text(url);
   writeOptionalText(canonical, code);
   writeOptionalNumber(canonical, codeLength);
   writeOptionalNumber(canonical, expiresAtMs);
   writeOptionalText(canonical, creatorId);
+  if (attributes !== undefined) canonical.bytes(encodeAttributes(attributes));
   return {
     type: 'createLink',
     dedup: rowDedup(sha256, key, row, canonical.finish()),
@@ -64,6 +80,7 @@ export function createLinkCommand(
     url,
     creatorId: creatorId ?? anonymousCreatorId,
     expiresAtMs,
+    attributes,
     reuseDeadCodes: currentMap(shards).policy.reuseDeadCodes,
   };
 }

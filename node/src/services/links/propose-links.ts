@@ -4,20 +4,22 @@ import { assert, defined, InvariantError } from '@shortlink/common/assert.ts';
 import { fromUtf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { attributeBytes } from '@shortlink/common/link-attributes.ts';
 import { codeAt } from '../../core/statemachine/codes/code-list.ts';
 import { actorsOf } from '../../core/statemachine/commands/base/actors.ts';
 import type { Acted } from '../../core/statemachine/commands/base/actors.ts';
 import type { CreateLink } from '../../core/statemachine/commands/links/create-link.ts';
 import type { CreateLinks } from '../../core/statemachine/commands/links/create-links.ts';
 import type { CommandResult, CreatedLinks } from '../../core/statemachine/results/command-result.ts';
-import type { Link } from '../../core/statemachine/rows/link.ts';
 import { freshLink } from '../../core/statemachine/rows/link.ts';
+import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import type { Caller, ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap, shardOfCommand } from '../shared/find-shard.ts';
 import { requestKey } from '../shared/idempotency-keys.ts';
 import { asServiceError, failureOf } from '../shared/result-errors.ts';
 import { timeLeft } from '../shared/time-left.ts';
+import { requireLevelFor, requirementOf } from './check-attributes.ts';
 import { anonymousCreatorId } from './link-fields.ts';
 import type { LinkPolicy, NewLink } from './link-fields.ts';
 import { checkNewLink, createLinkCommand, createLinksCommand } from './new-links.ts';
@@ -49,7 +51,7 @@ export type CreateMany = (requests: readonly CreateRequest[], options: CallOptio
 
 /** Links that one log entry creates in about a millisecond; a longer entry would delay everything else on its node. */
 const linksPerProposalMax = 256;
-/** Space of a link in a proposal beside its URL: all other fields are short. */
+/** Space of a link in a proposal besides its URL and attributes: all other fields are short. */
 const linkOverheadBytes = 1024;
 /** Proposals after the first one for links whose generated code was taken in the meantime. */
 const redrawsMax = 8;
@@ -60,7 +62,10 @@ export function newCreateMany(dependencies: ServiceDependencies, policy: LinkPol
   const context = { ...dependencies, policy };
   return async (requests, { timeoutMs }, settle) => {
     const left = timeLeft(context.clock, { timeoutMs });
-    const proposals = groupRequests(context, requests, settle);
+    const checked = checkRequests(context, requests, settle);
+    const hasAttributes = checked.some(({ link }) => link.attributes !== undefined);
+    const supported = hasAttributes ? await keepSupported(context, checked, left(), settle) : checked;
+    const proposals = groupLinks(context, supported);
     await Promise.all(proposals.map(async (units) => propose(context, { units, left, redraws: 0 }, settle)));
   };
 }
@@ -82,26 +87,56 @@ interface Unit {
   readonly links: readonly IndexedLink[];
 }
 
-/** Settles requests that fail the checks and divides the others into proposals, each for one shard. */
-function groupRequests(context: CreateContext, requests: readonly CreateRequest[], settle: Settle): Unit[][] {
-  const together: IndexedLink[] = [];
-  const apart: LinkWithCommand[] = [];
+/** A link without a command of its own shares a `createLinks` command. */
+type CheckedRequest = IndexedLink | LinkWithCommand;
+
+/** Settles the invalid requests and returns the others. */
+function checkRequests(context: CreateContext, requests: readonly CreateRequest[], settle: Settle): CheckedRequest[] {
+  const checked: CheckedRequest[] = [];
   for (const [index, { link: asked, idempotencyKey, row = 0, actor }] of requests.entries()) {
     try {
       // Throws before the cluster has formed.
       currentMap(context.shards);
       const link = checkNewLink(context, asked);
-      if (link.code === undefined && idempotencyKey === undefined) {
-        together.push({ index, link, actor });
+      if (link.code === undefined && idempotencyKey === undefined && link.attributes === undefined) {
+        checked.push({ index, link, actor });
       } else {
         const key = requestKey({ idempotencyKey, actor }, context.random);
         const command = { ...createLinkCommand(context, link, key, row), actors: actorsOf([actor?.name]) };
-        apart.push({ index, link, actor, command });
+        checked.push({ index, link, actor, command });
       }
     } catch (error) {
       settle(index, { ok: false, error: asServiceError(error) });
     }
   }
+  return checked;
+}
+
+/** Settles the requests with attributes that the cluster's feature level does not support, and returns the others. */
+async function keepSupported(
+  context: CreateContext,
+  requests: readonly CheckedRequest[],
+  options: CallOptions,
+  settle: Settle,
+): Promise<CheckedRequest[]> {
+  const rejected = new Set<CheckedRequest>();
+  for (const alike of Map.groupBy(requests, ({ link }) => requirementOf(link)?.feature).values()) {
+    try {
+      await requireLevelFor(context, defined(alike[0], 'request').link, options);
+    } catch (error) {
+      for (const request of alike) {
+        rejected.add(request);
+        settle(request.index, { ok: false, error: asServiceError(error) });
+      }
+    }
+  }
+  return requests.filter((request) => !rejected.has(request));
+}
+
+/** Divides the links into proposals, each for one shard. */
+function groupLinks(context: CreateContext, links: readonly CheckedRequest[]): Unit[][] {
+  const together = links.filter((link) => !('command' in link));
+  const apart = links.filter((link) => 'command' in link);
   return [...groupTogether(context, together), ...groupApart(context, apart)];
 }
 
@@ -130,7 +165,8 @@ function splitToFit<T extends IndexedLink>(links: readonly T[]): T[][] {
   let part: T[] = [];
   let bytes = 0;
   for (const item of links) {
-    const itemBytes = item.link.url.length + linkOverheadBytes;
+    const { url, attributes } = item.link;
+    const itemBytes = url.length + (attributes === undefined ? 0 : attributeBytes(attributes)) + linkOverheadBytes;
     if (part.length === linksPerProposalMax || bytes + itemBytes > limits.proposalMaxBytes) {
       parts.push(part);
       part = [];
@@ -234,5 +270,5 @@ function createdLink(
 }
 
 function codesExhausted(): ServiceError {
-  return new ServiceError('invalid', 'all codes of this length are taken here; ask for longer ones');
+  return new ServiceError('invalid', 'all codes of this length are taken in this shard; request longer codes');
 }

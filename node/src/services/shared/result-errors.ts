@@ -14,6 +14,10 @@ export function failureOf(result: CommandResult): ServiceError {
       return new ServiceError('unavailable', 'no free code was found; try again, or ask for a longer code');
     case 'notFound':
       return notFound();
+    case 'versionNotFound':
+      return new ServiceError('notFound', 'the version to restore is not in the history of the link', {
+        field: 'revision',
+      });
     case 'gone':
       return gone(result.reason);
     case 'revisionMismatch':

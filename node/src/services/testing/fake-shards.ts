@@ -4,7 +4,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { emptyBytes } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { newestLevel, streamLevel } from '@shortlink/common/levels.ts';
+import { newestLevel, recordLevel, streamLevel } from '@shortlink/common/levels.ts';
 import type { ClusterMap, ShardInfo } from '../../core/cluster/cluster-map.ts';
 import { applyEntry } from '../../core/statemachine/apply.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
@@ -101,7 +101,8 @@ export class FakeShards implements Shards {
     const { info, state, rows, log } = await this.#enter(shard);
     const scope = { shard, slot: 1 };
     const random = { bytes: (length: number) => this.#bytes(length) };
-    const prepared = prepareCommands(commands, { reader: rows, scope, state, shardRange: info, random });
+    const historyMs = this.level >= recordLevel ? 30 * 24 * 3_600_000 : 0;
+    const prepared = prepareCommands(commands, { reader: rows, scope, state, shardRange: info, random, historyMs });
     if (prepared.kind !== 'prepared') throw new ServiceError('invalid', JSON.stringify(prepared));
     const note = ownersNote(
       prepared.commands,

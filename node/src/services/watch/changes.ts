@@ -3,6 +3,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
+import { attributeBytes } from '@shortlink/common/link-attributes.ts';
 import type { KvRow, ReadResult } from '../../core/statemachine/reads/reads.ts';
 import { namespaces } from '../../core/statemachine/rows/keys.ts';
 import type { PointRow } from '../../core/statemachine/rows/keys.ts';
@@ -57,7 +58,7 @@ export function changeOfRow(row: KvRow): Change {
 /** Returns the bytes that make a change large. */
 export function sizeOfChange(change: Change): number {
   if (change.kind === 'key') return change.row?.value.length ?? 0;
-  return change.kind === 'link' ? (change.link?.url.length ?? 0) : 0;
+  return change.kind === 'link' && change.link !== undefined ? change.link.url.length + attributeBytes(change.link) : 0;
 }
 
 /** Returns as many of the first ones as may wait for a client together. */

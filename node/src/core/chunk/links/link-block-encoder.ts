@@ -49,6 +49,7 @@ class LinkBlockEncoder {
   readonly #kinds: number[] = [];
   readonly #columns = noNumbers();
   readonly #urls = new ByteWriter();
+  readonly #attributes = new ByteWriter();
   /** Keys, values and names that are in no column, in the order of the rows. */
   readonly #others = new ByteWriter();
   #firstCode: number | undefined;
@@ -80,7 +81,7 @@ class LinkBlockEncoder {
       .bytes(Uint8Array.from(kinds));
     for (const name of linkColumnNames) writer.bytes(encodeNumbers(this.#columns[name]));
     writer.varint(this.#urls.length);
-    const text = this.#urls.raw(this.#others.view());
+    const text = this.#urls.raw(this.#attributes.view()).raw(this.#others.view());
     writeFrame(writer, text.view(), compression, this.#model.dictionary);
     return writer.finish();
   }
@@ -117,6 +118,7 @@ class LinkBlockEncoder {
       columns.changedAt.push(zigzag(updatedAtMs - timeline.timeOf(revision)));
     }
     if (expiresAtMs !== undefined) columns.expiresAt.push(zigzag(expiresAtMs - createdAtMs));
+    if (parts.attributes !== undefined) this.#attributes.bytes(parts.attributes);
     const prefix = prefixes.match(url);
     this.#urls.uint8(prefix.mark).raw(url.subarray(prefix.length));
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the columns in which a chunk stores links. The kind of a row in a link block is one byte of bits. The lowest
-// four are the flags of the link row itself.
+// four and the highest are the flags of the link row itself.
 import { linkFlags } from './link-value.ts';
 
 export const linkKinds = {
@@ -14,18 +14,18 @@ export const linkKinds = {
 } as const;
 
 /** The bits of a kind that are the flags of the link row. */
-export const linkFlagBits = 15;
+export const linkFlagBits = 0b1000_1111;
 
 /** The code follows the namespace byte. */
 export const codeOffset = 1;
 
-const { dead, expired, hasExpiry, disabled, changed, namedKey, opaqueValue } = linkKinds;
+const { dead, expired, hasExpiry, disabled, hasAttributes, changed, namedKey, opaqueValue } = linkKinds;
 
 /** Returns true if a writer can produce this kind. */
 export function isLinkKind(kind: number): boolean {
   const rest = kind & ~namedKey;
   if (rest === opaqueValue) return true;
-  const allowed = (rest & dead) === 0 ? hasExpiry | disabled | changed : dead | expired;
+  const allowed = (rest & dead) === 0 ? hasExpiry | disabled | hasAttributes | changed : dead | expired;
   return (rest & ~allowed) === 0;
 }
 

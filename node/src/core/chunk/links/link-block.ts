@@ -21,6 +21,8 @@ export interface LinkBlockContext {
   readonly model: ReadableLinkModel;
   /** The first byte of all keys. */
   readonly namespace: number;
+  /** Size of the keys and values of all rows. */
+  readonly rawBytes: number;
 }
 
 /** Looks up and lists links in a block of a chunk. It reads the output of encodeLinkBlock after its first byte. */
@@ -47,7 +49,9 @@ export class LinkBlock implements Block {
     this.#urlBytes = reader.varint();
     this.#frame = reader.raw(reader.remaining);
     // Most rows have five numbers, and a text is about three times as long as its compressed frame.
-    this.memoryBytes = rowCount * 5 * 8 + this.#frame.length * 4;
+    // Repeated attributes compress far better than that.
+    const textBytes = this.#columns.hasKind(linkKinds.hasAttributes) ? context.rawBytes : this.#frame.length * 3;
+    this.memoryBytes = rowCount * 5 * 8 + this.#frame.length + textBytes;
     // Measured: the columns, and the texts that are in no column, such as custom codes.
     this.heapBytes = 6000 + 200 * this.#rowsWithTexts();
   }
@@ -143,6 +147,7 @@ export class LinkBlock implements Block {
       expiresAtMs,
       creator,
       url,
+      attributes: (kind & linkKinds.hasAttributes) === 0 ? undefined : this.#texts().attributesOf(row),
     });
   }
 

@@ -17,13 +17,15 @@ interface OtherTexts {
 
 /**
  * Finds the URLs, and the texts that are in no column, in the decompressed text of a chunk's block of links. The URLs
- * come first.
+ * come first, then the attribute blocks.
  */
 export class LinkTexts {
   readonly #text: Uint8Array;
   /** The offset of each URL's mark, and the end of the last URL. */
   readonly #marks: Uint32Array;
   readonly #prefixes: UrlPrefixes;
+  /** The offset of the attribute block of each row that has one. */
+  readonly #attributeOffsets: Uint32Array | undefined;
   readonly #others = new Map<number, OtherTexts>();
 
   /**
@@ -36,6 +38,7 @@ export class LinkTexts {
     this.#prefixes = prefixes;
     this.#marks = findMarks(text, urlBytes, columns.countOf('createRevision'));
     const reader = new ByteReader(text, urlBytes);
+    if (columns.hasKind(linkKinds.hasAttributes)) this.#attributeOffsets = findAttributes(reader, columns.kinds);
     // Most blocks have no other texts, so that no column must be decoded for them.
     if (reader.remaining > 0 || columns.hasKind(linkKinds.namedKey | linkKinds.opaqueValue))
       this.#readOthers(reader, columns);
@@ -55,6 +58,11 @@ export class LinkTexts {
     return prefix.length === 0 ? rest : concatBytes(prefix, rest);
   }
 
+  /** Returns the attribute block of a row whose kind has one. */
+  attributesOf(row: number): Uint8Array {
+    return new ByteReader(this.#text, defined(this.#attributeOffsets?.[row], 'attribute offset')).bytes();
+  }
+
   /** Returns a text that the row must have according to its kind or its column. */
   otherOf(row: number, what: keyof OtherTexts): Uint8Array {
     const text = this.#others.get(row)?.[what];
@@ -72,6 +80,14 @@ export class LinkTexts {
         this.#others.set(row, { key, value, creator });
     }
   }
+}
+
+function findAttributes(reader: ByteReader, kinds: Uint8Array): Uint32Array {
+  return Uint32Array.from(kinds, (kind) => {
+    const { offset } = reader;
+    if ((kind & linkKinds.hasAttributes) !== 0) reader.skip(reader.varint());
+    return offset;
+  });
 }
 
 /**

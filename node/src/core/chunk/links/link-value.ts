@@ -6,7 +6,7 @@ import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { copyBytes, equalBytes } from '@shortlink/common/bytes.ts';
 
 /** The flags of a link row. */
-export const linkFlags = { dead: 1, expired: 2, hasExpiry: 4, disabled: 8 } as const;
+export const linkFlags = { dead: 1, expired: 2, hasExpiry: 4, disabled: 8, hasAttributes: 128 } as const;
 
 export interface LiveLinkValue {
   readonly kind: 'live';
@@ -19,6 +19,8 @@ export interface LiveLinkValue {
   readonly expiresAtMs: number | undefined;
   readonly creator: Uint8Array;
   readonly url: Uint8Array;
+  /** The attribute block; undefined without the flag `hasAttributes`. */
+  readonly attributes: Uint8Array | undefined;
 }
 
 export interface DeadLinkValue {
@@ -31,7 +33,7 @@ export interface DeadLinkValue {
 export type LinkValue = LiveLinkValue | DeadLinkValue;
 
 const rowVersion = 1;
-const { dead, expired, hasExpiry, disabled } = linkFlags;
+const { dead, expired, hasExpiry, disabled, hasAttributes } = linkFlags;
 
 /** Splits the value of a link row. Returns undefined if the parts would not restore exactly the same bytes. */
 export function splitLinkValue(value: Uint8Array): LinkValue | undefined {
@@ -65,12 +67,13 @@ function writeLinkValue(writer: ByteWriter, parts: LinkValue): void {
   writer.varint(createdAtMs).varint(parts.updatedAtMs - createdAtMs);
   if (expiresAtMs !== undefined) writer.varint(expiresAtMs);
   writer.bytes(creator).bytes(url);
+  if (parts.attributes !== undefined) writer.bytes(parts.attributes);
 }
 
 function readParts(reader: ByteReader): LinkValue | undefined {
   const version = reader.uint8();
   const flags = reader.uint8();
-  const known = (flags & dead) === 0 ? hasExpiry | disabled : dead | expired;
+  const known = (flags & dead) === 0 ? hasExpiry | disabled | hasAttributes : dead | expired;
   if (version !== rowVersion || (flags & ~known) !== 0) return undefined;
   const parts = (flags & dead) === 0 ? readLive(reader, flags) : readDead(reader, flags);
   reader.end();
@@ -85,8 +88,20 @@ function readLive(reader: ByteReader, flags: number): LiveLinkValue | undefined 
   const expiresAtMs = (flags & hasExpiry) === 0 ? undefined : reader.varint();
   const creator = reader.bytes();
   const url = reader.bytes();
+  const attributes = (flags & hasAttributes) === 0 ? undefined : reader.bytes();
   if (!Number.isSafeInteger(revision) || !areTimes(createdAtMs, updatedAtMs, expiresAtMs ?? 0)) return undefined;
-  return { kind: 'live', flags, createRevision, revision, createdAtMs, updatedAtMs, expiresAtMs, creator, url };
+  return {
+    kind: 'live',
+    flags,
+    createRevision,
+    revision,
+    createdAtMs,
+    updatedAtMs,
+    expiresAtMs,
+    creator,
+    url,
+    attributes,
+  };
 }
 
 function readDead(reader: ByteReader, flags: number): DeadLinkValue | undefined {

@@ -22,7 +22,9 @@ export function describeStateRow(key: Uint8Array, value: Uint8Array): RowFacts {
     }
     case namespaces.linkByExpiry:
       return { revision: undefined, expiresAtMs: undefined, tombstone: isIndexTombstone(value) };
-    // Rows of streams have the form of pairs.
+    // These rows all have the form of key-value pairs.
+    case namespaces.record:
+    case namespaces.trash:
     case namespaces.stream:
     case namespaces.streamByName:
     case namespaces.kv: {

@@ -91,9 +91,10 @@ function newestOf(cursors: readonly RowCursor[], describe: DescribeRow): RowCurs
 }
 
 function remainderOf(row: ChunkRow, { describe, nothingOlder, lasting }: MergeOptions): ChunkRow | undefined {
-  const { key, value } = row;
-  if (key[0] !== namespaces.link && describe(key, value).tombstone && nothingOlder(key)) return undefined;
-  return lasting === undefined ? row : lasting.remainderOf(row);
+  const remainder = lasting === undefined ? row : lasting.remainderOf(row);
+  if (remainder === undefined) return undefined;
+  const { key, value } = remainder;
+  return key[0] !== namespaces.link && describe(key, value).tombstone && nothingOlder(key) ? undefined : remainder;
 }
 
 /** A position in one of the sources. */

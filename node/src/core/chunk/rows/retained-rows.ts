@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides what a merge of chunks keeps of the rows of streams: messages that nobody can read any more go.
+// Decides what a merge of chunks keeps of streams and records: it drops unreadable messages and expired records.
 import { emptyBytes, equalBytes } from '@shortlink/common/bytes.ts';
 import { namespaces } from '../../statemachine/rows/keys.ts';
 import { decodeKvValue, encodeKvValue } from '../../statemachine/rows/kv-row.ts';
+import { decodeRecordRow, recordTombstone, unexpired } from '../../statemachine/rows/record-row.ts';
 import { decodeBatch, encodeBatch, encodeMessages } from '../../statemachine/rows/stream-batch.ts';
 import { decodeStreamHead, headAt } from '../../statemachine/rows/stream-head.ts';
 import { batchNumberOf, placeOfStreamRow } from '../../statemachine/rows/stream-keys.ts';
@@ -36,6 +37,7 @@ export class RetainedRows {
 
   /** Returns the row, or what remains of it; undefined: nothing. @throws DecodeError */
   remainderOf(row: ChunkRow): ChunkRow | undefined {
+    if (row.key[0] === namespaces.record || row.key[0] === namespaces.trash) return recordAt(this.#asOfMs, row);
     if (row.key[0] !== namespaces.stream) return row;
     const place = placeOfStreamRow(row.key.subarray(1));
     const { value } = decodeKvValue(row.value);
@@ -57,6 +59,13 @@ export class RetainedRows {
     if (living === undefined) return { first: head.next, incarnation: head.incarnation + 1 };
     return { first: living.first, incarnation: head.incarnation };
   }
+}
+
+/** An expired record becomes a tombstone: an older chunk may have a version that expires later. */
+function recordAt(timeMs: number, row: ChunkRow): ChunkRow {
+  const record = decodeRecordRow(row.value);
+  if (record === undefined || unexpired(record, timeMs) !== undefined) return row;
+  return { key: row.key, value: recordTombstone(record.revision) };
 }
 
 /** Returns a batch with holes for the messages before `first`; undefined when it has no others. */

@@ -20,8 +20,12 @@ function additionOfOne(command: Command): Addition | undefined {
     case 'createLink':
     case 'createLinks':
     case 'updateLink':
+    case 'restoreLink':
     case 'kvPut':
       return 'rows';
+    case 'writeRecord':
+      // Replacing a known version must work on a full disk: that is how an API key is revoked.
+      return command.value === undefined || (command.ifRevision ?? 0) > 0 ? undefined : 'rows';
     case 'kvBatch':
     case 'kvWrites':
       return command.operations.some(({ value }) => value !== undefined) ? 'rows' : undefined;

@@ -10,6 +10,7 @@ import type { ApplyContext } from './base/apply-context.ts';
 import type { CommandSpec } from './base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from './base/dedup.ts';
 import type { Dedup } from './base/dedup.ts';
+import { readNumbered, typeNumberOf, writeNumbered } from './base/numbered-command.ts';
 import { kvDelete } from './kv/kv-delete.ts';
 import { kvPut } from './kv/kv-put.ts';
 import { createLink } from './links/create-link.ts';
@@ -39,14 +40,15 @@ export const atomicChange: CommandSpec<AtomicChange> = {
   write(writer, command) {
     writeDedup(writer, command.dedup);
     writer.varint(command.parts.length);
-    for (const part of command.parts) {
-      const spec = specOfPart(part);
-      spec.write(writer.uint8(spec.number), part);
-    }
+    for (const part of command.parts) writeNumbered(writer, specOfPart(part), part);
   },
   read: (reader) => ({ type: 'atomicChange', dedup: readDedup(reader), parts: readParts(reader) }),
   problem: (command) => dedupProblem(command.dedup) ?? countProblem(command) ?? firstProblem(command, partProblem),
   expensiveProblem: (command) => firstProblem(command, (part) => specOfPart(part).expensiveProblem?.(part)),
+  withHistory: (command, history) => ({
+    ...command,
+    parts: command.parts.map((part) => specOfPart(part).withHistory?.(part, history) ?? part),
+  }),
   rows: (command) => command.parts.flatMap((part) => specOfPart(part).rows(part)),
   appends: (command) => command.parts.flatMap((part) => specOfPart(part).appends?.(part) ?? []),
   routingKeys: (command) => command.parts.flatMap((part) => specOfPart(part).routingKeys(part)),
@@ -54,9 +56,12 @@ export const atomicChange: CommandSpec<AtomicChange> = {
     isDrawn: () => false,
     withColdRows(command, coldRows, version) {
       const left = [...coldRows];
+      const firstOfLink = command.parts.find((part) => 'code' in part);
       const checked = command.parts.map((part) => {
         const spec = specOfPart(part);
         const ofPart = left.splice(0, spec.rows(part).length);
+        // The first part makes the link hot. A copy of its rows for each later part could exceed the size of an entry.
+        if ('code' in part && part !== firstOfLink) return part;
         return spec.coldCheck?.withColdRows(part, ofPart, version) ?? part;
       });
       return { ...command, parts: checked };
@@ -73,9 +78,9 @@ function readParts(reader: ByteReader): ChangePart[] {
   const read: ChangePart[] = [];
   for (let left = reader.varint(); left > 0; left--) {
     const number = reader.uint8();
-    const spec = Object.values(parts).find((one) => one.number === number);
+    const spec = Object.values(parts).find((one) => one.number === typeNumberOf(number));
     if (spec === undefined) throw new DecodeError(`command ${number} is no part of a change`);
-    read.push(spec.read(reader));
+    read.push(readNumbered<ChangePart>(reader, spec, number));
   }
   return read;
 }

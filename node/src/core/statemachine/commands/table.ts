@@ -26,8 +26,11 @@ import { createLink } from './links/create-link.ts';
 import { createLinks } from './links/create-links.ts';
 import { deleteLink } from './links/delete-link.ts';
 import { noteOwners } from './links/note-owners.ts';
+import { restoreLink } from './links/restore-link.ts';
 import { updateLink } from './links/update-link.ts';
 import { raiseLevel } from './raise-level.ts';
+import { collectRecords } from './records/collect-records.ts';
+import { writeRecord } from './records/write-record.ts';
 import { stateHashCheck } from './state-hash-check.ts';
 import { appendStream } from './streams/append-stream.ts';
 import { changeStream } from './streams/change-stream.ts';
@@ -56,12 +59,15 @@ const commands = {
   createLinks,
   updateLink,
   deleteLink,
+  restoreLink,
   collectExpired,
   noteOwners,
   kvPut,
   kvDelete,
   kvBatch,
   kvWrites,
+  writeRecord,
+  collectRecords,
   appendStream,
   changeStream,
   atomicChange,

@@ -45,6 +45,8 @@ export class ChangedPoints {
       // Nobody could read these rows any more, and one such command would fill an answer.
       if (command.type === 'freeRows') continue;
       for (const point of specOf(command).rows(command)) {
+        // Records are internal and cannot be watched.
+        if (point.namespace === namespaces.record) continue;
         this.keyBytes += point.suffix.length;
         // A copy, so that the buffer of the entry can be freed.
         this.#points.set(pointId(point), { ...point, suffix: copyBytes(point.suffix) });

@@ -3,6 +3,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { fromUtf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { attributeBytes } from '@shortlink/common/link-attributes.ts';
 import { namespaces } from '../rows/keys.ts';
 import type { PointRow } from '../rows/keys.ts';
 import { pointId } from '../rows/point-id.ts';
@@ -62,5 +63,5 @@ function withOwnersOf(earlier: ChangedPoint | undefined, point: ChangedPoint): C
 
 function sizeOf(result: ReadResult): number {
   if (result.kind === 'kv') return result.row?.value.length ?? 0;
-  return result.kind === 'link' ? result.link.url.length : 0;
+  return result.kind === 'link' ? result.link.url.length + attributeBytes(result.link) : 0;
 }

@@ -11,11 +11,12 @@ import { NewLinkReader } from '../rows/new-link-rows.ts';
 import { hotGetMany } from '../state/generations.ts';
 import type { HotTier } from '../state/generations.ts';
 
-type LinkChange = Extract<Command, { readonly type: 'collectExpired' | 'deleteLink' | 'updateLink' }>;
+type LinkChange = Extract<Command, { readonly type: 'collectExpired' | 'deleteLink' | 'restoreLink' | 'updateLink' }>;
 
-/** Returns whether a command is about a link whose creator it does not name. */
+/** Returns whether a command changes an existing link. */
 export function isLinkChange(command: Command): command is LinkChange {
-  return command.type === 'updateLink' || command.type === 'deleteLink' || command.type === 'collectExpired';
+  const { type } = command;
+  return type === 'updateLink' || type === 'deleteLink' || type === 'restoreLink' || type === 'collectExpired';
 }
 
 /**
@@ -43,11 +44,13 @@ function mayReplace(command: Command): command is CreateLink & { readonly code: 
   return command.type === 'createLink' && command.reuseDeadCodes && !command.generated && command.code !== undefined;
 }
 
-/** Returns the creators for whom a command wants to create links. */
+/** Returns the creators for whom a command wants to create or restore links. */
 export function ownersNamedBy(command: Command): readonly LinkOwner[] {
   if (command.type === 'atomicChange') return command.parts.flatMap(ownersNamedBy);
   if (command.type === 'createLink' && command.code !== undefined)
     return [{ code: command.code, creatorId: command.creatorId }];
+  if (command.type === 'restoreLink' && command.ifCreator !== undefined)
+    return [{ code: command.code, creatorId: command.ifCreator }];
   if (command.type !== 'createLinks' || command.codes === undefined) return [];
   const reader = new NewLinkReader(command.rows);
   const { codes, codeLength, count } = command;

@@ -2,7 +2,9 @@
 // Defines the reads that a shard answers (a link, a creator's links, a key, a range of keys) and their results.
 import type { Revision } from '@shortlink/common/ids.ts';
 import type { LifecycleView } from '../../lifecycle/view.ts';
+import type { LinkVersion } from '../rows/link-history.ts';
 import type { DeadReason, Link } from '../rows/link.ts';
+import type { RecordRow } from '../rows/record-row.ts';
 import type { StreamHead } from '../rows/stream-head.ts';
 import type { ChangedPoint, Changes } from './change-log.ts';
 
@@ -19,6 +21,18 @@ export type ReadOp =
   | { readonly type: 'links'; readonly creatorId: string; readonly afterRevision: Revision; readonly limit: number }
   /** Links in code order, starting after the code `after`; '' starts at the first. */
   | { readonly type: 'linkRange'; readonly after: string; readonly limit: number }
+  | { readonly type: 'linkHistory'; readonly code: string }
+  /** Links removed at or after `sinceMs`, latest first. `before`: the position at which the previous page ended. */
+  | {
+      readonly type: 'trash';
+      readonly creatorId: string | undefined;
+      readonly sinceMs: number;
+      readonly before: Uint8Array | undefined;
+      readonly limit: number;
+    }
+  | { readonly type: 'record'; readonly key: Uint8Array }
+  /** Records of the kind of `gte`, in key order. */
+  | { readonly type: 'records'; readonly gte: Uint8Array; readonly limit: number }
   | { readonly type: 'kvGet'; readonly key: Uint8Array }
   | {
       readonly type: 'stream';
@@ -68,6 +82,10 @@ export interface RangePage {
   readonly skippedTo?: Uint8Array;
 }
 
+export interface RecordEntry extends RecordRow {
+  readonly id: string;
+}
+
 export interface ChangedRow {
   readonly point: ChangedPoint;
   /** Of the read of this point, without the chunks. */
@@ -77,6 +95,11 @@ export interface ChangedRow {
 export type ReadResult =
   | { readonly kind: 'link'; readonly link: Link }
   | { readonly kind: 'notFound' }
+  | { readonly kind: 'linkHistory'; readonly versions: readonly LinkVersion[] }
+  /** `next`: the last position that was examined; undefined at the end. */
+  | { readonly kind: 'trash'; readonly removals: readonly LinkVersion[]; readonly next: Uint8Array | undefined }
+  /** `next`: the last ID that was examined; undefined at the end. */
+  | { readonly kind: 'records'; readonly records: readonly RecordEntry[]; readonly next: string | undefined }
   /** Only the chunks can tell, and the reader did not want to wait for them. */
   | { readonly kind: 'cold' }
   | {

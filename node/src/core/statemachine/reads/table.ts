@@ -4,9 +4,11 @@ import { assert } from '@shortlink/common/assert.ts';
 import type { ReadSpec, ResultSpec } from './read-spec.ts';
 import type { ReadOp, ReadOpOf, ReadResult, ReadResultOf } from './reads.ts';
 import { changedRowsRead, changedRowsResult, changesRead, changesResult } from './specs/change-reads.ts';
+import { linkHistoryRead, linkHistoryResult, trashRead, trashResult } from './specs/history-reads.ts';
 import { kvGetRead, kvRangeRead, kvRangeResult, kvResult } from './specs/kv-reads.ts';
 import { linkRangeRead, linkRangeResult } from './specs/link-range-reads.ts';
 import { goneResult, linkRead, linkResult, linksRead, linksResult } from './specs/link-reads.ts';
+import { recordRead, recordsRead, recordsResult } from './specs/record-reads.ts';
 import { coldResult, lifecycleRead, lifecycleResult, notFoundResult } from './specs/shard-reads.ts';
 import { streamRead, streamReadResult, streamsRead, streamsResult } from './specs/stream-reads.ts';
 
@@ -16,6 +18,10 @@ const reads: { readonly [Type in ReadOp['type']]: ReadSpec<ReadOpOf<Type>> } = {
   linkRange: linkRangeRead,
   kvGet: kvGetRead,
   kvRange: kvRangeRead,
+  record: recordRead,
+  records: recordsRead,
+  linkHistory: linkHistoryRead,
+  trash: trashRead,
   stream: streamRead,
   streams: streamsRead,
   lifecycle: lifecycleRead,
@@ -30,6 +36,9 @@ const results: { readonly [Kind in ReadResult['kind']]: ResultSpec<ReadResultOf<
   linkRange: linkRangeResult,
   kv: kvResult,
   kvRange: kvRangeResult,
+  records: recordsResult,
+  linkHistory: linkHistoryResult,
+  trash: trashResult,
   streamRead: streamReadResult,
   streams: streamsResult,
   lifecycle: lifecycleResult,

@@ -57,6 +57,7 @@ export type SingleResult =
   /** The leader has not checked the cold tier, or it has changed since: the leader must check again. Not remembered. */
   | { readonly kind: 'lookAgain' }
   | { readonly kind: 'notFound' }
+  | { readonly kind: 'versionNotFound' }
   | { readonly kind: 'gone'; readonly reason: DeadReason }
   | { readonly kind: 'revisionMismatch'; readonly actual: Revision }
   | { readonly kind: 'idempotencyMismatch' }

@@ -20,6 +20,8 @@ export const namespaces = {
   linkByCreator: 0x11,
   linkByExpiry: 0x12,
   kv: 0x20,
+  record: 0x28,
+  trash: 0x29,
   stream: 0x30,
   streamByName: 0x31,
 } as const;
@@ -28,12 +30,14 @@ export type Namespace = (typeof namespaces)[keyof typeof namespaces];
 /**
  * Namespaces whose rows are looked up by their keys. Rows of indexes can be computed from them, so backups do not have those.
  */
-export const pointNamespaces = [namespaces.link, namespaces.kv, namespaces.stream] as const;
+export const pointNamespaces = [namespaces.link, namespaces.kv, namespaces.record, namespaces.stream] as const;
 
 /** A row that is looked up by its key, in any generation. */
 export interface PointRow {
   readonly namespace: (typeof pointNamespaces)[number];
   readonly suffix: Uint8Array;
+  /** The row is written together with the one before it in a list, so the chunks are not consulted while that one is hot. */
+  readonly isCompanion?: boolean;
 }
 
 /** Keys in [gte, lt). */
@@ -200,6 +204,8 @@ export const generationNamespaces = [
   namespaces.linkByCreator,
   namespaces.linkByExpiry,
   namespaces.kv,
+  namespaces.record,
+  namespaces.trash,
   namespaces.stream,
   namespaces.streamByName,
 ] as const;

@@ -3,6 +3,7 @@
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
+import { decodeAttributes, encodeAttributes } from './attribute-block.ts';
 import type { DeadReason, Link } from './link.ts';
 import type { NewLinkRow } from './new-link-rows.ts';
 import { expectVersion } from './wire-fields.ts';
@@ -27,16 +28,23 @@ const dead = 1;
 const expired = 2;
 const hasExpiry = 4;
 const disabled = 8;
-const allBits = dead | expired | hasExpiry | disabled;
+const hasAttributes = 128;
+const allBits = dead | expired | hasExpiry | disabled | hasAttributes;
 
 export function encodeLiveLink(link: Link): Uint8Array {
-  const flags = (link.expiresAtMs === undefined ? 0 : hasExpiry) | (link.disabled ? disabled : 0);
+  const attributes = encodeAttributes(link);
+  const flags =
+    (link.expiresAtMs === undefined ? 0 : hasExpiry) |
+    (link.disabled ? disabled : 0) |
+    (attributes.length > 0 ? hasAttributes : 0);
   const writer = new ByteWriter().uint8(formatVersion).uint8(flags);
   // Differences take one byte instead of six or more, since most links are never changed.
   writer.varint(link.createRevision).varint(link.revision - link.createRevision);
   writer.varint(link.createdAtMs).varint(link.updatedAtMs - link.createdAtMs);
   if (link.expiresAtMs !== undefined) writer.varint(link.expiresAtMs);
-  return writer.text(link.creatorId).text(link.url).finish();
+  writer.text(link.creatorId).text(link.url);
+  if (attributes.length > 0) writer.bytes(attributes);
+  return writer.finish();
 }
 
 /** Does the same as `encodeLiveLink` for a new link whose texts are still encoded. */
@@ -78,22 +86,21 @@ function readLive(reader: ByteReader, code: string, flags: number): LinkRow {
   const { createRevision, revision, createdAtMs, updatedAtMs, expiresAtMs } = readLiveNumbers(reader, flags);
   const creatorId = reader.text();
   const url = reader.text();
+  const attributes = (flags & hasAttributes) === 0 ? undefined : decodeAttributes(reader.bytes());
   reader.end();
   const isDisabled = (flags & disabled) !== 0;
-  return {
-    kind: 'live',
-    link: {
-      code,
-      url,
-      creatorId,
-      createdAtMs,
-      updatedAtMs,
-      expiresAtMs,
-      disabled: isDisabled,
-      createRevision,
-      revision,
-    },
+  const link = {
+    code,
+    url,
+    creatorId,
+    createdAtMs,
+    updatedAtMs,
+    expiresAtMs,
+    disabled: isDisabled,
+    createRevision,
+    revision,
   };
+  return { kind: 'live', link: attributes === undefined ? link : { ...link, ...attributes } };
 }
 
 function readLiveNumbers(

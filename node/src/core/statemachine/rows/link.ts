@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the fields of a link, and encodes them for answers to other nodes.
+import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
-import { readFlag, readName, readOptional, writeFlag, writeOptional } from './wire-fields.ts';
+import type { LinkAttributes } from '@shortlink/common/link-attributes.ts';
+import { decodeAttributes, encodeAttributes } from './attribute-block.ts';
+import { readName, readOptionalNumber, writeOptional } from './wire-fields.ts';
 
-export interface Link {
+export interface Link extends LinkAttributes {
   readonly code: string;
   readonly url: string;
   readonly creatorId: string;
@@ -39,27 +42,33 @@ export function freshLink({ code, url, creatorId, createdAtMs, expiresAtMs, revi
   };
 }
 
+const flagBits = { disabled: 1, hasAttributes: 2 };
+
 /** Writes a whole link, code included, as answers carry it. */
 export function writeLink(writer: ByteWriter, link: Link): void {
   writer.text(link.code).text(link.url).text(link.creatorId).varint(link.createdAtMs).varint(link.updatedAtMs);
   writeOptional(writer, link.expiresAtMs, (expiry) => writer.varint(expiry));
-  writeFlag(writer, link.disabled);
+  const attributes = encodeAttributes(link);
+  writer.uint8((link.disabled ? flagBits.disabled : 0) | (attributes.length > 0 ? flagBits.hasAttributes : 0));
   writer.varint(link.createRevision).varint(link.revision);
+  if (attributes.length > 0) writer.bytes(attributes);
 }
 
 /** @throws DecodeError */
 export function readLink(reader: ByteReader): Link {
-  return {
-    code: reader.text(),
-    url: reader.text(),
-    creatorId: reader.text(),
-    createdAtMs: reader.varint(),
-    updatedAtMs: reader.varint(),
-    expiresAtMs: readOptional(reader, () => reader.varint()),
-    disabled: readFlag(reader),
-    createRevision: reader.varint(),
-    revision: reader.varint(),
-  };
+  const code = reader.text();
+  const url = reader.text();
+  const creatorId = reader.text();
+  const createdAtMs = reader.varint();
+  const updatedAtMs = reader.varint();
+  const expiresAtMs = readOptionalNumber(reader);
+  const flags = reader.uint8();
+  if (flags > (flagBits.disabled | flagBits.hasAttributes)) throw new DecodeError(`link with unknown flags ${flags}`);
+  const disabled = (flags & flagBits.disabled) !== 0;
+  const createRevision = reader.varint();
+  const revision = reader.varint();
+  const link = { code, url, creatorId, createdAtMs, updatedAtMs, expiresAtMs, disabled, createRevision, revision };
+  return (flags & flagBits.hasAttributes) === 0 ? link : { ...link, ...decodeAttributes(reader.bytes()) };
 }
 
 export function writeDeadReason(writer: ByteWriter, reason: DeadReason): void {

@@ -10,6 +10,7 @@ import { pointNamespaces } from '../rows/keys.ts';
 import type { PointRow } from '../rows/keys.ts';
 import type { Link } from '../rows/link.ts';
 import { newLinkRows, packCodes } from './commands.ts';
+import { attributes, extension, recordCommand, recordRead, recordResult } from './record-arbitraries.ts';
 import {
   appendStream,
   changeStream,
@@ -39,6 +40,7 @@ const create = {
   creatorId: text,
   expiresAtMs: orUndefined(number),
   reuseDeadCodes: fc.boolean(),
+  attributes: extension.attributes,
 };
 
 const creates = fc
@@ -79,6 +81,7 @@ const plainCommand: fc.Arbitrary<Command> = fc.oneof(
     url: orUndefined(text),
     expiresAtMs: fc.oneof(fc.constant(null), orUndefined(number)),
     disabled: orUndefined(fc.boolean()),
+    ...extension,
     ifRevision: condition,
   }),
   fc.record({ type: fc.constant('deleteLink' as const), dedup, code, ifRevision: condition }),
@@ -87,7 +90,13 @@ const plainCommand: fc.Arbitrary<Command> = fc.oneof(
     seenIndex: number,
     owners: fc.array(fc.record({ code, creatorId: text }), { maxLength: 3 }),
   }),
-  fc.record({ type: fc.constant('collectExpired' as const), code, revision: number, expiresAtMs: number }),
+  fc.record({
+    type: fc.constant('collectExpired' as const),
+    code,
+    revision: number,
+    expiresAtMs: number,
+    history: extension.history,
+  }),
   fc.record({
     type: fc.constant('kvPut' as const),
     dedup,
@@ -120,7 +129,13 @@ const plainCommand: fc.Arbitrary<Command> = fc.oneof(
     parts: fc.array(
       fc.oneof(
         fc.record({ ...create, code: fc.constant('x'), generated: fc.constant(false) }),
-        fc.record({ type: fc.constant('deleteLink' as const), dedup, code: fc.constant('x'), ifRevision: condition }),
+        fc.record({
+          type: fc.constant('deleteLink' as const),
+          dedup,
+          code: fc.constant('x'),
+          ifRevision: condition,
+          history: extension.history,
+        }),
         fc.record({
           type: fc.constant('kvPut' as const),
           dedup,
@@ -136,6 +151,7 @@ const plainCommand: fc.Arbitrary<Command> = fc.oneof(
   }),
   freeParts,
   freeRows,
+  recordCommand,
   fc.record({ type: fc.constant('collectStream' as const), name: streamName, dueMs: number }),
   fc.record({ type: fc.constant('stateHashCheck' as const), index: number, hash }),
   fc.record({ type: fc.constant('raiseLevel' as const), to: fc.integer({ min: 2, max: 100 }) }),
@@ -152,7 +168,7 @@ export const command: fc.Arbitrary<Command> = fc.oneof(
   { weight: 1, arbitrary: creates.map((drawn) => ({ ...drawn, codes: undefined })) },
 );
 
-export const link: fc.Arbitrary<Link> = fc.record({
+const plainLink = fc.record({
   code,
   url: text,
   creatorId: text,
@@ -163,6 +179,8 @@ export const link: fc.Arbitrary<Link> = fc.record({
   createRevision: number,
   revision: number,
 });
+
+export const link: fc.Arbitrary<Link> = fc.tuple(plainLink, attributes).map(([plain, set]) => ({ ...plain, ...set }));
 
 const deadReason = fc.constantFrom('deleted' as const, 'expired' as const);
 
@@ -206,6 +224,7 @@ const singleResult: fc.Arbitrary<SingleResult> = fc.oneof(
   }),
   fc.constantFrom<SingleResult>(
     { kind: 'redraw' },
+    { kind: 'versionNotFound' },
     { kind: 'notFound' },
     { kind: 'idempotencyMismatch' },
     { kind: 'collected' },
@@ -228,6 +247,7 @@ const positive = fc.integer({ min: 1, max: 1_000_000 });
 const revision = number.map((any) => Math.min(any, Number.MAX_SAFE_INTEGER - 1));
 
 export const readOp: fc.Arbitrary<ReadOp> = fc.oneof(
+  recordRead,
   fc.record({ type: fc.constant('link' as const), code }),
   fc.record({ type: fc.constant('links' as const), creatorId: text, afterRevision: revision, limit: positive }),
   fc.record({ type: fc.constant('linkRange' as const), after: code, limit: positive }),
@@ -268,6 +288,7 @@ const kvRow: fc.Arbitrary<KvRow> = fc.record({
 });
 
 export const readResult: fc.Arbitrary<ReadResult> = fc.oneof(
+  recordResult(link),
   fc.record({
     kind: fc.constant('changes' as const),
     index: number,

@@ -40,6 +40,7 @@ function* lookUp(snapshot: ShardSnapshot, { dedupKeys, points, appended }: Touch
   yield* idempotencyRecords(snapshot, dedupKeys);
   yield* pointRows(snapshot, namespaces.link, points);
   yield* pointRows(snapshot, namespaces.kv, points);
+  yield* pointRows(snapshot, namespaces.record, points);
   yield* united(pointRows(snapshot, namespaces.stream, points), appendedBatches(snapshot, appended));
 }
 

@@ -9,19 +9,14 @@ import { openTail } from '../../../core/chunk/chunk-source.ts';
 import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
 import { mergeRows } from '../../../core/chunk/rows/merge-rows.ts';
 import type { SortedRows } from '../../../core/chunk/rows/merge-rows.ts';
-import { encodeIndexRow } from '../../../core/statemachine/rows/index-row.ts';
-import {
-  creatorIndexSuffix,
-  expiryIndexSuffix,
-  generationKey,
-  getUint64,
-  noGeneration,
-  namespaces,
-} from '../../../core/statemachine/rows/keys.ts';
+import { linkIndexes, recordIndexes } from '../../../core/statemachine/rows/indexes.ts';
+import type { IndexSpec } from '../../../core/statemachine/rows/indexes.ts';
+import { generationKey, getUint64, namespaces, noGeneration } from '../../../core/statemachine/rows/keys.ts';
 import type { Namespace, ShardScope } from '../../../core/statemachine/rows/keys.ts';
 import { decodeKvValue, encodeKvValue } from '../../../core/statemachine/rows/kv-row.ts';
 import { decodeLinkRow } from '../../../core/statemachine/rows/link-row.ts';
 import { isPartsName } from '../../../core/statemachine/rows/message-parts.ts';
+import { decodeRecordRow } from '../../../core/statemachine/rows/record-row.ts';
 import { decodeStreamHead } from '../../../core/statemachine/rows/stream-head.ts';
 import { indexRowsOf } from '../../../core/statemachine/rows/stream-index.ts';
 import { nameOfHead } from '../../../core/statemachine/rows/stream-keys.ts';
@@ -77,13 +72,19 @@ export function placedRows(scope: ShardScope, generation: number, row: ChunkRow)
     }
     return placed;
   }
-  if (namespace !== namespaces.link) return placed;
-  const link = decodeLinkRow(fromUtf8(suffix), row.value);
-  if (link.kind === 'dead') return placed;
-  const { creatorId, createRevision, expiresAtMs } = link.link;
-  const index = (of: Namespace, key: Uint8Array): void =>
-    void placed.push({ key: generationKey(of, scope, generation, key), value: encodeIndexRow(suffix) });
-  index(namespaces.linkByCreator, creatorIndexSuffix(utf8(creatorId), createRevision));
-  if (expiresAtMs !== undefined) index(namespaces.linkByExpiry, expiryIndexSuffix(expiresAtMs, suffix));
+  const addEntries = <Source>(indexes: readonly IndexSpec<Source>[], source: Source): void => {
+    for (const index of indexes) {
+      const entry = index.entryOf(source);
+      if (entry !== undefined)
+        placed.push({ key: generationKey(index.namespace, scope, generation, entry.key), value: entry.value });
+    }
+  };
+  if (namespace === namespaces.link) {
+    const link = decodeLinkRow(fromUtf8(suffix), row.value);
+    if (link.kind === 'live') addEntries(linkIndexes, link.link);
+  } else if (namespace === namespaces.record) {
+    const record = decodeRecordRow(row.value);
+    if (record !== undefined) addEntries(recordIndexes, { ...record, suffix });
+  }
   return placed;
 }

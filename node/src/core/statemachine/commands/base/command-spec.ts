@@ -18,6 +18,10 @@ export interface CommandSpec<Command> {
   write(writer: ByteWriter, command: Command): void;
   /** @throws DecodeError */
   read(reader: ByteReader): Command;
+  /** Fields that were added after the type was released. */
+  readonly extension?: CommandExtension<Command>;
+  /** Returns the command set up to record link history. The leader calls it before it proposes. */
+  withHistory?(command: Command, history: HistorySettings): Command;
   /** Returns why the state machine must not be given the command: the first problem, or undefined. */
   problem(command: Command): string | undefined;
   /**
@@ -47,6 +51,20 @@ export interface CommandSpec<Command> {
   readonly shortAnswer?: ShortAnswer<Command>;
   /** Changes the state through `context`. Every replica must do the same: no clock, no randomness, no rows outside `rows`. */
   apply(context: ApplyContext, command: Command): CommandResult;
+}
+
+/** A command that uses none of these fields keeps its released encoding; see `numbered-command.ts`. */
+export interface CommandExtension<Command> {
+  isUsed(command: Command): boolean;
+  write(writer: ByteWriter, command: Command): void;
+  /** Returns the command with the fields added. @throws DecodeError */
+  read(reader: ByteReader, command: Command): Command;
+}
+
+/** Part of the log entry, so that replicas with different options record the same history. */
+export interface HistorySettings {
+  readonly keepMs: number;
+  readonly actor: string | undefined;
 }
 
 export interface NewMessages {

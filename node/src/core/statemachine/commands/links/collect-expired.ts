@@ -4,10 +4,12 @@ import type { CommandResult } from '../../results/command-result.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
 import { codeProblem, numberProblem } from '../base/field-problems.ts';
-import { tombstoneLink, findLink, linkRowOf } from './link-rows.ts';
+import { extensionProblem, linkChangeSpec } from './link-extension.ts';
+import type { LinkExtension } from './link-extension.ts';
+import { tombstoneLink, findLink } from './link-rows.ts';
 
 /** Replaces an expired link by a tombstone. Proposed by the leader, which finds expired links in their index. */
-export interface CollectExpired {
+export interface CollectExpired extends Pick<LinkExtension, 'history'> {
   readonly type: 'collectExpired';
   readonly code: string;
   /** Revision and expiry that the leader saw; the command does nothing if the link has changed since. */
@@ -16,6 +18,7 @@ export interface CollectExpired {
 }
 
 export const collectExpired: CommandSpec<CollectExpired> = {
+  ...linkChangeSpec,
   number: 4,
   write(writer, command) {
     writer.text(command.code).varint(command.revision).varint(command.expiresAtMs);
@@ -26,9 +29,15 @@ export const collectExpired: CommandSpec<CollectExpired> = {
     revision: reader.varint(),
     expiresAtMs: reader.varint(),
   }),
-  problem: ({ code, revision, expiresAtMs }) =>
-    codeProblem(code) ?? numberProblem('revision', revision) ?? numberProblem('expiresAtMs', expiresAtMs),
-  rows: ({ code }) => [linkRowOf(code)],
+  problem(command) {
+    const { code, revision, expiresAtMs } = command;
+    return (
+      codeProblem(code) ??
+      numberProblem('revision', revision) ??
+      numberProblem('expiresAtMs', expiresAtMs) ??
+      extensionProblem(command)
+    );
+  },
   routingKeys: () => [],
   /** Links in chunks are not collected: readers judge them by their expiry. */
   coldCheck: undefined,
@@ -40,6 +49,6 @@ function apply(context: ApplyContext, command: CollectExpired): CommandResult {
   if (found.kind !== 'dead' || found.expired === undefined) return { kind: 'nothing' };
   const { revision, expiresAtMs } = found.expired;
   if (revision !== command.revision || expiresAtMs !== command.expiresAtMs) return { kind: 'nothing' };
-  tombstoneLink(context, found.expired, 'expired');
+  tombstoneLink(context, command, found.expired, 'expired');
   return { kind: 'collected' };
 }

@@ -6,6 +6,8 @@ import { utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { routingPoint } from '../../codes/routing-point.ts';
 import type { CommandResult } from '../../results/command-result.ts';
+import { withAttributeChanges } from '../../rows/attribute-block.ts';
+import { linkIndexes } from '../../rows/indexes.ts';
 import { freshLink } from '../../rows/link.ts';
 import {
   readFlag,
@@ -23,9 +25,12 @@ import type { CodesSpec, ColdCheckSpec, CommandSpec, ShortAnswer } from '../base
 import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
 import type { Dedup } from '../base/dedup.ts';
 import { codeLengthProblem, codeProblem, numberProblem, textProblem } from '../base/field-problems.ts';
-import { findLink, linkRowOf, putNewLink, removeIndexRows } from './link-rows.ts';
+import { updateIndexes } from '../base/update-indexes.ts';
+import { extensionProblem, linkExtension } from './link-extension.ts';
+import type { LinkExtension } from './link-extension.ts';
+import { findLink, linkRowOf, putLink } from './link-rows.ts';
 
-export interface CreateLink {
+export interface CreateLink extends Pick<LinkExtension, 'attributes'> {
   readonly type: 'createLink';
   readonly dedup: Dedup;
   /** Undefined until the leader has drawn one; then `generated` stays true. */
@@ -63,7 +68,7 @@ const codes: CodesSpec<CreateLink> = {
   },
 };
 
-/** An equal fingerprint means an equal request, so URL and creator are those of the retry. */
+/** An equal fingerprint means an equal request, so URL, creator and attributes are those of the retry. */
 const shortAnswer: ShortAnswer<CreateLink, Extract<CommandResult, { readonly kind: 'link' }>> = {
   kind: 'link',
   write(writer, { generated }, { link }) {
@@ -80,7 +85,8 @@ const shortAnswer: ShortAnswer<CreateLink, Extract<CommandResult, { readonly kin
     const code = generatedCode ?? retry.code;
     if (code === undefined) return undefined;
     const { url, creatorId } = retry;
-    return { kind: 'link', link: freshLink({ code, url, creatorId, createdAtMs, expiresAtMs, revision }) };
+    const link = freshLink({ code, url, creatorId, createdAtMs, expiresAtMs, revision });
+    return { kind: 'link', link: withAttributeChanges(link, retry.attributes) };
   },
 };
 
@@ -107,7 +113,9 @@ export const createLink: CommandSpec<CreateLink> = {
     reuseDeadCodes: readFlag(reader),
     cold: readColdLookup(reader),
   }),
+  extension: linkExtension,
   problem: (command) =>
+    extensionProblem(command) ??
     dedupProblem(command.dedup) ??
     createdCodeProblem(command) ??
     textProblem('url', command.url, limits.urlMaxBytes) ??
@@ -134,9 +142,11 @@ function apply(context: ApplyContext, command: CreateLink): CommandResult {
   if (found.kind === 'lookAgain') return found;
   const isFree = found.kind === 'absent' || (found.kind === 'dead' && command.reuseDeadCodes);
   if (!isFree) return command.generated ? { kind: 'redraw' } : { kind: 'taken', dead: found.kind === 'dead' };
-  if (found.kind === 'dead' && found.expired !== undefined) removeIndexRows(context, found.expired);
+  if (found.kind === 'dead' && found.expired !== undefined)
+    updateIndexes(context, linkIndexes, found.expired, undefined);
   const revision = nextRevision(context);
-  const link = freshLink({ code, url, creatorId, createdAtMs: context.state.timeMs, expiresAtMs, revision });
-  putNewLink(context, link);
+  const plain = freshLink({ code, url, creatorId, createdAtMs: context.state.timeMs, expiresAtMs, revision });
+  const link = withAttributeChanges(plain, command.attributes);
+  putLink(context, link);
   return { kind: 'link', link };
 }

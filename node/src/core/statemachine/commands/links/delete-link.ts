@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 // Deletes a link, if it has the revision that the client asks for, and leaves a tombstone.
-import { utf8 } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import { readOptionalNumber, writeOptionalNumber } from '../../rows/wire-fields.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
-import { coldCheckOfOneRow, readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';
+import { readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';
 import type { ColdLookupResult } from '../base/cold-lookup.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
 import type { Dedup } from '../base/dedup.ts';
 import { codeProblem, numberProblem } from '../base/field-problems.ts';
-import { tombstoneLink, findWantedLink, linkRowOf } from './link-rows.ts';
+import { extensionProblem, linkChangeSpec } from './link-extension.ts';
+import type { LinkExtension } from './link-extension.ts';
+import { tombstoneLink, findWantedLink } from './link-rows.ts';
 
-export interface DeleteLink {
+export interface DeleteLink extends Omit<LinkExtension, 'attributes'> {
   readonly type: 'deleteLink';
   readonly dedup: Dedup;
   readonly code: string;
@@ -23,6 +24,7 @@ export interface DeleteLink {
 }
 
 export const deleteLink: CommandSpec<DeleteLink> = {
+  ...linkChangeSpec,
   number: 3,
   write(writer, command) {
     writeDedup(writer, command.dedup);
@@ -37,16 +39,17 @@ export const deleteLink: CommandSpec<DeleteLink> = {
     ifRevision: readOptionalNumber(reader),
     cold: readColdLookup(reader),
   }),
-  problem: ({ dedup, code, ifRevision }) =>
-    dedupProblem(dedup) ?? codeProblem(code) ?? numberProblem('ifRevision', ifRevision),
-  rows: ({ code }) => [linkRowOf(code)],
-  routingKeys: ({ code }) => [utf8(code)],
-  coldCheck: coldCheckOfOneRow,
+  problem(command) {
+    const { dedup, code, ifRevision } = command;
+    return (
+      dedupProblem(dedup) ?? codeProblem(code) ?? numberProblem('ifRevision', ifRevision) ?? extensionProblem(command)
+    );
+  },
   apply,
 };
 
 function apply(context: ApplyContext, command: DeleteLink): CommandResult {
   const found = findWantedLink(context, command);
   if (found.kind !== 'live') return found;
-  return { kind: 'deleted', revision: tombstoneLink(context, found.link, 'deleted') };
+  return { kind: 'deleted', revision: tombstoneLink(context, command, found.link, 'deleted') };
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Changes the URL or the expiry of a link, disables it or enables it again.
-import { utf8 } from '@shortlink/common/bytes.ts';
+// Changes the URL, expiry or attributes of a link, disables it or enables it again.
 import type { Revision } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { CommandResult } from '../../results/command-result.ts';
+import { withAttributeChanges } from '../../rows/attribute-block.ts';
 import type { Link } from '../../rows/link.ts';
 import {
   readFlag,
@@ -15,15 +15,18 @@ import {
 } from '../../rows/wire-fields.ts';
 import { nextRevision } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
-import { coldCheckOfOneRow, readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';
+import { readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';
 import type { ColdLookupResult } from '../base/cold-lookup.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
 import type { Dedup } from '../base/dedup.ts';
 import { codeProblem, numberProblem, textProblem } from '../base/field-problems.ts';
-import { findWantedLink, linkRowOf, putChangedLink } from './link-rows.ts';
+import { recordVersion } from './history-rows.ts';
+import { extensionProblem, linkChangeSpec } from './link-extension.ts';
+import type { LinkExtension } from './link-extension.ts';
+import { findWantedLink, putLink } from './link-rows.ts';
 
-export interface UpdateLink {
+export interface UpdateLink extends LinkExtension {
   readonly type: 'updateLink';
   readonly dedup: Dedup;
   readonly code: string;
@@ -38,6 +41,7 @@ export interface UpdateLink {
 }
 
 export const updateLink: CommandSpec<UpdateLink> = {
+  ...linkChangeSpec,
   number: 2,
   write(writer, command) {
     writeDedup(writer, command.dedup);
@@ -58,15 +62,17 @@ export const updateLink: CommandSpec<UpdateLink> = {
     ifRevision: readOptionalNumber(reader),
     cold: readColdLookup(reader),
   }),
-  problem: ({ dedup, code, url, expiresAtMs, ifRevision }) =>
-    dedupProblem(dedup) ??
-    codeProblem(code) ??
-    (url === undefined ? undefined : textProblem('url', url, limits.urlMaxBytes)) ??
-    numberProblem('expiresAtMs', expiresAtMs ?? undefined) ??
-    numberProblem('ifRevision', ifRevision),
-  rows: ({ code }) => [linkRowOf(code)],
-  routingKeys: ({ code }) => [utf8(code)],
-  coldCheck: coldCheckOfOneRow,
+  problem(command) {
+    const { dedup, code, url, expiresAtMs, ifRevision } = command;
+    return (
+      dedupProblem(dedup) ??
+      codeProblem(code) ??
+      (url === undefined ? undefined : textProblem('url', url, limits.urlMaxBytes)) ??
+      numberProblem('expiresAtMs', expiresAtMs ?? undefined) ??
+      numberProblem('ifRevision', ifRevision) ??
+      extensionProblem(command)
+    );
+  },
   apply,
 };
 
@@ -75,13 +81,14 @@ function apply(context: ApplyContext, command: UpdateLink): CommandResult {
   if (found.kind !== 'live') return found;
   const before = found.link;
   const link: Link = {
-    ...before,
+    ...withAttributeChanges(before, command.attributes),
     url: command.url ?? before.url,
     expiresAtMs: command.expiresAtMs === undefined ? before.expiresAtMs : (command.expiresAtMs ?? undefined),
     disabled: command.disabled ?? before.disabled,
     updatedAtMs: context.state.timeMs,
     revision: nextRevision(context),
   };
-  putChangedLink(context, link, before);
+  putLink(context, link, before);
+  recordVersion(context, command, found, { action: 'updated', link });
   return { kind: 'link', link };
 }

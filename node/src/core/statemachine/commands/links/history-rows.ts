@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads and extends the history of a link while a command is applied.
+import { defined } from '@shortlink/common/assert.ts';
+import { historySuffix, versionsOf, withVersion } from '../../rows/link-history.ts';
+import type { LinkVersion } from '../../rows/link-history.ts';
+import type { LinkRow } from '../../rows/link-row.ts';
+import { unexpired } from '../../rows/record-row.ts';
+import type { RecordRow } from '../../rows/record-row.ts';
+import type { ApplyContext } from '../base/apply-context.ts';
+import { findRecord, replaceRecord } from '../records/record-rows.ts';
+import type { LinkChange } from './link-extension.ts';
+
+/** Returns the versions of the link in `row`, newest first. */
+export function findVersions(context: ApplyContext, command: LinkChange, row: LinkRow): readonly LinkVersion[] {
+  const { timeMs } = context.state;
+  return versionsOf(row, unexpired(findHistory(context, command), timeMs)?.value, timeMs);
+}
+
+/** Records the change that has just been applied to the row `before`. */
+export function recordVersion(
+  context: ApplyContext,
+  command: LinkChange,
+  before: LinkRow,
+  { action, link }: Pick<LinkVersion, 'action' | 'link'>,
+): void {
+  if (command.history === undefined) return;
+  const { keepMs, actor } = command.history;
+  const { revision, timeMs: nowMs } = context.state;
+  const timeMs = action === 'expired' ? defined(link.expiresAtMs, 'expiry') : nowMs;
+  const stored = findHistory(context, command);
+  const value = withVersion(unexpired(stored, nowMs)?.value, before, { timeMs, revision, action, actor, link }, keepMs);
+  replaceRecord(context, historySuffix(link.code), stored, { value, revision, expiresAtMs: timeMs + keepMs });
+}
+
+/** A link and its history are written to the same generation. So if the link was found without the chunks, they are not needed here. */
+function findHistory(context: ApplyContext, { code, coldHistory }: LinkChange): RecordRow | undefined {
+  const stored = findRecord(context, historySuffix(code), coldHistory);
+  return stored === 'lookAgain' ? undefined : stored;
+}

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+// Returns a link to a version from its history. A deleted or expired link comes back with its original identity.
+import type { Revision } from '@shortlink/common/ids.ts';
+import type { CommandResult } from '../../results/command-result.ts';
+import { versionToRestore } from '../../rows/link-history.ts';
+import { isExpired } from '../../rows/link-row.ts';
+import { readOptionalNumber, writeOptionalNumber } from '../../rows/wire-fields.ts';
+import { nextRevision } from '../base/apply-context.ts';
+import type { ApplyContext } from '../base/apply-context.ts';
+import { readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';
+import type { CommandSpec } from '../base/command-spec.ts';
+import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
+import type { Dedup } from '../base/dedup.ts';
+import { codeProblem, numberProblem } from '../base/field-problems.ts';
+import { findVersions, recordVersion } from './history-rows.ts';
+import { extensionProblem, linkChangeSpec } from './link-extension.ts';
+import type { LinkChange } from './link-extension.ts';
+import { findLink, putLink } from './link-rows.ts';
+
+export interface RestoreLink extends Omit<LinkChange, 'attributes'> {
+  readonly type: 'restoreLink';
+  readonly dedup: Dedup;
+  /** The version to restore; undefined: the one before the last change. */
+  readonly revision: Revision | undefined;
+  /** The revision that the link or its tombstone must have; 0: the link must be deleted or expired; undefined: any. */
+  readonly ifRevision: Revision | undefined;
+}
+
+export const restoreLink: CommandSpec<RestoreLink> = {
+  ...linkChangeSpec,
+  number: 33,
+  write(writer, command) {
+    writeDedup(writer, command.dedup);
+    writer.text(command.code);
+    writeOptionalNumber(writer, command.revision);
+    writeOptionalNumber(writer, command.ifRevision);
+    writeColdLookup(writer, command.cold);
+  },
+  read: (reader) => ({
+    type: 'restoreLink',
+    dedup: readDedup(reader),
+    code: reader.text(),
+    revision: readOptionalNumber(reader),
+    ifRevision: readOptionalNumber(reader),
+    cold: readColdLookup(reader),
+  }),
+  problem: (command) =>
+    // Watches by creator learn the owner from the log, and a tombstone does not name one.
+    (command.ifCreator === undefined ? 'ifCreator is required' : undefined) ??
+    dedupProblem(command.dedup) ??
+    codeProblem(command.code) ??
+    numberProblem('revision', command.revision) ??
+    numberProblem('ifRevision', command.ifRevision) ??
+    extensionProblem(command),
+  apply,
+};
+
+function apply(context: ApplyContext, command: RestoreLink): CommandResult {
+  const found = findLink(context, command.code, command.cold);
+  if (found.kind === 'lookAgain') return found;
+  if (found.kind === 'absent') return { kind: 'notFound' };
+  const row = found.kind === 'live' ? found : found.row;
+  const versions = findVersions(context, command, row);
+  const [latest] = versions;
+  if (latest === undefined || latest.link.creatorId !== command.ifCreator) return { kind: 'notFound' };
+  const { ifRevision = latest.revision } = command;
+  if (ifRevision === 0 ? found.kind === 'live' : ifRevision !== latest.revision)
+    return { kind: 'revisionMismatch', actual: latest.revision };
+  const wanted = versionToRestore(versions, command.revision)?.link;
+  if (wanted === undefined) return { kind: 'versionNotFound' };
+  const { timeMs } = context.state;
+  // An expiry in the past would remove the link again at once.
+  const expiresAtMs = [wanted, latest.link].find((version) => !isExpired(version, timeMs))?.expiresAtMs;
+  const link = { ...wanted, expiresAtMs, updatedAtMs: timeMs, revision: nextRevision(context) };
+  putLink(context, link, row.kind === 'live' ? row.link : undefined);
+  recordVersion(context, command, row, { action: 'restored', link });
+  return { kind: 'link', link };
+}

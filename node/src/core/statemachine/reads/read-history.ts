@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads the history of a link, and pages of the links that were removed and can be restored.
+import { compareBytes, emptyBytes, equalBytes, fromUtf8 } from '@shortlink/common/bytes.ts';
+import { limits } from '@shortlink/common/limits.ts';
+import { decodeIndexRow } from '../rows/index-row.ts';
+import { expiryIndexSuffix, linkSuffix, namespaces } from '../rows/keys.ts';
+import { historySuffix, isRemoval, versionsOf } from '../rows/link-history.ts';
+import type { LinkVersion } from '../rows/link-history.ts';
+import { decodeLinkRow } from '../rows/link-row.ts';
+import { latin1 } from '../rows/point-id.ts';
+import { decodeRecordRow, unexpired } from '../rows/record-row.ts';
+import { hotGet, mergePages } from '../state/generations.ts';
+import type { ReadOpOf, ReadResultOf } from './reads.ts';
+import { getRow, scanRows } from './tiers.ts';
+import type { Tiers } from './tiers.ts';
+
+/** Bounds the work of one read. Most entries may be tombstones or belong to other creators. */
+const indexScanRows = 2000;
+const lookupsMax = 100;
+
+export function readHistory(
+  tiers: Tiers,
+  code: string,
+  timeMs: number,
+): ReadResultOf<'linkHistory' | 'gone' | 'notFound'> {
+  const stored = storedRows(tiers, code);
+  if (stored.link === undefined) return { kind: 'notFound' };
+  const row = decodeLinkRow(code, stored.link);
+  const versions = versionsOf(row, unexpired(decodeRecordRow(stored.history), timeMs)?.value, timeMs);
+  return row.kind === 'dead' && versions.length === 0
+    ? { kind: 'gone', reason: row.dead.reason }
+    : { kind: 'linkHistory', versions };
+}
+
+/** Entries are applied while other threads read, so the pair is read again if the link changed in between. */
+function storedRows(tiers: Tiers, code: string): Record<'link' | 'history', Uint8Array | undefined> {
+  const suffix = linkSuffix(code);
+  for (let hot = hotGet(tiers, namespaces.link, suffix); ;) {
+    // As in apply, the history of a hot link is hot.
+    const history = (hot === undefined ? getRow : hotGet)(tiers, namespaces.record, historySuffix(code));
+    const again = hotGet(tiers, namespaces.link, suffix);
+    if (equalBytes(hot ?? emptyBytes, again ?? emptyBytes))
+      return { link: hot ?? tiers.cold?.row(namespaces.link, suffix), history };
+    hot = again;
+  }
+}
+
+/** Returns the sort key of a removal in the trash, which is the same in every shard. */
+export function trashPosition({ timeMs, link }: LinkVersion): Uint8Array {
+  return expiryIndexSuffix(timeMs, linkSuffix(link.code));
+}
+
+export function listTrash(tiers: Tiers, operation: ReadOpOf<'trash'>, timeMs: number): ReadResultOf<'trash'> {
+  const { positions, next } = findCandidates(tiers, operation, timeMs);
+  const examined = positions.slice(0, Math.min(operation.limit, lookupsMax));
+  const removals = examined.flatMap((position) => {
+    const history = readHistory(tiers, fromUtf8(position.subarray(8)), timeMs);
+    const latest = history.kind === 'linkHistory' ? history.versions[0] : undefined;
+    if (latest === undefined || !isRemoval(latest.action) || !equalBytes(trashPosition(latest), position)) return [];
+    return operation.creatorId === undefined || operation.creatorId === latest.link.creatorId ? [latest] : [];
+  });
+  return { kind: 'trash', removals, next: examined.length < positions.length ? examined.at(-1) : next };
+}
+
+/** Merges the trash index with the expiry index, which has the same keys and covers expired links that were not collected. */
+function findCandidates(
+  tiers: Tiers,
+  { creatorId, sinceMs, before }: ReadOpOf<'trash'>,
+  timeMs: number,
+): { readonly positions: readonly Uint8Array[]; readonly next: Uint8Array | undefined } {
+  const gte = expiryIndexSuffix(sinceMs, emptyBytes);
+  const end = expiryIndexSuffix(timeMs + 1, emptyBytes);
+  const lt = before !== undefined && compareBytes(before, end) < 0 ? before : end;
+  if (compareBytes(gte, lt) >= 0) return { positions: [], next: undefined };
+  const scan = { gte, lt, reverse: true, limit: indexScanRows, maxBytes: limits.rangePageMaxBytes };
+  // In this order, a link that is collected between the two scans appears in at least one.
+  const expired = scanRows(tiers, namespaces.linkByExpiry, scan);
+  const removed = scanRows(tiers, namespaces.trash, scan);
+  const live = [
+    ...expired.rows.filter(({ value }) => decodeIndexRow(value) !== undefined),
+    ...removed.rows.filter(({ value }) => {
+      const entry = unexpired(decodeRecordRow(value), timeMs);
+      return entry !== undefined && (creatorId === undefined || fromUtf8(entry.value) === creatorId);
+    }),
+  ];
+  const liveKeys = new Set(live.map(({ key }) => latin1(key)));
+  const { rows, more } = mergePages([removed, expired], scan);
+  return {
+    positions: rows.map(({ key }) => key).filter((key) => liveKeys.has(latin1(key))),
+    next: more ? rows.at(-1)?.key : undefined,
+  };
+}

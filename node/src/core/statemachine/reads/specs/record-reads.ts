@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+// Specifies the reads of one record and of a page of records. Expired records are absent.
+import { prefixEnd } from '@shortlink/common/bytes.ts';
+import { recordLevel } from '@shortlink/common/levels.ts';
+import { limits } from '@shortlink/common/limits.ts';
+import { namespaces } from '../../rows/keys.ts';
+import { decodeRecordRow, recordIdOf, unexpired } from '../../rows/record-row.ts';
+import {
+  readList,
+  readOptional,
+  readOptionalNumber,
+  readPositive,
+  writeList,
+  writeOptional,
+  writeOptionalNumber,
+} from '../../rows/wire-fields.ts';
+import type { ReadSpec, ResultSpec } from '../read-spec.ts';
+import type { ReadOpOf, ReadResultOf, RecordEntry } from '../reads.ts';
+import { getRow, scanRows } from '../tiers.ts';
+
+export const recordRead: ReadSpec<ReadOpOf<'record'>> = {
+  number: 11,
+  level: recordLevel,
+  write: (writer, { key }) => void writer.bytes(key),
+  read: (reader) => ({ type: 'record', key: reader.bytes() }),
+  linkBeside: () => false,
+  execute: ({ key }, tiers, { state }) => ({
+    kind: 'records',
+    records: entriesOf(key, getRow(tiers, namespaces.record, key), state.timeMs),
+    next: undefined,
+  }),
+};
+
+export const recordsRead: ReadSpec<ReadOpOf<'records'>> = {
+  number: 12,
+  level: recordLevel,
+  write: (writer, { gte, limit }) => void writer.bytes(gte).varint(limit),
+  read: (reader) => ({ type: 'records', gte: reader.bytes(), limit: readPositive(reader, 'limit') }),
+  linkBeside: () => false,
+  execute({ gte, limit }, tiers, { state }) {
+    const size = { limit: Math.min(limit, limits.rangePageMaxRows), maxBytes: limits.rangePageMaxBytes };
+    const { rows, more } = scanRows(tiers, namespaces.record, { gte, lt: prefixEnd(gte.subarray(0, 1)), ...size });
+    const records = rows.flatMap(({ key, value }) => entriesOf(key, value, state.timeMs));
+    const last = more ? rows.at(-1) : undefined;
+    return { kind: 'records', records, next: last && recordIdOf(last.key) };
+  },
+};
+
+export const recordsResult: ResultSpec<ReadResultOf<'records'>> = {
+  number: 14,
+  write(writer, { records, next }) {
+    writeList(writer, records, (_, { id, value, revision, expiresAtMs }) =>
+      writeOptionalNumber(writer.text(id).bytes(value).varint(revision), expiresAtMs),
+    );
+    writeOptional(writer, next, (id) => writer.text(id));
+  },
+  read: (reader) => ({
+    kind: 'records',
+    records: readList(reader, () => ({
+      id: reader.text(),
+      value: reader.bytes(),
+      revision: reader.varint(),
+      expiresAtMs: readOptionalNumber(reader),
+    })),
+    next: readOptional(reader, () => reader.text()),
+  }),
+};
+
+function entriesOf(key: Uint8Array, row: Uint8Array | undefined, timeMs: number): RecordEntry[] {
+  const record = unexpired(decodeRecordRow(row), timeMs);
+  return record === undefined ? [] : [{ ...record, id: recordIdOf(key) }];
+}

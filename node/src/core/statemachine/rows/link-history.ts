@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+// Encodes the history of a link: one record with its latest versions, newest first (docs/spec/row-format.md).
+import { defined } from '@shortlink/common/assert.ts';
+import { ByteReader } from '@shortlink/common/byte-reader.ts';
+import { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import { emptyBytes } from '@shortlink/common/bytes.ts';
+import type { Revision } from '@shortlink/common/ids.ts';
+import { limits } from '@shortlink/common/limits.ts';
+import { isExpired } from './link-row.ts';
+import type { LinkRow } from './link-row.ts';
+import { readLink, writeLink } from './link.ts';
+import type { DeadReason, Link } from './link.ts';
+import { recordSuffix } from './record-row.ts';
+import { readName, readOptional, writeOptional } from './wire-fields.ts';
+
+/** Positions are stored: never reorder. */
+const actions = ['created', 'updated', 'deleted', 'expired', 'restored'] as const;
+export type LinkAction = (typeof actions)[number];
+
+export interface LinkVersion {
+  readonly timeMs: number;
+  readonly revision: Revision;
+  readonly action: LinkAction;
+  /** The name of the token that made the change, if it was recorded. */
+  readonly actor: string | undefined;
+  /** The link after the change; after a removal, its last live state. */
+  readonly link: Link;
+}
+
+export function historySuffix(code: string): Uint8Array {
+  return recordSuffix('linkHistory', code);
+}
+
+export function isRemoval(action: LinkAction): action is DeadReason {
+  return action === 'deleted' || action === 'expired';
+}
+
+export function encodeVersion({ timeMs, revision, action, actor, link }: LinkVersion): Uint8Array {
+  const writer = new ByteWriter().varint(timeMs).varint(revision).uint8(actions.indexOf(action));
+  writeOptional(writer, actor, (name) => writer.text(name));
+  writeLink(writer, link);
+  return writer.finish();
+}
+
+/** @throws DecodeError */
+export function decodeVersion(bytes: Uint8Array): LinkVersion {
+  const reader = new ByteReader(bytes);
+  const version = {
+    timeMs: reader.varint(),
+    revision: reader.varint(),
+    action: readName(reader, actions),
+    actor: readOptional(reader, () => reader.text()),
+    link: readLink(reader),
+  };
+  reader.end();
+  return version;
+}
+
+/** @throws DecodeError */
+export function latestVersion(history: Uint8Array): LinkVersion {
+  return decodeVersion(new ByteReader(history).bytes());
+}
+
+/** Returns the versions of the link in `row`, newest first; none if it was removed and its history is gone. */
+export function versionsOf(row: LinkRow, history: Uint8Array | undefined, timeMs: number): readonly LinkVersion[] {
+  return encodedVersions(row, history, timeMs).slice(0, limits.historyMaxVersions).map(decodeVersion);
+}
+
+/** Returns the version with a revision or, by default, the version before the last change. */
+export function versionToRestore(
+  versions: readonly LinkVersion[],
+  revision: Revision | undefined,
+): LinkVersion | undefined {
+  if (revision !== undefined) return versions.find((version) => version.revision === revision);
+  const [latest, previous] = versions;
+  return latest !== undefined && isRemoval(latest.action) ? latest : previous;
+}
+
+/** Returns the history after a change of the row `before`, without versions replaced `keepMs` ago or beyond the limits. */
+export function withVersion(
+  history: Uint8Array | undefined,
+  before: LinkRow,
+  version: LinkVersion,
+  keepMs: number,
+): Uint8Array {
+  const earlier =
+    version.action === 'expired' ? recordedVersions(before, history) : encodedVersions(before, history, version.timeMs);
+  const writer = new ByteWriter().bytes(encodeVersion(version));
+  const lengthBytes = 3;
+  for (const bytes of earlier.slice(0, limits.historyMaxVersions - 1)) {
+    const head = new ByteReader(bytes);
+    const timeMs = head.varint();
+    // No reader saw the intermediate states of a transaction.
+    if (head.varint() === version.revision) continue;
+    if (writer.length + lengthBytes + bytes.length > limits.recordValueMaxBytes) break;
+    writer.bytes(bytes);
+    if (timeMs <= version.timeMs - keepMs) break;
+  }
+  return writer.finish();
+}
+
+/** Includes an expiry that has not been collected. Links in chunks never are. */
+function encodedVersions(row: LinkRow, history: Uint8Array | undefined, timeMs: number): readonly Uint8Array[] {
+  const versions = recordedVersions(row, history);
+  if (row.kind === 'dead' || !isExpired(row.link, timeMs)) return versions;
+  return [impliedVersion(row.link, 'expired', defined(row.link.expiresAtMs, 'expiry')), ...versions];
+}
+
+/**
+ * Reconciles the record with the link row. Creating a link writes no history, so the record may be missing or belong to an earlier
+ * link with the same code. It also lacks changes made while history was disabled.
+ */
+function recordedVersions(row: LinkRow, history: Uint8Array | undefined): readonly Uint8Array[] {
+  const versions: Uint8Array[] = [];
+  for (const reader = new ByteReader(history ?? emptyBytes); reader.remaining > 0;) versions.push(reader.bytes());
+  const latest = history && latestVersion(history);
+  if (row.kind === 'dead') return latest?.revision === row.dead.revision ? versions : [];
+  const { link } = row;
+  // A transaction can delete a link and reuse its code under one revision.
+  const isSameLink = latest?.link.createRevision === link.createRevision && !isRemoval(latest.action);
+  if (isSameLink && latest.revision === link.revision) return versions;
+  const current = impliedVersion(link, link.revision === link.createRevision ? 'created' : 'updated', link.updatedAtMs);
+  return isSameLink ? [current, ...versions] : [current];
+}
+
+function impliedVersion(link: Link, action: LinkAction, timeMs: number): Uint8Array {
+  return encodeVersion({ timeMs, revision: link.revision, action, actor: undefined, link });
+}

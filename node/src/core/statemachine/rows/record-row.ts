@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+// Encodes records: internal, typed values with an optional expiry, in a namespace that clients cannot address.
+import { ByteReader } from '@shortlink/common/byte-reader.ts';
+import { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import { concatBytes, fromUtf8, isUtf8, utf8 } from '@shortlink/common/bytes.ts';
+import type { Revision } from '@shortlink/common/ids.ts';
+import { limits } from '@shortlink/common/limits.ts';
+import { decodeKvValue, encodeKvValue } from './kv-row.ts';
+import { readOptionalNumber, writeOptionalNumber } from './wire-fields.ts';
+
+/** The first byte of a record's key. Never change or reuse a number. */
+export const recordKinds = { linkHistory: 1, apiKey: 2, session: 3 } as const;
+export type RecordKind = keyof typeof recordKinds;
+
+export interface RecordRow {
+  readonly value: Uint8Array;
+  readonly revision: Revision;
+  readonly expiresAtMs: number | undefined;
+}
+
+export function recordSuffix(kind: RecordKind, id: string): Uint8Array {
+  return concatBytes(Uint8Array.of(recordKinds[kind]), utf8(id));
+}
+
+export function recordIdOf(suffix: Uint8Array): string {
+  return fromUtf8(suffix.subarray(1));
+}
+
+/** Returns the ID up to its first NUL. Records that share this part are in one shard, with the link and the key of that name. */
+export function recordRoutingKey(suffix: Uint8Array): Uint8Array {
+  const end = suffix.indexOf(0, 1);
+  return suffix.subarray(1, end === -1 ? undefined : end);
+}
+
+export function recordKeyProblem(suffix: Uint8Array): string | undefined {
+  if (!Object.values(recordKinds).some((kind) => kind === suffix[0])) return `unknown record kind ${suffix[0]}`;
+  const id = suffix.subarray(1);
+  const isValid = id.length > 0 && id.length <= limits.recordIdMaxBytes && isUtf8(id);
+  return isValid ? undefined : `a record ID must be 1 to ${limits.recordIdMaxBytes} bytes of UTF-8`;
+}
+
+/** A record is stored like a key-value pair, so chunks and checkpoints handle both alike. */
+export function encodeRecordRow({ value, revision, expiresAtMs }: RecordRow): Uint8Array {
+  const writer = new ByteWriter();
+  writeOptionalNumber(writer, expiresAtMs);
+  return encodeKvValue({ value: writer.raw(value).finish(), createRevision: revision, revision, version: 1 });
+}
+
+export function recordTombstone(revision: Revision): Uint8Array {
+  return encodeKvValue({ value: undefined, createRevision: revision, revision, version: 0 });
+}
+
+/** Returns undefined for a missing row or a tombstone. @throws DecodeError */
+export function decodeRecordRow(bytes: Uint8Array | undefined): RecordRow | undefined {
+  const pair = bytes && decodeKvValue(bytes);
+  if (pair?.value === undefined) return undefined;
+  const reader = new ByteReader(pair.value);
+  return { revision: pair.revision, expiresAtMs: readOptionalNumber(reader), value: reader.raw(reader.remaining) };
+}
+
+/** Returns the record unless it has expired. */
+export function unexpired(record: RecordRow | undefined, timeMs: number): RecordRow | undefined {
+  return (record?.expiresAtMs ?? Infinity) > timeMs ? record : undefined;
+}

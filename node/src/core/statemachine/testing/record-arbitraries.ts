@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+// Generates link attributes, and the commands and reads of records and link history.
+import { attributesOf } from '@shortlink/common/link-attributes.ts';
+import type { LinkAttributes } from '@shortlink/common/link-attributes.ts';
+import fc from 'fast-check';
+import type { Command } from '../commands/table.ts';
+import type { ReadOp, ReadResult } from '../reads/reads.ts';
+import type { Link } from '../rows/link.ts';
+import { recordSuffix } from '../rows/record-row.ts';
+
+const number = fc.oneof(fc.nat(), fc.maxSafeNat());
+const orUndefined = <T>(arbitrary: fc.Arbitrary<T>) => fc.option(arbitrary, { nil: undefined });
+const name = fc.stringMatching(/^[a-z]{1,8}$/);
+const text = name.map((word) => `${word} é😀`);
+const bytes = fc.uint8Array({ maxLength: 20 });
+const limit = fc.integer({ min: 1, max: 100_000 });
+const dedup = fc.record({
+  key: fc.uint8Array({ minLength: 16, maxLength: 16 }),
+  fingerprint: fc.uint8Array({ minLength: 8, maxLength: 8 }),
+});
+const key = text.map((id) => recordSuffix('session', id));
+const cold = orUndefined(fc.record({ version: number, prior: orUndefined(bytes) }));
+
+export const attributes: fc.Arbitrary<LinkAttributes> = fc.record(
+  { title: text, tags: fc.array(text, { minLength: 1, maxLength: 3 }), notes: text },
+  { requiredKeys: [] },
+);
+
+export const extension = {
+  attributes: attributes.map(attributesOf),
+  ifCreator: orUndefined(text),
+  history: orUndefined(fc.record({ keepMs: fc.nat(), actor: orUndefined(text) })),
+};
+
+export const recordCommand: fc.Arbitrary<Command> = fc.oneof(
+  fc.record({
+    type: fc.constant('writeRecord'),
+    dedup,
+    key,
+    value: orUndefined(bytes),
+    expiresAtMs: orUndefined(number),
+    ifRevision: orUndefined(number),
+  }),
+  fc.record({ type: fc.constant('collectRecords'), keys: fc.array(key, { maxLength: 3 }) }),
+  fc.record({
+    type: fc.constant('restoreLink'),
+    dedup,
+    code: name,
+    revision: orUndefined(number),
+    ifRevision: orUndefined(number),
+    ifCreator: text,
+    history: extension.history,
+    coldHistory: cold,
+  }),
+);
+
+export const recordRead: fc.Arbitrary<ReadOp> = fc.oneof(
+  fc.record({ type: fc.constant('record'), key }),
+  fc.record({ type: fc.constant('records'), gte: bytes, limit }),
+  fc.record({ type: fc.constant('linkHistory'), code: name }),
+  fc.record({
+    type: fc.constant('trash'),
+    creatorId: orUndefined(text),
+    sinceMs: number,
+    before: orUndefined(bytes),
+    limit,
+  }),
+);
+
+export function recordResult(link: fc.Arbitrary<Link>): fc.Arbitrary<ReadResult> {
+  const action = fc.constantFrom('created', 'updated', 'deleted', 'expired', 'restored');
+  const versions = fc.array(fc.record({ timeMs: number, revision: number, action, actor: orUndefined(text), link }), {
+    maxLength: 2,
+  });
+  const record = fc.record({ id: text, value: bytes, revision: number, expiresAtMs: orUndefined(number) });
+  return fc.oneof(
+    fc.record({ kind: fc.constant('records'), records: fc.array(record, { maxLength: 3 }), next: orUndefined(text) }),
+    fc.record({ kind: fc.constant('linkHistory'), versions }),
+    fc.record({ kind: fc.constant('trash'), removals: versions, next: orUndefined(bytes) }),
+  );
+}

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+import { linkAttributeNames } from '@shortlink/common/link-attributes.ts';
+import { beforeEach, expect, it } from 'vitest';
+import { newChangeService } from '../changes/changes.ts';
+import type { ChangeService } from '../changes/changes.ts';
+import { fakeDependencies, FakeShards } from '../testing/fake-shards.ts';
+import { newLinksService } from './links.ts';
+import type { LinksService } from './links.ts';
+
+const options = { timeoutMs: 1000, consistency: 'linearizable' } as const;
+const policy = { codeLength: 8, destinations: { schemes: new Set(['https']), ownHosts: new Set<string>() } };
+const url = 'https://example.com/';
+let shards: FakeShards;
+let links: LinksService;
+let changes: ChangeService;
+
+beforeEach(() => {
+  shards = new FakeShards(['h', 'q']);
+  const dependencies = fakeDependencies(shards);
+  links = newLinksService(dependencies, policy);
+  changes = newChangeService(dependencies, policy);
+});
+
+const attributes = { title: 'Café', tags: ['café', 'q3 plan'], notes: 'one\ntwo' };
+
+it('normalizes attributes, and returns them from a create, its retry and a read', async () => {
+  const typed = { url, title: ' Café\r\n', tags: ['CAFÉ ', 'cafe\u0301', '', 'Q3 plan\r'], notes: 'one\r\ntwo' };
+  const keyed = { ...options, idempotencyKey: 'k' };
+  const link = await links.create(typed, keyed);
+  expect(link).toMatchObject(attributes);
+  expect(await links.create(typed, keyed)).toEqual(link);
+  expect(await links.get(link.code, options)).toEqual(link);
+  await expect(links.create({ ...typed, title: 'x' }, keyed)).rejects.toMatchObject({ kind: 'idempotencyMismatch' });
+});
+
+it('keeps absent attributes in an update, and clears null or empty ones', async () => {
+  const { code } = await links.create({ url, ...attributes }, options);
+  expect(await links.update(code, { disabled: true }, options)).toMatchObject(attributes);
+  const link = await links.update(code, { title: null, tags: [] }, options);
+  expect(linkAttributeNames.filter((name) => name in link)).toEqual(['notes']);
+});
+
+it.each([
+  ['title', 'é'.repeat(257), '512 bytes'],
+  ['title', 'a\nb', 'line breaks'],
+  ['notes', '\u001b[2J', 'control characters'],
+  ['notes', '\ud800', 'Unicode'],
+  ['tags', ['a,b'], 'commas'],
+  ['tags', Array.from({ length: 21 }, (_, i) => `t${i}`), 'at most 20'],
+  ['code', 'café', 'a-z, A-Z, 0-9'],
+  ['code', 'docs\r', 'U+000D'],
+  ['creatorId', 'ada\r', 'U+000D'],
+])('names the cause of an invalid %s (%#)', async (field, value, cause) => {
+  await expect(links.create({ url, [field]: value }, options)).rejects.toMatchObject({
+    kind: 'invalid',
+    field,
+    message: expect.stringContaining(cause),
+  });
+});
+
+it.each([`${url}\r`, `${url} \r\n`, `\t${url}\n`, `\ufeff${url}`])('trims the URL %j', async (typed) => {
+  expect(await links.create({ url: typed }, options)).toMatchObject({ url });
+});
+
+it('rejects only requests with attributes below level 4', async () => {
+  shards.level = 3;
+  const error = { kind: 'preconditionFailed', message: expect.stringContaining('level 4') };
+  const outcomes = await links.createBatch(
+    [
+      { url, title: 'x' },
+      { url, code: 'a', tags: [] },
+    ],
+    options,
+  );
+  expect(outcomes).toMatchObject([{ error }, { ok: true }]);
+  await expect(links.update('a', { title: 'x' }, options)).rejects.toMatchObject(error);
+  await expect(links.delete('a', { ...options, ifCreator: 'ada' })).rejects.toMatchObject(error);
+  await expect(
+    changes.change([{ type: 'createLink', link: { url, code: 'b', notes: 'x' } }], options),
+  ).rejects.toMatchObject(error);
+});

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads the history of a link and restores one of its versions.
+import { defined } from '@shortlink/common/assert.ts';
+import { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import type { Revision } from '@shortlink/common/ids.ts';
+import { recordLevel } from '@shortlink/common/levels.ts';
+import { linkAttributeNames } from '@shortlink/common/link-attributes.ts';
+import { versionToRestore } from '../../core/statemachine/rows/link-history.ts';
+import type { LinkVersion } from '../../core/statemachine/rows/link-history.ts';
+import type { Link } from '../../core/statemachine/rows/link.ts';
+import { checkRevision } from '../shared/check-revision.ts';
+import type { MutationOptions, QueryOptions, ServiceDependencies } from '../shared/dependencies.ts';
+import { currentMap, shardOfCode } from '../shared/find-shard.ts';
+import { requestDedup, writeOptionalNumber } from '../shared/idempotency-keys.ts';
+import { proposeCommand } from '../shared/propose-command.ts';
+import { requireLevel } from '../shared/require-level.ts';
+import { failureOf, gone, notFound } from '../shared/result-errors.ts';
+import { timeLeft } from '../shared/time-left.ts';
+import { checkUrl } from './allowed-urls.ts';
+import { knownCode } from './link-fields.ts';
+import type { OwnerRestriction } from './link-fields.ts';
+import type { CreateContext } from './new-links.ts';
+
+export const historyRequirement = { level: recordLevel, feature: 'link history and the trash' } as const;
+
+export interface HistoryEntry extends LinkVersion {
+  /** API names of the fields that differ from the previous version; empty for the oldest one. */
+  readonly changed: readonly string[];
+}
+
+export interface RestoreOptions extends MutationOptions, OwnerRestriction {
+  /** The version to restore; undefined: undo the last change. */
+  readonly revision?: Revision | undefined;
+  /** The revision that the latest version must have; 0: the link must be deleted or expired. */
+  readonly ifRevision?: Revision | undefined;
+}
+
+/** Returns at least one version, newest first. @throws ServiceError */
+export async function linkHistory(
+  dependencies: ServiceDependencies,
+  code: string,
+  { ifCreator, ...options }: QueryOptions & OwnerRestriction,
+): Promise<readonly HistoryEntry[]> {
+  const { shards } = dependencies;
+  const shard = shardOfCode(currentMap(shards), knownCode(code));
+  await requireLevel(dependencies, historyRequirement, options);
+  const [result] = await shards.read(shard, [{ type: 'linkHistory', code }], options);
+  if (result?.kind === 'gone' && ifCreator === undefined)
+    throw new ServiceError('gone', `${gone(result.reason).message}, and it has no history to restore it from`);
+  if (result?.kind !== 'linkHistory') throw notFound();
+  const { versions } = result;
+  if (ifCreator !== undefined && versions[0]?.link.creatorId !== ifCreator) throw notFound();
+  return versions.map((version, i) => ({ ...version, changed: changedFields(version.link, versions[i + 1]?.link) }));
+}
+
+function changedFields(link: Link, before = link): string[] {
+  return (['url', 'expiresAtMs', 'disabled', ...linkAttributeNames] as const)
+    .filter((field) => JSON.stringify(link[field]) !== JSON.stringify(before[field]))
+    .map((field) => (field === 'expiresAtMs' ? 'expiresAt' : field));
+}
+
+export async function restoreLink(context: CreateContext, code: string, options: RestoreOptions): Promise<Link> {
+  const { revision, ifRevision, timeoutMs } = options;
+  checkRevision(revision, 'revision');
+  checkRevision(ifRevision);
+  const canonical = writeOptionalNumber(new ByteWriter().text('restoreLink').text(code), revision);
+  const dedup = requestDedup(context, options, writeOptionalNumber(canonical, ifRevision).finish());
+  const left = timeLeft(context.clock, options);
+  const versions = await linkHistory(context, code, {
+    timeoutMs,
+    consistency: 'linearizable',
+    ifCreator: options.ifCreator,
+  });
+  // The URL may have been allowed only under an earlier policy. A missing version is left to the shard, as this may be a retry.
+  const wanted = versionToRestore(versions, revision);
+  if (wanted !== undefined) checkUrl(wanted.link.url, context.policy.destinations);
+  const ifCreator = defined(versions[0], 'latest version').link.creatorId;
+  const command = { type: 'restoreLink', dedup, code, revision, ifRevision, ifCreator } as const;
+  const result = await proposeCommand(context.shards, command, left());
+  if (result.kind !== 'link') throw failureOf(result);
+  return result.link;
+}

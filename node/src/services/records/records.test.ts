@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
+import { beforeEach, expect, it } from 'vitest';
+import { fakeDependencies, FakeShards } from '../testing/fake-shards.ts';
+import { newRecordStore } from './records.ts';
+import type { RecordStore } from './records.ts';
+
+const options = { timeoutMs: 1000, consistency: 'linearizable' } as const;
+let shards: FakeShards;
+let keys: RecordStore<string>;
+let sessions: RecordStore<string>;
+
+beforeEach(() => {
+  shards = new FakeShards(['h', 'q']);
+  const dependencies = fakeDependencies(shards);
+  keys = newRecordStore(dependencies, { kind: 'apiKey', encode: utf8, decode: fromUtf8 });
+  sessions = newRecordStore(dependencies, { kind: 'session', encode: utf8, decode: fromUtf8 });
+});
+
+it('lets one of two concurrent compare-and-sets succeed', async () => {
+  const ifRevision = await keys.put('a', 'first', { ...options, ifRevision: 0 });
+  const results = await Promise.allSettled(
+    ['x', 'y'].map(async (value) => keys.put('a', value, { ...options, ifRevision })),
+  );
+  expect(results).toMatchObject([{ status: 'fulfilled' }, { reason: { kind: 'preconditionFailed' } }]);
+  expect(await keys.get('a', options)).toMatchObject({ id: 'a', value: 'x' });
+  expect([await keys.delete('a', options), await keys.delete('a', options)]).toEqual([true, false]);
+});
+
+it('treats an expired record as absent', async () => {
+  await keys.put('a', 'old', { ...options, expiresAtMs: shards.nowMs + 1 });
+  expect(await keys.get('a', options)).toMatchObject({ value: 'old' });
+  shards.nowMs++;
+  expect(await keys.get('a', options)).toBeUndefined();
+  await keys.put('a', 'new', { ...options, ifRevision: 0 });
+});
+
+it('lists one kind across shards, past pages of expired records', async () => {
+  for (let i = 0; i < 300; i++) await keys.put(`b${i}`, '', { ...options, expiresAtMs: 1 });
+  for (const id of ['z', 'a', 'h', 'c', 'h\0part']) await keys.put(id, '', options);
+  await sessions.put('d', '', options);
+  const first = await keys.list({ limit: 3 }, options);
+  const second = await keys.list({ limit: 3, after: first.next }, options);
+  expect([...first.records, ...second.records].map(({ id }) => id)).toEqual(['a', 'c', 'h', 'h\0part', 'z']);
+  expect(second.next).toBeUndefined();
+});
+
+it('rejects an oversized ID or value', async () => {
+  await expect(keys.put('a'.repeat(513), '', options)).rejects.toMatchObject({ kind: 'invalid' });
+  await expect(keys.put('a', 'v'.repeat(65_537), options)).rejects.toMatchObject({ kind: 'invalid' });
+});
+
+it('sends nothing to the shards below level 4', async () => {
+  shards.level = 3;
+  await expect(keys.put('a', '', options)).rejects.toMatchObject({ kind: 'preconditionFailed' });
+  expect(await keys.get('a', options)).toBeUndefined();
+  expect(await keys.list({ limit: 1 }, options)).toEqual({ records: [] });
+  expect(shards.calls).toEqual([]);
+});

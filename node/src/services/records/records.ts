@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+// Stores typed internal records, such as API keys, in the shards. They are replicated and backed up like links.
+import { assert } from '@shortlink/common/assert.ts';
+import { keyAfter } from '@shortlink/common/bytes.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import type { Revision } from '@shortlink/common/ids.ts';
+import { recordLevel } from '@shortlink/common/levels.ts';
+import { levelOf } from '../../core/cluster/cluster-map.ts';
+import { encodeCommand } from '../../core/statemachine/command-codec.ts';
+import { commandProblem } from '../../core/statemachine/commands/table.ts';
+import type { RecordEntry } from '../../core/statemachine/reads/reads.ts';
+import type { CommandResult } from '../../core/statemachine/results/command-result.ts';
+import { recordKeyProblem, recordRoutingKey, recordSuffix } from '../../core/statemachine/rows/record-row.ts';
+import type { RecordKind } from '../../core/statemachine/rows/record-row.ts';
+import type { MutationOptions, QueryOptions, ServiceDependencies } from '../shared/dependencies.ts';
+import { currentMap, shardOfKey } from '../shared/find-shard.ts';
+import { requestDedup } from '../shared/idempotency-keys.ts';
+import { proposeCommand } from '../shared/propose-command.ts';
+import { requireLevel } from '../shared/require-level.ts';
+import { failureOf } from '../shared/result-errors.ts';
+import { timeLeft } from '../shared/time-left.ts';
+import { noDedup } from '../streams/streams.ts';
+
+export interface RecordType<T> {
+  readonly kind: RecordKind;
+  encode(value: T): Uint8Array;
+  decode(bytes: Uint8Array): T;
+}
+
+export interface StoredRecord<T> extends Omit<RecordEntry, 'value'> {
+  readonly value: T;
+}
+
+interface RecordQuery {
+  /** The `next` of the previous page. */
+  readonly after?: string | undefined;
+  readonly limit: number;
+}
+
+interface RecordPage<T> {
+  readonly records: readonly StoredRecord<T>[];
+  /** Undefined on the last page, which may be empty. */
+  readonly next: string | undefined;
+}
+
+interface RecordWriteOptions extends MutationOptions {
+  /** The revision that the record must have; 0: it must not exist. A mismatch fails with preconditionFailed. */
+  readonly ifRevision?: Revision | undefined;
+  /** From this time on the record is absent; undefined: it never expires. */
+  readonly expiresAtMs?: number | undefined;
+}
+
+/** Below `recordLevel`, reads find nothing and writes fail. */
+export interface RecordStore<T> {
+  get(id: string, options: QueryOptions): Promise<StoredRecord<T> | undefined>;
+  /** Lists the records of all shards in ID order. */
+  list(query: RecordQuery, options: QueryOptions): Promise<RecordPage<T>>;
+  put(id: string, value: T, options: RecordWriteOptions): Promise<Revision>;
+  /** Returns whether the record existed. */
+  delete(id: string, options: Omit<RecordWriteOptions, 'expiresAtMs'>): Promise<boolean>;
+}
+
+export function newRecordStore<T>(dependencies: ServiceDependencies, type: RecordType<T>): RecordStore<T> {
+  const { shards } = dependencies;
+  const decoded = (entry: RecordEntry): StoredRecord<T> => ({ ...entry, value: type.decode(entry.value) });
+  return {
+    get: async (id, options) => {
+      const map = currentMap(shards);
+      const key = recordSuffix(type.kind, id);
+      if (levelOf(map) < recordLevel || recordKeyProblem(key) !== undefined) return undefined;
+      const [result] = await shards.read(shardOfKey(map, recordRoutingKey(key)), [{ type: 'record', key }], options);
+      assert(result?.kind === 'records', 'a record read returns records');
+      return result.records.map(decoded)[0];
+    },
+    list: async (query, options) => {
+      const records = (await list(dependencies, type.kind, query, options)).map(decoded);
+      return { records, next: records.length === query.limit ? records.at(-1)?.id : undefined };
+    },
+    put: async (id, value, options) =>
+      (await write(dependencies, recordSuffix(type.kind, id), type.encode(value), options)).revision,
+    delete: async (id, options) => (await write(dependencies, recordSuffix(type.kind, id), undefined, options)).existed,
+  };
+}
+
+/** Rows per read at least, so that a run of tombstones takes few round trips. */
+const scanMinRows = 256;
+
+async function list(
+  { shards, clock }: ServiceDependencies,
+  kind: RecordKind,
+  { after = '', limit }: RecordQuery,
+  options: QueryOptions,
+): Promise<readonly RecordEntry[]> {
+  const map = currentMap(shards);
+  if (levelOf(map) < recordLevel) return [];
+  const left = timeLeft(clock, options);
+  const first = shardOfKey(map, recordRoutingKey(recordSuffix(kind, after)));
+  const entries: RecordEntry[] = [];
+  for (const shard of map.shards.slice(map.shards.findIndex(({ id }) => id === first))) {
+    let next: string | undefined = after;
+    while (next !== undefined && entries.length < limit) {
+      const gte = keyAfter(recordSuffix(kind, next));
+      const [page] = await shards.read(
+        shard.id,
+        [{ type: 'records', gte, limit: Math.max(limit, scanMinRows) }],
+        left(),
+      );
+      assert(page?.kind === 'records', 'a record read returns records');
+      entries.push(...page.records);
+      next = page.next;
+    }
+  }
+  return entries.slice(0, limit);
+}
+
+async function write(
+  dependencies: ServiceDependencies,
+  key: Uint8Array,
+  value: Uint8Array | undefined,
+  options: RecordWriteOptions,
+): Promise<Extract<CommandResult, { readonly kind: 'kv' }>> {
+  const { ifRevision, expiresAtMs } = options;
+  const fields = { type: 'writeRecord', dedup: noDedup, key, value, expiresAtMs, ifRevision } as const;
+  const problem = commandProblem(fields);
+  if (problem !== undefined) throw new ServiceError('invalid', problem);
+  await requireLevel(dependencies, { level: recordLevel, feature: 'records' }, options);
+  const dedup = requestDedup(dependencies, options, encodeCommand(fields));
+  const result = await proposeCommand(dependencies.shards, { ...fields, dedup }, options);
+  if (result.kind !== 'kv') throw failureOf(result);
+  return result;
+}
