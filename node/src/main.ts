@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { flushCompileCache } from 'node:module';
 import { checkedHostPort } from '@shortlink/common/host-port.ts';
 import type { Logger } from 'pino';
 import { dataDirPaths, prepareDataDir, removePidFile, writePidFile } from './adapters/system/data-dir.ts';
@@ -117,15 +118,17 @@ async function runUnfenced(config: Config, shared: ProcessParts, reasons: StopRe
   parts.defer(() => removePidFile(paths, process.pid));
 
   const onNotice = (message: string): void => void (notice = message);
-  const chunks = await startChunks(config, { engine, started, hub, onNotice, onFatal });
+  const chunks = startChunks(config, { engine, started, hub, onNotice, onFatal });
   parts.defer(async () => chunks?.stop());
 
   const given = { access, engine, shares, chunks, metrics, hub, openFiles, onFatal, onError };
   const listeners = new ClientListeners(config, { ...given, isReady: () => ops.readiness.ready });
-  await listeners.listen();
+  // The threads load their code concurrently. Requests for cold rows queue in their channel until the reader runs.
+  await Promise.all([listeners.listen(), chunks?.started()]);
   parts.defer(async () => listeners.close());
 
   parts.defer(lookAfterThreads(metrics, engine));
+  flushCompileCache();
   ops.open();
   metrics.set('shortlink_node_info', 1);
   metrics.set('shortlink_node_build_info', 1, { version });
@@ -158,10 +161,10 @@ interface ChunkDependencies {
 }
 
 /** Undefined without an object store: then every row stays on the nodes. */
-async function startChunks(
+function startChunks(
   config: Config,
   { engine, started, hub, onNotice, onFatal }: ChunkDependencies,
-): Promise<ChunkThreads | undefined> {
+): ChunkThreads | undefined {
   if (config.objectStore.url === '') return undefined;
   const chunks = new ChunkThreads({
     config,
@@ -172,7 +175,6 @@ async function startChunks(
     onNotice,
     onFatal,
   });
-  await chunks.started();
   engine.useColdTier(chunks.connect());
   return chunks;
 }

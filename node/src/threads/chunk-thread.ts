@@ -49,7 +49,6 @@ function openGateWhenSafe(
 }
 
 root.run(async () => {
-  lowerThreadPriority(stepsBack);
   const objects = await openRetryingStore(config.objectStore);
   parts.defer(async () => objects.close());
   const files = await DiskChunkFiles.open(dataDirPaths(config.data.dir).chunks, () =>
@@ -96,6 +95,8 @@ root.run(async () => {
   openGateWhenSafe(gate, trouble, context);
   driver.start();
   parts.defer(() => driver.stop());
+  // Readiness waits for the start of this thread, so it keeps its priority until it has reported that.
+  setImmediate(() => lowerThreadPriority(stepsBack));
   root.reportMetrics(reportIntervalMs);
   return ({ port }) => serveMaintenance(maintenance, portChannel(port), soon);
 });

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Starts and stops the parts of a worker thread, and reports its metrics and failures to the main thread.
+import { flushCompileCache } from 'node:module';
 import { parentPort, workerData } from 'node:worker_threads';
 import { defined } from '@shortlink/common/assert.ts';
 import type { Logger } from 'pino';
@@ -57,6 +58,8 @@ export class ThreadRoot<Data extends { readonly config: Config }, Order, Report 
   /** Starts the thread, and passes every order but `stop` to the function that `start` returns. */
   run(start: () => Promise<(order: Order) => void>): void {
     start().then((onOrder) => {
+      // Node.js saves compiled code only on a clean exit, so a node that is killed would compile everything on each start.
+      flushCompileCache();
       this.#send({ type: 'started' });
       this.#main.on('message', (order: Order | StopOrder) => {
         if (isStop(order)) void this.#stop();

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { TestCluster } from '../harness/test-cluster.ts';
+
+it('a node that was killed restarts from the compile cache in every thread', async () => {
+  const cache = mkdtempSync(join(tmpdir(), 'shortlink-compile-cache-'));
+  onTestFinished(() => rmSync(cache, { recursive: true }));
+  await using cluster = await TestCluster.start({ nodes: 1, env: { NODE_COMPILE_CACHE: cache } });
+  const node = cluster.node(0);
+  await node.kill();
+  node.start({ NODE_DEBUG_NATIVE: 'COMPILE_CACHE' });
+  await cluster.ready();
+
+  const hits = node.log.match(/(?<=code cache for ESM \S+\/)[\w-]+(?=\.ts was accepted)/g);
+  const threads = ['client-listeners', 'engine-thread', 'chunk-thread', 'cold-thread', 'redirect-thread', 'live-thread'];
+  expect(threads.filter((module) => hits?.includes(module) !== true)).toEqual([]);
+});
