@@ -14,6 +14,8 @@ export interface GarbageRule {
   readonly knownForMs: (name: string) => number;
   /** Returns whether a manifest of this chunk-set version, or of a newer one, is in the object store. */
   readonly isPublished: (chunkSetVersion: number) => boolean;
+  /** The age of the oldest such manifest, from its timestamp in the object store. Unlike `knownForMs`, it survives restarts. */
+  readonly publishedForMs?: (chunkSetVersion: number) => number;
 }
 
 /**
@@ -21,6 +23,11 @@ export interface GarbageRule {
  * majority. Shard time is needed all the same for ages of days, which a process may not live to see.
  */
 const shardTimeCountsAfterMs = 3_600_000;
+
+/** The age of a manifest compares two wall clocks, which may differ by this much. */
+const clockMarginMs = 3_600_000;
+/** Reads of an older chunk set get this long to finish even if a wall clock is wrong. */
+const manifestAgeCountsAfterMs = 60_000;
 
 /** What a garbage object still waits for. Undefined when it may be deleted. */
 export type GarbageWait = 'age' | 'manifest' | undefined;
@@ -32,7 +39,8 @@ export function garbageWait(
 ): GarbageWait {
   const knownMs = rule.knownForMs(record.name);
   const ageMs = knownMs < shardTimeCountsAfterMs ? knownMs : Math.max(knownMs, timeMs - record.unlinkedAtMs);
-  if (ageMs < rule.minAgeMs) return 'age';
+  const publishedMs = knownMs < manifestAgeCountsAfterMs ? 0 : (rule.publishedForMs?.(record.unlinkedVersion) ?? 0);
+  if (Math.max(ageMs, publishedMs - clockMarginMs) < rule.minAgeMs) return 'age';
   return rule.isPublished(record.unlinkedVersion) ? undefined : 'manifest';
 }
 

@@ -20,6 +20,7 @@ export async function collectShard(context: ChunkContext, job: GcJob): Promise<S
   const { collector, clusterId, shard, dryRun } = job;
   const view = await readLifecycleNow(context.shards, shard);
   await collector.learnPublished(clusterId, shard, view.chunkSetVersion);
+  await collector.learnAges(clusterId, shard);
   const garbage = collector.findings(shard, view, view.records);
   const orphans = await collector.findOrphans(clusterId, shard);
   const abortedUploads = dryRun ? 0 : await deleteAll(job, garbage, orphans);

@@ -43,6 +43,7 @@ export class CollectionSchedule {
       if (due.length > 0) this.#start(shard, 'garbage', async () => this.#collector.collect(clusterId, shard, due));
       if (!this.#areOrphansDue(shard, nowMs)) continue;
       this.#start(shard, 'orphans', async () => {
+        if (findings.length > 0) await this.#collector.learnAges(clusterId, shard);
         await this.#collector.abortUploads(clusterId, shard);
         await this.#collector.deleteOrphans(clusterId, await this.#collector.findOrphans(clusterId, shard));
       });

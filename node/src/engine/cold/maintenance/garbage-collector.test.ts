@@ -192,3 +192,26 @@ describe('objects that were never on record', () => {
     checkReferenced(chunks);
   });
 });
+
+it('collects garbage when it is old enough, although all nodes restart every half hour', async () => {
+  const halfHourMs = 1_800_000;
+  const chunks = await ChunkCluster.start({ nodes: 1, merges, collector: { minAgeMs: 6 * halfHourMs } });
+  for (let i = 0; recordsOf(chunks).garbage.length === 0; i++) {
+    await write(chunks.cluster, engineAt(chunks.cluster, 0), create(`c${i}`, `https://example.com/${i}`));
+    await chunks.round();
+  }
+  const name = recordsOf(chunks).garbage[0]?.name;
+  const restartTimes = async (times: number): Promise<void> => {
+    for (let i = 0; i < times; i++) {
+      chunks.nodes[0]?.driver.stop();
+      chunks.restarted(0);
+      for (let round = 0; round < 10; round++) await chunks.round();
+      chunks.cluster.nowMs += halfHourMs;
+      for (let round = 0; round < 10; round++) await chunks.round();
+    }
+  };
+  await restartTimes(5);
+  expect(namesIn(chunks)).toContain(name);
+  await restartTimes(4);
+  expect(namesIn(chunks)).not.toContain(name);
+});

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { shardManifestName } from '../../../core/backup/backup-names.ts';
+import { sequenceOfName, shardManifestName, shardManifestPrefix } from '../../../core/backup/backup-names.ts';
 import { chunkPrefix } from '../../../core/lifecycle/chunk-names.ts';
 import { objectStatuses } from '../../../core/lifecycle/object-status.ts';
 import type { FullLifecycle } from '../../../core/lifecycle/object-status.ts';
@@ -64,6 +64,8 @@ export class GarbageCollector {
   readonly #foundVersions = new Map<ShardId, number>();
   /** When this process first saw each garbage object, by shard and name, on the monotonic clock. */
   readonly #seenMs = new Map<ShardId, ReadonlyMap<string, number>>();
+  /** The manifests of each shard as last listed, oldest first. */
+  readonly #manifests = new Map<ShardId, readonly ObjectInfo[]>();
 
   constructor(context: ChunkContext, published: PublishedVersions, settings: GarbageSettings) {
     this.#context = context;
@@ -82,6 +84,10 @@ export class GarbageCollector {
       minAgeMs: this.#settings.minAgeMs,
       knownForMs: (name: string): number => nowMs - (seen.get(name) ?? nowMs),
       isPublished: (version: number): boolean => version <= known,
+      publishedForMs: (version: number): number => {
+        const first = this.#manifests.get(shard)?.find(({ name }) => (sequenceOfName(name) ?? -1) >= version);
+        return first === undefined ? 0 : this.#context.clock.nowMs() - first.modifiedMs;
+      },
     };
     return records.garbage.map((record) => ({ record, wait: garbageWait(record, view, rule) }));
   }
@@ -92,6 +98,11 @@ export class GarbageCollector {
     const seenMs = [...(this.#seenMs.get(shard)?.values() ?? [])];
     const firstSeenMs = seenMs.reduce((first, one) => Math.min(first, one), nowMs);
     return Math.max(0, nowMs - firstSeenMs - this.#settings.minAgeMs);
+  }
+
+  /** Lists the manifests of a shard, whose timestamps show the age of garbage that is older than this process. */
+  async learnAges(clusterId: ClusterId, shard: ShardId): Promise<void> {
+    this.#manifests.set(shard, await this.#list(shardManifestPrefix(clusterId, shard)));
   }
 
   /** Checks whether another node has published the manifest of this chunk set. */
