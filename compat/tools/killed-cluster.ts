@@ -97,11 +97,15 @@ export async function killWhileJoint(place: ClusterPlace): Promise<readonly Ques
   try {
     const { nodes } = cluster;
     const questions = await writeTokens(cluster.node(0));
-    const leader = await leadBoth(nodes);
-    const before = leader.log.length;
+    const { leader, shard } = await leadBoth(nodes);
+    const others = nodes.filter((node) => node !== leader && node.index !== leaving);
+    const countReplicas = async (): Promise<number> => {
+      const replicas = (await Promise.all(others.map(clusterOf))).flatMap((view) => view.replicas);
+      return replicas.filter((replica) => replica.shard === shard && replica.appliedIndex > 0).length;
+    };
     await post(leader, `nodes/${idOf(await clusterOf(leader), leaving)}:remove`);
-    await eventually('a learner', () => leader.log.slice(before).includes('starts as a learner'));
-    for (const node of nodes) if (node !== leader && node.index !== leaving) node.signal('SIGSTOP');
+    await eventually('a learner that has caught up', async () => (await countReplicas()) === others.length);
+    for (const node of others) node.signal('SIGSTOP');
     await sleep(4000);
     return questions;
   } finally {
@@ -111,7 +115,7 @@ export async function killWhileJoint(place: ClusterPlace): Promise<readonly Ques
 }
 
 /** Makes one node the leader of the meta group and of a shard that has a replica on the leaving node. */
-async function leadBoth(nodes: readonly TestNode[]): Promise<TestNode> {
+async function leadBoth(nodes: readonly TestNode[]): Promise<{ readonly leader: TestNode; readonly shard: number }> {
   const view = await clusterOf(nodeAt(nodes, 0));
   const leavingId = idOf(view, leaving);
   const metaNodes = view.meta.map(({ nodeId }) => nodeId);
@@ -122,7 +126,7 @@ async function leadBoth(nodes: readonly TestNode[]): Promise<TestNode> {
   const leader = nodes.find(({ index }) => idOf(view, index) === choice?.nodeId);
   if (choice === undefined || leader === undefined) throw new Error(`no shard has a replica on node${leaving}`);
   await makeLeader(leader, [choice.shard]);
-  return leader;
+  return { leader, shard: choice.shard };
 }
 
 function nodeAt(nodes: readonly TestNode[], index: number): TestNode {

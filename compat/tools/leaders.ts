@@ -14,7 +14,7 @@ export interface ClusterView {
     readonly replicas: readonly { readonly nodeId: string }[];
   }[];
   /** The replicas on the node that was asked. */
-  readonly replicas: readonly { readonly shard: number; readonly healthy: boolean }[];
+  readonly replicas: readonly { readonly shard: number; readonly appliedIndex: number; readonly healthy: boolean }[];
   /** Null while the leader of the meta group does not answer. */
   readonly ring: { readonly level?: { readonly current: number } | null } | null;
 }
