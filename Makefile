@@ -34,8 +34,13 @@ fix: $(STAMP) ## Regenerate files, apply lint fixes and format
 e2e: $(STAMP) ## Run the Kubernetes scenarios on kind; LEVEL=smoke, full or soak
 	@LEVEL=$(or $(LEVEL),smoke) $(NODE) tools/run-tests.ts full kind
 
-processes sim: $(STAMP)
-	@$(NODE) tools/run-tests.ts full $@
+processes: $(STAMP) ## Run the scenarios on local node processes
+	@$(NODE) tools/run-tests.ts full processes
+	@$(NODE) tools/run-tests.ts full operator-processes
+
+sim: $(STAMP) ## Run the long simulations and the mutants
+	@$(NODE) tools/run-tests.ts full sim
+	@$(NODE) tools/run-tests.ts full mutants
 
 # Of the images: shortlink/node:$(TAG) and shortlink/operator:$(TAG).
 TAG ?= dev

@@ -15,6 +15,13 @@ it('a node that was killed restarts from the compile cache in every thread', asy
   await cluster.ready();
 
   const hits = node.log.match(/(?<=code cache for ESM \S+\/)[\w-]+(?=\.ts was accepted)/g);
-  const threads = ['client-listeners', 'engine-thread', 'chunk-thread', 'cold-thread', 'redirect-thread', 'live-thread'];
+  const threads = [
+    'client-listeners',
+    'engine-thread',
+    'chunk-thread',
+    'cold-thread',
+    'redirect-thread',
+    'live-thread',
+  ];
   expect(threads.filter((module) => hits?.includes(module) !== true)).toEqual([]);
 });
