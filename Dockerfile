@@ -13,6 +13,7 @@ ARG RUNTIME_IMAGE=debian:bookworm-slim
 FROM --platform=$BUILDPLATFORM ${BUILD_IMAGE} AS packages
 WORKDIR /opt/shortlink
 COPY package.json package-lock.json ./
+COPY api/package.json api/
 COPY client/package.json client/
 COPY common/package.json common/
 COPY console/package.json console/
@@ -35,7 +36,7 @@ RUN sh /tmp/debian-root.sh "$TARGETARCH" /root-of-image
 
 FROM packages AS node-modules
 ARG TARGETARCH
-RUN npm ci --ignore-scripts --omit=dev --no-audit --no-fund --workspace=common --workspace=proto --workspace=node
+RUN npm ci --ignore-scripts --omit=dev --no-audit --no-fund --workspace=api --workspace=client --workspace=common --workspace=proto --workspace=node
 # The folder .binding may be missing; with a file beside it, the pattern may match nothing.
 COPY LICENSE .bindin[g] /tmp/binding/
 COPY tools/image/place-binding.sh tools/image/prune-modules.sh /tmp/
@@ -51,6 +52,8 @@ ARG BUILDARCH
 ARG TARGETARCH
 COPY --from=program /program /
 COPY LICENSE tools/image/end-on-signal.ts ./
+COPY api api
+COPY client client
 COPY common common
 COPY proto proto
 COPY node node
@@ -86,6 +89,8 @@ LABEL org.opencontainers.image.title="shortlink node" \
 ENV NODE_COMPILE_CACHE=/opt/shortlink/.compile-cache SHORTLINK_API=http://127.0.0.1:8081
 COPY --from=node-modules /opt/shortlink/node_modules node_modules
 COPY LICENSE package.json tools/image/end-on-signal.ts ./
+COPY api api
+COPY client client
 COPY common common
 COPY proto proto
 COPY node node

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { mutationHeaders } from './links.ts';
+import type { Methods } from './api.gen.ts';
 import type { IfRevision, Link, LinkChanges, NewLink } from './links.ts';
-import type { Transport } from './transport.ts';
 
 /** Messages to append to a JSON stream, with optional conditions. */
 export interface Append {
@@ -60,11 +59,6 @@ export interface Changed<Parts extends readonly Part[]> {
   readonly results: { readonly [Place in keyof Parts]: ResultOf<Parts[Place]> };
 }
 
-export async function change<const Parts extends readonly Part[]>(
-  transport: Transport,
-  parts: Parts,
-): Promise<Changed<Parts>> {
-  const headers = { 'content-type': 'application/json', ...mutationHeaders() };
-  const request = { method: 'POST', path: '/api/v1/changes', headers, body: JSON.stringify(parts) };
-  return (await (await transport.ask(request)).json()) as Changed<Parts>;
+export async function change<const Parts extends readonly Part[]>(api: Methods, parts: Parts): Promise<Changed<Parts>> {
+  return (await api.change({ body: parts })) as Changed<Parts>;
 }

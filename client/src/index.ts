@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The Shortlink client for browsers and Node.js: links, keys, watches and streams.
+import type * as Api from './api.gen.ts';
 import { change } from './changes.ts';
 import type { Changed, Part } from './changes.ts';
 import { Keys } from './keys.ts';
 import { Links } from './links.ts';
 import { Producer } from './producer.ts';
 import { Stream } from './stream.ts';
-import { denyToken, issueToken } from './tokens.ts';
 import type { NewToken, SignedToken } from './tokens.ts';
 import { Transport } from './transport.ts';
 import type { ConnectOptions } from './transport.ts';
@@ -14,6 +14,7 @@ import { watch } from './watch.ts';
 import type { Changes, WatchOptions } from './watch.ts';
 
 export { ShortlinkError } from './errors.ts';
+export type { Api };
 export type { Append, Changed, Numbers, Part, Written } from './changes.ts';
 export type { IfRevision, Link, LinkChanges, Links, NewLink } from './links.ts';
 export type { Key, Keys } from './keys.ts';
@@ -25,6 +26,8 @@ export type { NewToken, SignedToken } from './tokens.ts';
 export type { ConnectOptions } from './transport.ts';
 
 export interface Shortlink {
+  /** One method per HTTP operation, named by its operation ID. */
+  readonly api: Api.Methods;
   readonly links: Links;
   readonly keys: Keys;
   /**
@@ -46,14 +49,16 @@ export interface Shortlink {
 export function connect(options: ConnectOptions): Shortlink {
   const transport = new Transport(options);
   const producer = new Producer();
+  const { api } = transport;
   return {
-    links: new Links(transport),
-    keys: new Keys(transport),
-    change: async (parts) => change(transport, parts),
+    api,
+    links: new Links(api),
+    keys: new Keys(api),
+    change: async (parts) => change(api, parts),
     // A watch fails over independently of other calls.
     watch: (watched) => watch(new Transport(options, transport.turn), watched),
     stream: <T>(name: string) => new Stream<T>(transport, producer, name),
-    issueToken: async (request) => issueToken(transport, request),
-    denyToken: async (id) => denyToken(transport, id),
+    issueToken: async (request) => (await api.issueToken({ body: request })) as SignedToken,
+    denyToken: async (id) => api.denyToken({ id }),
   };
 }

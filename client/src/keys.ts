@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { Methods } from './api.gen.ts';
 import { change } from './changes.ts';
 import type { Written } from './changes.ts';
 import { isNotFound } from './errors.ts';
-import { conditionHeaders, mutationHeaders } from './links.ts';
 import type { IfRevision } from './links.ts';
-import { isDotSegment, segmentOf } from './paths.ts';
-import type { Transport } from './transport.ts';
+import { isDotSegment } from './paths.ts';
 
 export interface Key {
   readonly key: string;
@@ -19,21 +18,20 @@ export interface Key {
 
 /** The key-value store. The keys `.` and `..` cannot appear in a URL path, so they are sent in the query or body. */
 export class Keys {
-  readonly #transport: Transport;
+  readonly #api: Methods;
 
-  constructor(transport: Transport) {
-    this.#transport = transport;
+  constructor(api: Methods) {
+    this.#api = api;
   }
 
   /** Returns undefined if the key does not exist. */
   async get(key: string): Promise<Key | undefined> {
     if (isDotSegment(key)) {
-      const path = `/api/v1/keys?prefix=${key}&limit=1`;
-      const { keys } = await this.#json<{ readonly keys: readonly Key[] }>({ method: 'GET', path });
-      return keys.find((first) => first.key === key);
+      const [first] = (await this.#api.listKeys({ prefix: key, limit: 1 })).keys;
+      return first?.key === key ? { ...first, key } : undefined;
     }
     try {
-      return await this.#json<Key>({ method: 'GET', path: pathOf(key) });
+      return (await this.#api.getKey({ key })) as Key;
     } catch (error) {
       if (isNotFound(error)) return undefined;
       throw error;
@@ -42,38 +40,23 @@ export class Keys {
 
   /** `ifRevision: 0`: the key must not exist. */
   async set(key: string, value: string, condition: IfRevision = {}): Promise<Written> {
-    if (isDotSegment(key))
-      return (await change(this.#transport, [{ putKey: { ...condition, key, value } }])).results[0];
-    const match = condition.ifRevision === 0 ? { 'if-none-match': '*' } : conditionHeaders(condition);
-    const headers = { 'content-type': 'application/json', ...mutationHeaders(), ...match };
-    return this.#json({ method: 'PUT', path: pathOf(key), headers, body: JSON.stringify({ value }) });
+    if (isDotSegment(key)) return (await change(this.#api, [{ putKey: { ...condition, key, value } }])).results[0];
+    const { ifRevision } = condition;
+    return this.#api.putKey({ key, body: { value }, ...(ifRevision === 0 ? { ifAbsent: true } : { ifRevision }) });
   }
 
   async delete(key: string, condition: IfRevision = {}): Promise<Written> {
-    if (isDotSegment(key)) return (await change(this.#transport, [{ deleteKey: { ...condition, key } }])).results[0];
-    const headers = { ...mutationHeaders(), ...conditionHeaders(condition) };
-    return this.#json({ method: 'DELETE', path: pathOf(key), headers });
+    if (isDotSegment(key)) return (await change(this.#api, [{ deleteKey: { ...condition, key } }])).results[0];
+    return this.#api.deleteKey({ key, ifRevision: condition.ifRevision });
   }
 
   /** Lists all keys with a prefix, in byte order. */
   async *list(prefix = ''): AsyncGenerator<Key> {
-    let cursor: string | null = null;
+    let cursor: string | undefined;
     do {
-      const query = new URLSearchParams({ prefix, ...(cursor === null ? {} : { cursor }) });
-      const page: { readonly keys: readonly Key[]; readonly cursor: string | null } = await this.#json({
-        method: 'GET',
-        path: `/api/v1/keys?${query}`,
-      });
-      yield* page.keys;
-      cursor = page.cursor;
-    } while (cursor !== null);
+      const page = await this.#api.listKeys({ prefix, cursor });
+      yield* page.keys as readonly Key[];
+      cursor = page.cursor ?? undefined;
+    } while (cursor !== undefined);
   }
-
-  async #json<T>(request: Parameters<Transport['ask']>[0]): Promise<T> {
-    return (await (await this.#transport.ask(request)).json()) as T;
-  }
-}
-
-function pathOf(key: string): string {
-  return `/api/v1/keys/${segmentOf(key)}`;
 }

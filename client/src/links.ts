@@ -1,33 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-import { segmentOf } from './paths.ts';
-import { randomId } from './random-id.ts';
-import type { Transport } from './transport.ts';
+import type * as Api from './api.gen.ts';
 
-export interface Link {
-  readonly code: string;
-  readonly url: string;
-  readonly creatorId: string;
-  readonly createdAt: string;
-  readonly updatedAt: string;
-  readonly expiresAt: string | null;
-  readonly disabled: boolean;
-  readonly revision: number;
-}
+export type Link = Api.Link;
+export type LinkChanges = Api.LinkChanges;
 
-export interface NewLink {
-  readonly url: string;
-  /** Generated if omitted. */
-  readonly code?: string;
-  readonly codeLength?: number;
+export interface NewLink extends Api.NewLink {
   readonly expiresAt?: string;
-  readonly creatorId?: string;
-}
-
-export interface LinkChanges {
-  readonly url?: string;
-  /** Null removes the expiry. */
-  readonly expiresAt?: string | null;
-  readonly disabled?: boolean;
 }
 
 /** Makes a write conditional on the current revision. */
@@ -36,63 +14,35 @@ export interface IfRevision {
 }
 
 export class Links {
-  readonly #transport: Transport;
+  readonly #api: Api.Methods;
 
-  constructor(transport: Transport) {
-    this.#transport = transport;
+  constructor(api: Api.Methods) {
+    this.#api = api;
   }
 
   async create(link: NewLink): Promise<Link> {
-    return this.#ask('POST', '', link);
+    return this.#api.createLink({ body: link });
   }
 
   async get(code: string): Promise<Link> {
-    return this.#ask('GET', pathOf(code));
+    return this.#api.getLink({ code });
   }
 
-  async update(code: string, changes: LinkChanges, condition: IfRevision = {}): Promise<Link> {
-    return this.#ask('PATCH', pathOf(code), changes, condition);
+  async update(code: string, changes: LinkChanges, { ifRevision }: IfRevision = {}): Promise<Link> {
+    return this.#api.updateLink({ code, body: changes, ifRevision });
   }
 
-  async delete(code: string, condition: IfRevision = {}): Promise<void> {
-    const headers = { ...mutationHeaders(), ...conditionHeaders(condition) };
-    await this.#transport.ask({ method: 'DELETE', path: `/api/v1/links${pathOf(code)}`, headers });
+  async delete(code: string, { ifRevision }: IfRevision = {}): Promise<void> {
+    await this.#api.deleteLink({ code, ifRevision });
   }
 
   /** Lists a creator's links in creation order. */
   async *list(creatorId: string): AsyncGenerator<Link> {
-    let cursor: string | null = null;
+    let cursor: string | undefined;
     do {
-      const query = new URLSearchParams({ creatorId, ...(cursor === null ? {} : { cursor }) });
-      const page: { readonly links: readonly Link[]; readonly cursor: string | null } = await this.#ask(
-        'GET',
-        `?${query}`,
-      );
+      const page = await this.#api.listLinks({ creatorId, cursor });
       yield* page.links;
-      cursor = page.cursor;
-    } while (cursor !== null);
+      cursor = page.cursor ?? undefined;
+    } while (cursor !== undefined);
   }
-
-  async #ask<T>(method: string, path: string, body?: object, condition: IfRevision = {}): Promise<T> {
-    const headers =
-      body === undefined
-        ? {}
-        : { 'content-type': 'application/json', ...mutationHeaders(), ...conditionHeaders(condition) };
-    const text = body === undefined ? {} : { body: JSON.stringify(body) };
-    const response = await this.#transport.ask({ method, path: `/api/v1/links${path}`, headers, ...text });
-    return (await response.json()) as T;
-  }
-}
-
-function pathOf(code: string): string {
-  return `/${code.split('/').map(segmentOf).join('/')}`;
-}
-
-/** Returns a new idempotency key, which makes a request safe to retry. */
-export function mutationHeaders(): Record<string, string> {
-  return { 'idempotency-key': randomId() };
-}
-
-export function conditionHeaders({ ifRevision }: IfRevision): Record<string, string> {
-  return ifRevision === undefined ? {} : { 'if-match': `"${ifRevision}"` };
 }

@@ -2,9 +2,9 @@
 import { change } from './changes.ts';
 import type { Numbers } from './changes.ts';
 import { isNotFound, isStreamNotFound, ShortlinkError, UsageError } from './errors.ts';
-import { mutationHeaders } from './links.ts';
 import { segmentOf } from './paths.ts';
 import type { Producer } from './producer.ts';
+import { randomId } from './random-id.ts';
 import { pages } from './stream-pages.ts';
 import type { FollowOptions, Message, Messages, ReadOptions } from './stream-pages.ts';
 import type { Patience, Request, Transport } from './transport.ts';
@@ -89,8 +89,7 @@ export class Stream<T> {
   /** Returns undefined if the message does not exist. */
   async get(number: number): Promise<Message<T> | undefined> {
     try {
-      const response = await this.#transport.ask({ method: 'GET', path: this.#message(number) });
-      return (await response.json()) as Message<T>;
+      return (await this.#transport.api.getMessage({ stream: this.#name, number })) as Message<T>;
     } catch (error) {
       if (isNotFound(error)) return undefined;
       throw error;
@@ -100,7 +99,7 @@ export class Stream<T> {
   /** Deletes one message and returns whether it existed. Its number is never reused. */
   async deleteMessage(number: number): Promise<boolean> {
     try {
-      await this.#transport.ask({ method: 'DELETE', path: this.#message(number), headers: mutationHeaders() });
+      await this.#transport.api.deleteMessage({ stream: this.#name, number });
       return true;
     } catch (error) {
       if (isNotFound(error)) return false;
@@ -110,15 +109,13 @@ export class Stream<T> {
 
   /** Deletes all messages before this number. */
   async trim(firstNumber: number): Promise<void> {
-    const path = `${this.#messages}?before=${encodeURIComponent(firstNumber)}`;
-    await this.#transport.ask({ method: 'DELETE', path, headers: mutationHeaders() });
+    await this.#transport.api.trimStream({ stream: this.#name, before: firstNumber });
   }
 
   /** Sets the retention limits. */
   async keep({ messages, seconds, bytes }: Kept): Promise<void> {
-    const headers = { 'content-type': json, ...mutationHeaders() };
-    const body = JSON.stringify({ keepMessages: messages, keepSeconds: seconds, keepBytes: bytes });
-    await this.#transport.ask({ method: 'PATCH', path: this.#resource, headers, body });
+    const body = { keepMessages: messages, keepSeconds: seconds, keepBytes: bytes };
+    await this.#transport.api.configureStream({ stream: this.#name, body });
   }
 
   /** Closes the stream. Later appends are rejected. */
@@ -127,24 +124,12 @@ export class Stream<T> {
   }
 
   async delete(): Promise<void> {
-    await this.#ask({ method: 'DELETE', headers: mutationHeaders() });
-  }
-
-  get #resource(): string {
-    return `/api/v1/streams/${segmentOf(this.#name)}`;
-  }
-
-  get #messages(): string {
-    return `${this.#resource}/messages`;
-  }
-
-  #message(number: number): string {
-    return `${this.#messages}/${segmentOf(number)}`;
+    await this.#ask({ method: 'DELETE', headers: { 'idempotency-key': randomId() } });
   }
 
   async #appendAt(expectedNumber: number, messages: readonly T[]): Promise<Numbers> {
     const appendStream = { stream: this.#name, messages, expectedNumber, create: true };
-    await change(this.#transport, [{ appendStream }]);
+    await change(this.#transport.api, [{ appendStream }]);
     return { firstNumber: expectedNumber, nextNumber: expectedNumber + messages.length };
   }
 

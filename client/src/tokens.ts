@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Issues, revokes and renews signed tokens.
-import type { Transport } from './transport.ts';
+// Caches and renews signed tokens.
 
 export interface NewToken {
   /** For example `watch code=hello`. The grants must not exceed the caller's permissions. */
@@ -16,21 +15,6 @@ export interface SignedToken {
   readonly expiresAt: string;
   /** The token's lifetime when it was issued. */
   readonly ttlSeconds: number;
-}
-
-export async function issueToken(transport: Transport, request: NewToken): Promise<SignedToken> {
-  const headers = { 'content-type': 'application/json' };
-  const response = await transport.ask({
-    method: 'POST',
-    path: '/api/v1/tokens',
-    headers,
-    body: JSON.stringify(request),
-  });
-  return (await response.json()) as SignedToken;
-}
-
-export async function denyToken(transport: Transport, id: string): Promise<void> {
-  await transport.ask({ method: 'DELETE', path: `/api/v1/tokens/${encodeURIComponent(id)}` });
 }
 
 /** A token is renewed after this fraction of its lifetime. */

@@ -5,6 +5,8 @@
 // live port, which is configured, discovered through a redirect, or served under the same URL by a proxy.
 import { forwardAbort, sleep, untilAborted } from './abort.ts';
 import { baseUrl, liveUrl, watchPath } from './addresses.ts';
+import { apiMethods } from './api-client.ts';
+import type { Methods } from './api.gen.ts';
 import { CallToken } from './call-token.ts';
 import type { TokenSource } from './call-token.ts';
 import { errorOf, isTransient, ShortlinkError, UsageError, webPageError } from './errors.ts';
@@ -22,6 +24,8 @@ export interface ConnectOptions {
    * and should return a new one.
    */
   readonly token?: TokenSource | undefined;
+  /** Authenticates API calls with the cookie from `api.createSession`. Works only in pages on the API's own origin. */
+  readonly session?: boolean | undefined;
   /** Timeout for a call, including retries. Defaults to 10 s. */
   readonly timeoutMs?: number | undefined;
   /**
@@ -64,6 +68,10 @@ const uploadBytesPerMs = 125;
 const firstUploadShare = 0.7;
 
 export class Transport {
+  readonly api: Methods = apiMethods(async (request) => {
+    const text = await (await this.ask(request)).text();
+    return text === '' ? undefined : (JSON.parse(text) as unknown);
+  });
   readonly #options: ConnectOptions;
   readonly #live = new Map<string, string>();
   /** The earliest retry time for each address, on the `performance.now()` clock. */
@@ -192,6 +200,7 @@ export class Transport {
     const known = await untilAborted(token.get(), request.signal);
     const base = isLive ? await this.#liveAddress(node, known, request.signal) : this.#address(node);
     const authorization: Record<string, string> = known === undefined ? {} : { authorization: `Bearer ${known}` };
+    if (this.#options.session === true) authorization['x-shortlink-session'] = '1';
     const response = await this.#fetch(base, path, { ...init, headers: { ...authorization, ...headers } });
     if (!response.ok) throw await errorOf(response);
     if (response.headers.get('content-type')?.startsWith('text/html') === true) throw await webPageError(response);

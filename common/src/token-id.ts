@@ -20,6 +20,12 @@ export const denialLimits = {
   tokenLifeMs: 24 * 60 * 60_000,
 } as const;
 
+export const signedTokenLimits = {
+  defaultTtlSeconds: 15 * 60,
+  maxTtlSeconds: denialLimits.tokenLifeMs / 1000,
+  maxGrants: 100,
+} as const;
+
 export const tokenIdPattern = /^([\w-]{16})\.([0-9a-z]{1,9})\.([0-9a-z]{1,9})\.[\w-]{12}$/;
 
 export function formatTokenId({ issuer, issuedAtMs, endsAtMs }: TokenId, random: string): string {

@@ -2,6 +2,7 @@
 // Writes the generated files. With --check, it only reports files that are out of date.
 import { readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { apiClientFiles } from './api-client.ts';
 import { generateProto, orphanFiles, staleFiles, writeFiles } from './base/generated.ts';
 import type { Generated } from './base/generated.ts';
 import { chartCrd } from './chart-crd.ts';
@@ -21,6 +22,7 @@ import { dashboardFile } from './dashboards/dashboard.ts';
 import { nodeDashboard } from './dashboards/node-dashboard.ts';
 import { operatorDashboard } from './dashboards/operator-dashboard.ts';
 import { errorsPage } from './errors-page.ts';
+import { httpApiPage } from './http-api-page.ts';
 import { metricsPage, operatorMetricsPage } from './metrics-page.ts';
 import { operatorPage } from './operator-page.ts';
 
@@ -40,6 +42,8 @@ const files: readonly Generated[] = [
   { path: 'docs/reference/operator.md', text: operatorPage() },
   { path: 'docs/reference/shortlinkcluster.md', text: clusterPage(crd, leastCluster) },
   ...[clusterDashboard, nodeDashboard, operatorDashboard].map(dashboardFile),
+  { path: 'docs/reference/http-api.md', text: httpApiPage() },
+  ...apiClientFiles(),
   crdSchemaFile(crd),
   crdTypesFile(crd),
   chartCrd(root),

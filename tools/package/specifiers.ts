@@ -3,11 +3,11 @@ import { posix } from 'node:path';
 
 /** Where the modules lie in the package that a checkout finds by a name. */
 const places: readonly (readonly [RegExp, string])[] = [
-  [/^@shortlink\/(common|proto)\/(.+)\.ts$/, '$1/src/$2.js'],
+  [/^@shortlink\/(api|client|common|proto)\/(.+)\.ts$/, '$1/src/$2.js'],
   [/^rocksdb\/binding\.js$/, 'rocksdb/binding.js'],
 ];
 
-const named = /(?<=['"])(?:@shortlink\/(?:common|proto)\/[^'"]+\.ts|rocksdb\/binding\.js)(?=['"])/g;
+const named = /(?<=['"])(?:@shortlink\/(?:api|client|common|proto)\/[^'"]+\.ts|rocksdb\/binding\.js)(?=['"])/g;
 const besides = /(?<=new URL\(['"])([^'"]+)\.ts(?=['"], import\.meta\.url\))/g;
 
 /**

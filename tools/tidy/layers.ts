@@ -12,6 +12,7 @@ export const allowed: Readonly<
   client: { values: [] },
   console: { values: ['client'] },
   common: { values: [] },
+  api: { values: ['common'] },
   proto: { values: [] },
   core: { values: ['common'] },
   ports: { values: ['common'], types: ['core'] },
@@ -19,10 +20,11 @@ export const allowed: Readonly<
   services: { values: ['core', 'ports', 'common'] },
   telemetry: { values: ['common'] },
   config: { values: ['common'] },
-  servers: { values: ['services', 'ports', 'common', 'proto', 'telemetry'], types: ['core'] },
+  servers: { values: ['api', 'services', 'ports', 'common', 'proto', 'telemetry'], types: ['core'] },
   adapters: { values: ['ports', 'common', 'proto'], types: ['core'] },
   cli: {
     values: [
+      'client',
       'main',
       'offline',
       'servers',
@@ -108,6 +110,7 @@ export const allowed: Readonly<
   fuzz: { values: [] },
   tools: {
     values: [
+      'api',
       'common',
       'config',
       'cli',

@@ -11,6 +11,7 @@ const dependenciesOf = (path: string): Readonly<Record<string, string>> =>
 
 test('the npm package depends on what its workspaces depend on, and on what loads the binding that it carries', () => {
   const { rocksdb, ...others } = {
+    ...dependenciesOf('api/package.json'),
     ...dependenciesOf('common/package.json'),
     ...dependenciesOf('proto/package.json'),
     ...dependenciesOf('node/package.json'),

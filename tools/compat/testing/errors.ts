@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import { httpProblems, problemType } from '@shortlink/api/problems.ts';
+import type { HttpProblemKind } from '@shortlink/api/problems.ts';
 import type { exitCodes } from '@shortlink/common/cli/exit-codes.ts';
 import type { ErrorKindInfo, ErrorKind } from '@shortlink/common/errors.ts';
-import { httpProblems, problemType } from '../../../node/src/servers/http/error-body.ts';
-import type { HttpProblemKind } from '../../../node/src/servers/http/error-body.ts';
 import { listOf } from '../entry.ts';
 import type { Entry } from '../entry.ts';
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { apiRoutes } from '../../../node/src/servers/http/api-server.ts';
-import { openApiDocument } from '../../../node/src/servers/http/openapi.ts';
-import { fakeServices } from '../../../node/src/servers/testing/api-fixture.ts';
+import { openApiDocument } from '@shortlink/api/openapi.ts';
+import { operations as definitions } from '@shortlink/api/resources/all.ts';
 import { entry, listOf } from '../entry.ts';
 import type { Entries, Entry } from '../entry.ts';
 import { schemaEntry } from '../schema-entry.ts';
@@ -40,7 +39,7 @@ const dialect = { isOpen: true, resolve: (reference: string): Entry => ({ types:
 
 /** Returns the OpenAPI document that nodes serve. */
 export function apiDocument(): Document {
-  return openApiDocument(apiRoutes(fakeServices())) as object as Document;
+  return openApiDocument(definitions) as object as Document;
 }
 
 /** Reads the operations, and the schemas of their requests and answers. */

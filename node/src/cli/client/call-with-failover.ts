@@ -6,6 +6,8 @@ export interface Failure {
   readonly failure: string;
   /** Nothing listens at the address. */
   readonly isRefused: boolean;
+  /** A node was reached and gave this reason, such as a full disk. It explains more than a network error does. */
+  readonly isFromNode?: boolean;
 }
 
 export interface Question<T> {
@@ -46,7 +48,7 @@ const refusedRoundsMax = 3;
  */
 export async function callWithFailover<T>(
   question: Question<T>,
-): Promise<{ readonly answer: T } | Pick<Failure, 'failure'>> {
+): Promise<{ readonly answer: T } | Omit<Failure, 'isRefused'>> {
   const { addresses, timeoutMs, silenceMs = usualSilenceMs, ask } = question;
   const answered = new AbortController();
   const ends = [answered.signal, AbortSignal.timeout(timeoutMs)];
@@ -84,7 +86,7 @@ export async function callWithFailover<T>(
       } while (heard.delete(address));
     }
   };
-  const askUntilTheEnd = async (): Promise<Pick<Failure, 'failure'>> => {
+  const askUntilTheEnd = async (): Promise<Omit<Failure, 'isRefused'>> => {
     let refusedRounds = 0;
     for (let round = 1; !signal.aborted && refusedRounds < refusedRoundsMax; round++) {
       await askAll();
@@ -94,7 +96,11 @@ export async function callWithFailover<T>(
       await pause(Math.min(maxPauseMs, firstPauseMs * 2 ** (round - 1)), signal);
     }
     await Promise.all(open.values());
-    return [...failures.values()].at(-1) ?? { failure: `${addresses.join(', ')}: no answer in time` };
+    const all = [...failures.values()];
+    return (
+      all.findLast(({ isFromNode }) => isFromNode === true) ??
+      all.at(-1) ?? { failure: `${addresses.join(', ')}: no answer in time` }
+    );
   };
 
   try {

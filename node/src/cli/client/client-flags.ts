@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the flags `--api`, `--grpc`, `--token` and `--timeout`.
-import { randomUUID } from 'node:crypto';
 import type { OptionTable } from '@shortlink/common/options.ts';
 import { checkReachableAddress } from '../../config/addresses.ts';
 import { outputFlags } from '../output/print-result.ts';
@@ -71,11 +70,6 @@ export function apiOf(flags: ClientFlags): Api {
   return { endpoints: flags.api, token: tokenOf(flags), timeoutMs: flags.timeout };
 }
 
-/** Returns the header that asks for a consistency; release 0.1 does not know `lease`, and nodes use the default without it. */
-export function consistencyHeaders(consistency: string): Record<string, string> {
-  return consistency === 'linearizable' ? {} : { 'x-shortlink-consistency': consistency };
-}
-
 /** An empty token counts as none, so that scripts can set the variable in any case. */
 export function tokenOf({ token }: Pick<ClientFlags, 'token'>): string | undefined {
   const text = token?.trim();
@@ -87,9 +81,4 @@ export function tokenOf({ token }: Pick<ClientFlags, 'token'>): string | undefin
  */
 export function pollingApiOf(flags: ClientFlags): Api {
   return { ...apiOf(flags), timeoutMs: Math.min(flags.timeout, clientFlags.timeout.default) };
-}
-
-/** Returns the key for all attempts of a mutation, so that it happens once even when an answer is lost. */
-export function idempotencyHeaders(key: string | undefined): Record<string, string> {
-  return { 'idempotency-key': key ?? randomUUID() };
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { GenerationWait } from '@shortlink/client/api.gen.ts';
 import type { WaitStep } from '../../core/lifecycle/waiting-for.ts';
-import type { WaitView } from './read-chunks.ts';
 
 const words: Readonly<Record<WaitStep, (missing: number) => string>> = {
   votes: (missing) => `digests from ${missing} more ${missing === 1 ? 'replica' : 'replicas'}`,
@@ -13,7 +13,7 @@ const words: Readonly<Record<WaitStep, (missing: number) => string>> = {
 };
 
 /** Describes what a generation waits for: `digests from 1 more replica and its upload to the object store`. */
-export function describeWaits(waits: readonly WaitView[]): string {
+export function describeWaits(waits: readonly GenerationWait[]): string {
   return waits.map(({ step, missing }) => (isKnown(step) ? words[step](missing) : step)).join(' and ');
 }
 
@@ -31,7 +31,7 @@ const stepsBehind: Readonly<Record<WaitStep, number>> = {
 };
 
 /** Number of steps that a generation with these waits has taken. Steps that only a newer server knows count as not taken. */
-export function stepsDone(waits: readonly WaitView[]): number {
+export function stepsDone(waits: readonly GenerationWait[]): number {
   return Math.min(...waits.map(({ step }) => (isKnown(step) ? stepsBehind[step] : 0)), stepCount);
 }
 

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Methods, UpkeepJob as Job } from '@shortlink/client/api.gen.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
-import { isRecord, textOf } from '@shortlink/common/cli/json.ts';
-import type { JsonRecord } from '@shortlink/common/cli/json.ts';
-import { callApi } from './api-client.ts';
-import type { Api, ApiRequest } from './api-client.ts';
+import { clientOf } from './api-client.ts';
+import type { Api } from './api-client.ts';
+
+type StartJob = (node: Methods) => Promise<Job>;
 
 interface Waiting {
   readonly deadline: AbortSignal;
@@ -25,33 +26,33 @@ const failuresMax = 10;
  * @returns the job as the API reports it
  * @throws CliError
  */
-export async function runMaintenanceJob(api: Api, request: ApiRequest, waiting: Waiting): Promise<JsonRecord> {
-  const { node, job: started } = await startAnywhere(api, request);
+export async function runMaintenanceJob(api: Api, start: StartJob, waiting: Waiting): Promise<Job> {
+  const { node, job: started } = await startAnywhere(api, start);
   let job = started;
   let failures = 0;
-  for (let poll = 0; job['state'] === 'running'; poll++) {
+  for (let poll = 0; job.state === 'running'; poll++) {
     show(waiting, job);
     if (waiting.deadline.aborted) throw new CliError('unavailable', 'not done in time; the node goes on by itself');
     await sleep(poll === 0 ? firstPollMs : pollMs, undefined, { signal: waiting.deadline }).catch(() => undefined);
     try {
-      job = asJob(await callApi(node, { method: 'GET', path: ['admin', 'chunks', 'job'] }));
+      job = await node.getChunkJob();
       failures = 0;
     } catch (error) {
       if (!(error instanceof CliError) || error.exit !== 'unavailable' || ++failures > failuresMax) throw error;
     }
-    if (job['id'] !== started['id']) throw new CliError('unavailable', 'the node was restarted; begin again');
+    if (job.id !== started.id) throw new CliError('unavailable', 'the node was restarted; begin again');
   }
   clearProgress(waiting.io);
-  if (job['state'] === 'failed') throw new CliError('unavailable', textOf(job['message']) ?? 'the job failed');
+  if (job.state === 'failed') throw new CliError('unavailable', job.message ?? 'the job failed');
   return job;
 }
 
-async function startAnywhere(api: Api, request: ApiRequest): Promise<{ readonly node: Api; readonly job: JsonRecord }> {
+async function startAnywhere(api: Api, start: StartJob): Promise<{ readonly node: Methods; readonly job: Job }> {
   let failure: CliError | undefined;
   for (const endpoint of api.endpoints) {
-    const node = { ...api, endpoints: [endpoint] };
+    const node = clientOf({ ...api, endpoints: [endpoint] });
     try {
-      return { node, job: asJob(await callApi(node, request)) };
+      return { node, job: await start(node) };
     } catch (error) {
       if (!(error instanceof CliError) || error.exit !== 'unavailable') throw error;
       failure = error;
@@ -60,16 +61,9 @@ async function startAnywhere(api: Api, request: ApiRequest): Promise<{ readonly 
   throw failure ?? new CliError('usage', 'no node was named');
 }
 
-function asJob(answer: unknown): JsonRecord {
-  if (isRecord(answer) && typeof answer['id'] === 'number') return answer;
-  throw new CliError('failed', 'the API did not return a job');
-}
-
-function show({ io, label }: Waiting, job: JsonRecord): void {
-  const progress = isRecord(job['progress']) ? job['progress'] : {};
-  const [done, all] = ['bytesDone', 'bytes'].map((field) => Number(progress[field] ?? 0));
-  const [shardsDone, shards] = ['shardsDone', 'shards'].map((field) => Number(progress[field] ?? 0));
+function show({ io, label }: Waiting, job: Job): void {
+  const { bytes, bytesDone, shards, shardsDone } = job.progress;
   // The total of bytes is known shard by shard, so with several shards the number of shards shows the progress.
-  if (all === 0 || shards !== 1) return showProgress(io, `${label}, shards`, shardsDone ?? 0, shards ?? 0);
-  return showProgress(io, `${label}, bytes`, done ?? 0, all ?? 0);
+  if (bytes === 0 || shards !== 1) return showProgress(io, `${label}, shards`, shardsDone, shards);
+  return showProgress(io, `${label}, bytes`, bytesDone, bytes);
 }

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Waits until the rows of shards are in the object store, for `shortlink shard upload --wait`.
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Generation, ShardChunks } from '@shortlink/client/api.gen.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import type { Api } from './api-client.ts';
+import { clientOf } from './api-client.ts';
 import { stepCount, stepsDone, describeWaits } from './generation-waits.ts';
 import { readAllChunks } from './read-chunks.ts';
-import type { GenerationView, ShardChunksView } from './read-chunks.ts';
 
 /** A generation to wait for, with all older ones of its shard. */
 export interface Awaited {
@@ -17,7 +18,7 @@ export interface Awaited {
 
 interface Pending {
   readonly shard: number;
-  readonly generation: GenerationView;
+  readonly generation: Generation;
 }
 
 interface Waiting {
@@ -44,7 +45,7 @@ export async function waitForRetirement(
   let total = 0;
   while (goals.size > 0) {
     try {
-      pending = pendingOf(await readAllChunks(api, { shard: only, limit: 0 }), goals);
+      pending = pendingOf((await readAllChunks(clientOf(api), { shard: only, limit: 0 })).shards, goals);
       failure = undefined;
       if (pending.length === 0) break;
       total = Math.max(total, pending.length);
@@ -60,11 +61,11 @@ export async function waitForRetirement(
   clearProgress(io);
 }
 
-function pendingOf(shards: readonly ShardChunksView[], goals: ReadonlyMap<number, number>): readonly Pending[] {
+function pendingOf(shards: readonly ShardChunks[], goals: ReadonlyMap<number, number>): readonly Pending[] {
   return shards.flatMap(({ shard, generations }) => {
     const goal = goals.get(shard) ?? 0;
     return generations
-      .filter(({ id, isActive }) => !isActive && id <= goal)
+      .filter(({ id, state }) => state !== 'active' && id <= goal)
       .map((generation) => ({ shard, generation }))
       .toReversed();
   });
@@ -73,13 +74,13 @@ function pendingOf(shards: readonly ShardChunksView[], goals: ReadonlyMap<number
 function showWaiting(io: Io, pending: readonly Pending[], total: number): void {
   const [first] = pending;
   if (first === undefined) return;
-  const done = pending.reduce((sum, { generation }) => sum + stepsDone(generation.waits), 0);
+  const done = pending.reduce((sum, { generation }) => sum + stepsDone(generation.waitsFor), 0);
   const behind = (total - pending.length) * (stepCount + 1) + done;
   showProgress(io, pendingText(first), behind, total * (stepCount + 1));
 }
 
 function pendingText({ shard, generation }: Pending): string {
-  return `generation ${generation.id} of shard ${shard} waits for ${describeWaits(generation.waits)}`;
+  return `generation ${generation.id} of shard ${shard} waits for ${describeWaits(generation.waitsFor)}`;
 }
 
 function timeoutText(pending: readonly Pending[], failure: string | undefined, timeoutMs: number): string {

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Changes links, keys and streams that lie together, as a file says (`shortlink change`).
+import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import type { Changed } from '@shortlink/client/api.gen.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { isRecord } from '@shortlink/common/cli/json.ts';
 import { decodeTextStrictly } from '@shortlink/common/decode-text.ts';
-import { callApi } from '../client/api-client.ts';
-import { apiOf, checkHeaderValue, clientFlags, idempotencyHeaders } from '../client/client-flags.ts';
+import { sendRequest } from '../client/api-client.ts';
+import { apiOf, checkHeaderValue, clientFlags } from '../client/client-flags.ts';
 import { printResult } from '../output/print-result.ts';
 
 export const changeCommand = command({
@@ -26,11 +27,11 @@ export const changeCommand = command({
     ...clientFlags,
   },
   run: async ({ flags, args, io }) => {
-    const headers = idempotencyHeaders(flags['idempotency-key']);
-    const body = readChanges(args.file);
-    const answer = await callApi(apiOf(flags), { method: 'POST', path: ['changes'], body, headers });
-    const revision = isRecord(answer) ? answer['revision'] : undefined;
-    printResult(io, flags.output, answer, () => `changed at revision ${String(revision)}`);
+    const headers = { 'content-type': 'application/json', 'idempotency-key': flags['idempotency-key'] ?? randomUUID() };
+    // The typed method would serialize the body again, which rounds large numbers.
+    const request = { method: 'POST', path: '/api/v1/changes', headers, body: readChanges(args.file) };
+    const changed = (await sendRequest(apiOf(flags), request)) as Changed;
+    printResult(io, flags.output, changed, () => `changed at revision ${changed.revision}`);
   },
 });
 

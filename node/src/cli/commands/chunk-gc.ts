@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { Methods, ShardCollection } from '@shortlink/client/api.gen.ts';
 import { command } from '@shortlink/common/cli/command.ts';
-import { recordsOf, textOf } from '@shortlink/common/cli/json.ts';
-import type { JsonRecord } from '@shortlink/common/cli/json.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { clientFlags, pollingApiOf } from '../client/client-flags.ts';
 import { runMaintenanceJob } from '../client/maintenance-job.ts';
+import { cells } from '../output/cells.ts';
 import { printResult } from '../output/print-result.ts';
 
 export const chunkGcCommand = command({
@@ -24,9 +24,12 @@ export const chunkGcCommand = command({
     const deadline = AbortSignal.timeout(flags.timeout);
     const api = pollingApiOf(flags);
     const dryRun = flags['dry-run'];
-    const request = { method: 'POST', path: ['admin', 'chunks:gc'], body: { dryRun } } as const;
-    const job = await runMaintenanceJob(api, request, { deadline, io, label: 'looking through the object store' });
-    const collections = recordsOf(job['collections']);
+    const start = async (node: Methods) => node.collectChunks({ body: { dryRun } });
+    const { collections } = await runMaintenanceJob(api, start, {
+      deadline,
+      io,
+      label: 'looking through the object store',
+    });
     printResult(io, flags.output, { dryRun, shards: collections }, () =>
       [objectTable(collections, dryRun), restTable(collections)].join('\n\n'),
     );
@@ -38,21 +41,19 @@ const waits: Readonly<Record<string, string>> = {
   manifest: 'stays: no manifest without it yet',
 };
 
-function objectTable(collections: readonly JsonRecord[], dryRun: boolean): string {
-  const rows = collections.flatMap((collection) =>
-    recordsOf(collection['objects']).map((object) => [
-      textOf(collection['shard']) ?? '',
-      ...['name', 'sizeBytes', 'standing'].map((field) => textOf(object[field]) ?? ''),
-      waits[textOf(object['waitsFor']) ?? ''] ?? (dryRun ? 'would be deleted' : 'deleted'),
+function objectTable(collections: readonly ShardCollection[], dryRun: boolean): string {
+  const rows = collections.flatMap(({ shard, objects }) =>
+    objects.map(({ name, sizeBytes, standing, waitsFor }) => [
+      ...cells(shard, name, sizeBytes, standing),
+      waits[waitsFor ?? ''] ?? (dryRun ? 'would be deleted' : 'deleted'),
     ]),
   );
   return renderTable(['shard', 'object', 'bytes', 'what', 'result'], rows);
 }
 
-function restTable(collections: readonly JsonRecord[]): string {
-  const fields = ['shard', 'pending', 'foreign', 'abortedUploads'];
+function restTable(collections: readonly ShardCollection[]): string {
   return renderTable(
     ['shard', 'may still get on record', 'of others', 'aborted uploads'],
-    collections.map((collection) => fields.map((field) => textOf(collection[field]) ?? '')),
+    collections.map((one) => cells(one.shard, one.pending, one.foreign, one.abortedUploads)),
   );
 }

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { ChunkPage, ShardChunks } from '@shortlink/client/api.gen.ts';
 import { command } from '@shortlink/common/cli/command.ts';
-import { isRecord, recordsOf, textOf } from '@shortlink/common/cli/json.ts';
-import type { JsonRecord } from '@shortlink/common/cli/json.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { clientOf } from '../client/api-client.ts';
 import { apiOf, clientFlags } from '../client/client-flags.ts';
 import { describeWaits } from '../client/generation-waits.ts';
-import { readAllChunks, readChunkPage } from '../client/read-chunks.ts';
-import type { ChunkPageView, ShardChunksView } from '../client/read-chunks.ts';
+import { readAllChunks } from '../client/read-chunks.ts';
 import { readCluster } from '../client/read-cluster.ts';
+import { cells } from '../output/cells.ts';
 import { printResult } from '../output/print-result.ts';
 
 export const chunkListCommand = command({
@@ -25,70 +25,55 @@ export const chunkListCommand = command({
   run: async ({ flags, io }) => {
     const api = apiOf(flags);
     const { shard, limit, cursor, all } = flags;
-    const page: ChunkPageView = all
-      ? { shards: await readAllChunks(api, { shard, limit, cursor }), cursor: undefined }
-      : await readChunkPage(api, { shard, limit, cursor });
+    const client = clientOf(api);
+    const query = { shard, limit, cursor };
+    const page = all ? await readAllChunks(client, query) : await client.listChunks(query);
     const nodes = flags.output === 'json' ? [] : (await readCluster(api)).nodes;
     const names = new Map(nodes.map((node) => [node.id, node.name]));
-    const shards = page.shards.map(({ raw, chunks }) => ({ ...raw, chunks }));
-    printResult(io, flags.output, { shards, cursor: page.cursor ?? null }, () => pageText(page, names));
+    printResult(io, flags.output, page, () => pageText(page, names));
   },
 });
 
 type Names = ReadonlyMap<string, string>;
 
-function pageText({ shards, cursor }: ChunkPageView, names: Names): string {
-  const more = cursor === undefined ? [] : [`more: --cursor ${cursor}`];
+function pageText({ shards, cursor }: ChunkPage, names: Names): string {
+  const more = cursor === null ? [] : [`more: --cursor ${cursor}`];
   return [generationTable(shards, names), ...chunkTables(shards, names), ...more].join('\n\n');
 }
 
-function generationTable(shards: readonly ShardChunksView[], names: Names): string {
+function generationTable(shards: readonly ShardChunks[], names: Names): string {
   const rows = shards.flatMap(({ shard, generations }) =>
-    generations.map(({ id, raw, waits }) => [
-      String(shard),
-      String(id),
-      ...texts(raw, 'state', 'rows', 'bytes', 'sealedAt'),
-      String(recordsOf(raw['votes']).length),
-      objectOf(raw, 'name'),
-      objectOf(raw, 'sizeBytes'),
-      holdersOf(raw, names),
-      describeWaits(waits),
+    generations.map((one) => [
+      ...cells(shard, one.id, one.state, one.rows, one.bytes, one.sealedAt, one.votes.length),
+      ...cells(one.object?.name, one.object?.sizeBytes, namesOf(one.holders, names), describeWaits(one.waitsFor)),
     ]),
   );
   const head = ['shard', 'generation', 'state', 'rows', 'bytes', 'sealed', 'votes', 'object', 'size', 'holders'];
   return renderTable([...head, 'waits for'], rows);
 }
 
-function chunkTables(shards: readonly ShardChunksView[], names: Names): readonly string[] {
-  const totals = shards.map(({ shard, raw }) => [
-    String(shard),
-    ...texts(raw, 'chunkSetVersion', 'chunkCount', 'chunkRows', 'chunkBytes', 'garbageCount', 'oldestGarbageAt'),
-  ]);
+function chunkTables(shards: readonly ShardChunks[], names: Names): readonly string[] {
+  const totals = shards.map((one) =>
+    cells(
+      one.shard,
+      one.chunkSetVersion,
+      one.chunkCount,
+      one.chunkRows,
+      one.chunkBytes,
+      one.garbageCount,
+      one.oldestGarbageAt,
+    ),
+  );
   const head = ['shard', 'version', 'chunks', 'rows', 'bytes', 'garbage', 'oldest garbage'];
   const rows = shards.flatMap(({ shard, chunks }) =>
-    chunks.map((chunk) => [
-      String(shard),
-      objectOf(chunk, 'name'),
-      texts(chunk, 'firstGeneration', 'lastGeneration').join('–'),
-      ...texts(chunk, 'level'),
-      objectOf(chunk, 'rows'),
-      objectOf(chunk, 'sizeBytes'),
-      holdersOf(chunk, names),
-    ]),
+    chunks.map(({ object, firstGeneration: first, lastGeneration: last, level, holders }) =>
+      cells(shard, object.name, `${first}–${last}`, level, object.rows, object.sizeBytes, namesOf(holders, names)),
+    ),
   );
   const chunkHead = ['shard', 'chunk', 'generations', 'level', 'rows', 'bytes', 'holders'];
   return [renderTable(head, totals), ...(rows.length === 0 ? [] : [renderTable(chunkHead, rows)])];
 }
 
-function texts(record: JsonRecord, ...fields: readonly string[]): readonly string[] {
-  return fields.map((field) => textOf(record[field]) ?? '');
-}
-
-function objectOf(record: JsonRecord, field: string): string {
-  return isRecord(record['object']) ? (textOf(record['object'][field]) ?? '') : '';
-}
-
-function holdersOf(record: JsonRecord, names: Names): string {
-  const holders: readonly unknown[] = Array.isArray(record['holders']) ? record['holders'] : [];
-  return holders.map((id) => names.get(String(id)) ?? String(id)).join(', ');
+function namesOf(nodeIds: readonly string[], names: Names): string {
+  return nodeIds.map((id) => names.get(id) ?? id).join(', ');
 }

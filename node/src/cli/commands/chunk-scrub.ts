@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { Methods, ScrubFinding, ShardScrub } from '@shortlink/client/api.gen.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { recordsOf, textOf } from '@shortlink/common/cli/json.ts';
-import type { JsonRecord } from '@shortlink/common/cli/json.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { clientFlags, pollingApiOf } from '../client/client-flags.ts';
 import { runMaintenanceJob } from '../client/maintenance-job.ts';
+import { cells } from '../output/cells.ts';
 import { printResult } from '../output/print-result.ts';
 
 const dayMs = 24 * 60 * 60_000;
@@ -28,39 +28,33 @@ export const chunkScrubCommand = command({
     const { repair } = flags;
     const deadline = AbortSignal.timeout(flags.timeout);
     const api = pollingApiOf(flags);
-    const request = { method: 'POST', path: ['admin', 'chunks:scrub'], body: { repair } } as const;
-    const job = await runMaintenanceJob(api, request, { deadline, io, label: 'reading objects' });
-    const scrubs = recordsOf(job['scrubs']);
+    const start = async (node: Methods) => node.scrubChunks({ body: { repair } });
+    const { scrubs } = await runMaintenanceJob(api, start, { deadline, io, label: 'reading objects' });
     printResult(io, flags.output, { repair, shards: scrubs }, () =>
       [shardTable(scrubs), ...findingTable(scrubs)].join('\n\n'),
     );
-    judge(scrubs.flatMap((scrub) => recordsOf(scrub['findings'])));
+    judge(scrubs.flatMap((scrub) => scrub.findings));
   },
 });
 
-function shardTable(scrubs: readonly JsonRecord[]): string {
-  const rows = scrubs.map((scrub) => [
-    ...['shard', 'checkedObjects', 'checkedBytes'].map((field) => textOf(scrub[field]) ?? ''),
-    String(recordsOf(scrub['findings']).length),
-    ...['pending', 'foreign'].map((field) => textOf(scrub[field]) ?? ''),
-  ]);
+function shardTable(scrubs: readonly ShardScrub[]): string {
+  const rows = scrubs.map((one) =>
+    cells(one.shard, one.checkedObjects, one.checkedBytes, one.findings.length, one.pending, one.foreign),
+  );
   return renderTable(['shard', 'objects', 'bytes', 'findings', 'may still get on record', 'of others'], rows);
 }
 
-function findingTable(scrubs: readonly JsonRecord[]): readonly string[] {
-  const rows = scrubs.flatMap((scrub) =>
-    recordsOf(scrub['findings']).map((finding) => [
-      textOf(scrub['shard']) ?? '',
-      ...['name', 'problem', 'repair', 'detail'].map((field) => textOf(finding[field]) ?? ''),
-    ]),
+function findingTable(scrubs: readonly ShardScrub[]): readonly string[] {
+  const rows = scrubs.flatMap(({ shard, findings }) =>
+    findings.map((one) => cells(shard, one.name, one.problem, one.repair, one.detail)),
   );
   return rows.length === 0 ? [] : [renderTable(['shard', 'object', 'problem', 'repair', 'detail'], rows)];
 }
 
 /** @throws CliError when objects need a repair, or another scrub */
-function judge(findings: readonly JsonRecord[]): void {
+function judge(findings: readonly ScrubFinding[]): void {
   const left = findings.filter(({ problem, repair }) => problem !== 'extra' && repair !== 'repaired');
-  const count = (is: (finding: JsonRecord) => boolean): number => left.filter(is).length;
+  const count = (is: (finding: ScrubFinding) => boolean): number => left.filter(is).length;
   const lost = count(({ repair }) => repair === 'lost');
   const wrong = count(({ problem }) => problem !== 'unreadable');
   if (lost > 0) {

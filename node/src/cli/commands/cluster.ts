@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows nodes and shards, measures response times and moves leaderships (`shortlink info`, `ping` and `transfer`).
+import type { Node } from '@shortlink/client/api.gen.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { textOf } from '@shortlink/common/cli/json.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
-import { callApi } from '../client/api-client.ts';
+import { clientOf } from '../client/api-client.ts';
 import type { Api } from '../client/api-client.ts';
 import { apiOf, clientFlags } from '../client/client-flags.ts';
 import { endpointOf, findNode, readCluster, replicasOn } from '../client/read-cluster.ts';
-import type { ClusterView, NodeView } from '../client/read-cluster.ts';
+import type { ClusterView } from '../client/read-cluster.ts';
+import { cells } from '../output/cells.ts';
 import { printResult } from '../output/print-result.ts';
 
 const nodeArgument = { name: 'node', help: 'id or name of the node' } as const;
@@ -27,21 +28,13 @@ export const infoCommand = command({
 function infoText(cluster: ClusterView): string {
   const nodes = cluster.nodes.map((node) => {
     const leads = cluster.shards.filter((shard) => shard.leaderNodeId === node.id).length;
-    const addresses = ['redirect', 'api', 'grpc', 'peer'].map((name) => textOf(node.addresses[name]) ?? '');
-    return [
-      node.name,
-      node.id,
-      node.zone,
-      node.state,
-      String(replicasOn(cluster, node.id)),
-      String(leads),
-      ...addresses,
-    ];
+    const { redirect, api, grpc, peer } = node.addresses;
+    const state = (node.liveness ?? 'ALIVE') === 'ALIVE' ? node.state : `${node.state} ${node.liveness}`;
+    return cells(node.name, node.id, node.zone, state, replicasOn(cluster, node.id), leads, redirect, api, grpc, peer);
   });
-  const nameOf = (id: string | undefined): string =>
-    cluster.nodes.find((node) => node.id === id)?.name ?? id ?? 'unknown';
+  const nameOf = (id: string | null): string => cluster.nodes.find((node) => node.id === id)?.name ?? id ?? 'unknown';
   const shards = cluster.shards.map((shard) => [
-    shard.id === '0' ? '0 (meta)' : shard.id,
+    shard.id === 0 ? '0 (meta)' : String(shard.id),
     nameOf(shard.leaderNodeId),
     shard.replicas.map((one) => `${nameOf(one.nodeId)}${one.role === 'voter' ? '' : ` (${one.role})`}`).join(', '),
   ]);
@@ -72,14 +65,11 @@ export const pingCommand = command({
   },
 });
 
-async function pingNode(api: Api, node: NodeView) {
+async function pingNode(api: Api, node: Node) {
   const endpoint = endpointOf(api, node);
   const started = performance.now();
   try {
-    await callApi(
-      { ...api, endpoints: [endpoint], timeoutMs: Math.min(api.timeoutMs, 2000) },
-      { method: 'GET', path: ['cluster'] },
-    );
+    await clientOf({ ...api, endpoints: [endpoint], timeoutMs: Math.min(api.timeoutMs, 2000) }).getCluster();
     return { name: node.name, api: endpoint, ms: performance.now() - started, problem: undefined };
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
@@ -95,8 +85,13 @@ export const transferCommand = command({
   run: async ({ flags, args, io }) => {
     const api = apiOf(flags);
     const node = findNode(await readCluster(api), args.node);
-    const path = ['admin', 'shards', `${args.shard}:transfer`];
-    const answer = await callApi(api, { method: 'POST', path, body: { toNodeId: node.id } });
-    printResult(io, flags.output, answer, () => `asked the leader of shard ${args.shard} to hand over to ${node.name}`);
+    if (!/^\d{1,9}$/.test(args.shard)) throw new CliError('usage', `SHARD must be a number, but is "${args.shard}"`);
+    await clientOf(api).transferLeadership({ id: Number(args.shard), body: { toNodeId: node.id } });
+    printResult(
+      io,
+      flags.output,
+      undefined,
+      () => `asked the leader of shard ${args.shard} to hand over to ${node.name}`,
+    );
   },
 });

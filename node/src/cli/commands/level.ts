@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { Level } from '@shortlink/client/api.gen.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { recordsOf, textOf } from '@shortlink/common/cli/json.ts';
-import type { JsonRecord } from '@shortlink/common/cli/json.ts';
 import { renderPairs } from '@shortlink/common/cli/table.ts';
 import { levels } from '@shortlink/common/levels.ts';
-import { callApi } from '../client/api-client.ts';
+import { clientOf } from '../client/api-client.ts';
 import { apiOf, clientFlags } from '../client/client-flags.ts';
 import { readRing } from '../client/read-ring.ts';
 import { printResult } from '../output/print-result.ts';
@@ -23,27 +22,23 @@ export const levelCommand = command({
   },
   run: async ({ flags, io }) => {
     const api = apiOf(flags);
-    if (flags.raise !== undefined)
-      await callApi(api, { method: 'POST', path: ['admin', 'level:raise'], body: { level: flags.raise } });
+    if (flags.raise !== undefined) await clientOf(api).raiseLevel({ body: { level: flags.raise } });
     const { cluster, status } = await readRing(api);
     const { level } = status;
     if (level === null) throw new CliError('unavailable', 'the leader of the meta group runs release 0.1: level 1');
-    const nameOf = (id: unknown): string => cluster.nodes.find((node) => node.id === id)?.name ?? String(id);
+    const nameOf = (id: string): string => cluster.nodes.find((node) => node.id === id)?.name ?? id;
     printResult(io, flags.output, level, () => levelText(level, nameOf, status.operatorEpoch > 0));
   },
 });
 
-function levelText(level: JsonRecord, nameOf: (id: unknown) => string, hasOperator: boolean): string {
-  const current = Number(level['current']);
-  const possible = Number(level['possible']);
-  const behind = recordsOf(level['behind']).map(
-    (node) => `${nameOf(node['nodeId'])} (${textOf(node['level']) ?? 'does not answer'})`,
-  );
+function levelText(level: Level, nameOf: (id: string) => string, hasOperator: boolean): string {
+  const { current, possible } = level;
+  const behind = level.behind.map((node) => `${nameOf(node.nodeId)} (${node.level ?? 'does not answer'})`);
   return renderPairs({
     level: `${current}: ${levels[current]?.adds ?? 'unknown to this program'}`,
-    'can be raised to': possible > current ? `${possible}, for ${textOf(level['possibleForMs'])} ms` : undefined,
+    'can be raised to': possible > current ? `${possible}, for ${level.possibleForMs} ms` : undefined,
     'raised by': hasOperator ? 'the operator of the cluster, or --raise' : 'the nodes, or --raise',
-    newest: textOf(level['newest']),
+    newest: level.newest,
     'nodes that do not support it': behind.length === 0 ? undefined : behind.join(', '),
   });
 }

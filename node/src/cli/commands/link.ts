@@ -1,22 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Creates, shows, changes, deletes and lists short links (`shortlink link …`).
+import type { Link } from '@shortlink/client/api.gen.ts';
+import { isDotSegment } from '@shortlink/client/paths.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
-import type { Io } from '@shortlink/common/cli/io.ts';
-import { isRecord, recordsOf, textOf } from '@shortlink/common/cli/json.ts';
-import type { JsonRecord } from '@shortlink/common/cli/json.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { callApi } from '../client/api-client.ts';
-import type { Api, ApiRequest } from '../client/api-client.ts';
-import {
-  apiOf,
-  checkHeaderValue,
-  clientFlags,
-  consistencyHeaders,
-  idempotencyHeaders,
-  readFlags,
-} from '../client/client-flags.ts';
+import { clientOf } from '../client/api-client.ts';
+import { apiOf, checkHeaderValue, clientFlags, readFlags } from '../client/client-flags.ts';
 import { AnswerAge } from '../output/answer-age.ts';
 import { linkListText, linkText } from '../output/link-text.ts';
 import { printResult } from '../output/print-result.ts';
@@ -67,8 +58,7 @@ export const linkCreate = command({
       creatorId: flags['creator-id'],
       expiresAt: expiryOf(flags),
     };
-    const headers = idempotencyHeaders(flags['idempotency-key']);
-    const link = await callApi(apiOf(flags), { method: 'POST', path: ['links'], body, headers });
+    const link = await clientOf(apiOf(flags)).createLink({ body, idempotencyKey: flags['idempotency-key'] });
     printResult(io, flags.output, link, () => linkText(link));
   },
 });
@@ -79,10 +69,11 @@ export const linkGet = command({
   args: [codeArgument],
   flags: readFlags,
   run: async ({ flags, args, io }) => {
-    const headers = consistencyHeaders(flags.consistency);
     const age = new AnswerAge();
-    const request = { method: 'GET', path: ['links', args.code], headers, onAge: age.add } as const;
-    const link = await callApi(apiOf(flags), request).finally(() => age.tell(io));
+    const client = clientOf({ ...apiOf(flags), onAge: age.add });
+    const link = await client
+      .getLink({ code: codeOf(args), consistency: flags.consistency })
+      .finally(() => age.tell(io));
     printResult(io, flags.output, link, () => linkText(link));
   },
 });
@@ -117,8 +108,12 @@ export const linkUpdate = command({
     };
     if (Object.values(body).every((value) => value === undefined))
       throw new CliError('usage', 'nothing to change is given');
-    const headers = { ...idempotencyHeaders(flags['idempotency-key']), ...revisionHeaders(flags['if-revision']) };
-    const link = await callApi(apiOf(flags), { method: 'PATCH', path: ['links', args.code], body, headers });
+    const link = await clientOf(apiOf(flags)).updateLink({
+      code: codeOf(args),
+      ifRevision: flags['if-revision'],
+      idempotencyKey: flags['idempotency-key'],
+      body,
+    });
     printResult(io, flags.output, link, () => linkText(link));
   },
 });
@@ -129,9 +124,12 @@ export const linkDelete = command({
   args: [codeArgument],
   flags: { ...revisionFlags, ...mutationFlags, ...clientFlags },
   run: async ({ flags, args, io }) => {
-    const headers = { ...idempotencyHeaders(flags['idempotency-key']), ...revisionHeaders(flags['if-revision']) };
-    const answer = await callApi(apiOf(flags), { method: 'DELETE', path: ['links', args.code], headers });
-    printResult(io, flags.output, answer, () => `deleted ${args.code}`);
+    await clientOf(apiOf(flags)).deleteLink({
+      code: codeOf(args),
+      ifRevision: flags['if-revision'],
+      idempotencyKey: flags['idempotency-key'],
+    });
+    printResult(io, flags.output, undefined, () => `deleted ${args.code}`);
   },
 });
 
@@ -147,39 +145,28 @@ export const linkList = command({
     ...readFlags,
   },
   run: async ({ flags, io }) => {
-    const query = { creatorId: flags['creator-id'], limit: flags.limit, cursor: flags.cursor };
-    const headers = consistencyHeaders(flags.consistency);
+    const query = { creatorId: flags['creator-id'], limit: flags.limit, consistency: flags.consistency };
     const age = new AnswerAge();
-    const first = { method: 'GET', path: ['links'], query, headers, onAge: age.add } as const;
-    const found = flags.all ? await everyPage(apiOf(flags), first, io) : await page(apiOf(flags), first);
-    printResult(io, flags.output, found, () => linkListText(found.links, found.cursor));
+    const client = clientOf({ ...apiOf(flags), onAge: age.add });
+    const links: Link[] = [];
+    let { cursor } = flags;
+    do {
+      const page = await client.listLinks({ ...query, cursor });
+      links.push(...page.links);
+      cursor = page.cursor ?? undefined;
+      if (flags.all) showProgress(io, `${links.length} links`, 0, 0);
+    } while (flags.all && cursor !== undefined);
+    clearProgress(io);
+    printResult(io, flags.output, { links, cursor }, () => linkListText(links, cursor));
     age.tell(io);
   },
 });
 
-interface Page {
-  readonly links: readonly JsonRecord[];
-  /** Undefined at the end. */
-  readonly cursor: string | undefined;
-}
-
-async function page(api: Api, request: ApiRequest): Promise<Page> {
-  const answer = await callApi(api, request);
-  if (!isRecord(answer)) throw new CliError('failed', 'the API did not return a list');
-  return { links: recordsOf(answer['links']), cursor: textOf(answer['cursor']) };
-}
-
-async function everyPage(api: Api, request: ApiRequest, io: Io): Promise<Page> {
-  const links: JsonRecord[] = [];
-  let cursor = request.query?.['cursor'];
-  do {
-    const next = await page(api, { ...request, query: { ...request.query, cursor } });
-    links.push(...next.links);
-    cursor = next.cursor;
-    showProgress(io, `${links.length} links`, 0, 0);
-  } while (cursor !== undefined);
-  clearProgress(io);
-  return { links, cursor: undefined };
+/** No link has a code that a URL path cannot express. @throws CliError */
+function codeOf({ code }: { readonly code: string }): string {
+  if (code === '' || code.split('/').some(isDotSegment))
+    throw new CliError('notFound', `link "${code}" does not exist`);
+  return code;
 }
 
 function expiryOf(flags: { 'expires-at': string | undefined; 'expires-in': number | undefined }): string | undefined {
@@ -192,8 +179,4 @@ function expiryOf(flags: { 'expires-at': string | undefined; 'expires-in': numbe
     ?.trim()
     .replace(/^(\d{4}-\d\d-\d\d) +(?=\d)/, '$1T')
     .replace(',', '.');
-}
-
-function revisionHeaders(revision: number | undefined): Record<string, string> {
-  return revision === undefined ? {} : { 'if-match': `"${revision}"` };
 }

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Node } from '@shortlink/client/api.gen.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
-import { callApi } from '../client/api-client.ts';
+import { clientOf } from '../client/api-client.ts';
 import type { Api } from '../client/api-client.ts';
 import { clientFlags, pollingApiOf } from '../client/client-flags.ts';
 import { endpointOf, findNode, readCluster, replicasOn } from '../client/read-cluster.ts';
-import type { ClusterView, NodeView } from '../client/read-cluster.ts';
+import type { ClusterView } from '../client/read-cluster.ts';
 import { printResult } from '../output/print-result.ts';
 
 const pollMs = 500;
@@ -36,8 +37,7 @@ export const removeNodeCommand = command({
     const api = pollingApiOf(flags);
     const cluster = await readCluster(api);
     const node = findNode(cluster, args.node);
-    const verb = flags.cancel ? 'cancelRemove' : 'remove';
-    await callApi(api, { method: 'POST', path: ['admin', 'nodes', `${node.id}:${verb}`] });
+    await clientOf(api)[flags.cancel ? 'cancelRemoveNode' : 'removeNode']({ id: node.id });
     if (!flags.cancel && flags.wait) await waitForRemoval({ api, cluster, node }, flags.timeout, io);
     const done = flags.wait ? `${node.name} is removed` : `the removal of ${node.name} has begun`;
     printResult(io, flags.output, { nodeId: node.id }, () => (flags.cancel ? `${node.name} stays` : done));
@@ -48,7 +48,7 @@ interface Removal {
   readonly api: Api;
   /** The cluster before the removal. */
   readonly cluster: ClusterView;
-  readonly node: NodeView;
+  readonly node: Node;
 }
 
 async function waitForRemoval(removal: Removal, timeoutMs: number, io: Io): Promise<void> {

@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows which nodes are ALIVE, DOWN or OUT, and holds, releases or hastens a node (`shortlink ring …`).
 import { command } from '@shortlink/common/cli/command.ts';
-import { textOf } from '@shortlink/common/cli/json.ts';
-import type { JsonRecord } from '@shortlink/common/cli/json.ts';
 import { renderPairs, renderTable } from '@shortlink/common/cli/table.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { RawValues } from '@shortlink/common/options.ts';
-import { callApi } from '../client/api-client.ts';
+import { clientOf } from '../client/api-client.ts';
 import { apiOf, clientFlags } from '../client/client-flags.ts';
 import { findNode } from '../client/read-cluster.ts';
 import { readRing } from '../client/read-ring.ts';
 import type { RingStatus } from '../client/read-ring.ts';
+import { cells } from '../output/cells.ts';
 import { printResult } from '../output/print-result.ts';
 
 const nodeArgument = { name: 'node', help: 'id or name of the node' } as const;
@@ -52,8 +51,10 @@ export const ringHold = command({
     for: { kind: 'durationMs', default: 1_800_000, min: 1, max: limits.holdMaxMs, help: 'Duration of the hold: 30m.' },
   },
   run: async ({ flags, args, io }) => {
-    const sent = await order('hold', args.node, flags, { durationMs: flags.for });
-    printResult(io, flags.output, sent, () => `${args.node} may be away for ${flags.for} ms`);
+    const { id, operatorEpoch } = await targetOf(args.node, flags);
+    const body = { durationMs: flags.for, operatorEpoch };
+    await clientOf(apiOf(flags)).holdNode({ id, body });
+    printResult(io, flags.output, { nodeId: id, ...body }, () => `${args.node} may be away for ${flags.for} ms`);
   },
 });
 
@@ -63,8 +64,9 @@ export const ringRelease = command({
   args: [nodeArgument],
   flags: orderFlags,
   run: async ({ flags, args, io }) => {
-    const sent = await order('release', args.node, flags);
-    printResult(io, flags.output, sent, () => `the hold of ${args.node} has ended`);
+    const { id, ...body } = await targetOf(args.node, flags);
+    await clientOf(apiOf(flags)).releaseNode({ id, body });
+    printResult(io, flags.output, { nodeId: id, ...body }, () => `the hold of ${args.node} has ended`);
   },
 });
 
@@ -77,59 +79,48 @@ export const ringHasten = command({
   args: [nodeArgument],
   flags: orderFlags,
   run: async ({ flags, args, io }) => {
-    const sent = await order('hasten', args.node, flags);
-    printResult(io, flags.output, sent, () => `${args.node} is OUT`);
+    const { id, ...body } = await targetOf(args.node, flags);
+    await clientOf(apiOf(flags)).hastenNode({ id, body });
+    printResult(io, flags.output, { nodeId: id, ...body }, () => `${args.node} is OUT`);
   },
 });
 
-/** Sends an order under the current epoch by default, since a higher one would lock out the operator. */
-async function order(
-  verb: 'hold' | 'release' | 'hasten',
+/** Resolves the node. The epoch defaults to the current one, because a higher one would lock out the operator. */
+async function targetOf(
   name: string,
-  { epoch, ...flags }: RawValues<typeof orderFlags>,
-  body: JsonRecord = {},
-): Promise<JsonRecord> {
-  const api = apiOf(flags);
-  const { cluster, status } = await readRing(api);
-  const node = findNode(cluster, name);
-  const sent = { ...body, operatorEpoch: epoch ?? status.operatorEpoch };
-  await callApi(api, { method: 'POST', path: ['admin', 'nodes', `${node.id}:${verb}`], body: sent });
-  return { nodeId: node.id, ...sent };
+  flags: RawValues<typeof orderFlags>,
+): Promise<{ readonly id: string; readonly operatorEpoch: number }> {
+  const { cluster, status } = await readRing(apiOf(flags));
+  return { id: findNode(cluster, name).id, operatorEpoch: flags.epoch ?? status.operatorEpoch };
 }
 
 function statusText(status: RingStatus): string {
   const { chunks, lastChange } = status;
-  const nameOf = (id: unknown): string =>
-    textOf(status.nodes.find((node) => node['id'] === id)?.['name']) ?? textOf(id) ?? '';
+  const nameOf = (id: string | null): string | null => status.nodes.find((node) => node.id === id)?.name ?? id;
   const summary = renderPairs({
     epoch: status.epoch,
     'operator epoch': status.operatorEpoch,
     brake: status.brake ?? 'off',
-    chunks: `${cell(chunks['total'])}, ${cell(chunks['underReplicated'])} under-replicated, ${cell(chunks['moving'])} moving`,
+    chunks: `${chunks.total}, ${chunks.underReplicated} under-replicated, ${chunks.moving} moving`,
     'last change': lastChange === null ? undefined : changeText(lastChange),
   });
-  const nodes = status.nodes.map((node) => [
-    cell(node['name']),
-    cell(node['id']),
-    cell(node['zone']),
-    cell(node['weight']),
-    cell(node['state']) + (node['membership'] === 'draining' ? ' (draining)' : ''),
-    cell(node['silentMs']),
-    cell(node['heldUntil']),
-    cell(node['chunksHeld']),
-    cell(node['diskFreeBytes']),
-    [node['chunkProblem'], node['storeProblem']].flatMap((problem) => textOf(problem) ?? []).join('; '),
-  ]);
+  const nodes = status.nodes.map((node) =>
+    cells(
+      node.name,
+      node.id,
+      node.zone,
+      node.weight,
+      node.state + (node.membership === 'draining' ? ' (draining)' : ''),
+      node.silentMs,
+      node.heldUntil,
+      node.chunksHeld,
+      node.diskFreeBytes,
+      [node.chunkProblem, node.storeProblem].flatMap((problem) => problem ?? []).join('; '),
+    ),
+  );
   const events = status.events
     .slice(-shownEvents)
-    .map((event) => [
-      cell(event['time']),
-      cell(event['ringEpoch']),
-      cell(event['kind']),
-      nameOf(event['nodeId']),
-      cell(event['shard']),
-      cell(event['reason']),
-    ]);
+    .map((event) => cells(event.time, event.ringEpoch, event.kind, nameOf(event.nodeId), event.shard, event.reason));
   const nodeHead = [
     'node',
     'id',
@@ -149,11 +140,7 @@ function statusText(status: RingStatus): string {
   ].join('\n\n');
 }
 
-function changeText(change: JsonRecord): string {
-  const percent = (value: unknown): string => `${(Number(value) * 100).toFixed(1)} %`;
-  return `moves ${percent(change['movedShare'])} of the copies (one node of equal weight: at most ${percent(change['bound'])})`;
-}
-
-function cell(value: unknown): string {
-  return textOf(value) ?? '';
+function changeText(change: NonNullable<RingStatus['lastChange']>): string {
+  const percent = (value: number): string => `${(value * 100).toFixed(1)} %`;
+  return `moves ${percent(change.movedShare)} of the copies (one node of equal weight: at most ${percent(change.bound)})`;
 }

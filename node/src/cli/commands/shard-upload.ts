@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { Uploads } from '@shortlink/client/api.gen.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { isRecord, recordsOf, textOf } from '@shortlink/common/cli/json.ts';
-import type { JsonRecord } from '@shortlink/common/cli/json.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
-import { callApi } from '../client/api-client.ts';
+import { clientOf } from '../client/api-client.ts';
 import type { Api } from '../client/api-client.ts';
 import { clientFlags, pollingApiOf } from '../client/client-flags.ts';
 import { waitForRetirement } from '../client/wait-for-retirement.ts';
 import type { Awaited } from '../client/wait-for-retirement.ts';
+import { cells } from '../output/cells.ts';
 import { printResult } from '../output/print-result.ts';
+
+type Result = Uploads['results'][number];
 
 export const shardUploadCommand = command({
   path: ['shard', 'upload'],
@@ -32,45 +34,38 @@ export const shardUploadCommand = command({
     const results = await upload(api, args.shard);
     const awaited = flags.wait ? results.flatMap(awaitedOf) : [];
     if (flags.wait) await waitForRetirement(api, awaited, { deadline, timeoutMs: flags.timeout, io });
-    const shown: readonly JsonRecord[] = flags.wait
-      ? results.map((one) => ({ ...one, retired: one['error'] === undefined }))
-      : results;
+    const shown = flags.wait ? results.map((one) => ({ ...one, retired: !('error' in one) })) : results;
     printResult(io, flags.output, { results: shown }, () =>
       renderTable(
         ['shard', 'generation', 'result'],
-        shown.map((one) => [textOf(one['shard']) ?? '', textOf(one['sealedGeneration']) ?? '', resultText(one)]),
+        results.map((one) =>
+          cells(one.shard, 'error' in one ? null : one.sealedGeneration, resultText(one, flags.wait)),
+        ),
       ),
     );
-    const failed = results.filter((one) => isRecord(one['error']));
-    if (failed.length > 0) throw new CliError('unavailable', failed.map(failureText).join('\n'));
+    const failed = results.flatMap((one) => ('error' in one ? `shard ${one.shard}: ${one.error.detail}` : []));
+    if (failed.length > 0) throw new CliError('unavailable', failed.join('\n'));
   },
 });
 
-async function upload(api: Api, shard: string | undefined): Promise<readonly JsonRecord[]> {
+async function upload(api: Api, shard: string | undefined): Promise<readonly Result[]> {
   if (shard !== undefined && !/^\d{1,9}$/.test(shard))
     throw new CliError('usage', `${shard} is not the number of a shard`);
-  const path = ['admin', ...(shard === undefined ? ['shards:upload'] : ['shards', `${shard}:upload`])];
-  const answer = await callApi(api, { method: 'POST', path });
-  if (!isRecord(answer)) throw new CliError('failed', 'the API did not say what was sealed');
-  return shard === undefined ? recordsOf(answer['results']) : [answer];
+  const client = clientOf(api);
+  return shard === undefined
+    ? (await client.uploadShards()).results
+    : [await client.uploadShard({ id: Number(shard) })];
 }
 
-function awaitedOf(result: JsonRecord): readonly Awaited[] {
-  const { shard, waitForGeneration } = result;
-  return typeof shard === 'number' && typeof waitForGeneration === 'number'
-    ? [{ shard, generation: waitForGeneration }]
-    : [];
+function awaitedOf(result: Result): readonly Awaited[] {
+  if ('error' in result || result.waitForGeneration === null) return [];
+  return [{ shard: result.shard, generation: result.waitForGeneration }];
 }
 
-function resultText(result: JsonRecord): string {
-  if (isRecord(result['error'])) return 'failed';
-  if (result['retired'] === true) return 'in the object store';
-  const waitFor = textOf(result['waitForGeneration']);
-  if (waitFor === undefined) return 'in the object store already';
-  return result['sealedGeneration'] === null ? `nothing new; generation ${waitFor} is on its way` : 'on its way';
-}
-
-function failureText(result: JsonRecord): string {
-  const error = isRecord(result['error']) ? result['error'] : {};
-  return `shard ${textOf(result['shard']) ?? ''}: ${textOf(error['detail']) ?? textOf(error['title']) ?? 'failed'}`;
+function resultText(result: Result, isRetired: boolean): string {
+  if ('error' in result) return 'failed';
+  if (isRetired) return 'in the object store';
+  const waitFor = result.waitForGeneration;
+  if (waitFor === null) return 'in the object store already';
+  return result.sealedGeneration === null ? `nothing new; generation ${waitFor} is on its way` : 'on its way';
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { createHash } from 'node:crypto';
+import type { Permission } from '@shortlink/api/permissions.ts';
 import { expect, test } from 'vitest';
 import { exposureProblem } from '../shared/listen.ts';
 import { newAuthenticator, parseAdminToken, parseTokens } from './authenticator.ts';
-import type { Permission } from './grants.ts';
 
 const hash = (token: string) => createHash('sha256').update(token).digest('hex');
 const file = `# tokens\napi ${hash('a')} the app\r\n\nadmin ${hash('b').toUpperCase()} root # on call\n`;

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides whether a token or a client certificate permits a request to the APIs.
 import { createHash } from 'node:crypto';
+import { scopes } from '@shortlink/api/permissions.ts';
+import type { Permission, Scope } from '@shortlink/api/permissions.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
-import { scopes } from './credentials.ts';
-import type { Credentials, Scope, TokenEntry } from './credentials.ts';
+import { callerOf } from './authorization.ts';
+import type { Credentials, TokenEntry } from './credentials.ts';
 import { parseGrants } from './grants.ts';
-import type { Permission } from './grants.ts';
 import { holderOfAll, newHolders } from './principals.ts';
 import type { Principal, SignedTokens } from './principals.ts';
 
@@ -87,11 +88,6 @@ export function parseAdminToken(text: string): TokenEntry {
   if (!/^[\x21-\x7e]{1,512}$/.test(token))
     throw new Error('the file of the admin token does not hold one token of 1 to 512 visible ASCII characters');
   return { scope: 'admin', hash: createHash('sha256').update(token).digest(), name: 'admin token', id: 'admin-token' };
-}
-
-/** Who has only grants must neither learn of the idempotency keys of others nor use them up. */
-function callerOf({ name, id, scope }: Principal): Caller {
-  return { name, keySpace: scope === undefined ? id : undefined };
 }
 
 function isScope(text: string | undefined): text is Scope {

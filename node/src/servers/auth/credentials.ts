@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Names what clients show, and what the tokens file says of a token.
-import type { Permission } from './grants.ts';
-
-export const scopes = ['api', 'admin'] as const;
-/** `admin` includes `api`. */
-export type Scope = (typeof scopes)[number];
+import type { Permission, Scope } from '@shortlink/api/permissions.ts';
 
 export interface TokenEntry {
   /** `limited`: only what `grants` has. */

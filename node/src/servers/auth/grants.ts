@@ -1,18 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides what a token may do that is not for everything: each grant names an action and what it is for.
+import { keyText } from '@shortlink/api/permissions.ts';
+import type { Permission } from '@shortlink/api/permissions.ts';
 import { prefixEnd } from '@shortlink/common/bytes.ts';
 import { coversPattern } from '../../services/watch/stream-pattern.ts';
-
-/** What is asked for or granted, with the names that the query of a watch has. Keys are Latin-1, a character for each byte. */
-export interface Permission {
-  /** `read` includes `watch`, and `write`, which is every change, includes `append`. */
-  readonly action: 'append' | 'read' | 'watch' | 'write';
-  /** No grant has `range`: the keys from `value` on and before `end`. */
-  readonly item: 'code' | 'creatorId' | 'key' | 'prefix' | 'range' | 'stream';
-  readonly value: string;
-  /** Undefined: to the last key. */
-  readonly end?: string | undefined;
-}
 
 const form = /^(?:(read|watch|write) (code|creatorId|key|prefix|stream)|(append) (stream))=(\S*)$/;
 
@@ -61,32 +52,9 @@ function endsWithin(prefix: string, end: string | undefined): boolean {
   return prefixEnds === undefined || (end !== undefined && end <= keyText(prefixEnds));
 }
 
-/** Returns a key as rights have it. */
-export function keyText(key: Uint8Array): string {
-  return Buffer.from(key.buffer, key.byteOffset, key.byteLength).toString('latin1');
-}
-
-/** What a request needs; undefined: no grants are enough. */
-export type Permissions = readonly Permission[] | undefined;
-
-export function allPermissions(parts: readonly Permissions[]): Permissions {
-  return parts.every((part) => part !== undefined) ? parts.flat() : undefined;
-}
-
-interface NewLinkPlace {
-  readonly code?: string | undefined;
-  readonly creatorId?: string | undefined;
-}
-
-/** No grants are enough for a link that has neither: nobody knows a generated code before. */
-export function permissionsForNewLinks(links: readonly NewLinkPlace[]): Permissions {
-  const parts = links.map(({ code = '', creatorId = '' }): Permissions => {
-    const all: readonly Permission[] = [
-      { action: 'write', item: 'code', value: code },
-      { action: 'write', item: 'creatorId', value: creatorId },
-    ];
-    const wanted = all.filter(({ value }) => value !== '');
-    return wanted.length === 0 ? undefined : wanted;
-  });
-  return allPermissions(parts);
+/** Returns a grant that would give this permission. */
+export function formatGrant({ action, item, value }: Permission): string {
+  const isKey = item === 'key' || item === 'prefix' || item === 'range';
+  const text = (isKey ? Buffer.from(value, 'latin1').toString() : value).replace(/[\s,#%]/g, encodeURIComponent);
+  return item === 'range' ? `${action} prefix=PREFIX_OF_THE_RANGE` : `${action} ${item}=${text}`;
 }

@@ -2,16 +2,10 @@
 // Issues signed tokens, with at most the rights and the time of who asks.
 import { hash, randomBytes } from 'node:crypto';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { denialLimits, formatTokenId } from '@shortlink/common/token-id.ts';
+import { formatTokenId } from '@shortlink/common/token-id.ts';
 import { parseGrant } from './grants.ts';
 import type { Principal, SignedTokens } from './principals.ts';
 import { signedTokenMaxLength } from './signed-token.ts';
-
-export const signedTokenLimits = {
-  defaultTtlSeconds: 15 * 60,
-  maxTtlSeconds: denialLimits.tokenLifeMs / 1000,
-  maxGrants: 100,
-} as const;
 
 export interface TokenWish {
   readonly grants: readonly string[];
@@ -26,14 +20,7 @@ export interface IssuedToken {
 
 /** @throws ServiceError */
 export function issueToken({ keys, clock }: SignedTokens, asker: Principal, wish: TokenWish): IssuedToken {
-  const { defaultTtlSeconds, maxTtlSeconds, maxGrants } = signedTokenLimits;
   const { grants, ttlSeconds } = wish;
-  if (ttlSeconds < 1 || ttlSeconds > maxTtlSeconds)
-    throw new ServiceError('invalid', `ttlSeconds is 1 to ${maxTtlSeconds}, and ${defaultTtlSeconds} by default`, {
-      field: 'ttlSeconds',
-    });
-  if (grants.length < 1 || grants.length > maxGrants)
-    throw new ServiceError('invalid', `a token has 1 to ${maxGrants} grants`, { field: 'grants' });
   const rights = grants.map((grant, i) => {
     const right = parseGrant(grant);
     if (right !== undefined) return right;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { createHash, generateKeyPairSync } from 'node:crypto';
+import type { Permission } from '@shortlink/api/permissions.ts';
 import { expect, test } from 'vitest';
 import { testKeys } from '../testing/api-fixture.ts';
 import { namesOfLine, newAuthenticator, parseAdminToken, parseTokens } from './authenticator.ts';
 import type { AuthResult } from './authenticator.ts';
-import type { Permission } from './grants.ts';
 import { issuerOf, issueToken } from './issue-token.ts';
 import { publicKeyText } from './signed-token.ts';
 import { TokenKeys } from './token-keys.ts';
@@ -127,11 +127,7 @@ test.each([
 const fixtureHolder = { name: 'shop', id: 'line:a', keys: [], scope: 'api', may: () => true, hasEnded: false } as const;
 
 test.each([
-  [[], 900, 'a token has 1 to 100 grants'],
-  [Array.from({ length: 101 }, () => 'read key=a'), 900, 'a token has 1 to 100 grants'],
   [['read key=a', 'fly'], 900, 'grants[1] is no grant'],
-  [['read key=a'], 0, 'ttlSeconds is 1 to 86400'],
-  [['read key=a'], 86_401, 'ttlSeconds is 1 to 86400'],
   [Array.from({ length: 100 }, (_, i) => `read key=${'x'.repeat(30)}${i}`), 900, 'more than 4000 characters'],
 ])('a wish beyond the limits is refused in words: %#', (grants, ttlSeconds, message) => {
   expect(() => fixture().issue('a', grants, ttlSeconds)).toThrow(message);

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds out whom a token or a client certificate belongs to, and what it is for now.
 import { createHash } from 'node:crypto';
+import type { Permission, Scope } from '@shortlink/api/permissions.ts';
 import type { Clock } from '../../ports/clock.ts';
-import type { Credentials, Scope, TokenEntry } from './credentials.ts';
+import type { Credentials, TokenEntry } from './credentials.ts';
 import { isGranted } from './grants.ts';
-import type { Permission } from './grants.ts';
 import { signedTokenMaxLength } from './signed-token.ts';
 import type { SignedToken } from './signed-token.ts';
 import type { TokenKeys } from './token-keys.ts';
@@ -20,6 +20,8 @@ export interface Principal {
   readonly keys: readonly string[];
   /** Undefined: only what `may` allows. */
   readonly scope: Scope | undefined;
+  /** Set if the principal may access only the links of this creator. */
+  readonly owner?: string | undefined;
   readonly may: (right: Permission) => boolean;
   /** `Infinity` for what ends only when its line or file is changed. */
   readonly endsAtMs: number;

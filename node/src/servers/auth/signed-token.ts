@@ -2,9 +2,9 @@
 // Writes and reads tokens that a node has signed: JSON Web Tokens (RFC 7519) with Ed25519 (RFC 8037).
 import { createPublicKey, sign, verify } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
+import type { Permission } from '@shortlink/api/permissions.ts';
 import { isListOf, isText } from '@shortlink/common/shape.ts';
 import { parseGrant } from './grants.ts';
-import type { Permission } from './grants.ts';
 
 export interface SignedToken {
   /** By which it is denied; the same as that of the signed token that it stems from. */

@@ -2,10 +2,10 @@
 // Decides who may deny a signed token, and sends denials to the meta group in batches.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { denialLimits, parseTokenId } from '@shortlink/common/token-id.ts';
+import { denialLimits, parseTokenId, signedTokenLimits } from '@shortlink/common/token-id.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { AdminService } from '../../services/admin/nodes.ts';
-import { issuerOf, signedTokenLimits } from './issue-token.ts';
+import { issuerOf } from './issue-token.ts';
 import type { Principal } from './principals.ts';
 
 interface Batch {

@@ -2,11 +2,12 @@
 // Refuses gRPC calls without a valid token or client certificate, and requests that are not for the grants of a token.
 import { ServerInterceptingCall } from '@grpc/grpc-js';
 import type { Metadata, ServerInterceptingCallInterface, ServerInterceptor } from '@grpc/grpc-js';
+import type { Scope } from '@shortlink/api/permissions.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
 import { anonymousCaller, recheckMs } from '../auth/authenticator.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
-import type { Credentials, Scope } from '../auth/credentials.ts';
+import type { Credentials } from '../auth/credentials.ts';
 import { asPublicError, statusOf } from './grpc-errors.ts';
 import { methodRights } from './method-permissions.ts';
 

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Says for each gRPC method which rights a request needs from a client whose token is not for everything.
 import type { DescMethod, DescService, MessageShape } from '@bufbuild/protobuf';
+import { keyText, permissionsForNewLink } from '@shortlink/api/permissions.ts';
+import type { Permission } from '@shortlink/api/permissions.ts';
+import { defined } from '@shortlink/common/assert.ts';
 import { ChangeService } from '@shortlink/proto/changes.ts';
 import type { Part } from '@shortlink/proto/changes.ts';
 import { KvService } from '@shortlink/proto/kv.ts';
@@ -11,9 +14,9 @@ import { StreamService } from '@shortlink/proto/streams.ts';
 import type { AppendRequest } from '@shortlink/proto/streams.ts';
 import { WatchService } from '@shortlink/proto/watch.ts';
 import type { AddWatch } from '@shortlink/proto/watch.ts';
-import { allPermissions, keyText, permissionsForNewLinks } from '../auth/grants.ts';
-import type { Permission, Permissions } from '../auth/grants.ts';
 import { decodeMessage } from './raw-service.ts';
+
+type Permissions = readonly Permission[];
 
 type RightsOf<S extends DescService> = {
   readonly [K in keyof S['method']]: (request: MessageShape<S['method'][K]['input']>) => Permissions;
@@ -72,7 +75,7 @@ export const methodRights: ReadonlyMap<string, (bytes: Uint8Array) => Permission
     setRetention: ({ stream }) => [streamRight('write', stream)],
     listStreams: () => [streamRight('read', '>')],
   }),
-  ...entriesOf(ChangeService, { change: ({ parts }) => allPermissions(parts.map(rightsForPart)) }),
+  ...entriesOf(ChangeService, { change: ({ parts }) => parts.flatMap(rightsForPart) }),
   // A call has many watches, and each of them ends with its own rights: watch-handlers.ts asks for them.
   ...entriesOf(WatchService, { watch: () => [] }),
 ]);
@@ -89,7 +92,7 @@ export function rightsForWatch({ codes, keys, prefixes, ranges, creators, stream
 }
 
 function rightsForLinks(links: readonly (NewLink | undefined)[]): Permissions {
-  return permissionsForNewLinks(links.map((link) => link ?? {}));
+  return links.flatMap((link) => permissionsForNewLink(link ?? {}));
 }
 
 function rightsForPart({ part: { case: kind, value } }: Part): Permissions {
@@ -146,7 +149,7 @@ function entriesOf(
   rights: Readonly<Record<string, (request: never) => Permissions>>,
 ): readonly Entry[] {
   return service.methods.map((method: DescMethod) => {
-    const rightsFor = rights[method.localName] ?? (() => undefined);
+    const rightsFor = defined(rights[method.localName], 'permissions of a method');
     const read = (bytes: Uint8Array): Permissions => rightsFor(decodeMessage(method.input, bytes) as never);
     return [`/${service.typeName}/${method.name}`, read];
   });

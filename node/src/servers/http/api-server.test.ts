@@ -94,10 +94,10 @@ describe('links', () => {
     await api.ask('POST', '/api/v1/links', { body: { url, code: 'c' } });
     const change = (etag: string) =>
       api.ask('PATCH', '/api/v1/links/c', { body: { disabled: true }, headers: { 'if-match': etag } });
-    for (const etag of ['"7"', 'W/"1"', '1', '"1", "2"', '"x"']) {
+    for (const etag of ['"7"', 'W/"7"', '1', '"1", "2"', '"x"']) {
       expect(await change(etag)).toMatchObject({ status: 412, body: problem('precondition-failed', 412) });
     }
-    expect((await change('"1"')).headers.get('etag')).toBe('"2"');
+    expect((await change('W/"1"')).headers.get('etag')).toBe('"2"');
     expect((await change('*')).status).toBe(200);
     expect((await api.ask('DELETE', '/api/v1/links/c', { headers: { 'if-match': '"1"' } })).status).toBe(412);
   });

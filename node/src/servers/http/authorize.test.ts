@@ -58,7 +58,7 @@ test.each([
       const sent =
         body === undefined ? {} : { body: JSON.parse(JSON.stringify(body).replace('NAME', name)) as unknown };
       const answer = await api.ask(method, `/api/v1${path.replace('NAME', name)}`, { token: pageToken, ...sent });
-      return [answer.status, answer.body];
+      return [answer.status, JSON.stringify(answer.body).replace(name, 'NAME')];
     }),
   );
   expect(answers[0]?.[0]).toBe(403);

@@ -1,49 +1,40 @@
 // SPDX-License-Identifier: Apache-2.0
-// Refuses bodies of HTTP requests that are too large or not JSON.
+// Reads JSON request bodies.
 import type { IncomingMessage } from 'node:http';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { contentEncodingProblem, decodeBody } from '../shared/body-encoding.ts';
 import { HttpError } from './error-body.ts';
-
-const decoder = new TextDecoder('utf-8', { fatal: true });
-
-/**
- * Reads the JSON body of a request.
- * @throws ServiceError malformed or tooLarge, HttpError unsupportedMediaType
- */
-export async function readJson(message: IncomingMessage): Promise<unknown> {
-  return (await readJsonBody(message)).value;
-}
 
 export interface JsonBody {
   readonly value: unknown;
-  /** As it was sent. */
   readonly text: string;
 }
 
-/** Does the same, and keeps the text. */
+/** @throws ServiceError malformed or tooLarge, HttpError unsupportedMediaType */
 export async function readJsonBody(message: IncomingMessage): Promise<JsonBody> {
-  const type = message.headers['content-type']?.split(';')[0]?.trim().toLowerCase();
-  if (type !== 'application/json') throw new HttpError('unsupportedMediaType', 'send application/json');
-  const bytes = await readBytes(message, limits.httpBodyMaxBytes);
+  const { 'content-type': type, 'content-encoding': encoding } = message.headers;
+  if (type?.split(';')[0]?.trim().toLowerCase() !== 'application/json')
+    throw new HttpError('unsupportedMediaType', `Content-Type must be application/json, but is ${type ?? 'missing'}`);
+  const problem = contentEncodingProblem(encoding);
+  if (problem !== undefined) throw new HttpError('unsupportedMediaType', problem, { 'accept-encoding': 'identity' });
+  const text = decodeBody(await readBytes(message, limits.httpBodyMaxBytes), type);
   try {
-    const text = decoder.decode(bytes);
     return { value: JSON.parse(text), text };
-  } catch {
-    throw new ServiceError('malformed', 'the body is not JSON in UTF-8');
+  } catch (error) {
+    throw new ServiceError('malformed', `the request body is not valid JSON: ${(error as SyntaxError).message}`);
   }
 }
 
-/** @throws ServiceError malformed or tooLarge */
-export async function readBytes(message: IncomingMessage, maxBytes: number): Promise<Uint8Array> {
-  const tooLarge = () => new ServiceError('tooLarge', `a body has at most ${maxBytes} bytes`);
+async function readBytes(message: IncomingMessage, maxBytes: number): Promise<Uint8Array> {
+  const tooLarge = () => new ServiceError('tooLarge', `the request body exceeds the limit of ${maxBytes} bytes`);
   if (Number(message.headers['content-length'] ?? 0) > maxBytes) throw tooLarge();
   const chunks: Buffer[] = [];
   let length = 0;
   return new Promise((resolve, reject) => {
     message.on('data', (chunk: Buffer) => {
       length += chunk.length;
-      // The connection stays open, because the answer must still be sent on it.
+      // The connection stays open, because the response must still be sent on it.
       if (length > maxBytes) {
         message.pause();
         message.removeAllListeners('data');
@@ -53,6 +44,8 @@ export async function readBytes(message: IncomingMessage, maxBytes: number): Pro
       }
     });
     message.on('end', () => resolve(Buffer.concat(chunks)));
-    message.on('error', () => reject(new ServiceError('malformed', 'the body ended early')));
+    message.on('error', () =>
+      reject(new ServiceError('malformed', 'the connection closed before the request body was complete')),
+    );
   });
 }

@@ -1,27 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides the status, the headers and the body of error answers of the HTTP API.
+import type { Json } from '@shortlink/api/operation.ts';
+import { httpProblems, problemType } from '@shortlink/api/problems.ts';
+import type { HttpProblemKind } from '@shortlink/api/problems.ts';
+import type { problem as problemSchema } from '@shortlink/api/schemas.ts';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
 import type { ErrorKind } from '@shortlink/common/errors.ts';
 
-/** The JSON body of every error answer (RFC 9457), with `field` and `retryable` as extensions. */
-export interface Problem {
-  /** Stable name of the kind of error, for programs. */
-  readonly type: string;
-  readonly title: string;
-  readonly status: number;
-  readonly detail: string;
-  readonly field?: string;
-  readonly retryable: boolean;
-}
-
-/** Errors that exist in the HTTP API only. All others are in common/src/errors.ts. */
-export const httpProblems = {
-  noSuchResource: { status: 404, title: 'There is no such resource' },
-  methodNotAllowed: { status: 405, title: 'The resource does not have this method' },
-  unsupportedMediaType: { status: 415, title: 'The body has the wrong type' },
-} as const;
-
-export type HttpProblemKind = keyof typeof httpProblems;
+export type Problem = Json<typeof problemSchema>;
 
 /** An error that exists in the HTTP API only; `headers` are added to the answer. */
 export class HttpError extends Error {
@@ -78,10 +64,6 @@ export function problemAnswer(error: unknown): {
 /** Makes the error of one link or shard of a batch. */
 export function problemOfError(error: ServiceError): Problem {
   return problemOf(error.kind, error.message, error.field);
-}
-
-export function problemType(kind: ErrorKind | HttpProblemKind): string {
-  return `https://shortlink.dev/problems/${kind.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }
 
 function problemOf(kind: ErrorKind, detail: string, field?: string): Problem {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
-import { formatTimestamp } from './timestamp.ts';
 
 /** Makes the JSON object of a link, as all answers have it. */
 export function linkJson(link: Link) {

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Gives the messages of a stream, and pages of them, their form in JSON.
+import { bytesFields } from '@shortlink/api/bytes-fields.ts';
 import { fromUtf8, toHex } from '@shortlink/common/bytes.ts';
 import { isJson } from '@shortlink/common/json-type.ts';
 import type { StreamHead } from '../../core/statemachine/rows/stream-head.ts';
 import type { NumberedMessage } from '../../services/streams/stream-page.ts';
 import { formatPosition } from '../../services/streams/stream-position.ts';
 import type { StreamUpdate } from '../../services/streams/stream-update.ts';
-import { bytesFields } from './bytes-fields.ts';
 
 /** Returns the text of a page. */
-export function newsJson({ page: { head, messages, next, isAtEnd }, gone, position }: StreamUpdate): string {
+export function messagePageJson({ page: { head, messages, next, isAtEnd }, gone, position }: StreamUpdate): string {
   const rest = {
     nextNumber: next,
     position: formatPosition(position),

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+import { openApiDocument } from '@shortlink/api/openapi.ts';
+import { operations as definitions } from '@shortlink/api/resources/all.ts';
 import { describe, expect, test } from 'vitest';
-import { fakeServices } from '../testing/api-fixture.ts';
 import { asArray, asObject } from '../testing/json-schema.ts';
 import { operationsIn } from '../testing/operations.ts';
-import { apiRoutes } from './api-server.ts';
-import { openApiDocument } from './openapi.ts';
 
-const document = asObject(openApiDocument(apiRoutes(fakeServices())));
+const document = asObject(openApiDocument(definitions));
 const operations = () => operationsIn(document);
 
 function components(): Readonly<Record<string, unknown>> {

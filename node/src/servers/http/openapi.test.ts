@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { lenientOperations } from '@shortlink/api/released.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import type { LifecycleCommand } from '../../core/statemachine/commands/table.ts';
@@ -6,7 +7,7 @@ import { chunkObject } from '../../core/statemachine/testing/lifecycle.ts';
 import { issuerOf } from '../auth/issue-token.ts';
 import { adminToken, forApp, pageToken, startApi } from '../testing/api-fixture.ts';
 import type { ApiFixture, AskOptions } from '../testing/api-fixture.ts';
-import { asArray, asObject, schemaProblems } from '../testing/json-schema.ts';
+import { asArray, asObject, newSchemaChecker } from '../testing/json-schema.ts';
 import { operationsIn } from '../testing/operations.ts';
 import type { Operation } from '../testing/operations.ts';
 
@@ -16,6 +17,7 @@ let api: ApiFixture;
 /** The same API on a node without an object store. */
 let storeless: ApiFixture;
 let document: Readonly<Record<string, unknown>>;
+let schemaProblems: ReturnType<typeof newSchemaChecker>;
 /** `operationId status` of everything that was seen. */
 const produced = new Set<string>();
 
@@ -23,21 +25,20 @@ beforeAll(async () => {
   api = await startApi({ live: { port: 8084, isTls: false } });
   storeless = await startApi({ hasObjectStore: false });
   document = asObject((await api.ask('GET', '/openapi.json', { token: undefined })).body);
+  schemaProblems = newSchemaChecker(asObject(asObject(document['components'])['schemas']));
 });
 afterAll(async () => {
   await api.server.close();
   await storeless.server.close();
 });
 
-const operations = (): readonly Operation[] => operationsIn(document);
+/** Operations added after release 0.2 have their cases beside their handlers. */
+const operations = (): readonly Operation[] =>
+  operationsIn(document).filter(({ operation }) => lenientOperations.has(String(operation['operationId'])));
 
 function operationOf(id: string): Operation {
   const found = operations().find(({ operation }) => operation['operationId'] === id);
   return found ?? expect.fail(`operation ${id} is not documented`);
-}
-
-function components(): Readonly<Record<string, unknown>> {
-  return asObject(asObject(document['components'])['schemas']);
 }
 
 interface Try extends AskOptions {
@@ -72,7 +73,7 @@ async function expectAnswer(
     const media = asObject(
       content[answer.headers.get('content-type') ?? ''] ?? expect.fail(`${id}: undocumented content type`),
     );
-    expect(schemaProblems(media['schema'], answer.body, components()), id).toEqual([]);
+    expect(schemaProblems(media['schema'], answer.body), id).toEqual([]);
     const type = asObject(answer.body)['type'];
     if (answer.status >= 400) expect(String(response['description'])).toContain(String(type));
   }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the tokens of a request to the listener `live`: browsers cannot give an `EventSource` a header.
 import type { IncomingMessage } from 'node:http';
+import type { Permission } from '@shortlink/api/permissions.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
 import type { Credentials } from '../auth/credentials.ts';
-import type { Permission } from '../auth/grants.ts';
-import { credentialsOf } from '../http/authorize.ts';
+import { credentialsOf } from '../http/request-credentials.ts';
 import { mayUseCookies } from '../shared/cors.ts';
 import { tokenOfCookie } from '../shared/token-cookie.ts';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { Permission } from '@shortlink/api/permissions.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
-import type { Permission } from '../auth/grants.ts';
 
 /** An authenticated request. */
 export interface LiveRequest {

@@ -4,11 +4,11 @@
 // declares the permissions it needs, and rechecks them for as long as the response stays open.
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { SecureContextOptions, TlsOptions } from 'node:tls';
+import type { Permission } from '@shortlink/api/permissions.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { HostPort } from '@shortlink/common/host-port.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
-import type { Permission } from '../auth/grants.ts';
 import { HttpError, problemAnswer } from '../http/error-body.ts';
 import { contentEncodingProblem } from '../shared/body-encoding.ts';
 import { corsHeaders, originsWithoutTokens, preflightHeaders } from '../shared/cors.ts';

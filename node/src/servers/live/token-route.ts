@@ -1,23 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
-// Issues signed tokens on the listener `live`, where pages of other origins may ask for the cookie that renews theirs.
-import type { IncomingMessage } from 'node:http';
-import { TLSSocket } from 'node:tls';
+// Issues and revokes signed tokens on the live listener, where cross-origin pages can obtain and renew their cookie.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { credentialsOf } from '../http/authorize.ts';
-import { readJson } from '../http/body.ts';
-import { answerDenial } from '../http/deny-token-route.ts';
-import type { DenialParts } from '../http/deny-token-route.ts';
-import type { ApiRequest } from '../http/route.ts';
-import { answerWithToken, tokensPath } from '../http/tokens-route.ts';
-import type { TokenIssuer } from '../http/tokens-route.ts';
+import type { Authenticator } from '../auth/authenticator.ts';
+import { missingToken } from '../auth/authorization.ts';
+import type { SignedTokens } from '../auth/principals.ts';
+import type { TokenRevoker } from '../auth/token-revoker.ts';
+import { readJsonBody } from '../http/body.ts';
+import { credentialsOf } from '../http/request-credentials.ts';
+import { respondWithToken, revokeToken } from '../http/token-handlers.ts';
 import { mayUseCookies } from '../shared/cors.ts';
 import { browserCredentials } from './browser-credentials.ts';
 import type { LiveRequest, LiveRoute } from './live-route.ts';
 
-interface TokenRouteOptions extends TokenIssuer {
-  /** Of pages that may have cookies. */
+interface TokenRouteOptions {
+  readonly authenticator: Authenticator;
+  readonly signed: SignedTokens;
+  /** Origins whose pages may use cookies. */
   readonly origins: readonly string[];
 }
+
+const tokensPath = '/api/v1/tokens';
 
 export function tokenRoute(options: TokenRouteOptions): LiveRoute {
   return {
@@ -28,41 +30,44 @@ export function tokenRoute(options: TokenRouteOptions): LiveRoute {
   };
 }
 
-async function serve(options: TokenRouteOptions, { message, response }: LiveRequest): Promise<void> {
-  const { status, headers, body } = await answerWithToken(options, {
-    // Only the header: a cookie must not be good for further tokens.
-    credentials: credentialsOf(message, message.headers.authorization),
-    ...cookieTargetOf(message),
-    json: async () => readJson(message),
-  });
-  if (headers?.['set-cookie'] !== undefined && !mayUseCookies(options.origins, message.headers))
-    throw new ServiceError('forbidden', 'cookies are for pages of origins that live.origins names');
-  response.writeHead(status, { 'content-type': 'application/json', 'cache-control': 'no-store', ...headers });
+async function serve(
+  { authenticator, signed, origins }: TokenRouteOptions,
+  { message, response }: LiveRequest,
+): Promise<void> {
+  // Only the header counts, so that a cookie cannot be exchanged for a token that scripts can read.
+  const principal = authenticator.principalOf(credentialsOf(message, message.headers.authorization));
+  if (principal === undefined) throw missingToken();
+  const { value } = await readJsonBody(message);
+  // Loaded on first use, because nothing else in this thread needs Zod.
+  const { newToken } = await import('@shortlink/api/resources/tokens.ts');
+  const { validate } = await import('@shortlink/api/validate.ts');
+  const request = validate(newToken, value);
+  if (request.cookie && !mayUseCookies(origins, message.headers))
+    throw new ServiceError('forbidden', 'this origin may not use cookies; add it to live.origins');
+  const body = respondWithToken(signed, request, { principal, message, setHeader: response.setHeader.bind(response) });
+  response.writeHead(200, { 'content-type': 'application/json', 'cache-control': 'no-store' });
   response.end(JSON.stringify(body));
 }
 
-/** Denies a token. Here the cookie counts, so that a page can sign out with it. */
-export function signOutRoute(options: TokenRouteOptions & DenialParts, timeoutMs: number): LiveRoute {
+/** Revokes a token. This route accepts the cookie, so that a page can sign out. */
+export function signOutRoute(
+  { authenticator, origins, revoker }: TokenRouteOptions & { readonly revoker: TokenRevoker },
+  timeoutMs: number,
+): LiveRoute {
   const prefix = `${tokensPath}/`;
   return {
     owns: (path) => path.startsWith(prefix),
     methods: ['DELETE'],
     handle: async ({ message, response, path, query }) => {
-      const request = { ...cookieTargetOf(message), params: [path.slice(prefix.length)], timeoutMs };
-      const credentials = browserCredentials(message, query, options.origins);
-      const { status, headers } = await answerDenial(options, request, credentials);
-      response.writeHead(status, { ...headers }).end();
+      const id = path.slice(prefix.length);
+      const principals = browserCredentials(message, query, origins).flatMap(
+        (one) => authenticator.principalOf(one) ?? [],
+      );
+      const principal = principals.find(({ signedId }) => signedId === id) ?? principals[0];
+      if (principal === undefined) throw missingToken();
+      await revokeToken(revoker, id, { principal, message, setHeader: response.setHeader.bind(response) }, timeoutMs);
+      response.writeHead(204).end();
     },
     drain: () => undefined,
-  };
-}
-
-function cookieTargetOf(message: IncomingMessage): Pick<ApiRequest, 'header' | 'isTls'> {
-  return {
-    header: (name) => {
-      const value = message.headers[name];
-      return Array.isArray(value) ? value.join(', ') : value;
-    },
-    isTls: message.socket instanceof TLSSocket,
   };
 }

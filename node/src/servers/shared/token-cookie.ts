@@ -27,7 +27,7 @@ export function tokenCookie({ token, endsAtMs }: Omit<IssuedToken, 'id'>, target
 }
 
 /** Returns a `Set-Cookie` value that deletes the cookie. */
-export function noTokenCookie(target: CookieTarget): string {
+export function noTokenCookie(target: RequestHead): string {
   return setCookie('', 0, target);
 }
 

@@ -22,6 +22,8 @@ export interface Caller {
   readonly name: string;
   /** Its idempotency keys meet only those of the same space; undefined: the one that all tokens of a scope share. */
   readonly keySpace?: string | undefined;
+  /** Set if the client may access only the links of this creator. */
+  readonly owner?: string | undefined;
 }
 
 export interface WriteOptions extends CallOptions {

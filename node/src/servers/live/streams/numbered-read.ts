@@ -5,7 +5,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { positionOf } from '../../../services/streams/stream-position.ts';
 import { followUpdates, shouldDeliver, readUpdate } from '../../../services/streams/stream-update.ts';
 import type { ReadStart, StreamUpdate } from '../../../services/streams/stream-update.ts';
-import { newsJson } from '../../http/message-json.ts';
+import { messagePageJson } from '../../http/message-json.ts';
 import { Refusal } from './answer.ts';
 import type { StreamAnswer } from './answer.ts';
 import { endOf } from './live-pages.ts';
@@ -27,7 +27,7 @@ export async function readNumbered(
       ? await readUpdate(tools.streams, name, start, { timeoutMs: tools.timeoutMs, consistency: 'linearizable' })
       : await awaitNews(tools, request, start, response);
   tools.uses.note(name, news.page.head, actor);
-  return { status: 200, headers: { 'content-type': 'application/json' }, body: newsJson(news) };
+  return { status: 200, headers: { 'content-type': 'application/json' }, body: messagePageJson(news) };
 }
 
 async function findStart(tools: StreamTools, { name, query }: StreamRequest): Promise<ReadStart> {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Serves HEAD requests and non-live reads.
+import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { isJson } from '@shortlink/common/json-type.ts';
 import type { StreamHead } from '../../../core/statemachine/rows/stream-head.ts';
 import { formatPlace } from '../../../services/streams/stream-offset.ts';
 import type { StreamPage } from '../../../services/streams/stream-page.ts';
-import { formatTimestamp } from '../../http/timestamp.ts';
 import { noStream, placeHeaders, Refusal } from './answer.ts';
 import type { Headers, StreamAnswer } from './answer.ts';
 import { isLarge, joinMessages, piecesOfPage } from './messages.ts';

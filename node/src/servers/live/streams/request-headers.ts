@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Parses the protocol's request headers: stream settings, producer identity and conditions.
 import type { IncomingHttpHeaders } from 'node:http';
+import { parseTimestamp } from '@shortlink/api/timestamp.ts';
 import { fitsUtf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { Producer } from '../../../core/statemachine/commands/streams/append-command.ts';
 import type { StreamSettings } from '../../../core/statemachine/rows/stream-head.ts';
-import { parseTimestamp } from '../../http/timestamp.ts';
 import { contentTypeOf } from '../../shared/content-type.ts';
 import { Refusal } from './answer.ts';
 

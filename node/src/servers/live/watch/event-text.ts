@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Encodes watch events as server-sent events (HTML standard, §9.2).
+import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { fromUtf8, isUtf8 } from '@shortlink/common/bytes.ts';
 import type { StreamHead } from '../../../core/statemachine/rows/stream-head.ts';
 import type { Change } from '../../../services/watch/changes.ts';
 import { nowhere } from '../../../services/watch/watch-token.ts';
 import type { WatchEvent } from '../../../services/watch/watch.ts';
 import { linkJson } from '../../http/link-json.ts';
-import { formatTimestamp } from '../../http/timestamp.ts';
 
 const pieceMaxBytes = 64 * 1024;
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Parses the query string of a watch request.
+import type { Permission } from '@shortlink/api/permissions.ts';
 import { fromUtf8, isUtf8, prefixEnd } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { checkInterest } from '../../../services/watch/interest.ts';
 import type { Interest, KeyBounds } from '../../../services/watch/interest.ts';
-import type { Permission } from '../../auth/grants.ts';
 
 export interface WatchQuery {
   readonly interest: Interest;

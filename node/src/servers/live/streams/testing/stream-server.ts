@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import type { Permission } from '@shortlink/api/permissions.ts';
 import { systemTimers } from '../../../../adapters/system/system-timers.ts';
 import type { Clock, Timers } from '../../../../ports/clock.ts';
 import { newLargeMessages } from '../../../../services/streams/large/large-messages.ts';
@@ -11,7 +12,6 @@ import type { StreamService } from '../../../../services/streams/streams.ts';
 import { newStreamService } from '../../../../services/streams/streams.ts';
 import { fakeDependencies, FakeShards } from '../../../../services/testing/fake-shards.ts';
 import { ShardFeeds } from '../../../../services/watch/shard-feeds.ts';
-import type { Permission } from '../../../auth/grants.ts';
 import type { LiveRoute } from '../../live-route.ts';
 import { newStreamRoute } from '../stream-route.ts';
 

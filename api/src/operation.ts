@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+// An operation is the single definition of one HTTP endpoint. The node routes, validates and authorizes requests
+// from it, and the OpenAPI document, the reference page and the client's types and methods are generated from it.
+import type { z } from 'zod';
+import type { HeaderOption } from './headers.ts';
+import type { Permission, Scope } from './permissions.ts';
+import type { ProblemKind } from './problems.ts';
+
+export const tags = {
+  links: 'Short links.',
+  keys: 'An ordered key-value store.',
+  changes: 'Transactions over a link, a key and streams.',
+  streams: 'Streams and their messages. Use the live listener to subscribe to them.',
+  tokens: 'Short-lived signed tokens.',
+  cluster: 'Nodes, shards and replicas.',
+  admin: 'Cluster administration.',
+  meta: 'The OpenAPI document.',
+} as const;
+
+type Parameters = Readonly<Record<string, z.ZodType>>;
+
+/** The validated request: each parameter under its name, and the JSON body under `body`. */
+type Input<P extends Parameters, Body extends z.ZodType> = { readonly [Name in keyof P]: z.output<P[Name]> } & {
+  readonly body: z.output<Body>;
+};
+
+export interface Operation<
+  P extends Parameters = Parameters,
+  Body extends z.ZodType = z.ZodType,
+  Output extends z.ZodType = z.ZodType,
+> {
+  readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
+  /** `{code}`, `{key}` and `{stream}` may contain slashes. Other parameters match one segment, up to a colon. */
+  readonly path: string;
+  readonly tag: keyof typeof tags;
+  readonly summary: string;
+  readonly description?: string;
+  /** Those that `path` does not name are query parameters. Text is converted to the type that the schema expects. */
+  readonly parameters?: P;
+  readonly headers?: readonly HeaderOption[];
+  readonly body?: Body;
+  /** Prefix for field names in validation errors, for a body that is an array. */
+  readonly bodyName?: string;
+  readonly response: {
+    readonly status: number;
+    readonly description: string;
+    readonly schema?: Output;
+    /** Descriptions by header name. The server derives `ETag` from the `revision` of the response. */
+    readonly headers?: Readonly<Record<string, string>>;
+  };
+  /** Errors beyond those that `errorsOf` derives from the rest of the definition. */
+  readonly errors?: readonly ProblemKind[];
+  /** The scope that allows the operation. `authenticated` admits any valid token, and `public` needs none. */
+  readonly access: Scope | 'authenticated' | 'public';
+  /** What a token without that scope needs instead. It depends only on the input, so a 403 reveals no stored data. */
+  permissions?(input: Input<P, Body>): readonly Permission[];
+  /** Marks a POST that is safe to repeat without an idempotency key. */
+  readonly isIdempotent?: true;
+}
+
+/** Operations by operation ID. */
+export type Operations = Readonly<Record<string, Operation>>;
+
+export type InputOf<O extends Operation> = Input<NonNullable<O['parameters']>, NonNullable<O['body']>>;
+export type OutputOf<O extends Operation> = Json<NonNullable<O['response']['schema']>>;
+
+/** The JSON value that a response schema describes. */
+export type Json<Schema extends z.ZodType> = DeepReadonly<z.output<Schema>>;
+type DeepReadonly<T> = T extends object ? { readonly [Key in keyof T]: DeepReadonly<T[Key]> } : T;
+
+/** Infers the types of a definition. */
+export function operation<
+  P extends Parameters = Parameters,
+  Body extends z.ZodType = z.ZodUndefined,
+  Output extends z.ZodType = z.ZodVoid,
+>(definition: Operation<P, Body, Output>): Operation<P, Body, Output> {
+  return definition;
+}
+
+export function isPathParameter({ path }: Operation, name: string): boolean {
+  return path.includes(`{${name}}`);
+}
+
+/** Returns the documented errors of an operation. */
+export function errorsOf(definition: Operation): readonly ProblemKind[] {
+  const { errors = [], headers = [], parameters, body, path, access } = definition;
+  const kinds = [...errors];
+  if (body !== undefined) kinds.push('malformed', 'invalid', 'tooLarge', 'unsupportedMediaType');
+  if (path.includes('{')) kinds.push('malformed');
+  if (access !== 'public') {
+    if (parameters !== undefined) kinds.push('invalid');
+    kinds.push('unauthenticated', 'overloaded', 'unavailable', 'timeout', 'internal');
+  }
+  if (access === 'api' || access === 'admin') kinds.push('forbidden');
+  if (headers.includes('idempotencyKey')) kinds.push('idempotencyMismatch');
+  if (headers.includes('ifRevision')) kinds.push('preconditionFailed');
+  return [...new Set(kinds)];
+}

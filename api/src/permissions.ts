@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+// The permissions that requests need and that tokens grant, shared by the HTTP, gRPC and live listeners.
+
+/** `api` allows every data operation. `admin` also allows administration. */
+export const scopes = ['api', 'admin'] as const;
+export type Scope = (typeof scopes)[number];
+
+export interface Permission {
+  /** `read` includes `watch`, and `write` includes `append`. */
+  readonly action: 'append' | 'read' | 'watch' | 'write';
+  /** `range` can be required but not granted. It means the keys from `value` up to, but excluding, `end`. */
+  readonly item: 'code' | 'creatorId' | 'key' | 'links' | 'owner' | 'prefix' | 'range' | 'stream';
+  /** Keys are encoded by `keyText`. */
+  readonly value: string;
+  /** Undefined: the range has no upper bound. */
+  readonly end?: string | undefined;
+}
+
+export function read(item: Permission['item'], value: string): Permission {
+  return { action: 'read', item, value };
+}
+
+export function write(item: Permission['item'], value: string): Permission {
+  return { action: 'write', item, value };
+}
+
+/** Encodes a key with one character per byte, so that string comparison matches byte order. */
+export function keyText(key: Uint8Array | string): string {
+  const bytes = typeof key === 'string' ? Buffer.from(key) : Buffer.from(key.buffer, key.byteOffset, key.byteLength);
+  return bytes.toString('latin1');
+}
+
+interface LinkIdentity {
+  readonly code?: string | undefined;
+  readonly creatorId?: string | undefined;
+}
+
+/** Creating a link needs permission for the code and the creator that it names, or for all links if it names neither. */
+export function permissionsForNewLink({ code = '', creatorId = '' }: LinkIdentity): readonly Permission[] {
+  const named = [write('code', code), write('creatorId', creatorId)].filter(({ value }) => value !== '');
+  return named.length === 0 ? [write('links', 'all')] : named;
+}

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+import { changeOperations } from './changes.ts';
+import { chunkJobOperations } from './chunk-jobs.ts';
+import { chunkOperations } from './chunks.ts';
+import { clusterOperations } from './cluster.ts';
+import { discoveryOperations } from './discovery.ts';
+import { keyOperations } from './keys.ts';
+import { linkOperations } from './links.ts';
+import { streamOperations } from './streams.ts';
+import { tokenOperations } from './tokens.ts';
+
+/** Every operation of the HTTP API, by operation ID. */
+export const operations = {
+  ...linkOperations,
+  ...keyOperations,
+  ...changeOperations,
+  ...streamOperations,
+  ...tokenOperations,
+  ...clusterOperations,
+  ...chunkOperations,
+  ...chunkJobOperations,
+  ...discoveryOperations,
+};

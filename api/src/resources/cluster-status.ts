@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+// The schema of the cluster status.
+import { limits } from '@shortlink/common/limits.ts';
+import { z } from 'zod';
+import { natural, nodeId, positive, timestamp } from '../schemas.ts';
+
+const liveness = z.enum(['ALIVE', 'SUSPECT', 'DOWN', 'OUT']);
+const textOrNull = z.string().nullable();
+const integerOrNull = z.int().nullable();
+const needsMetaLeader = 'Null while the meta group leader is unreachable.';
+
+const node = z
+  .object({
+    id: nodeId,
+    name: z.string(),
+    zone: z.string(),
+    weight: positive.max(limits.nodeMaxWeight).describe('Share of chunks, in percent of a standard node.'),
+    state: z.enum(['active', 'draining']),
+    isOut: z
+      .boolean()
+      .describe('Whether it was down long enough for other nodes to take over its replicas and chunks.'),
+    liveness: liveness.nullable().describe(needsMetaLeader),
+    addresses: z.object({ peer: z.string(), redirect: z.string(), api: z.string(), grpc: z.string() }),
+  })
+  .meta({ id: 'Node' });
+
+const replica = z.object({ id: natural, nodeId, role: z.enum(['voter', 'learner']) }).meta({ id: 'Replica' });
+
+const shard = z
+  .object({
+    id: natural,
+    start: z.string().describe('The first routing key, in hexadecimal.'),
+    end: textOrNull.describe('The first routing key after the range; null for the last shard.'),
+    leaderNodeId: textOrNull,
+    replicas: z.array(replica),
+  })
+  .meta({ id: 'Shard' });
+
+const replicaStatus = z
+  .object({
+    shard: natural,
+    replicaId: natural,
+    role: z.enum(['leader', 'follower', 'candidate', 'learner']),
+    term: natural,
+    leaderReplicaId: integerOrNull,
+    commitIndex: natural,
+    appliedIndex: natural,
+    firstIndex: natural,
+    lastIndex: natural,
+    voters: z.array(natural),
+    learners: z.array(natural),
+    revision: natural,
+    shardTime: timestamp,
+    stateHash: z.string(),
+    healthy: z.boolean(),
+  })
+  .meta({ id: 'ReplicaStatus' });
+
+const ringNode = z
+  .object({
+    id: nodeId,
+    state: liveness,
+    silentMs: natural.describe('Time since its last heartbeat.'),
+    heldUntil: timestamp.nullable().describe('The node is not marked OUT before this time.'),
+    chunksHeld: integerOrNull.describe('Null if its last heartbeat is too old.'),
+    chunkBytes: integerOrNull,
+    diskFreeBytes: integerOrNull,
+    chunkProblem: textOrNull.describe('Why the node has fewer chunks than it should.'),
+    storeProblem: textOrNull.describe('Why its uploads to the object store fail.'),
+  })
+  .meta({ id: 'RingNode' });
+
+const ringEvent = z
+  .object({
+    id: natural,
+    time: timestamp,
+    ringEpoch: natural,
+    kind: z.string(),
+    nodeId: textOrNull,
+    shard: integerOrNull,
+    replicaId: integerOrNull,
+    reason: z.string(),
+  })
+  .meta({ id: 'RingEvent' });
+
+const level = z
+  .object({
+    current: natural,
+    possible: natural.describe('The highest level that all members support.'),
+    possibleForMs: natural,
+    newest: natural.describe('The highest level that the leader supports.'),
+    behind: z.array(z.object({ nodeId, level: integerOrNull.describe('Null while the node is unreachable.') })),
+  })
+  .meta({ id: 'Level' });
+
+const ring = z
+  .object({
+    leaderNodeId: nodeId,
+    epoch: natural,
+    operatorEpoch: natural,
+    brake: textOrNull.describe('Why rebalancing is paused; null if it is not.'),
+    nodes: z.array(ringNode),
+    chunks: z.object({ total: natural, underReplicated: natural, moving: natural }),
+    lastChange: z
+      .object({ movedShare: z.number(), bound: z.number() })
+      .nullable()
+      .describe('The sampled share of chunk copies that the last ring change moves, and its upper bound.'),
+    level: level.nullable().describe('The feature level; null if the meta group leader runs release 0.1.'),
+    events: z.array(ringEvent),
+  })
+  .meta({ id: 'Ring' });
+
+export const cluster = z
+  .object({
+    clusterId: textOrNull.describe('Null until the cluster has formed.'),
+    epoch: integerOrNull,
+    ringEpoch: integerOrNull,
+    self: z.object({
+      nodeId: textOrNull,
+      name: z.string(),
+      version: z.string().describe('Development builds include the commit.'),
+      waitingFor: textOrNull,
+    }),
+    metaLeaderNodeId: textOrNull,
+    nodes: z.array(node),
+    meta: z.array(replica),
+    shards: z.array(shard),
+    replicas: z.array(replicaStatus),
+    ring: ring.nullable().describe(needsMetaLeader),
+  })
+  .meta({ id: 'Cluster' });

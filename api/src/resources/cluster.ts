@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+// Operations that report the cluster status and administer nodes and shards.
+import { limits } from '@shortlink/common/limits.ts';
+import { z } from 'zod';
+import { operation } from '../operation.ts';
+import { natural, nodeId } from '../schemas.ts';
+import { cluster } from './cluster-status.ts';
+
+const operatorEpoch = z.strictObject({ operatorEpoch: z.int().meta({ minimum: 0 }) }).meta({
+  id: 'OperatorEpoch',
+  // This schema is also a response, and responses may gain fields.
+  additionalProperties: true,
+});
+
+const command = {
+  method: 'POST',
+  tag: 'admin',
+  response: { status: 202, description: 'Accepted. The cluster completes the work in the background.' },
+  errors: ['preconditionFailed'],
+  access: 'admin',
+  isIdempotent: true,
+} as const;
+const nodeCommand = { ...command, parameters: { id: nodeId.describe('The node ID.') } } as const;
+
+export const clusterOperations = {
+  getCluster: operation({
+    method: 'GET',
+    path: '/api/v1/cluster',
+    tag: 'cluster',
+    summary: 'Get the cluster status',
+    response: { status: 200, description: 'The cluster as this node sees it.', schema: cluster },
+    access: 'api',
+  }),
+  raiseLevel: operation({
+    ...command,
+    path: '/api/v1/admin/level:raise',
+    summary: 'Raise the feature level',
+    description: 'This cannot be undone.',
+    body: z.strictObject({ level: z.int().meta({ minimum: 1 }) }).meta({ id: 'RaiseLevel' }),
+    response: { status: 202, description: 'The cluster is at this level or higher.' },
+  }),
+  removeNode: operation({
+    ...nodeCommand,
+    path: '/api/v1/admin/nodes/{id}:remove',
+    summary: 'Remove a node',
+    description: 'Its replicas move to other nodes first.',
+  }),
+  cancelRemoveNode: operation({
+    ...nodeCommand,
+    path: '/api/v1/admin/nodes/{id}:cancelRemove',
+    summary: 'Cancel the removal of a node',
+  }),
+  transferLeadership: operation({
+    ...command,
+    path: '/api/v1/admin/shards/{id}:transfer',
+    summary: 'Transfer the leadership of a shard',
+    parameters: { id: natural.describe('The shard ID; 0 is the meta group.') },
+    body: z.strictObject({ toNodeId: nodeId }).meta({ id: 'Transfer' }),
+  }),
+  takeOperatorEpoch: operation({
+    method: 'POST',
+    path: '/api/v1/admin/operator:takeEpoch',
+    tag: 'admin',
+    summary: 'Start a new operator epoch',
+    description: 'Fences off earlier operators: commands with an older epoch are rejected.',
+    response: { status: 200, description: 'The epoch to send with commands.', schema: operatorEpoch },
+    errors: ['preconditionFailed'],
+    access: 'admin',
+  }),
+  holdNode: operation({
+    ...nodeCommand,
+    path: '/api/v1/admin/nodes/{id}:hold',
+    summary: 'Hold a node',
+    description: 'Prevents an unavailable node from being marked OUT for the given time.',
+    body: z
+      .strictObject({ ...operatorEpoch.shape, durationMs: z.int().meta({ minimum: 1, maximum: limits.holdMaxMs }) })
+      .meta({ id: 'HoldOrder' }),
+  }),
+  releaseNode: operation({
+    ...nodeCommand,
+    path: '/api/v1/admin/nodes/{id}:release',
+    summary: 'Release the hold on a node',
+    body: operatorEpoch,
+  }),
+  hastenNode: operation({
+    ...nodeCommand,
+    path: '/api/v1/admin/nodes/{id}:hasten',
+    summary: 'Declare a node lost',
+    description: 'Other nodes take over its replicas and chunks immediately.',
+    body: operatorEpoch,
+  }),
+};

@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+// Operations on short links.
+import { limits } from '@shortlink/common/limits.ts';
+import { z } from 'zod';
+import { operation } from '../operation.ts';
+import { permissionsForNewLink, read, write } from '../permissions.ts';
+import {
+  boundedArray,
+  cursor,
+  cursorOrNull,
+  errorStatus,
+  pageLimit,
+  problem,
+  revision,
+  timestamp,
+  timestampMs,
+} from '../schemas.ts';
+
+export const linkCode = z.string().meta({ minLength: 1, maxLength: limits.codeMaxBytes });
+export const creatorId = z.string().meta({ minLength: 1, maxLength: limits.creatorIdMaxBytes });
+const url = z.string().meta({ format: 'uri', maxLength: limits.urlMaxBytes });
+
+export const link = z
+  .object({
+    code: linkCode,
+    url: url.describe('The destination, normalized as browsers do (WHATWG URL).'),
+    creatorId,
+    createdAt: timestamp,
+    updatedAt: timestamp,
+    expiresAt: timestamp.nullable(),
+    disabled: z.boolean(),
+    revision: revision.min(1),
+  })
+  .meta({ id: 'Link' });
+
+export const newLink = z
+  .strictObject({
+    url,
+    code: linkCode.optional().describe('Generated if omitted.'),
+    codeLength: z.int().optional().meta({
+      minimum: limits.generatedCodeMinLength,
+      maximum: limits.generatedCodeMaxLength,
+      description: 'Length of the generated code.',
+    }),
+    expiresAt: timestampMs.nullish(),
+    creatorId: creatorId.optional(),
+  })
+  .meta({ id: 'NewLink' });
+
+export const linkChanges = z
+  .strictObject({
+    url: url.optional(),
+    expiresAt: timestampMs.nullish().describe('Null removes the expiry.'),
+    disabled: z.boolean().optional(),
+  })
+  .meta({ id: 'LinkChanges', minProperties: 1 });
+
+const batchResult = z
+  .union([
+    z.object({ status: z.literal(201).meta({ type: 'integer' }), link }),
+    z.object({ status: errorStatus, error: problem }),
+  ])
+  .meta({ id: 'BatchResult' });
+
+const byCode = {
+  path: '/api/v1/links/{code}',
+  tag: 'links',
+  parameters: { code: z.string().describe('The short code. Slashes may be written as / or %2F.') },
+  errors: ['notFound', 'gone'],
+  access: 'api',
+} as const;
+const etag = { ETag: 'The revision of the link.' };
+
+export const linkOperations = {
+  createLink: operation({
+    method: 'POST',
+    path: '/api/v1/links',
+    tag: 'links',
+    summary: 'Create a link',
+    headers: ['idempotencyKey'],
+    body: newLink,
+    response: {
+      status: 201,
+      description: 'The new link.',
+      schema: link,
+      headers: { ...etag, Location: 'The API path of the link.' },
+    },
+    errors: ['conflict'],
+    access: 'api',
+    permissions: ({ body }) => permissionsForNewLink(body),
+  }),
+  createLinks: operation({
+    method: 'POST',
+    path: '/api/v1/links:batch',
+    tag: 'links',
+    summary: 'Create up to 1,000 links',
+    description:
+      'Each link succeeds or fails independently. A missing, unknown or wrongly typed field fails the whole request.',
+    headers: ['idempotencyKey'],
+    body: z
+      .strictObject({ links: boundedArray(newLink, limits.batchMaxLinks).meta({ minItems: 1 }) })
+      .meta({ id: 'NewLinks' }),
+    response: {
+      status: 200,
+      description: 'One result per link, in request order.',
+      schema: z.object({ results: z.array(batchResult) }).meta({ id: 'BatchResults' }),
+    },
+    access: 'api',
+    permissions: ({ body }) => body.links.flatMap(permissionsForNewLink),
+  }),
+  listLinks: operation({
+    method: 'GET',
+    path: '/api/v1/links',
+    tag: 'links',
+    summary: 'List the links of a creator',
+    parameters: { creatorId: z.string().describe('The creator.'), limit: pageLimit(1, limits.listMaxLinks), cursor },
+    headers: ['consistency'],
+    response: {
+      status: 200,
+      description: 'A page of links, oldest first.',
+      schema: z.object({ links: z.array(link), cursor: cursorOrNull }).meta({ id: 'LinkPage' }),
+    },
+    access: 'api',
+    permissions: (input) => [read('creatorId', input.creatorId)],
+  }),
+  getLink: operation({
+    ...byCode,
+    method: 'GET',
+    summary: 'Get a link',
+    headers: ['consistency'],
+    response: { status: 200, description: 'The link.', schema: link, headers: etag },
+    permissions: ({ code }) => [read('code', code)],
+  }),
+  updateLink: operation({
+    ...byCode,
+    method: 'PATCH',
+    summary: 'Update a link',
+    description: 'Omitted fields keep their values.',
+    headers: ['ifRevision', 'idempotencyKey'],
+    body: linkChanges,
+    response: { status: 200, description: 'The updated link.', schema: link, headers: etag },
+    permissions: ({ code }) => [write('code', code)],
+  }),
+  deleteLink: operation({
+    ...byCode,
+    method: 'DELETE',
+    summary: 'Delete a link',
+    description: 'The code is not reused unless the cluster policy allows it.',
+    headers: ['ifRevision', 'idempotencyKey'],
+    response: { status: 204, description: 'The link was deleted.' },
+    permissions: ({ code }) => [write('code', code)],
+  }),
+};

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+// Validates request input against its schema, and reports the first problem with the name of the field.
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { z } from 'zod';
+
+const typeNames: Readonly<Record<string, string>> = {
+  array: 'an array',
+  boolean: 'true or false',
+  int: 'an integer',
+  number: 'an integer',
+  object: 'a JSON object',
+  string: 'a string',
+};
+
+/** `name` prefixes field names in the error. @throws ServiceError invalid */
+export function validate<Schema extends z.ZodType>(schema: Schema, value: unknown, name = ''): z.output<Schema> {
+  const result = schema.safeParse(value, { error: messageOf });
+  if (result.success) return result.data;
+  const { issues } = result.error;
+  // A misspelled field also makes the intended one look missing. The misspelling is the more useful error.
+  const unknown = issues.find((one) => one.code === 'unrecognized_keys');
+  const issue = unknown ?? issues[0];
+  const path = [...(issue?.path ?? []), ...(unknown?.keys.slice(0, 1) ?? [])];
+  const steps = path.map((step) => (typeof step === 'number' ? `[${step}]` : `.${String(step)}`));
+  const field = `${name}${steps.join('')}`.replace(/^\./, '') || undefined;
+  throw new ServiceError('invalid', `${field ?? 'the request body'} ${issue?.message}`, { field });
+}
+
+/** Validates a path or query parameter, given every value that the request has for it. @throws ServiceError invalid */
+export function validateParameter(schema: z.ZodType, texts: readonly string[], name: string): unknown {
+  const base = baseOf(schema);
+  const values = texts.map((text) => fromText(base instanceof z.ZodArray ? baseOf(base.element) : base, text));
+  if (base instanceof z.ZodArray && values.length > 0) return validate(schema, values, name);
+  if (values.length > 1) throw new ServiceError('invalid', `${name} must not be repeated`, { field: name });
+  return validate(schema, values[0], name);
+}
+
+/** Strips the wrappers around the schema that determines the type of the input. */
+function baseOf(schema: z.core.$ZodType): z.core.$ZodType {
+  if (schema instanceof z.ZodOptional || schema instanceof z.ZodDefault) return baseOf(schema.unwrap());
+  if (schema instanceof z.ZodPipe) return baseOf(schema.in instanceof z.ZodTransform ? schema.out : schema.in);
+  return schema;
+}
+
+/** Stricter than `z.coerce`, which reads "" as 0 and "false" as true. */
+function fromText(schema: z.core.$ZodType, text: string): unknown {
+  if (schema instanceof z.ZodNumber && /^-?\d+$/.test(text)) return Number(text);
+  if (schema instanceof z.ZodBoolean && (text === 'true' || text === 'false')) return text === 'true';
+  return text;
+}
+
+/** Completes a sentence that starts with the field name. Custom messages in schemas must do the same. */
+function messageOf(issue: z.core.$ZodRawIssue): string {
+  if (issue.input === undefined) return 'is required';
+  switch (issue.code) {
+    case 'invalid_type':
+      return `must be ${typeNames[issue.expected] ?? issue.expected}`;
+    case 'invalid_value':
+      return `must be one of: ${issue.values.join(', ')}`;
+    case 'too_small':
+      return boundMessage(issue.origin, `at least ${issue.minimum}`);
+    case 'too_big':
+      return boundMessage(issue.origin, `at most ${issue.maximum}`);
+    case 'unrecognized_keys': {
+      const known = issue.inst instanceof z.ZodObject ? Object.keys(issue.inst.shape) : [];
+      return `is not a known field; expected one of: ${known.join(', ')}`;
+    }
+    default:
+      return 'is not valid';
+  }
+}
+
+function boundMessage(type: string, bound: string): string {
+  return type === 'string' || type === 'array' ? `must have a length of ${bound}` : `must be ${bound}`;
+}

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+// The hand-written types that the generated API builds on.
+
+export interface Route {
+  readonly method: string;
+  readonly path: string;
+  readonly hasIdempotencyKey: boolean;
+}
+
+/** Inputs that are sent as request headers. */
+export interface HeaderOptions {
+  /** Generated if omitted. Set it to make a retry safe across calls or restarts. */
+  readonly idempotencyKey?: string | undefined;
+  /** Rejects the request unless the resource has this revision. */
+  readonly ifRevision?: number | undefined;
+  /** Rejects the request if the resource exists. */
+  readonly ifAbsent?: boolean | undefined;
+  /** Defaults to `linearizable`. */
+  readonly consistency?: 'linearizable' | 'lease' | 'stale' | undefined;
+}
+
+export interface CallOptions {
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Lets callers pass `undefined` for optional fields, which are then omitted. */
+export type Loose<T> = { readonly [Name in keyof T]: undefined extends T[Name] ? T[Name] | undefined : T[Name] };

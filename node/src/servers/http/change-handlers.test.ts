@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+import { openApiDocument } from '@shortlink/api/openapi.ts';
+import { changeOperations } from '@shortlink/api/resources/changes.ts';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { startApi } from '../testing/api-fixture.ts';
+import type { ApiFixture } from '../testing/api-fixture.ts';
+import { newSchemaChecker } from '../testing/json-schema.ts';
+
+const { schemas } = openApiDocument(changeOperations).components;
+const schemaProblems = newSchemaChecker(schemas);
+
+let api: ApiFixture;
+beforeAll(async () => {
+  api = await startApi();
+});
+afterAll(async () => api.server.close());
+
+async function change(body: unknown, headers: Readonly<Record<string, string>> = {}) {
+  const answer = await api.ask('POST', '/api/v1/changes', { body, headers });
+  if (answer.status === 200) {
+    expect(schemaProblems(schemas['Changes'], body)).toEqual([]);
+    expect(schemaProblems(schemas['Changed'], answer.body)).toEqual([]);
+  }
+  return answer;
+}
+
+/** The messages of a stream, as texts. */
+async function messagesOf(stream: string): Promise<readonly string[] | undefined> {
+  const page = await api.streams.read(stream, 0, { timeoutMs: 1000, consistency: 'linearizable' });
+  return page?.messages.map(({ value }) => Buffer.from(value).toString());
+}
+
+const url = 'https://example.org/';
+
+it('changes a link, a key and streams, all or none of them', async () => {
+  const made = await change([
+    { createLink: { code: 'team', url, creatorId: 'ann' } },
+    { putKey: { key: 'team', value: '1', ifRevision: 0 } },
+    { appendStream: { stream: '{team}.log', messages: [{ made: 1 }], create: true } },
+    { appendStream: { stream: '{team}.text', messages: ['ä'], contentType: 'text/plain', create: true } },
+  ]);
+  const { revision } = made.body as { revision: number };
+  expect(made).toMatchObject({
+    status: 200,
+    body: {
+      results: [
+        { code: 'team', url, revision },
+        { revision, existed: false },
+        { firstNumber: 1, nextNumber: 2 },
+        { firstNumber: 1, nextNumber: 2 },
+      ],
+    },
+  });
+  const parts = [
+    { updateLink: { code: 'team', url: `${url}2`, ifRevision: revision } },
+    { deleteKey: { key: 'team', ifRevision: revision } },
+    { appendStream: { stream: '{team}.log', messages: [[2], 'two'], expectedNumber: 2 } },
+    { trimStream: { stream: '{team}.log', before: 2 } },
+    { setFence: { stream: '{team}.log', fence: 'a' } },
+    { deleteStream: { stream: '{team}.text' } },
+  ];
+  const asked = { 'idempotency-key': 'once' };
+  const changed = await change(parts, asked);
+  expect(changed).toMatchObject({ status: 200, body: { revision: revision + 1 } });
+  expect(await change(parts, asked)).toMatchObject({ status: 200, body: changed.body });
+  expect(await messagesOf('{team}.log')).toEqual(['[2]', '"two"']);
+  expect(await messagesOf('{team}.text')).toBeUndefined();
+  expect(await change(parts.slice(1), asked)).toMatchObject({ status: 422 });
+
+  // The link has changed, so the message is not appended.
+  const again = [{ appendStream: { stream: '{team}.log', messages: [3] } }, parts[0]];
+  expect(await change(again)).toMatchObject({
+    status: 412,
+    body: {
+      field: 'parts[1].ifRevision',
+      detail: `part 1: the revision is ${revision + 1} now; nothing was done`,
+    },
+  });
+  expect(await messagesOf('{team}.log')).toHaveLength(2);
+});
+
+it.each<[string, number, string, unknown]>([
+  ['a taken code', 409, 'parts[1].code', { createLink: { code: 'old', url } }],
+  ['a stream that is not there', 404, 'parts[1]', { deleteStream: { stream: '{old}.no' } }],
+  ['a fence of another writer', 412, 'parts[1]', { appendStream: { stream: '{old}', messages: [], fence: 'x' } }],
+  [
+    'a type that the stream does not have',
+    409,
+    'parts[1]',
+    { appendStream: { stream: '{old}', messages: ['x'], contentType: 'text/plain' } },
+  ],
+  [
+    'a repeated batch',
+    409,
+    'parts[1].producer',
+    { appendStream: { stream: '{old}', messages: [1], producer: { id: 'p', epoch: 0, sequence: 0 } } },
+  ],
+  ['another name in the same shard', 422, 'parts[1]', { putKey: { key: 'old2', value: '' } }],
+  ['a stream that lies by itself', 422, 'parts[1]', { appendStream: { stream: 'old', messages: [1] } }],
+  ['a URL that no link may have', 422, 'parts[1].url', { updateLink: { code: 'old', url: 'javascript:alert(1)' } }],
+  ['a link without a code', 422, 'parts[1].code', { createLink: { url } }],
+  ['an unknown field', 422, 'parts[1].updateLink.uri', { updateLink: { code: 'old', uri: url } }],
+  [
+    'a negative number',
+    422,
+    'parts[1].appendStream.expectedNumber',
+    { appendStream: { stream: '{old}', messages: [], expectedNumber: -1 } },
+  ],
+  ['two requests in one part', 422, 'parts[1]', { deleteLink: { code: 'old' }, deleteKey: { key: 'old' } }],
+  ['a request that is no part', 422, 'parts[1]', { toString: {} }],
+])('names the part that it refuses: %s', async (_what, status, field, part) => {
+  const producer = { id: 'p', epoch: 0, sequence: 0 };
+  await api.ask('POST', '/api/v1/links', { body: { code: 'old', url } });
+  await change([{ appendStream: { stream: '{old}', messages: [1], create: true, producer } }]);
+  expect(await change([{ putKey: { key: 'old', value: 'half' } }, part])).toMatchObject({ status, body: { field } });
+  expect(await api.ask('GET', '/api/v1/keys/old')).toMatchObject({ status: 404 });
+});
+
+it('refuses a body that is no list, an empty one and one that is too long', async () => {
+  for (const body of [{}, { parts: [] }, [], Array.from({ length: 101 }, () => ({ deleteKey: { key: 'a' } }))])
+    expect(await change(body)).toMatchObject({ status: 422 });
+});
+
+it('waits for the level from which on there are streams', async () => {
+  api.shards.level = 2;
+  const answer = await change([{ putKey: { key: 'a', value: '' } }]);
+  api.shards.level = 3;
+  expect(answer).toMatchObject({ status: 412, body: { detail: expect.stringContaining('level 3') } });
+});

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+// Implements the cluster status and the administration of nodes and shards.
+import type { clusterOperations } from '@shortlink/api/resources/cluster.ts';
+import type { AdminService } from '../../services/admin/nodes.ts';
+import { clusterJson } from './cluster-json.ts';
+import type { Handlers } from './handler.ts';
+
+export function clusterHandlers(admin: AdminService): Handlers<typeof clusterOperations> {
+  return {
+    getCluster: async (_input, { options }) =>
+      clusterJson(...(await Promise.all([admin.status(options), admin.ring(options)]))),
+    raiseLevel: async ({ body }, { options }) => admin.raiseLevel(body.level, options),
+    removeNode: async ({ id }, { options }) => admin.removeNode(id, options),
+    cancelRemoveNode: async ({ id }, { options }) => admin.cancelRemoveNode(id, options),
+    transferLeadership: async ({ id, body }, { options }) =>
+      admin.transferLeadership(id, body.toNodeId, { timeoutMs: options.timeoutMs }),
+    takeOperatorEpoch: async (_input, { options }) => ({ operatorEpoch: await admin.takeOperatorEpoch(options) }),
+    holdNode: async ({ id, body }, { options }) =>
+      admin.order({ type: 'hold', nodeId: id, durationMs: body.durationMs }, body.operatorEpoch, options),
+    releaseNode: async ({ id, body }, { options }) =>
+      admin.order({ type: 'release', nodeId: id }, body.operatorEpoch, options),
+    hastenNode: async ({ id, body }, { options }) =>
+      admin.order({ type: 'hasten', nodeId: id }, body.operatorEpoch, options),
+  };
+}

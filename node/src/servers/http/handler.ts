@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+// The contract between the API server and the functions that implement its operations.
+import type { IncomingMessage } from 'node:http';
+import type { InputOf, Operations, OutputOf } from '@shortlink/api/operation.ts';
+import type { Revision } from '@shortlink/common/ids.ts';
+import type { MutationOptions, QueryOptions } from '../../services/shared/dependencies.ts';
+import type { Principal } from '../auth/principals.ts';
+
+/** The deadline, the caller and the request headers, in the form that services accept. */
+export interface RequestOptions extends MutationOptions, QueryOptions {
+  readonly ifRevision: Revision | undefined;
+  /** Set if the caller may access only this creator's links. Every handler that touches links must apply it. */
+  readonly ifCreator: string | undefined;
+}
+
+export interface Context {
+  readonly options: RequestOptions;
+  /** Undefined for public operations. */
+  readonly principal: Principal | undefined;
+  readonly message: IncomingMessage;
+  /** The body before parsing. */
+  readonly bodyText: string;
+  /** Adds a header to a successful response. */
+  readonly setHeader: (name: string, value: string) => void;
+}
+
+/** A response body that is already serialized. */
+export class JsonText {
+  readonly text: string;
+
+  constructor(text: string) {
+    this.text = text;
+  }
+}
+
+/** One function per operation. It receives validated, authorized input, and returns the body or throws a ServiceError. */
+export type Handlers<Table extends Operations> = {
+  readonly [Id in keyof Table]: (
+    input: InputOf<Table[Id]>,
+    context: Context,
+  ) => Promise<OutputOf<Table[Id]> | JsonText>;
+};

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+// Connects every operation to its handler. An operation without a handler is a type error.
+import { openApiDocument } from '@shortlink/api/openapi.ts';
+import { operations } from '@shortlink/api/resources/all.ts';
+import type { ChunkService } from '../../services/admin/chunks.ts';
+import type { MaintenanceService } from '../../services/admin/maintenance-service.ts';
+import type { AdminService } from '../../services/admin/nodes.ts';
+import type { ChangeService } from '../../services/changes/changes.ts';
+import type { KvService } from '../../services/kv/kv.ts';
+import type { LinksService } from '../../services/links/links.ts';
+import type { StreamService } from '../../services/streams/streams.ts';
+import { TtlRefresher } from '../../services/streams/ttl-refresher.ts';
+import type { SignedTokens } from '../auth/principals.ts';
+import { TokenRevoker } from '../auth/token-revoker.ts';
+import { requestHead } from '../shared/public-url.ts';
+import { requestTarget } from '../shared/request-target.ts';
+import { changeHandlers } from './change-handlers.ts';
+import { chunkHandlers } from './chunk-handlers.ts';
+import { chunkJobHandlers } from './chunk-job-handlers.ts';
+import { clusterHandlers } from './cluster-handlers.ts';
+import { JsonText } from './handler.ts';
+import type { Handlers } from './handler.ts';
+import { keyHandlers } from './key-handlers.ts';
+import { linkHandlers } from './link-handlers.ts';
+import { liveLocation } from './live-location.ts';
+import type { LiveTarget } from './live-location.ts';
+import { streamHandlers } from './stream-handlers.ts';
+import { tokenHandlers } from './token-handlers.ts';
+
+export interface ApiServices {
+  readonly links: LinksService;
+  readonly kv: KvService;
+  readonly changes: ChangeService;
+  readonly streams: StreamService;
+  readonly admin: AdminService;
+  readonly chunks: ChunkService;
+  readonly maintenance: MaintenanceService;
+  readonly signed: SignedTokens;
+  /** This node's live listener. Undefined if there is none, or if redirecting to it would drop TLS. */
+  readonly live?: LiveTarget | undefined;
+}
+
+export function apiHandlers(services: ApiServices): Handlers<typeof operations> {
+  const { admin, signed, streams } = services;
+  let document: JsonText | undefined;
+  return {
+    ...linkHandlers(services.links),
+    ...keyHandlers(services.kv),
+    ...changeHandlers(services.changes),
+    ...streamHandlers(streams, new TtlRefresher(streams, signed.clock)),
+    ...tokenHandlers(signed, new TokenRevoker(admin, signed.clock)),
+    ...clusterHandlers(admin),
+    ...chunkHandlers(services.chunks),
+    ...chunkJobHandlers(services.maintenance),
+    watch: async (_input, { message, setHeader }) => {
+      const { path, query } = requestTarget(message.url ?? '');
+      setHeader('location', `${liveLocation(services.live, requestHead(message))}${path}${query && `?${query}`}`);
+      setHeader('access-control-allow-origin', '*');
+    },
+    getDescription: async () => (document ??= new JsonText(JSON.stringify(openApiDocument(operations)))),
+  };
+}

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runs one operation: checks the caller's scope, validates the input, checks the grants that the input requires, calls
+// the handler and builds the response. A caller who cannot use the operation is rejected before the body is read.
+import type { IncomingMessage } from 'node:http';
+import { isPathParameter } from '@shortlink/api/operation.ts';
+import type { InputOf, Operation } from '@shortlink/api/operation.ts';
+import { lenientOperations } from '@shortlink/api/released.ts';
+import { validate, validateParameter } from '@shortlink/api/validate.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { callerOf, hasScope, missingScope, requirePermissions } from '../auth/authorization.ts';
+import type { Principal } from '../auth/principals.ts';
+import { readWithAge } from '../shared/read-with-age.ts';
+import { readJsonBody } from './body.ts';
+import { ageHeader } from './error-body.ts';
+import { JsonText } from './handler.ts';
+import type { Context } from './handler.ts';
+import { headerOptionsOf, isNotModified } from './request-headers.ts';
+import type { RouteMatch } from './router.ts';
+
+export interface ApiRequest extends RouteMatch {
+  readonly message: IncomingMessage;
+  readonly query: string;
+  /** Undefined only for public operations. */
+  readonly principal: Principal | undefined;
+  readonly timeoutMs: number;
+}
+
+export interface ApiResponse {
+  readonly status: number;
+  readonly headers?: Readonly<Record<string, string>>;
+  /** JSON, unless `headers` sets another content type. */
+  readonly text?: string | undefined;
+}
+
+/** `handle` must be the handler of `request.operation`. @throws ServiceError, HttpError */
+export async function invoke(
+  request: ApiRequest,
+  handle: (input: never, context: Context) => Promise<unknown>,
+): Promise<ApiResponse> {
+  const { operation, message, principal, timeoutMs } = request;
+  const limited = limitedPrincipal(request);
+  const body = operation.body && (await readJsonBody(message));
+  const input: InputOf<Operation> = {
+    ...parametersOf(request),
+    body: operation.body && validate(operation.body, body?.value, operation.bodyName),
+  };
+  if (limited !== undefined) requirePermissions(limited, operation.permissions?.(input) ?? []);
+
+  const { consistency, ...conditions } = headerOptionsOf(operation, message.headers);
+  const caller = { actor: principal && callerOf(principal), ifCreator: principal?.owner };
+  const headers: Record<string, string> = {};
+  const setHeader = (name: string, value: string): void => void (headers[name] = value);
+  const { value, ageMs } = await readWithAge({ timeoutMs, consistency }, async (read) => {
+    const options = { ...read, ...conditions, ...caller };
+    return handle(input as never, { options, principal, message, bodyText: body?.text ?? '', setHeader });
+  });
+
+  if (ageMs !== undefined) Object.assign(headers, ageHeader(ageMs));
+  if (operation.response.headers?.['ETag'] !== undefined)
+    setHeader('etag', `"${(value as { readonly revision: number }).revision}"`);
+  const { status, schema } = operation.response;
+  if (schema === undefined) return { status, headers };
+  if (operation.method === 'GET' && isNotModified(message.headers, headers['etag'])) return { status: 304, headers };
+  return { status, headers, text: value instanceof JsonText ? value.text : JSON.stringify(value) };
+}
+
+/** Returns the principal if it lacks the operation's scope, so that its grants decide. */
+function limitedPrincipal({ operation, principal }: ApiRequest): Principal | undefined {
+  const { access } = operation;
+  if (access === 'public' || access === 'authenticated') return undefined;
+  if (principal !== undefined && hasScope(principal, access)) return undefined;
+  if (principal === undefined || operation.permissions === undefined) throw missingScope(access);
+  return principal;
+}
+
+function parametersOf({ id, operation, pathValues, query }: ApiRequest): Record<string, unknown> {
+  // A redirect passes the query on unchanged, and its target validates it.
+  if (operation.response.status === 307) return {};
+  const { parameters = {} } = operation;
+  const queryValues = new URLSearchParams(query);
+  const known = Object.keys(parameters).filter((name) => !isPathParameter(operation, name));
+  const field = [...queryValues.keys()].find((name) => !known.includes(name));
+  if (field !== undefined && (known.length > 0 || !lenientOperations.has(id))) {
+    const expected = known.length === 0 ? 'this operation has none' : `expected one of: ${known.join(', ')}`;
+    throw new ServiceError('invalid', `${field} is not a known query parameter; ${expected}`, { field });
+  }
+  const entries = Object.entries(parameters).map(([name, schema]) => {
+    const inPath = pathValues.get(name);
+    return [name, validateParameter(schema, inPath === undefined ? queryValues.getAll(name) : [inPath], name)] as const;
+  });
+  return Object.fromEntries(entries);
+}

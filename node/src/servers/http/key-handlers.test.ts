@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { startApi } from '../testing/api-fixture.ts';
+import type { ApiFixture } from '../testing/api-fixture.ts';
+
+let api: ApiFixture;
+beforeAll(async () => (api = await startApi()));
+afterAll(async () => api.server.close());
+
+const path = '/api/v1/keys/teams/a%20b';
+
+it('sets, reads, lists and deletes a key, each under its condition', async () => {
+  expect(await api.ask('GET', path)).toMatchObject({ status: 404, body: { detail: 'key "teams/a b" does not exist' } });
+  const body = { value: 'tea ☕' };
+  const made = await api.ask('PUT', path, { body, headers: { 'if-none-match': '*' } });
+  expect(made).toMatchObject({ status: 200, body: { existed: false } });
+  expect(await api.ask('PUT', path, { body, headers: { 'if-none-match': '*' } })).toMatchObject({ status: 412 });
+  const etag = made.headers.get('etag') ?? '';
+  const read = await api.ask('GET', path);
+  expect(read).toMatchObject({ status: 200, body: { key: 'teams/a b', value: 'tea ☕', version: 1 } });
+  expect(read.headers.get('etag')).toBe(etag);
+  const bytes = { valueBase64: Buffer.from([0xff, 0]).toString('base64') };
+  expect(await api.ask('PUT', path, { body: bytes, headers: { 'if-match': etag } })).toMatchObject({ status: 200 });
+  expect(await api.ask('DELETE', path, { headers: { 'if-match': etag } })).toMatchObject({ status: 412 });
+  await api.ask('PUT', '/api/v1/keys/teams/c', { body: { value: 'x' } });
+  await api.ask('PUT', '/api/v1/keys/other', { body: { value: 'x' } });
+  expect(await api.ask('GET', '/api/v1/keys?prefix=teams%2F')).toMatchObject({
+    status: 200,
+    body: {
+      keys: [
+        { key: 'teams/a b', valueBase64: '/wA=', version: 2 },
+        { key: 'teams/c', value: 'x' },
+      ],
+      cursor: null,
+    },
+  });
+  expect(await api.ask('DELETE', path)).toMatchObject({ status: 200, body: { existed: true } });
+  expect(await api.ask('DELETE', path)).toMatchObject({ status: 200, body: { existed: false } });
+});
+
+it.each([
+  [{}, 'exactly one of value and valueBase64 is required'],
+  [{ value: 'a', valueBase64: 'YQ==' }, 'exactly one of value and valueBase64 is required'],
+  [{ valueBase64: 'a b' }, 'valueBase64 must be padded Base64'],
+  [{ valeu: 'a' }, 'valeu is not a known field; expected one of: value, valueBase64'],
+])('refuses %j in words', async (body, detail) => {
+  expect(await api.ask('PUT', path, { body })).toMatchObject({ status: 422, body: { detail } });
+});
+
+it.each([
+  [{ 'if-match': '*' }, 'If-Match'],
+  [{ 'if-none-match': '"5"' }, 'If-None-Match'],
+  [{ 'if-match': '"5"', 'if-none-match': '*' }, 'If-None-Match'],
+])('refuses a condition that it cannot check, and writes nothing: %o', async (headers, field) => {
+  const answer = await api.ask('PUT', '/api/v1/keys/missing', { body: { value: 'x' }, headers });
+  expect(answer).toMatchObject({ status: 422, body: { field } });
+  expect(await api.ask('GET', '/api/v1/keys/missing')).toMatchObject({ status: 404 });
+});
+
+it.each(['*', '"5"'])('refuses a deletion with If-None-Match: %s, and keeps the key', async (value) => {
+  const kept = '/api/v1/keys/kept';
+  await api.ask('PUT', kept, { body: { value: 'x' } });
+  const answer = await api.ask('DELETE', kept, { headers: { 'if-none-match': value } });
+  expect(answer).toMatchObject({ status: 422, body: { field: 'If-None-Match' } });
+  expect(await api.ask('GET', kept)).toMatchObject({ status: 200 });
+});

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { IncomingMessage } from 'node:http';
+import { TLSSocket } from 'node:tls';
+import type { Credentials } from '../auth/credentials.ts';
+import { isFromOtherHost } from '../shared/cors.ts';
+
+/** Collects the credentials of a request. `allowsPages`: CORS lets a page from another origin send this request. */
+export function credentialsOf(
+  { socket, headers }: Pick<IncomingMessage, 'socket' | 'headers'>,
+  authorization: string | undefined,
+  allowsPages = true,
+): Credentials {
+  // Chromium presents its client certificate for every page, even if CORS disallows credentials.
+  const isPage = allowsPages && isFromOtherHost(headers);
+  return { authorization, hasClientCertificate: !isPage && socket instanceof TLSSocket && socket.authorized };
+}

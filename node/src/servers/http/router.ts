@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the operation for a method and a path.
+import type { Operation, Operations } from '@shortlink/api/operation.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { HttpError } from './error-body.ts';
+
+export interface RouteMatch {
+  readonly id: string;
+  readonly operation: Operation;
+  /** Decoded path parameters by name. */
+  readonly pathValues: ReadonlyMap<string, string>;
+}
+
+/** HEAD matches GET. @throws HttpError noSuchResource or methodNotAllowed, ServiceError malformed */
+export type Router = (method: string, path: string) => RouteMatch;
+
+/** These may contain slashes, which proxies decode when they strip a path prefix. */
+const multiSegmentParameters = new Set(['code', 'key', 'stream']);
+
+export function newRouter(operations: Operations): Router {
+  // Longer templates come first, so that `{stream}/messages` takes precedence over `{stream}`.
+  const resources = [...Map.groupBy(Object.entries(operations), ([, { path }]) => path)]
+    .toSorted(([a], [b]) => b.length - a.length)
+    .map(([template, entries]) => ({ pattern: patternOf(template), entries }));
+  return (method, path) => {
+    const resource = resources.find(({ pattern }) => pattern.test(path));
+    if (resource === undefined) throw unknownPath(path);
+    const entry = resource.entries.find(([, one]) => one.method === (method === 'HEAD' ? 'GET' : method));
+    if (entry === undefined) {
+      const allow = resource.entries.map(([, one]) => (one.method === 'GET' ? 'GET, HEAD' : one.method)).join(', ');
+      throw new HttpError('methodNotAllowed', `this path does not support ${method}; use one of: ${allow}`, { allow });
+    }
+    const [id, operation] = entry;
+    const groups = Object.entries(resource.pattern.exec(path)?.groups ?? {});
+    return { id, operation, pathValues: new Map(groups.map(([name, text]) => [name, decode(text, name)])) };
+  };
+}
+
+function unknownPath(path: string): HttpError {
+  const hint = path.startsWith('/streams/')
+    ? '/streams/ is served by the live listener (live.address)'
+    : '/openapi.json lists all paths';
+  return new HttpError('noSuchResource', `${path} is not an API path; ${hint}`);
+}
+
+function patternOf(template: string): RegExp {
+  const source = template
+    .replaceAll('.', '\\.')
+    .replace(/\{(\w+)\}/g, (_, name: string) => `(?<${name}>${multiSegmentParameters.has(name) ? '.+' : '[^/:]+'})`);
+  return new RegExp(`^${source}$`);
+}
+
+function decode(text: string, field: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    throw new ServiceError('malformed', `${field} in the path must be percent-encoded UTF-8`, { field });
+  }
+}

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { startApi } from '../testing/api-fixture.ts';
+import type { ApiFixture } from '../testing/api-fixture.ts';
+
+let api: ApiFixture;
+beforeEach(async () => {
+  api = await startApi();
+});
+afterEach(async () => api.server.close());
+
+const path = '/api/v1/tokens';
+const grants = ['watch code=hello'];
+
+test('a token is issued for 15 minutes, which ends by itself', async () => {
+  const beforeMs = Date.now();
+  const { status, headers, body } = await api.ask('POST', path, { body: { grants } });
+  expect([status, headers.get('set-cookie')]).toEqual([200, null]);
+  expect(body).toEqual({
+    id: expect.any(String),
+    token: expect.stringMatching(/^[\w-]+\.[\w-]+\.[\w-]+$/),
+    expiresAt: expect.any(String),
+    ttlSeconds: expect.any(Number),
+  });
+  const { expiresAt } = body as { readonly expiresAt: string };
+  const ttlMs = Date.parse(expiresAt) - beforeMs;
+  expect(ttlMs > 890_000 && ttlMs < 960_000).toBe(true);
+});
+
+test('scripts cannot read the token of a cookie, and browsers send it to this site alone, for a day after its end', async () => {
+  const { headers, body } = await api.ask('POST', path, { body: { grants, cookie: true, ttlSeconds: 60 } });
+  expect(headers.get('set-cookie')).toMatch(
+    /^shortlink-token=[\w.-]+; Path=\/; Max-Age=864(?:5\d|60); HttpOnly; SameSite=Strict$/,
+  );
+  expect(Object.keys(body as object)).toEqual(['id', 'expiresAt', 'ttlSeconds']);
+});
+
+test('a page over TLS gets a cookie for TLS alone, also for other sites when it is of one', async () => {
+  const attributes = async (site: string): Promise<readonly string[] | undefined> => {
+    const asked = { origin: 'https://app.example', 'sec-fetch-site': site };
+    const { headers } = await api.ask('POST', path, { body: { grants, cookie: true }, headers: asked });
+    return headers.get('set-cookie')?.split('; ').slice(3);
+  };
+  expect(await attributes('same-site')).toEqual(['HttpOnly', 'Secure', 'SameSite=Strict']);
+  expect(await attributes('cross-site')).toEqual(['HttpOnly', 'Secure', 'SameSite=None', 'Partitioned']);
+});
+
+test.each([
+  [401, { token: undefined }],
+  [401, { token: 'nobody' }],
+  [422, { body: {} }],
+  [422, { body: { grants: [1] } }],
+  [422, { body: { grants, ttlSeconds: 1e9 } }],
+  [400, { body: '{' }],
+])('%d for %j', async (status, init) => {
+  expect((await api.ask('POST', path, { body: { grants }, ...init })).status).toBe(status);
+});
+
+test.each([
+  ['grants', []],
+  ['grants', Array.from({ length: 101 }, () => 'watch code=a')],
+  ['ttlSeconds', 0],
+  ['ttlSeconds', 86_401],
+])('rejects %s beyond its limits', async (field, value) => {
+  const response = await api.ask('POST', '/api/v1/tokens', { body: { grants: ['watch code=a'], [field]: value } });
+  expect(response).toMatchObject({ status: 422, body: { field } });
+});

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+// Issues and revokes signed tokens. The live listener serves the same two operations.
+import type { Json, OutputOf } from '@shortlink/api/operation.ts';
+import type { newToken, tokenOperations } from '@shortlink/api/resources/tokens.ts';
+import { formatTimestamp } from '@shortlink/api/timestamp.ts';
+import { defined } from '@shortlink/common/assert.ts';
+import { issueToken } from '../auth/issue-token.ts';
+import type { SignedTokens } from '../auth/principals.ts';
+import type { TokenRevoker } from '../auth/token-revoker.ts';
+import { requestHead } from '../shared/public-url.ts';
+import { noTokenCookie, tokenCookie } from '../shared/token-cookie.ts';
+import type { Context, Handlers } from './handler.ts';
+
+type TokenContext = Pick<Context, 'principal' | 'message' | 'setHeader'>;
+
+export function tokenHandlers(signed: SignedTokens, revoker: TokenRevoker): Handlers<typeof tokenOperations> {
+  return {
+    issueToken: async ({ body }, context) => respondWithToken(signed, body, context),
+    denyToken: async ({ id }, context) => revokeToken(revoker, id, context, context.options.timeoutMs),
+  };
+}
+
+/** @throws ServiceError */
+export function respondWithToken(
+  signed: SignedTokens,
+  request: Json<typeof newToken>,
+  { principal, message, setHeader }: TokenContext,
+): OutputOf<typeof tokenOperations.issueToken> {
+  const issued = issueToken(signed, defined(principal, 'principal'), request);
+  const nowMs = signed.clock.nowMs();
+  if (request.cookie) setHeader('set-cookie', tokenCookie(issued, { ...requestHead(message), nowMs }));
+  return {
+    token: request.cookie ? undefined : issued.token,
+    id: issued.id,
+    expiresAt: formatTimestamp(issued.endsAtMs),
+    ttlSeconds: Math.floor((issued.endsAtMs - nowMs) / 1000),
+  };
+}
+
+/** A token that revokes itself also clears its cookie. @throws ServiceError */
+export async function revokeToken(
+  revoker: TokenRevoker,
+  id: string,
+  { principal, message, setHeader }: TokenContext,
+  timeoutMs: number,
+): Promise<void> {
+  await revoker.deny(defined(principal, 'principal'), id, timeoutMs);
+  if (principal?.signedId === id) setHeader('set-cookie', noTokenCookie(requestHead(message)));
+}
