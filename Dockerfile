@@ -99,7 +99,7 @@ COPY --from=node-cache --chown=1000:1000 /data /data
 COPY --from=node-cache --chown=1000:1000 /opt/shortlink/.compile-cache .compile-cache
 COPY --from=revision /opt/shortlink/REVISION ./
 USER 1000:1000
-EXPOSE 8080 8081 8082 8083 9090
+EXPOSE 8080 8081 8082 8083 8084 8085 8086 8087 9090
 VOLUME /data
 ENTRYPOINT ["shortlink"]
 CMD ["--help"]

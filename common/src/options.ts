@@ -149,6 +149,20 @@ export function environmentName(prefix: string, name: string): string {
   return `${prefix}_${words.toUpperCase()}`;
 }
 
+/** Reads options from the environment. An empty variable counts as unset, unless empty is a valid value of its option. */
+export function environmentLayer(
+  table: OptionTable,
+  env: Readonly<Record<string, string | undefined>>,
+  variableOf: (name: string) => string,
+): OptionLayer {
+  const raw = new Map<string, unknown>();
+  for (const [name, spec] of Object.entries(table)) {
+    const value = env[variableOf(name)];
+    if (value !== undefined && (value !== '' || 'value' in parseOption(spec, value))) raw.set(name, value);
+  }
+  return { raw, source: variableOf };
+}
+
 export function formatProblem(problem: OptionProblem): string {
   const from = problem.source === undefined || problem.source === problem.option ? '' : ` (from ${problem.source})`;
   return `${problem.option}${from}: ${problem.message}`;

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Makes a server for each port of the HTTP and the gRPC API: those without TLS, and those of their own for TLS.
+import { X509Certificate } from 'node:crypto';
+import type { SecureContextOptions } from 'node:tls';
 import { assert } from '@shortlink/common/assert.ts';
 import { checkedHostPort } from '@shortlink/common/host-port.ts';
 import type { HostPort } from '@shortlink/common/host-port.ts';
@@ -40,6 +42,13 @@ export function newApiServers(
   access: Pick<ClientAccess, 'certificate' | 'tlsCertificate'>,
   options: Omit<ApiServerOptions & GrpcServerOptions, 'tls' | 'live' | 'origins'>,
 ): readonly ListeningApi[] {
+  const reportExpiry = ({ cert }: SecureContextOptions): void => {
+    if (cert === undefined || Array.isArray(cert)) return;
+    const seconds = new X509Certificate(cert).validToDate.getTime() / 1000;
+    options.metrics.set('shortlink_node_api_certificate_expiry_timestamp_seconds', seconds);
+  };
+  reportExpiry(access.tlsCertificate?.tls ?? {});
+  access.tlsCertificate?.onChange(reportExpiry);
   return apiAddresses(config).map((one) => {
     const certificate = one.isTls ? access.tlsCertificate : access.certificate;
     assert(!one.isTls || certificate !== undefined, 'the options were checked: a port for TLS has a certificate');

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Opens the ports for clients (`redirect.address`, those of the APIs and of `live`), and closes them at a shutdown.
 import { checkedHostPort } from '@shortlink/common/host-port.ts';
+import { widenServerWindows } from './adapters/peers/server-window.ts';
 import { systemClock } from './adapters/system/system-clock.ts';
 import { newApiServers } from './api-servers.ts';
 import type { ListeningApi } from './api-servers.ts';
@@ -44,6 +45,7 @@ export class ClientListeners {
   readonly #startJanitor: () => StreamJanitor;
   #workers: readonly ListenerWorker[] = [];
   #janitor: StreamJanitor | undefined;
+  readonly #stopWidening = widenServerWindows('/shortlink.streams.v1.');
 
   constructor(config: Config, dependencies: ListenerDependencies) {
     const { access, engine, shares, chunks, metrics, isReady, onError } = dependencies;
@@ -90,6 +92,7 @@ export class ClientListeners {
 
   /** Cuts off the connections that are still open. */
   async close(): Promise<void> {
+    this.#stopWidening();
     this.#janitor?.stop();
     const workers = this.#workers.map(async (worker) => worker.stop());
     await Promise.all([...this.#apis.map(async ({ server }) => server.close()), ...workers]);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { parseFlags } from '@shortlink/common/flags.ts';
-import { environmentName, formatProblem, resolveOptions } from '@shortlink/common/options.ts';
-import type { OptionLayer, OptionTable, RawValues } from '@shortlink/common/options.ts';
+import { environmentLayer, environmentName, formatProblem, resolveOptions } from '@shortlink/common/options.ts';
+import type { OptionTable, RawValues } from '@shortlink/common/options.ts';
 import { defaultLeaseName } from './runtime/leader/lease.ts';
 
 /** Options of the operator, set by flags or by variables `SHORTLINK_OPERATOR_…`. */
@@ -66,7 +66,10 @@ export function readOptions(
   env: Readonly<Record<string, string | undefined>>,
 ): { readonly options: OperatorOptions } | { readonly problems: readonly string[] } {
   const flags = parseFlags(operatorOptions, argv);
-  const { values, problems } = resolveOptions(operatorOptions, [flags.layer, environment(env)]);
+  const { values, problems } = resolveOptions(operatorOptions, [
+    flags.layer,
+    environmentLayer(operatorOptions, env, variableOf),
+  ]);
   const all = [...flags.problems, ...problems].map(formatProblem);
   return all.length === 0 ? { options: values } : { problems: all };
 }
@@ -74,12 +77,4 @@ export function readOptions(
 /** Returns the name of the environment variable for an option. */
 export function variableOf(name: string): string {
   return environmentName(environmentPrefix, name);
-}
-
-function environment(env: Readonly<Record<string, string | undefined>>): OptionLayer {
-  const given = Object.keys(operatorOptions).flatMap((name): [string, unknown][] => {
-    const value = env[variableOf(name)];
-    return value === undefined ? [] : [[name, value]];
-  });
-  return { raw: new Map(given), source: variableOf };
 }

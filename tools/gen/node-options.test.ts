@@ -28,6 +28,8 @@ const ownOptions = [
   /^redirect\.stale/,
   // Pages of any origin may watch: they need a token anyway.
   /^live\.origins$/,
+  // The Ingress and HTTPRoute templates route by path, so watches are not redirected.
+  /^live\.publicUrl$/,
 ];
 
 function schemaAt(path: string): DescribedSchema {

@@ -22,13 +22,21 @@ export function packClient(root: string): string {
       description: 'Links, keys, watches and streams of a Shortlink cluster, for browsers and Node.js',
       license,
       type: 'module',
+      // For `moduleResolution: node10`, which ignores `exports`.
+      main: './lib/index.js',
+      types: './lib/index.d.ts',
       exports: { '.': { types: './lib/index.d.ts', default: './lib/index.js' } },
       sideEffects: false,
       engines: { node: '>=20' },
     };
     writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
     cpSync(join(root, 'LICENSE'), join(folder, 'LICENSE'));
-    cpSync(join(root, 'client', 'README.md'), join(folder, 'README.md'));
+    // The manual is not part of the package, so links into it become plain references.
+    const readme = readFileSync(join(root, 'client', 'README.md'), 'utf8');
+    writeFileSync(
+      join(folder, 'README.md'),
+      readme.replaceAll(/\[([^\]]+)\]\(\.\.\/([^)#]+)[^)]*\)/g, '$1 (`$2` in the repository)'),
+    );
     const size = sizeOf(join(folder, 'lib'));
     const pack = ['pack', '--silent', '--pack-destination', dist];
     const file = execFileSync('npm', pack, {

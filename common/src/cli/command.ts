@@ -99,7 +99,7 @@ function variableLayer(flags: OptionTable, env: Io['env']): OptionLayer {
   const raw = new Map<string, unknown>();
   for (const name of flagVariables) {
     const value = env[source(name)];
-    if (value !== undefined && Object.hasOwn(flags, name)) raw.set(name, value);
+    if (value !== undefined && value.trim() !== '' && Object.hasOwn(flags, name)) raw.set(name, value);
   }
   return { raw, source };
 }

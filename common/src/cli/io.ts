@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { onStdoutPipeClosed } from './closed-pipe.ts';
 import { exitCodes } from './exit-codes.ts';
 
 /** The standard output, standard error and environment variables of a command. Tests pass their own. */
@@ -13,6 +14,10 @@ export interface Io {
   readonly giveUpOutput?: () => void;
   /** Whether the reader of standard output has gone, as `head` does. Commands that print without end stop then. */
   readonly isOutputGone: () => boolean;
+  /** Calls the listener when the reader of standard output exits, even if the command is printing nothing. */
+  readonly onOutputGone?: (listener: () => void) => void;
+  /** Whether standard input is a pipe or a non-empty file. */
+  readonly hasPipedInput?: () => boolean;
   /** Prints a line to standard error, for all other messages. */
   readonly err: (line: string) => void;
   /** Rewrites the last line of the terminal; undefined when standard error is not one. */
@@ -67,6 +72,10 @@ export function ioOf(process: Process): Io {
       await taken;
     },
     isOutputGone: () => isOutputGone,
+    onOutputGone: (listener) => {
+      stdout.on('error', listener);
+      onStdoutPipeClosed(process, listener);
+    },
     err: (line) => void stderr.write(`${line}\n`),
     rewrite: stderr.isTTY === true ? (text) => void stderr.write(`\r\u001B[2K${text}`) : undefined,
     env,

@@ -5,6 +5,7 @@ import { ioOf } from '@shortlink/common/cli/io.ts';
 import { runProgram } from '@shortlink/common/cli/run.ts';
 import { shortlink } from './commands.ts';
 import { reachLoopbackDirectly } from './loopback.ts';
+import { hasPipedInput } from './piped-input.ts';
 import { unreadableArgument } from './unreadable-argument.ts';
 
 // The npm package runs client commands on the Node.js of its user, and Node.js 20 lacks this function.
@@ -13,7 +14,11 @@ reachLoopbackDirectly(process);
 const argv = process.argv.slice(2);
 /** Time for a reader that works to take the last lines. Output that waits would keep the process for ever. */
 const lastOutputMs = 1000;
-const io = { ...ioOf(process), giveUpOutput: () => void setTimeout(() => process.exit(), lastOutputMs).unref() };
+const io = {
+  ...ioOf(process),
+  hasPipedInput,
+  giveUpOutput: () => void setTimeout(() => process.exit(), lastOutputMs).unref(),
+};
 const wrong = unreadableArgument(argv);
 if (wrong === undefined) {
   process.exitCode = await runProgram(shortlink, argv, io);

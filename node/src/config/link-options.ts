@@ -59,7 +59,7 @@ export function checkPublicUrl(text: string): string | undefined {
 }
 
 function checkHost(text: string): string | undefined {
-  return /^[A-Za-z0-9](?:[A-Za-z0-9.-]{0,252})(?::\d{1,5})?$/.test(text) ? undefined : 'not host or host:port';
+  return /^[\p{L}\p{N}][\p{L}\p{M}\p{N}.-]{0,252}(?::\d{1,5})?$/u.test(text) ? undefined : 'not host or host:port';
 }
 
 function checkScheme(text: string): string | undefined {

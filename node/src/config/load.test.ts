@@ -3,6 +3,7 @@ import { networkInterfaces } from 'node:os';
 import { formatHostPort, hostOfBothFamilies, loopbackAddress } from '@shortlink/common/host-port.ts';
 import { formatProblem } from '@shortlink/common/options.ts';
 import { describe, expect, test } from 'vitest';
+import { ownHostSet } from '../services/links/allowed-urls.ts';
 import { loadConfig, variableOf } from './load.ts';
 import type { ConfigSources } from './load.ts';
 import { options } from './options.ts';
@@ -336,4 +337,18 @@ describe('a file that may mean something else than it does', () => {
       warnings: ['config.yaml: redirect.status: is given twice; the last value counts'],
     });
   });
+});
+
+test('accepts internationalized host names and subdomain wildcards', () => {
+  const { links, live } = accepted({
+    argv: [...needed, '--links.ownHosts=bücher.example', '--live.origins=https://*.example.com'],
+  });
+  expect([...ownHostSet(links.ownHosts), ...live.origins]).toEqual(['xn--bcher-kva.example', 'https://*.example.com']);
+  for (const origin of ['https://*', 'https://*.com', 'https://*example.com'])
+    expect(problems({ argv: [...needed, `--live.origins=${origin}`] })[0]).toContain('only for subdomains');
+});
+
+test('treats an empty variable as unset, unless empty is a valid value', () => {
+  expect(accepted({ env: { SHORTLINK_LOG_LEVEL: '', SHORTLINK_API_ADDRESS: '' } })).toEqual(accepted({}));
+  expect(accepted({ env: { SHORTLINK_LIVE_ORIGINS: '' } }).live.origins).toEqual([]);
 });

@@ -4,7 +4,13 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseFlags } from '@shortlink/common/flags.ts';
 import type { OptionSpec, StringSpec } from '@shortlink/common/option-values.ts';
-import { environmentName, environmentPrefix, nestValues, resolveOptions } from '@shortlink/common/options.ts';
+import {
+  environmentLayer,
+  environmentName,
+  environmentPrefix,
+  nestValues,
+  resolveOptions,
+} from '@shortlink/common/options.ts';
 import type { OptionLayer, OptionProblem } from '@shortlink/common/options.ts';
 import { parseDocument } from 'yaml';
 import { normalize } from './normalize.ts';
@@ -40,7 +46,7 @@ export function loadConfig(sources: ConfigSources): Loaded {
   const warnings = strayVariables(sources.env);
   const layers = [
     flagLayer(sources.argv, problems),
-    environmentLayer(sources.env),
+    environmentLayer(options, sources.env, variableOf),
     fileLayer(sources.file, problems, warnings),
   ];
   const resolved = resolveOptions(options, layers);
@@ -63,15 +69,6 @@ function flagLayer(argv: readonly string[], problems: OptionProblem[]): OptionLa
 /** Returns the environment variable of an option. */
 export function variableOf(name: string): string {
   return environmentName(environmentPrefix, name);
-}
-
-function environmentLayer(env: ConfigSources['env']): OptionLayer {
-  const raw = new Map<string, unknown>();
-  for (const name of Object.keys(options)) {
-    const value = env[variableOf(name)];
-    if (value !== undefined) raw.set(name, value);
-  }
-  return { raw, source: variableOf };
 }
 
 /** Variables for client commands of the command line; a node does not read them. */

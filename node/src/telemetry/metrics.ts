@@ -48,6 +48,11 @@ export const nodeMetrics = {
     merge: 'max',
     help: 'End of validity of this node’s certificate for other nodes, in seconds since 1970. Absent without mutual TLS.',
   },
+  shortlink_node_api_certificate_expiry_timestamp_seconds: {
+    type: 'gauge',
+    merge: 'max',
+    help: 'Expiry of the certificate in tls.api.certFile, as a Unix timestamp. Absent if that option is not set.',
+  },
   shortlink_node_ready: {
     type: 'gauge',
     merge: 'max',

@@ -11,7 +11,6 @@ import { Peer } from '@shortlink/proto/peer.ts';
 export const flowControlWindowBytes = 4 * 1024 * 1024;
 
 const streamStarted = 'http2.server.stream.start';
-const pathPrefix = `/${Peer.typeName}/`;
 const widened = new WeakSet<Http2Session>();
 
 interface StreamStarted {
@@ -20,10 +19,10 @@ interface StreamStarted {
 }
 
 /**
- * Widens the window of every incoming connection of a peer. grpc-js has an option for this on clients only, so a server finds
- * its connections through a diagnostics channel of Node.js. @returns a function that stops it
+ * Widens the window of each incoming connection that calls a method under `pathPrefix`. grpc-js has this option only
+ * for clients, so the connections are found through a diagnostics channel. Returns a function that stops it.
  */
-export function widenServerWindows(): () => void {
+export function widenServerWindows(pathPrefix: string = `/${Peer.typeName}/`): () => void {
   const onStream = (message: unknown): void => {
     const { stream, headers } = message as StreamStarted;
     const session = stream.session;

@@ -47,6 +47,19 @@ export const grpcFlags = {
     check: checkReachableAddress,
     help: 'gRPC addresses of nodes. By default they are read from --api.',
   },
+  'grpc-tls': {
+    kind: 'bool',
+    default: false,
+    help: 'Use TLS for gRPC. Implied if a certificate file is given, or if a token is used with addresses discovered from an HTTPS --api.',
+  },
+  'grpc-plaintext': { kind: 'bool', default: false, help: 'Allow plaintext gRPC even though --api uses HTTPS.' },
+  'grpc-ca-file': {
+    kind: 'string',
+    unit: 'FILE',
+    help: 'PEM file with the CA that signed the nodes’ certificates. Defaults to the CAs that Node.js trusts.',
+  },
+  'grpc-cert-file': { kind: 'string', unit: 'FILE', help: 'PEM file with a client certificate, for mutual TLS.' },
+  'grpc-key-file': { kind: 'string', unit: 'FILE', help: 'PEM file with the private key for --grpc-cert-file.' },
 } as const satisfies OptionTable;
 
 /** Flags of commands that read links or keys. */

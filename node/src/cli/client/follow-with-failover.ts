@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// Follows something at one node after the other, until Ctrl-C.
+// Keeps a subscription running by cycling through the nodes with exponential backoff.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 
 export interface Following {
-  /** Returns the gRPC addresses of the nodes, as they are now. */
+  /** Returns the nodes' current gRPC addresses. */
   readonly addresses: () => Promise<readonly string[]>;
   readonly signal: AbortSignal;
-  /** Called with the reason when a node has failed and another one will be asked. */
+  /** Called with the reason before each failover. */
   readonly onFailure: (reason: string) => void;
 }
 
@@ -15,8 +15,9 @@ const firstPauseMs = 100;
 const maxPauseMs = 5000;
 
 /**
- * Calls `follow` with the address of a node, and with that of the next one when it throws that the node is unavailable. It calls
- * `onSign` when the node has told something. @throws CliError for any other failure
+ * Calls `follow` for one node after another while they are unavailable. `follow` calls `onSign` for each response,
+ * which resets the backoff.
+ * @throws CliError for any other failure
  */
 export async function followWithFailover(
   following: Following,
@@ -28,7 +29,7 @@ export async function followWithFailover(
   const onSign = (): void => void (failures = 0);
   for (let turn = 0; !signal.aborted; turn++) {
     try {
-      // After a whole round, the cluster may have other nodes.
+      // Refresh the addresses after each round, because membership may have changed.
       if (turn % Math.max(1, addresses.length) === 0) addresses = await following.addresses();
       await follow(addresses[turn % addresses.length] ?? '', onSign);
     } catch (error) {
@@ -36,7 +37,7 @@ export async function followWithFailover(
       if (!(error instanceof CliError) || error.exit !== 'unavailable') throw error;
       onFailure(error.message);
     }
-    // All clients of a node that has failed come to the others.
+    // Jitter keeps the clients of a failed node from reconnecting at once.
     const boundMs = Math.min(maxPauseMs, firstPauseMs * 2 ** failures++);
     await sleep(Math.random() * boundMs, undefined, { signal }).catch(() => undefined);
   }

@@ -1,18 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the gRPC addresses of nodes, connects with them, and says why a call has failed.
+// Discovers the nodes' gRPC addresses, creates clients and interprets their errors.
+import { isIP } from 'node:net';
+import { checkServerIdentity } from 'node:tls';
+import type { SecureContext } from 'node:tls';
 import { Client, credentials, Metadata } from '@grpc/grpc-js';
 import type { ClientOptions } from '@grpc/grpc-js';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { textOf } from '@shortlink/common/cli/json.ts';
+import { checkedHostPort } from '@shortlink/common/host-port.ts';
 import { isForbidden } from './api-client.ts';
 import type { Api } from './api-client.ts';
 import { tokenOf } from './client-flags.ts';
+import { explainConnectionError } from './grpc-tls.ts';
+import type { GrpcTlsFlags } from './grpc-tls.ts';
 import { readCluster } from './read-cluster.ts';
 
-export interface GrpcFlags {
-  readonly grpc: readonly string[];
-  readonly api: readonly string[];
-  readonly token: string | undefined;
+/** The default HTTP/2 window of 64 KiB would limit downloads to 64 KiB per round trip. */
+const windowBytes = 4 * 1024 * 1024;
+
+export interface GrpcFlags extends GrpcTlsFlags {
   readonly timeout: number;
 }
 
@@ -22,41 +28,55 @@ export function metadataOf(flags: Pick<GrpcFlags, 'token'>): Metadata {
   const token = tokenOf(flags);
   if (token === undefined) return metadata;
   // grpc-js would show the token in its error.
-  if (!/^[ -~]*$/.test(token)) throw new CliError('usage', 'the token is not a value that gRPC can send: use ASCII');
+  if (!/^[ -~]*$/.test(token))
+    throw new CliError('usage', 'the token contains characters that gRPC cannot send; use ASCII');
   metadata.set('authorization', `Bearer ${token}`);
   return metadata;
 }
 
-/** Returns the addresses that were given, or those that the cluster names. @throws CliError */
+/** Returns the given addresses, or else those that the cluster advertises. @throws CliError */
 export async function grpcAddresses(given: readonly string[], api: Api): Promise<readonly string[]> {
   if (given.length > 0) return given;
   const { nodes } = await readCluster(api).catch((cause: unknown) => {
     if (!isForbidden(cause)) throw cause;
-    throw new CliError('failed', `the nodes cannot be looked up (${cause.message}): name them with --grpc`, { cause });
+    throw new CliError('failed', `cannot discover the nodes (${cause.message}); specify them with --grpc`, { cause });
   });
   const addresses = nodes.flatMap((node) => textOf(node.addresses['grpc']) ?? []);
-  if (addresses.length === 0) throw new CliError('unavailable', 'the cluster names no gRPC address');
+  if (addresses.length === 0)
+    throw new CliError('unavailable', 'the cluster advertises no gRPC address; specify one with --grpc');
   return addresses;
 }
 
-/** A proxy of the environment is not asked, as in all commands: nodes are addressed directly. */
-export function newGrpcClient(address: string, options: ClientOptions = {}): Client {
-  return new Client(address, credentials.createInsecure(), { 'grpc.enable_http_proxy': 0, ...options });
+/** Connects directly, ignoring proxy environment variables. */
+export function newGrpcClient(address: string, tls: SecureContext | undefined, options: ClientOptions = {}): Client {
+  const all = { 'grpc.enable_http_proxy': 0, 'grpc-node.flow_control_window': windowBytes, ...options };
+  if (tls === undefined) return new Client(address, credentials.createInsecure(), all);
+  const { host } = checkedHostPort(address);
+  const secure = credentials.createFromSecureContext(tls, {
+    checkServerIdentity: (_, certificate) => checkServerIdentity(host, certificate),
+  });
+  // grpc-js would send an IP address as the server name, which TLS forbids. The certificate must still match the address.
+  const serverName = isIP(host) === 0 ? {} : { 'grpc.ssl_target_name_override': 'ip.invalid' };
+  return new Client(address, secure, { ...all, ...serverName });
 }
 
 export interface GrpcFailure {
   readonly code: number;
   readonly reason: string;
-  /** The kind of the error, if a node has named it. */
+  /** The error kind, if the node reported one. */
   readonly kind: string | undefined;
 }
 
-/** Returns the status of a call that failed, with the reason. Throws other errors again. */
+/** Extracts the status and reason of a failed call. Rethrows other errors. */
 export function grpcFailure(error: unknown): GrpcFailure {
   if (!(error instanceof Error) || !('code' in error) || typeof error.code !== 'number') throw error;
   const details = 'details' in error && typeof error.details === 'string' ? error.details : error.message;
-  // grpc-js wraps the reason in its own words, with an empty note.
+  // Strip the boilerplate that grpc-js adds to connection errors.
   const reason = /^No connection established\. Last error: (?:Error: )?(.*)\. Resolution note: *$/s.exec(details)?.[1];
   const trailers = 'metadata' in error && error.metadata instanceof Metadata ? error.metadata : undefined;
-  return { code: error.code, reason: reason ?? details, kind: textOf(trailers?.get('shortlink-error-kind')[0]) };
+  return {
+    code: error.code,
+    reason: reason === undefined ? details : explainConnectionError(reason),
+    kind: textOf(trailers?.get('shortlink-error-kind')[0]),
+  };
 }

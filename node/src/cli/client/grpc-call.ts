@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Connects commands with a node over gRPC, and chooses their exit codes.
+// Runs gRPC calls with failover, and maps their errors to exit codes.
 import type { DescService } from '@bufbuild/protobuf';
 import { InterceptingCall, status } from '@grpc/grpc-js';
 import type { Interceptor } from '@grpc/grpc-js';
@@ -12,6 +12,7 @@ import type { Failure, Question } from './call-with-failover.ts';
 import { apiOf } from './client-flags.ts';
 import { grpcAddresses, grpcFailure, metadataOf, newGrpcClient } from './grpc-access.ts';
 import type { GrpcFailure, GrpcFlags } from './grpc-access.ts';
+import { tlsContextOf } from './grpc-tls.ts';
 
 export interface GrpcCall<S extends DescService> {
   readonly client: ServiceClient<S>;
@@ -28,7 +29,7 @@ const exits: Readonly<Partial<Record<status, ExitName>>> = {
   [status.UNAVAILABLE]: 'unavailable',
 };
 
-/** What no other node would mend. */
+/** Statuses that every node would return. */
 const finalStatuses = new Set<number>([
   status.INVALID_ARGUMENT,
   status.NOT_FOUND,
@@ -36,7 +37,7 @@ const finalStatuses = new Set<number>([
   status.PERMISSION_DENIED,
 ]);
 
-/** Calls a node over gRPC, and the next one when it does not answer. Mutations must carry an idempotency key. */
+/** Calls a node, and fails over if it does not respond. Mutations must carry an idempotency key. */
 export async function withService<S extends DescService, T>(
   contract: S,
   flags: GrpcFlags,
@@ -45,9 +46,10 @@ export async function withService<S extends DescService, T>(
 ): Promise<T> {
   const deadline = Date.now() + flags.timeout;
   const metadata = metadataOf(flags);
+  const tls = tlsContextOf(flags);
   const addresses = await grpcAddresses(flags.grpc, apiOf(flags));
   const ask: Question<T>['ask'] = async (address, signal, onSign) => {
-    const client = newGrpcClient(address);
+    const client = newGrpcClient(address, tls);
     const options = { deadline, metadata, interceptors: [watched(signal, onSign)] };
     try {
       return { answer: await run({ client: serviceClient(contract, client), options }) };
@@ -63,8 +65,8 @@ export async function withService<S extends DescService, T>(
 }
 
 /**
- * Reports each message of the node, and ends the call with the signal: a call that is open keeps the process running, also after
- * its client was closed.
+ * Reports each received message and cancels the call on abort. An open call would keep the process alive even after its
+ * client is closed.
  */
 function watched(signal: AbortSignal, onMessage: () => void): Interceptor {
   return (options, nextCall) => {
@@ -77,7 +79,7 @@ function watched(signal: AbortSignal, onMessage: () => void): Interceptor {
           },
         }),
     });
-    // The signal may come before gRPC's own deadline, and means the same. After an answer of another node, this status is not read.
+    // The signal can fire just before gRPC's own deadline. If another node has responded, this status is ignored.
     const end = (): void => call.cancelWithStatus(status.DEADLINE_EXCEEDED, 'no answer in time');
     signal.addEventListener('abort', end, { once: true });
     return call;
@@ -99,14 +101,14 @@ function exitOf(code: number): ExitName {
 }
 
 /**
- * Does the same for streams. What is too large has the status of a node with too much to do, but stays so when it is sent again.
- * The commands for keys keep the exit codes of release 0.1.
+ * For streams. "Too large" shares its status with "overloaded" but is not retryable. The key commands keep the exit
+ * codes of release 0.1.
  */
 export function exitOfStreams({ code, kind }: GrpcFailure): ExitName {
   return kind === 'tooLarge' ? 'usage' : exitOf(code);
 }
 
-/** Chooses the exit code for a call that was to go on until Ctrl-C: another node mends all that is not wrong in the call. */
+/** For long-running calls, where every error that is not the caller's mistake causes a failover. */
 export function exitOfEndless(code: number): ExitName {
   return finalStatuses.has(code) ? exitOf(code) : 'unavailable';
 }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Calls the streams of a node for `shortlink stream`, and follows one at node after node.
+// The gRPC client of `shortlink stream`. A consumer keeps the position of the last response and resumes from it after a
+// failover.
+import type { SecureContext } from 'node:tls';
 import { create } from '@bufbuild/protobuf';
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import type { Metadata } from '@grpc/grpc-js';
@@ -44,24 +46,25 @@ export const newStreamRequest = {
   delete: (fields: MessageInitShape<typeof DeleteStreamRequestSchema>) => create(DeleteStreamRequestSchema, fields),
 };
 
-/** A stream without new messages is silent: pings show that its node has not hung. */
+/** An idle stream sends nothing, so keepalive pings detect a hung node. */
 const pings = { 'grpc.keepalive_time_ms': 10_000, 'grpc.keepalive_timeout_ms': 5000 };
 
 export interface FollowingStream extends Following {
   readonly metadata: Metadata;
+  readonly tls: SecureContext | undefined;
   readonly stream: string;
-  /** The number of the first message to tell. */
+  /** The number of the first message to deliver. */
   readonly from: bigint;
-  /** No more is taken from the node until this resolves. */
+  /** Reading pauses until this resolves. */
   readonly onMessages: (response: FollowResponse) => Promise<void>;
 }
 
-/** Tells all messages until the signal comes. @throws CliError for a stream that does not exist, or a wrong token */
+/** Delivers messages until aborted. @throws CliError if the stream does not exist or the token is rejected */
 export async function followMessages(following: FollowingStream): Promise<void> {
-  const { metadata, stream, signal, onMessages } = following;
+  const { metadata, tls, stream, signal, onMessages } = following;
   let position = '';
   await followWithFailover(following, async (address, onSign) => {
-    const client = newGrpcClient(address, pings);
+    const client = newGrpcClient(address, tls, pings);
     const request = create(FollowRequestSchema, { stream, fromNumber: following.from, position });
     const call = serviceClient(StreamService, client).follow(request, { metadata });
     const end = (): void => call.cancel();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Sends and fetches the value of a message in pieces, so that it may be larger than memory.
+// Uploads and downloads a message in pieces, without holding it in memory.
 import { once } from 'node:events';
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
@@ -18,15 +18,16 @@ import { apiOf } from './client-flags.ts';
 import { grpcAddresses, grpcFailure, metadataOf, newGrpcClient } from './grpc-access.ts';
 import type { GrpcFlags } from './grpc-access.ts';
 import { exitOfStreams } from './grpc-call.ts';
+import { tlsContextOf, tlsHint } from './grpc-tls.ts';
 
-/** A value takes as long as it takes, but a node that has hung must show. */
+/** Transfers have no deadline, so keepalive pings detect a hung node. */
 const pings = { 'grpc.keepalive_time_ms': 10_000, 'grpc.keepalive_timeout_ms': 5000 };
 
 const pieceBytes = 256 * 1024;
 
-/** Appends what is in a file as one message, all or nothing. `-`: standard input. @throws CliError */
+/** Appends a file atomically as one message. `-` means standard input. @throws CliError */
 export async function appendFile(flags: GrpcFlags, request: AppendRequest, path: string): Promise<AppendLargeResponse> {
-  // What is wrong with the file shows when it is read.
+  // File errors are reported when the file is read.
   const stats = path === '-' ? undefined : await stat(path, { bigint: true }).catch(() => undefined);
   const expectedSize = stats?.isFile() === true ? stats.size : 0n;
   return withNode(flags, async (client, metadata) => {
@@ -41,7 +42,7 @@ export async function appendFile(flags: GrpcFlags, request: AppendRequest, path:
     try {
       await sendPieces(call, request, { file, expectedSize, answered });
     } catch (error) {
-      // A node that refuses the message says so while the file is read, and that ends the reading.
+      // If the node rejected the message, that interrupted the read, and its error is the one to report.
       if (!isAnswered) {
         call.cancel();
         const reason = systemFailure(error);
@@ -56,9 +57,9 @@ export async function appendFile(flags: GrpcFlags, request: AppendRequest, path:
 
 interface Sending {
   readonly file: AsyncIterable<unknown>;
-  /** 0: not known. */
+  /** 0 if unknown. */
   readonly expectedSize: bigint;
-  /** Resolves when the node wants no more. */
+  /** Resolves when the node has responded. */
   readonly answered: Promise<void>;
 }
 
@@ -80,28 +81,33 @@ async function sendPieces(
   call.end();
 }
 
-/** Tells the value of a message, piece by piece. @throws CliError */
+/** Delivers a message piece by piece, until `onPiece` returns false. @throws CliError */
 export async function readPieces(
   flags: GrpcFlags,
   { stream, number }: { readonly stream: string; readonly number: bigint },
-  onPiece: (piece: Uint8Array) => Promise<void>,
+  onPiece: (piece: Uint8Array) => Promise<boolean>,
 ): Promise<void> {
   await withNode(flags, async (client, metadata) => {
     const call = serviceClient(StreamService, client).readValue(create(ReadValueRequestSchema, { stream, number }), {
       metadata,
     });
     // grpc-js types the items of a stream as `any`.
-    for await (const response of call) await onPiece((response as ReadValueResponse).piece);
+    for await (const response of call) {
+      if (await onPiece((response as ReadValueResponse).piece)) continue;
+      call.on('error', () => undefined).cancel();
+      return;
+    }
   });
 }
 
-/** Calls the first node that can be reached. Another one is not asked later: a part of the value has been sent or told by then. */
+/** Uses the first reachable node. There is no failover afterwards, because data may already have been transferred. */
 async function withNode<T>(flags: GrpcFlags, run: (client: Client, metadata: Metadata) => Promise<T>): Promise<T> {
   const metadata = metadataOf(flags);
+  const tls = tlsContextOf(flags);
   const addresses = await grpcAddresses(flags.grpc, apiOf(flags));
   const deadline = Date.now() + flags.timeout;
   for (const [i, address] of addresses.entries()) {
-    const client = newGrpcClient(address, pings);
+    const client = newGrpcClient(address, tls, pings);
     try {
       const turnMs = (deadline - Date.now()) / (addresses.length - i);
       if (!(await isReady(client, Date.now() + turnMs))) continue;
@@ -113,7 +119,10 @@ async function withNode<T>(flags: GrpcFlags, run: (client: Client, metadata: Met
       client.close();
     }
   }
-  throw new CliError('unavailable', `no node can be reached: ${addresses.join(', ')}`);
+  throw new CliError(
+    'unavailable',
+    `no node can be reached at ${addresses.join(', ')}; if the nodes are running, ${tlsHint}`,
+  );
 }
 
 async function isReady(client: Client, deadline: number): Promise<boolean> {

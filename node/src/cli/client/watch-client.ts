@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Follows links and keys over gRPC, and goes on at another node when one fails (`shortlink watch`).
+// The gRPC client of `shortlink watch`. It keeps the resume token of the last event. When a node fails or goes silent,
+// it reopens the watch on the next node with that token.
+import type { SecureContext } from 'node:tls';
 import { create } from '@bufbuild/protobuf';
 import type { Metadata } from '@grpc/grpc-js';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
@@ -16,22 +18,23 @@ type WatchEvent = WatchResponse['event'];
 
 export interface Watching extends Following {
   readonly metadata: Metadata;
-  /** What is followed. */
+  readonly tls: SecureContext | undefined;
+  /** The items to watch. */
   readonly watched: Pick<AddWatch, 'codes' | 'keys' | 'prefixes' | 'creators' | 'streams'>;
-  /** The token to begin with; empty: from the beginning. */
+  /** The resume token, or empty to start with the current state. */
   readonly from: string;
-  /** No more is taken from the node until this resolves. */
+  /** Reading pauses until this resolves. */
   readonly onEvent: (event: WatchEvent) => Promise<void>;
 }
 
-/** No token, so that a watch begins with a reset: for a client that was told a part of what it watches. */
+/** An invalid token that forces a reset, for a client whose initial state is incomplete. */
 const nowhere = 'none';
-/** A node that says nothing to a new watch for this long may hang. */
+/** How long to wait for the first event before failing over. */
 const firstEventMs = 5000;
-/** Marks come every 5 s, and a node that cannot confirm the state says so after 15 s. */
+/** Bookmarks arrive every 5 s, and a node that cannot confirm its state reports that after 15 s. */
 const silenceMs = 20_000;
 
-/** Tells all events until the signal comes. @throws CliError for a mistake in what is asked, or a token without permission */
+/** Delivers events until aborted. @throws CliError if the request is invalid or not permitted */
 export async function followChanges(watching: Watching): Promise<void> {
   const { onEvent } = watching;
   let token = watching.from;
@@ -44,20 +47,20 @@ export async function followChanges(watching: Watching): Promise<void> {
   );
 }
 
-/** Returns the token with which a watch goes on after an event. */
+/** Returns the resume token after an event. */
 function placeAfter({ case: type, value }: WatchEvent, token: string): string {
   if (type === 'reset') return nowhere;
   return type === 'mark' || type === 'changes' ? value.token || token || nowhere : token;
 }
 
-/** Tells the events of one node until that fails. @throws CliError always, unless the signal came */
+/** Delivers events from one node until it fails. @throws CliError unless aborted */
 async function followAt(
   address: string,
-  { metadata, watched, signal }: Watching,
+  { metadata, tls, watched, signal }: Watching,
   token: string,
   onEvent: Watching['onEvent'],
 ): Promise<void> {
-  const client = newGrpcClient(address);
+  const client = newGrpcClient(address, tls);
   const call = serviceClient(WatchService, client).watch({ metadata });
   const end = (): void => call.cancel();
   let isSilent = false;
@@ -78,7 +81,7 @@ async function followAt(
       // grpc-js types the items of a stream as `any`.
       const { event } = response as WatchResponse;
       if (event.case === 'error') throw refusal(event.value);
-      // No timer runs meanwhile: a slow reader of the output is no silent node.
+      // The timer is stopped here, so that a slow reader is not mistaken for a silent node.
       await onEvent(event);
       if (signal.aborted) return;
       silence = waitFor(silenceMs);
@@ -87,7 +90,7 @@ async function followAt(
   } catch (error) {
     if (error instanceof CliError) throw new CliError(error.exit, `${address}: ${error.message}`);
     const { code, reason } = grpcFailure(error);
-    throw new CliError(exitOfEndless(code), `${address}: ${isSilent ? 'no answer' : reason}`);
+    throw new CliError(exitOfEndless(code), `${address}: ${isSilent ? 'no response' : reason}`);
   } finally {
     clearTimeout(silence);
     signal.removeEventListener('abort', end);

@@ -153,7 +153,7 @@ describe('a token', () => {
   test('that HTTP can send and gRPC cannot is refused by commands for keys', async () => {
     const ran = await run(['get', 'a'], address, 'gehüim');
     expect(ran).toMatchObject({ exitCode: 2, out: '' });
-    expect(ran.err).toBe('shortlink: the token is not a value that gRPC can send: use ASCII');
+    expect(ran.err).toBe('shortlink: the token contains characters that gRPC cannot send; use ASCII');
   });
 });
 

@@ -33,6 +33,10 @@ export const setCommand = command({
   args: [keyArgument, { name: 'value', verbatim: true, help: 'text of the value' }],
   flags: { ...mutationFlags, ...kvFlags },
   run: async ({ flags, args, io }) => {
+    if (args.value === '-' && io.hasPipedInput?.() === true)
+      io.err(
+        'shortlink: warning: standard input is ignored and the value is a literal "-"; pass "$(cat)" to store the input',
+      );
     const request = { ...mutationOf(flags, args.key), value: utf8(args.value) };
     const { withKv, newPut } = await import('../client/kv-client.ts');
     const { revision, existed } = await withKv(flags, ({ client, options }) => client.put(newPut(request), options));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Prints the messages of a stream as they come, until Ctrl-C (`shortlink stream follow`).
+// `shortlink stream follow`: prints new messages until interrupted.
 import { command } from '@shortlink/common/cli/command.ts';
 import { jsonLine } from '@shortlink/common/cli/visible-text.ts';
 import { apiOf, clientFlags, grpcFlags } from '../client/client-flags.ts';
@@ -9,14 +9,14 @@ import { fromFlag, nameArgument } from './stream.ts';
 
 export const streamFollow = command({
   path: ['stream', 'follow'],
-  summary: 'Print the messages of a stream as they come',
+  summary: 'Print messages as they are appended to a stream',
   details: [
-    'It runs until Ctrl-C: when its node fails, it goes on at another one, and prints each message once. It says on standard error which messages are gone, and ends when the stream is closed or deleted.',
+    'Runs until interrupted, or until the stream is closed or deleted. If a node fails, resumes on another node without gaps or duplicates. Deleted messages are reported on standard error.',
   ],
   args: [nameArgument],
   flags: {
     from: fromFlag,
-    json: { kind: 'bool', default: false, help: 'Print a message as JSON in each line.' },
+    json: { kind: 'bool', default: false, help: 'Print one JSON object per message.' },
     ...grpcFlags,
     api: clientFlags.api,
     token: clientFlags.token,
@@ -25,12 +25,15 @@ export const streamFollow = command({
     const { followMessages } = await import('../client/stream-client.ts');
     const { grpcAddresses, metadataOf } = await import('../client/grpc-access.ts');
     const { goneLines, messageCells, messageJson } = await import('../output/stream-text.ts');
+    const { tlsContextOf } = await import('../client/grpc-tls.ts');
     const metadata = metadataOf(flags);
+    const tls = tlsContextOf(flags);
     await untilStopped(io, async ({ signal, stop, waits, outTaken }) => {
       const asked = { ...flags, timeout: clusterTimeoutMs };
       await followMessages({
         addresses: async () => grpcAddresses(flags.grpc, { ...apiOf(asked), signal }),
         metadata,
+        tls,
         stream: name,
         from: flags.from === undefined ? await nextNumber(asked, name) : BigInt(flags.from),
         signal,
@@ -48,7 +51,7 @@ export const streamFollow = command({
   },
 });
 
-/** Read once: at the next node, the command goes on where it was. */
+/** Resolved once, so that a failover does not skip messages. */
 async function nextNumber(flags: GrpcFlags, stream: string): Promise<bigint> {
   const { withStreams, newStreamRequest } = await import('../client/stream-client.ts');
   const request = newStreamRequest.get({ stream });

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Prints the messages that a stream has, page by page (`shortlink stream read`).
+// `shortlink stream read`: prints existing messages, page by page.
 import { command } from '@shortlink/common/cli/command.ts';
 import type { Message } from '@shortlink/proto/streams.ts';
 import { listPrinter } from '../output/list-printer.ts';
@@ -8,11 +8,11 @@ import { fromFlag, nameArgument, streamFlags } from './stream.ts';
 export const streamRead = command({
   path: ['stream', 'read'],
   summary: 'Print messages of a stream',
-  details: ['It says on standard error when messages from --from on are gone, and how to go on after --limit.'],
+  details: ['Reports on standard error if requested messages were deleted, and how to continue after --limit.'],
   args: [nameArgument],
   flags: {
-    from: { ...fromFlag, help: 'Number of the first message. By default, the first one that is there.' },
-    limit: { kind: 'int', default: 1000, min: 1, max: 1_000_000, help: 'Largest number of messages.' },
+    from: { ...fromFlag, help: 'Number of the first message. By default, the oldest retained message.' },
+    limit: { kind: 'int', default: 1000, min: 1, max: 1_000_000, help: 'Maximum number of messages.' },
     ...streamFlags,
   },
   run: async ({ flags, args, io }) => {
@@ -37,6 +37,6 @@ export const streamRead = command({
       if (io.isOutputGone()) return;
     } while (next !== undefined && left > 0);
     list.end();
-    if (next !== undefined) io.err(`shortlink: stopped at --limit ${flags.limit}; go on with --from ${next}`);
+    if (next !== undefined) io.err(`shortlink: stopped at --limit ${flags.limit}; continue with --from ${next}`);
   },
 });

@@ -3,7 +3,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { startGrpc } from '../../servers/grpc/testing/grpc-fixture.ts';
 import type { GrpcFixture } from '../../servers/grpc/testing/grpc-fixture.ts';
 import { apiToken } from '../../servers/testing/api-fixture.ts';
@@ -149,7 +149,7 @@ test('how much is kept can be set', async () => {
 });
 
 test.each([
-  [['trim', 'news', 'two'], 'is not the number of a message'],
+  [['trim', 'news', 'two'], 'must be a positive integer'],
   [['configure', 'news', '--keep-for', 'long'], '--keep-for'],
   [['configure', 'news', '--keep-for', '30'], '"30" has no unit'],
   [['append', 'news'], '--file -'],
@@ -197,7 +197,7 @@ describe('follow', () => {
     await stream('append', 'news', 'two');
     await expect.poll(() => out).toHaveLength(2);
     expect(out[1]).toMatch(/^2 .* two$/);
-    expect(err).toEqual([expect.stringContaining('going on at the next node'), 'shortlink: a node answers again']);
+    expect(err).toEqual([expect.stringContaining('retrying on the next available node'), 'shortlink: reconnected']);
     expect(await stop()).toBe(0);
   });
 
@@ -233,4 +233,23 @@ test('a token that may not ask which nodes there are is told of --grpc', async (
   const api = await apiWith({ status: 403, body: { title: 'The API token lacks the scope' } });
   const ran = await runCli(['stream', 'read', 'news', '--api', api.url], {});
   expect(ran).toMatchObject({ exitCode: 1, err: expect.stringMatching(/lacks the scope.*--grpc/) });
+});
+
+test('a JSON stream accepts files with a byte order mark, and other streams keep it', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'shortlink-bom-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, 'a.json');
+  await stream('append', 'json', '--create', '--content-type', 'application/json');
+  for (const encoding of ['utf16le', 'utf8'] as const) {
+    writeFileSync(file, '\uFEFF{"a":"é"}', encoding);
+    await stream('append', 'json', '--file', file);
+  }
+  expect(await streamJson('read', 'json')).toMatchObject([{ value: '{"a":"é"}' }, { value: '{"a":"é"}' }]);
+  await stream('append', 'text', '--create', '--file', file);
+  expect(Buffer.from((await stream('get', 'text', '1')).outBytes).toString()).toBe('\uFEFF{"a":"é"}');
+  writeFileSync(file, '{"a":1,\n}');
+  expect(await stream('append', 'json', '--file', file)).toMatchObject({
+    exitCode: 2,
+    err: expect.stringContaining('line 2'),
+  });
 });

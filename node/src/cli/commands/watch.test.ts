@@ -154,8 +154,10 @@ describe('when its node fails', () => {
     await put('st', '2');
     await expect.poll(() => events(out).slice(2)).toMatchObject([{ value: '2' }, { event: 'mark' }]);
     expect(err).toEqual([
-      expect.stringMatching(new RegExp(`^shortlink: 127.0.0.1:${failing.port}: .*; going on at the next node`)),
-      'shortlink: a node answers again',
+      expect.stringMatching(
+        new RegExp(`^shortlink: 127.0.0.1:${failing.port}: .*; retrying on the next available node`),
+      ),
+      'shortlink: reconnected',
     ]);
     expect(await stop()).toBe(0);
   });
@@ -184,7 +186,7 @@ describe('when its node fails', () => {
 });
 
 test.each([
-  [[], 'name what to follow: CODE, --key'],
+  [[], 'nothing to watch: specify CODE, --key'],
   [['no code!'], 'is not a link code'],
   [['--stream', 'orders.>.paid'], 'allowed only at the end'],
   [['--stream', 'news/*'], 'whole dot-separated segment'],

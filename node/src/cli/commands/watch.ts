@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Follows links, keys and streams until Ctrl-C (`shortlink watch`).
+// `shortlink watch`: prints changes to links, keys and streams until interrupted.
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
@@ -10,26 +10,26 @@ const namesFlag = { kind: 'list', default: [], maxItems: 1000, oneItemPerFlag: t
 
 export const watchCommand = command({
   path: ['watch'],
-  summary: 'Follow links, keys and streams',
+  summary: 'Watch links, keys and streams for changes',
   details: [
-    'Prints how each link and key is, and prints it again when it changes. States in between may be left out. It runs until Ctrl-C: when its node fails, it goes on at another one and misses nothing.',
-    'With --json, each line is an event with the fields of those over HTTP: change, mark and reset. After a mark, everything is exactly as it was told; after a reset, forget it, since all of it is told again.',
+    'Prints the current state of each item, and again whenever it changes. Intermediate states may be skipped. Runs until interrupted. If a node fails, resumes on another node.',
+    'With --json, each line is a change, mark or reset event, as in the HTTP API. A mark is a bookmark at which the reported state is consistent. After a reset, discard your copy: the full state is sent again.',
   ],
-  args: [{ name: 'code', help: 'codes of links', repeated: true }],
+  args: [{ name: 'code', help: 'link codes', repeated: true }],
   flags: {
-    key: { ...namesFlag, unit: 'KEY', help: 'A key to follow; may be given several times.' },
-    prefix: { ...namesFlag, unit: 'TEXT', help: 'Follow all keys with this prefix; may be given several times.' },
-    'creator-id': { ...namesFlag, unit: 'ID', help: 'Follow all links of this creator; may be given several times.' },
+    key: { ...namesFlag, unit: 'KEY', help: 'Watch a key. Can be repeated.' },
+    prefix: { ...namesFlag, unit: 'TEXT', help: 'Watch all keys with this prefix. Can be repeated.' },
+    'creator-id': { ...namesFlag, unit: 'ID', help: 'Watch all links of this creator. Can be repeated.' },
     stream: {
       ...namesFlag,
       unit: 'NAME',
-      help: 'Follow how far a stream has come, or all streams of a pattern such as news.*; may be given several times.',
+      help: 'Watch the message numbers of a stream, or of all streams that match a pattern such as news.*. Can be repeated.',
     },
-    json: { kind: 'bool', default: false, help: 'Print an event as JSON in each line.' },
+    json: { kind: 'bool', default: false, help: 'Print one JSON object per event.' },
     from: {
       kind: 'string',
       unit: 'TOKEN',
-      help: 'The token of a mark, to go on from there with the same links and keys; or now, for changes only.',
+      help: 'Resume from the token of a mark event for the same items, or use now to print only new changes.',
     },
     ...grpcFlags,
     api: clientFlags.api,
@@ -44,16 +44,19 @@ export const watchCommand = command({
       streams: [...flags.stream],
     };
     if (Object.values(watched).every(({ length }) => length === 0))
-      throw new CliError('usage', 'name what to follow: CODE, --key, --prefix, --creator-id or --stream');
+      throw new CliError('usage', 'nothing to watch: specify CODE, --key, --prefix, --creator-id or --stream');
     const { followChanges } = await import('../client/watch-client.ts');
     const { grpcAddresses, metadataOf } = await import('../client/grpc-access.ts');
     const { eventJsonLines, eventTextLines } = await import('../output/watch-text.ts');
+    const { tlsContextOf } = await import('../client/grpc-tls.ts');
     const metadata = metadataOf(flags);
+    const tls = tlsContextOf(flags);
     await untilStopped(io, async ({ signal, waits, outTaken }) => {
       const api = { ...apiOf({ ...flags, timeout: clusterTimeoutMs }), signal };
       await followChanges({
         addresses: async () => grpcAddresses(flags.grpc, api),
         metadata,
+        tls,
         watched,
         from: flags.from ?? '',
         signal,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Prints messages of streams, as lines for people or for programs.
+// Formats stream messages as text or JSON.
 import { timestampMs } from '@bufbuild/protobuf/wkt';
 import { toHex } from '@shortlink/common/bytes.ts';
 import { visibleText } from '@shortlink/common/cli/visible-text.ts';
@@ -23,12 +23,14 @@ export function messageCells(message: Message): readonly string[] {
   return [String(number), timeOf(message) ?? '', visibleText(text)];
 }
 
-/** Says what has become of earlier messages, a line for each thing. */
+/** Describes trimmed, deleted and lost messages, one line each. */
 export function goneLines(gone: Gone | undefined): readonly string[] {
   if (gone === undefined) return [];
   const { rewoundTo, deletedBefore, deleted } = gone;
   return [
-    ...(rewoundTo > 0n ? [`rewound to ${rewoundTo}: earlier messages with this number or a higher one are lost`] : []),
+    ...(rewoundTo > 0n
+      ? [`rewound to ${rewoundTo}: previously received messages from this number onward were lost in a restore`]
+      : []),
     ...(deletedBefore > 0n ? [`the messages before ${deletedBefore} are deleted`] : []),
     ...deleted.map((number) => `message ${number} is deleted`),
   ].map((line) => `shortlink: ${line}`);

@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs a command until Ctrl-C, and says when it waits for a node.
+// Runs a command until it is interrupted or its output is closed, and reports reconnections.
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { visibleText } from '@shortlink/common/cli/visible-text.ts';
 
-/** Time for the question which nodes there are. It is asked again for as long as the command runs. */
+/** Timeout for each attempt to discover the nodes. */
 export const clusterTimeoutMs = 5000;
 
 export interface Running {
   readonly signal: AbortSignal;
   readonly stop: () => void;
   readonly waits: Waits;
-  /** Resolves when the reader of the output wants more, or the command is stopped, as it is when that reader has gone. */
+  /** Resolves when standard output has drained or the command has stopped. */
   readonly outTaken: () => Promise<void>;
 }
 
-/** Says what the command waits for, each reason once. */
+/** Reports each distinct connection error once per outage. */
 export class Waits {
   readonly #io: Io;
   readonly #reasons = new Set<string>();
@@ -26,16 +26,16 @@ export class Waits {
   add(reason: string): void {
     if (this.#reasons.has(reason)) return;
     this.#reasons.add(reason);
-    this.#io.err(`shortlink: ${visibleText(reason)}; going on at the next node that answers`);
+    this.#io.err(`shortlink: ${visibleText(reason)}; retrying on the next available node`);
   }
 
   end(): void {
-    if (this.#reasons.size > 0) this.#io.err('shortlink: a node answers again');
+    if (this.#reasons.size > 0) this.#io.err('shortlink: reconnected');
     this.#reasons.clear();
   }
 }
 
-/** Ctrl-C is the usual end of this command, and no failure. */
+/** Ctrl-C is the normal way to stop such a command, so it is not a failure. */
 export async function untilStopped(io: Io, run: (running: Running) => Promise<void>): Promise<void> {
   const stopped = new AbortController();
   const stop = (): void => stopped.abort();
@@ -48,6 +48,7 @@ export async function untilStopped(io: Io, run: (running: Running) => Promise<vo
     if (!signal.aborted) await takenOrStopped(io, signal);
     if (io.isOutputGone()) stop();
   };
+  io.onOutputGone?.(stop);
   const signals = ['SIGINT', 'SIGTERM'] as const;
   for (const name of signals) process.once(name, onSignal);
   try {
@@ -57,7 +58,7 @@ export async function untilStopped(io: Io, run: (running: Running) => Promise<vo
   }
 }
 
-/** A race with one promise for the whole command would keep something of every wait. */
+/** Racing against one long-lived promise would leak memory on every wait. */
 async function takenOrStopped(io: Io, signal: AbortSignal): Promise<void> {
   const { promise: stopped, resolve } = Promise.withResolvers<void>();
   const onAbort = (): void => resolve();

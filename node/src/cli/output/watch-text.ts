@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Prints what a watch tells, as lines for people or for programs.
+// Formats watch events as text or JSON.
 import { timestampMs } from '@bufbuild/protobuf/wkt';
 import { jsonLine, visibleText } from '@shortlink/common/cli/visible-text.ts';
 import type { Link } from '@shortlink/proto/links.ts';
@@ -8,10 +8,10 @@ import { bytesJson, bytesText } from './bytes-text.ts';
 
 type WatchEvent = WatchResponse['event'];
 
-/** Longer values are cut in lines for people. */
+/** Longer values are truncated in text output. */
 const valueMaxLength = 200;
 
-/** The events have the fields of those over HTTP (`GET /api/v1/watch`). */
+/** Uses the same fields as `GET /api/v1/watch`. */
 export function eventJsonLines(event: WatchEvent): readonly string[] {
   if (event.case === 'changes')
     return event.value.changes.map((change) => jsonLine({ event: 'change', ...changeJson(change) }));
@@ -19,7 +19,7 @@ export function eventJsonLines(event: WatchEvent): readonly string[] {
   return event.case === 'reset' ? [jsonLine({ event: 'reset' })] : [];
 }
 
-/** Marks are for programs, which keep their tokens. */
+/** Text output omits bookmarks. */
 export function eventTextLines(event: WatchEvent, nowMs: number): readonly string[] {
   const time = new Date(nowMs).toISOString();
   if (event.case === 'changes') return event.value.changes.map((change) => `${time}  ${changeText(change)}`);
@@ -81,7 +81,7 @@ function changeText({ change }: Change): string {
     case 'deletedKey':
       return `key ${visibleText(bytesText(change.value))} is gone`;
     default:
-      return 'a change that this version does not know';
+      return 'unknown change type; upgrade the CLI';
   }
 }
 

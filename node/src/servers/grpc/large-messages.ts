@@ -21,6 +21,7 @@ import type { StreamService } from '../../services/streams/streams.ts';
 import { actorOf } from './authorization.ts';
 import { countAnswer, publicError, timeLeftMs } from './call-context.ts';
 import type { GrpcContext, OpenStream } from './call-context.ts';
+import { fileValue } from './file-value.ts';
 import { statusOf } from './grpc-errors.ts';
 import { decodeMessage, encodeMessage } from './raw-service.ts';
 import { appendOf, notFoundStream } from './stream-messages.ts';
@@ -83,7 +84,14 @@ async function appendFrom(
   const { headers } = message;
   const result =
     value instanceof Uint8Array
-      ? streams.append(request.stream, { ...append, messages: [{ headers, value }] }, options)
+      ? streams.append(
+          request.stream,
+          {
+            ...append,
+            messages: [{ headers, value: await fileValue(streams, request.stream, { ...append, value }, timeoutMs) }],
+          },
+          options,
+        )
       : largeMessages.append(request.stream, append, { headers, pieces: value }, options);
   return appendResponse(await result);
 }

@@ -183,7 +183,10 @@ export function appendCommand(dependencies: ServiceDependencies, name: string, a
   const { create, contentType, expected, order, fence, producer, closes = false, onlyCreates = false } = append;
   const messages = encodeMessages(append.messages);
   if (messages.length > limits.streamBatchMaxBytes)
-    throw new ServiceError('tooLarge', `messages of one append have at most ${limits.streamBatchMaxBytes} bytes`);
+    throw new ServiceError(
+      'tooLarge',
+      `the append takes ${messages.length} bytes, including 3 to 5 bytes of framing per message, but the limit is ${limits.streamBatchMaxBytes}; split it into several appends`,
+    );
   const parts = append.messages[0]?.parts;
   const asked = { create, contentType, expected, order, fence, producer, closes, onlyCreates, messages, parts };
   return { type: 'appendStream', dedup: noDedup, name, lineage, rebuilds, ...asked, isJson: areJson(append), maxBytes };

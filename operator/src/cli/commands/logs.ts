@@ -108,6 +108,7 @@ async function showLogs({ names, open, print, io }: Logs): Promise<boolean> {
  */
 async function followLogs({ names, open, print, io, signal }: Logs): Promise<boolean> {
   const gone = Promise.withResolvers<void>();
+  io.onOutputGone?.(() => gone.resolve());
   let failed = 0;
   const ends = names.map(async (pod) => {
     try {

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+// Detects that the reader of standard output has exited, without writing to it. Linux reports this only through
+// poll(2), which Node.js does not expose, and Node.js refuses to read from a write-only pipe. Its TCP handle has no such
+// check: it polls any descriptor, and its read fails once the pipe has no reader.
+
+/** The parts of `process` that are needed. This package cannot import Node.js modules. */
+interface NodeInternals {
+  binding(name: 'tcp_wrap'): { TCP: new (type: number) => { open(fd: number): number }; constants: { SOCKET: number } };
+  getBuiltinModule(name: 'fs'): {
+    constants: { O_WRONLY: number; O_NONBLOCK: number };
+    fstatSync(fd: number): { isFIFO(): boolean };
+    openSync(path: string, flags: number): number;
+  };
+  getBuiltinModule(name: 'net'): { Socket: new (options: object) => Socket };
+}
+
+interface Socket {
+  on(event: 'error', listener: () => void): Socket;
+  resume(): Socket;
+  unref(): Socket;
+}
+
+/** Best effort: where this is unsupported, a command notices the closed pipe at its next write. */
+export function onStdoutPipeClosed(process: object, listener: () => void): void {
+  try {
+    const node = process as NodeInternals;
+    const fs = node.getBuiltinModule('fs');
+    if (!fs.fstatSync(1).isFIFO()) return;
+    const { TCP, constants } = node.binding('tcp_wrap');
+    // The event loop allows one handle per descriptor, so open the pipe again.
+    const fd = fs.openSync('/proc/self/fd/1', fs.constants.O_WRONLY | fs.constants.O_NONBLOCK);
+    const handle = new TCP(constants.SOCKET);
+    if (handle.open(fd) !== 0) return;
+    new (node.getBuiltinModule('net').Socket)({ handle, writable: false }).on('error', listener).resume().unref();
+  } catch (error) {
+    // Opening a named pipe fails in this way if its reader has already exited.
+    if ((error as { readonly code?: string }).code === 'ENXIO') listener();
+  }
+}

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { exitCodes } from '@shortlink/common/cli/exit-codes.ts';
+import { hasOpenssl, makePair } from '@shortlink/common/testing/certificates.ts';
+import { expect, it, onTestFinished } from 'vitest';
+import { newAuthenticator } from '../../servers/auth/authenticator.ts';
+import { startGrpc } from '../../servers/grpc/testing/grpc-fixture.ts';
+import { runCli } from '../testing/fake-io.ts';
+
+it.skipIf(!hasOpenssl())('authenticates with a client certificate, and rejects unusable TLS flags', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'shortlink-tls-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const tls = {
+    ...makePair(folder, 'node'),
+    ca: makePair(folder, 'app').cert,
+    requestCert: true,
+    rejectUnauthorized: false,
+  };
+  const grpc = await startGrpc({ tls, authenticator: newAuthenticator(() => [], true) });
+  onTestFinished(async () => grpc.close());
+  const list = async (...flags: readonly string[]) =>
+    runCli(['stream', 'list', `--grpc=127.0.0.1:${grpc.port}`, `--grpc-ca-file=${folder}/node.pem`, ...flags]);
+  const cert = `--grpc-cert-file=${folder}/app.pem`;
+  expect(await list(cert, `--grpc-key-file=${folder}/app.key`)).toMatchObject({ exitCode: 0, err: '' });
+  expect((await list()).exitCode).toBe(1);
+  const otherName = ['stream', 'list', `--grpc=localhost:${grpc.port}`, `--grpc-ca-file=${folder}/node.pem`];
+  expect((await runCli(otherName)).exitCode).toBe(exitCodes.unavailable.code);
+  expect((await list(cert)).err).toContain('must be used together');
+  expect((await list(cert, `--grpc-key-file=${folder}/node.key`)).err).toContain('cannot use the client certificate');
+  expect((await list(cert, `--grpc-key-file=${import.meta.filename}`)).err).toContain('not a PEM file');
+  expect((await list('--grpc-plaintext')).err).toContain('cannot be combined');
+});

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+import { utf8 } from '@shortlink/common/bytes.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { areJsonValues, isJson } from '@shortlink/common/json-type.ts';
+import type { Append, StreamService } from '../../services/streams/streams.ts';
+import { decodeBody } from '../shared/body-encoding.ts';
+
+/**
+ * Returns the message to store for an uploaded file. As over HTTP, a file for a JSON stream may have a byte order mark
+ * or be UTF-16. Other streams store the exact bytes.
+ * @throws ServiceError invalid, with the position of the syntax error
+ */
+export async function fileValue(
+  streams: StreamService,
+  name: string,
+  { value, create }: Pick<Append, 'create'> & { readonly value: Uint8Array },
+  timeoutMs: number,
+): Promise<Uint8Array> {
+  if (areJsonValues([{ value }])) return value;
+  const head = await streams.head(name, { timeoutMs, consistency: 'linearizable' });
+  if (!isJson((head?.settings ?? create)?.contentType ?? '')) return value;
+  try {
+    const text = decodeBody(value);
+    JSON.parse(text);
+    return utf8(text);
+  } catch (error) {
+    throw new ServiceError('invalid', `stream "${name}" accepts only JSON values: ${(error as Error).message}`, {
+      field: 'messages',
+    });
+  }
+}
