@@ -18,6 +18,7 @@ import type { BenchPlan } from './workloads/plan.ts';
 import { profileNode } from './workloads/profile.ts';
 import { benchRedirects } from './workloads/redirects.ts';
 import { benchSeal } from './workloads/seal.ts';
+import { benchSearch } from './workloads/search.ts';
 import { benchSize } from './workloads/size.ts';
 import { benchSoak } from './workloads/soak.ts';
 import { benchStoppedFollower } from './workloads/stopped-follower.ts';
@@ -91,6 +92,11 @@ async function reportOf(
       return benchStoppedFollower(plan, processes);
     case 'size':
       return benchSize({ ...plan, links: flags.links }, processes);
+    case 'search':
+      return benchSearch(
+        { ...plan, packages, links: flags.links, urlFile: flags.urls, settings: flags.set },
+        processes,
+      );
     case 'tiers':
       return benchTiers(plan, processes);
     case 'zipf':

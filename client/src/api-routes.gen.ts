@@ -7,6 +7,8 @@ export const routes = {
   getLink: { method: 'GET', path: '/api/v1/links/{code}', hasIdempotencyKey: false },
   updateLink: { method: 'PATCH', path: '/api/v1/links/{code}', hasIdempotencyKey: true },
   deleteLink: { method: 'DELETE', path: '/api/v1/links/{code}', hasIdempotencyKey: true },
+  searchLinks: { method: 'GET', path: '/api/v1/links:search', hasIdempotencyKey: false },
+  listTags: { method: 'GET', path: '/api/v1/tags', hasIdempotencyKey: false },
   listKeys: { method: 'GET', path: '/api/v1/keys', hasIdempotencyKey: false },
   getKey: { method: 'GET', path: '/api/v1/keys/{key}', hasIdempotencyKey: false },
   putKey: { method: 'PUT', path: '/api/v1/keys/{key}', hasIdempotencyKey: true },

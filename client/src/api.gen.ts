@@ -44,6 +44,30 @@ export interface Methods {
     readonly ifRevision?: HeaderOptions['ifRevision'];
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
   }, options?: CallOptions) => Promise<void>;
+  /** Search or list all links. A link must match every parameter that is given. Members see only their own links. */
+  readonly searchLinks: (input?: {
+    /** Words, or their beginnings, in the code, URL, title, tags or notes. */
+    readonly q?: string | undefined;
+    /** Only links with this tag. May be repeated. */
+    readonly tag?: ReadonlyArray<string> | undefined;
+    /** Only links of this creator. */
+    readonly creatorId?: string | undefined;
+    /** Only links with exactly this destination. */
+    readonly url?: string | undefined;
+    /** Only disabled links, or only enabled ones. */
+    readonly disabled?: boolean | undefined;
+    /** Maximum page size. Any page may be shorter. */
+    readonly limit?: number | undefined;
+    /** The cursor returned with the previous page. */
+    readonly cursor?: string | undefined;
+  }, options?: CallOptions) => Promise<SearchPage>;
+  /** Count links by tag. For members, only their own links are counted. */
+  readonly listTags: (input?: {
+    /** Only links of this creator. */
+    readonly creatorId?: string | undefined;
+    /** Maximum number of tags. */
+    readonly limit?: number | undefined;
+  }, options?: CallOptions) => Promise<TagList>;
   /** List keys and their values. */
   readonly listKeys: (input?: {
     /** Returns only keys with this prefix. */
@@ -704,6 +728,14 @@ export interface ScrubOrder {
   readonly repair?: boolean;
 }
 
+export interface SearchPage {
+  readonly links: ReadonlyArray<Link>;
+  /** Cursor for the next page; absent on the last page. */
+  readonly nextCursor?: string;
+  /** False if the search index is being built, is behind a shard, or has exceeded its size limit. */
+  readonly complete: boolean;
+}
+
 export interface Shard {
   readonly id: number;
   /** The first routing key, in hexadecimal. */
@@ -780,6 +812,17 @@ export interface StreamTrimmed {
   readonly firstNumber: number;
   /** One more than the number of the last message. */
   readonly nextNumber: number;
+}
+
+export interface TagCount {
+  readonly tag: string;
+  readonly count: number;
+}
+
+export interface TagList {
+  readonly tags: ReadonlyArray<TagCount>;
+  /** False if the search index is being built, is behind a shard, or has exceeded its size limit. */
+  readonly complete: boolean;
 }
 
 export interface Token {

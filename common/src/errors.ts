@@ -23,6 +23,7 @@ export const errorKinds = {
   overloaded: { http: 503, grpc: 8, retryable: true, title: 'The node has too much to do' },
   unavailable: { http: 503, grpc: 14, retryable: true, title: 'The shard cannot answer now' },
   timeout: { http: 503, grpc: 4, retryable: true, title: 'The deadline passed; the outcome is unknown' },
+  searchDisabled: { http: 501, grpc: 12, retryable: false, title: 'Search is disabled' },
   internal: { http: 500, grpc: 13, retryable: false, title: 'The node failed' },
 } as const satisfies Record<string, ErrorKindInfo>;
 

@@ -11,6 +11,7 @@ import { parseHostPort } from '@shortlink/common/host-port.ts';
 import { parseObjectStoreUrl } from '@shortlink/common/object-store-url.ts';
 import { parseTokenId } from '@shortlink/common/token-id.ts';
 import { CredentialsFile } from '../../node/src/adapters/object-store/s3-credentials.ts';
+import { queryTerms } from '../../node/src/adapters/search/terms.ts';
 import { loadConfig } from '../../node/src/config/load.ts';
 import { options } from '../../node/src/config/options.ts';
 import { parseAdminToken, parseTokens } from '../../node/src/servers/auth/authenticator.ts';
@@ -21,6 +22,7 @@ import { contentTypeOf } from '../../node/src/servers/shared/content-type.ts';
 import { decodeChunkCursor, encodeChunkCursor } from '../../node/src/services/admin/chunk-cursor.ts';
 import { parseDestination } from '../../node/src/services/links/allowed-urls.ts';
 import { decodeListCursor, encodeListCursor } from '../../node/src/services/links/list-cursor.ts';
+import { decodeIndexMessage, isIndexRequest } from '../../node/src/services/search/index-messages.ts';
 import { formatPlace, parsePlace } from '../../node/src/services/streams/stream-offset.ts';
 import { parsePosition } from '../../node/src/services/streams/stream-position.ts';
 import { decodeWatchToken, encodeWatchToken } from '../../node/src/services/watch/watch-token.ts';
@@ -122,6 +124,12 @@ const ofNode: readonly Target[] = [
     ],
     (text) => decodeListCursor(sha256, 'ada', text),
     ['ServiceError'],
+  ),
+  textTarget(
+    'search-request',
+    ['{"type":"links","limit":5,"filter":{"text":"a.b/%C3%BC xn--bcher-kva 東京","tags":["x"]}}'],
+    (text) => queryTerms(decodeIndexMessage(Buffer.from(text), isIndexRequest)?.filter ?? {}),
+    [],
   ),
   textTarget(
     'watch-token',

@@ -2,6 +2,7 @@
 // Opens the ports for clients (`redirect.address`, those of the APIs and of `live`), and closes them at a shutdown.
 import { checkedHostPort } from '@shortlink/common/host-port.ts';
 import { widenServerWindows } from './adapters/peers/server-window.ts';
+import { dataDirPaths, removeSearchIndex } from './adapters/system/data-dir.ts';
 import { systemClock } from './adapters/system/system-clock.ts';
 import { newApiServers } from './api-servers.ts';
 import type { ListeningApi } from './api-servers.ts';
@@ -18,6 +19,8 @@ import { newConnectionPool } from './threads/connection-budget.ts';
 import type { EngineWorker } from './threads/engine-worker.ts';
 import { ListenerWorker } from './threads/listener-worker.ts';
 import type { EngineShares } from './threads/messages.ts';
+import { serveSearch } from './threads/search-channel.ts';
+import { SearchWorker } from './threads/search-worker.ts';
 import { newServices } from './threads/services.ts';
 import type { WorkerEvents } from './threads/worker-thread.ts';
 
@@ -43,16 +46,19 @@ export class ClientListeners {
   readonly #apis: readonly ListeningApi[];
   readonly #startWorkers: () => readonly ListenerWorker[];
   readonly #startJanitor: () => StreamJanitor;
+  readonly #search: SearchWorker | undefined;
   #workers: readonly ListenerWorker[] = [];
   #janitor: StreamJanitor | undefined;
   readonly #stopWidening = widenServerWindows('/shortlink.streams.v1.');
 
   constructor(config: Config, dependencies: ListenerDependencies) {
     const { access, engine, shares, chunks, metrics, isReady, onError } = dependencies;
+    this.#search = prepareSearch(config, dependencies);
     const services = newServices(config, shares, {
       engine: engine.connect(),
       coldTier: chunks?.connect(),
       maintenance: chunks?.connectMaintenance(),
+      search: this.#search?.query,
     });
     services.onMap((map) => access.signed.keys.useMap(map));
     this.#config = config;
@@ -96,7 +102,26 @@ export class ClientListeners {
     this.#janitor?.stop();
     const workers = this.#workers.map(async (worker) => worker.stop());
     await Promise.all([...this.#apis.map(async ({ server }) => server.close()), ...workers]);
+    await this.#search?.stop();
   }
+}
+
+/** Returns undefined if this node keeps no search index, and deletes the one that it may have kept before. */
+function prepareSearch(
+  config: Config,
+  { engine, shares, chunks, hub, onFatal }: ListenerDependencies,
+): SearchWorker | undefined {
+  const { enabled, nodes } = config.search;
+  if (!enabled || (nodes.length > 0 && !nodes.includes(config.node.name))) {
+    removeSearchIndex(dataDirPaths(config.data.dir));
+    return undefined;
+  }
+  const worker = new SearchWorker(() => ({ config, shares, engine: engine.connect(), coldTier: chunks?.connect() }), {
+    onFatal,
+    onMetrics: (snapshot) => hub.update('search', snapshot),
+  });
+  serveSearch(engine.connectSearch(), worker.query);
+  return worker;
 }
 
 /** Starts the threads for redirects, and one for the listener `live` where it has an address. */

@@ -6,12 +6,14 @@ import { clusterOperations } from './cluster.ts';
 import { discoveryOperations } from './discovery.ts';
 import { keyOperations } from './keys.ts';
 import { linkOperations } from './links.ts';
+import { searchOperations } from './search.ts';
 import { streamOperations } from './streams.ts';
 import { tokenOperations } from './tokens.ts';
 
 /** Every operation of the HTTP API, by operation ID. */
 export const operations = {
   ...linkOperations,
+  ...searchOperations,
   ...keyOperations,
   ...changeOperations,
   ...streamOperations,

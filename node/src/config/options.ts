@@ -8,6 +8,7 @@ import { liveOptions } from './live-options.ts';
 import { nodeOptions } from './node-options.ts';
 import { objectStoreOptions } from './object-store-options.ts';
 import { raftOptions } from './raft-options.ts';
+import { searchOptions } from './search-options.ts';
 import { streamOptions } from './stream-options.ts';
 
 const mib = 2 ** 20;
@@ -287,6 +288,7 @@ export const options = {
   ...objectStoreOptions,
   ...chunkOptions,
   ...streamOptions,
+  ...searchOptions,
 
   ...linkOptions,
   'idempotency.windowMs': {

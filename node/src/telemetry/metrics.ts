@@ -2,8 +2,9 @@
 import type { MetricTable } from '@shortlink/common/metric-table.ts';
 import { byteSizes, counts, secondsFine } from './buckets.ts';
 import { requestMetrics } from './request-metrics.ts';
+import { searchMetrics } from './search-metrics.ts';
 
-const threads = ['main', 'engine', 'redirect', 'live', 'chunk', 'cold'] as const;
+const threads = ['main', 'engine', 'redirect', 'live', 'chunk', 'cold', 'search'] as const;
 const tiers = ['local', 'cache', 'holder', 'store'] as const;
 const chunkEvents = [
   'digested',
@@ -379,6 +380,7 @@ export const nodeMetrics = {
   },
 
   ...requestMetrics,
+  ...searchMetrics,
 
   shortlink_node_event_loop_delay_seconds: {
     type: 'gauge',

@@ -28,6 +28,7 @@ import { noColdTier } from '../ports/cold-tier.ts';
 import type { ColdTier } from '../ports/cold-tier.ts';
 import { StoreCorruptError, StoreFailedError } from '../ports/kv-engine.ts';
 import type { PeerHandler } from '../ports/peers.ts';
+import type { SearchEndpoint } from '../ports/search-index.ts';
 import { publicKeyText } from '../servers/auth/signed-token.ts';
 import { formationGuard } from './check-free-place.ts';
 import { limitPeerConnections } from './connection-budget.ts';
@@ -37,6 +38,7 @@ import { engineConfig } from './engine-settings.ts';
 import type { EngineOrder, EngineReport, EngineThreadData } from './messages.ts';
 import { openKv } from './open-kv.ts';
 import { atOnce, portChannel, soon } from './port-channel.ts';
+import { connectSearch } from './search-channel.ts';
 import { ThreadRoot } from './thread-root.ts';
 import { Ticker } from './ticker.ts';
 import { followTls } from './tls-files.ts';
@@ -50,6 +52,10 @@ const { config, keeper, openFiles } = root.data;
 const { parts, metrics, logger, fatal } = root;
 const reportIntervalMs = 1000;
 const healthIntervalMs = 500;
+/** Replaced when the cold thread has started. Without an object store there is no such thread. */
+let coldTier: ColdTier = noColdTier;
+/** Set if this node keeps a search index. */
+let search: SearchEndpoint | undefined;
 
 /** Follows the files of mutual TLS between nodes; undefined where none are configured. */
 function peerCertificates(): PeerCertificates | undefined {
@@ -163,8 +169,6 @@ async function start(): Promise<(order: EngineOrder) => void> {
   const linkVersions = new LinkVersions();
   const pulse = new ShardSignal();
   const leaseBoard = new LeaseBoard();
-  // Replaced when the cold thread has started. Without an object store there is no such thread.
-  let coldTier: ColdTier = noColdTier;
   const settings = engineConfig(config);
   const engine = new Engine(
     { ...settings, zone: zone?.zone ?? settings.zone, tokenKey: publicKeyText(openTokenKey(config.data.dir)) },
@@ -178,6 +182,7 @@ async function start(): Promise<(order: EngineOrder) => void> {
       chunkCopies: new DiskChunkReader(dataDirPaths(config.data.dir).chunks),
       formationGuard: formationGuard(config.objectStore),
       coldTier: { query: async (query, timeoutMs) => coldTier.query(query, timeoutMs) },
+      search: async (request, timeoutMs) => search?.(request, timeoutMs),
       clock: systemClock,
       random,
       observer,
@@ -208,6 +213,9 @@ async function start(): Promise<(order: EngineOrder) => void> {
         return serveEngine(engine, portChannel(order.port), atOnce);
       case 'coldTier':
         coldTier = new RemoteColdTier(portChannel(order.port), atOnce);
+        return undefined;
+      case 'search':
+        search = connectSearch(order.port);
         return undefined;
       case 'drain':
         return void engine

@@ -80,6 +80,11 @@ export class EngineWorker {
     return this.#thread.connect((port) => ({ type: 'serve', port }));
   }
 
+  /** Returns the port on which searches from other nodes arrive. */
+  connectSearch(): MessagePort {
+    return this.#thread.connect((port) => ({ type: 'search', port }));
+  }
+
   /** The engine reads rows in chunks through this port from now on. */
   useColdTier(port: MessagePort): void {
     this.#thread.order({ type: 'coldTier', port }, [port]);

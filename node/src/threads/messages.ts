@@ -26,6 +26,8 @@ export type EngineOrder =
   | { readonly type: 'serve'; readonly port: MessagePort }
   /** The cold thread answers questions about rows in chunks through this port. */
   | { readonly type: 'coldTier'; readonly port: MessagePort }
+  /** Searches that other nodes forward are passed on through this port. */
+  | { readonly type: 'search'; readonly port: MessagePort }
   /** Hand the leaderships over; answered by `drained`. */
   | { readonly type: 'drain'; readonly timeoutMs: number };
 
@@ -67,6 +69,10 @@ export interface RedirectThreadData {
   readonly coldTier: MessagePort | undefined;
   /** Connections that redirects share with the listener `live`; undefined without that. */
   readonly pool: ConnectionPool | undefined;
+}
+
+export interface SearchThreadData extends Omit<RedirectThreadData, 'pool'> {
+  readonly queries: MessagePort;
 }
 
 export interface LiveThreadData extends RedirectThreadData {

@@ -2,20 +2,14 @@
 // Creates the services behind the APIs, and connects them with the other threads.
 import { createHash, hash } from 'node:crypto';
 import type { MessagePort } from 'node:worker_threads';
-import { attachReader } from '../adapters/rocksdb/rocks-kv-engine.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { SystemRandom } from '../adapters/system/system-random.ts';
 import { systemTimers } from '../adapters/system/system-timers.ts';
 import type { Config } from '../config/options.ts';
 import type { ClusterMap } from '../core/cluster/cluster-map.ts';
-import { RemoteColdTier } from '../engine/client/cold-channel.ts';
 import { RemoteMaintenance } from '../engine/client/maintenance-channel.ts';
-import { RemoteEngine } from '../engine/client/remote-engine.ts';
-import { ShardsClient } from '../engine/client/shards-client.ts';
-import { LeaseBoard } from '../engine/contract/lease-board.ts';
-import { LinkVersions } from '../engine/contract/link-versions.ts';
-import { ShardSignal } from '../engine/contract/shard-signal.ts';
-import { noColdTier } from '../ports/cold-tier.ts';
+import { remoteSearch } from '../engine/client/remote-search.ts';
+import type { SearchEndpoint } from '../ports/search-index.ts';
 import { newChunkService } from '../services/admin/chunks.ts';
 import type { ChunkService } from '../services/admin/chunks.ts';
 import { newMaintenanceService } from '../services/admin/maintenance-service.ts';
@@ -29,6 +23,9 @@ import type { KvService } from '../services/kv/kv.ts';
 import { ownHostSet } from '../services/links/allowed-urls.ts';
 import { newLinksService } from '../services/links/links.ts';
 import type { LinksService } from '../services/links/links.ts';
+import { newIndexRouter } from '../services/search/index-router.ts';
+import { newSearchService } from '../services/search/search.ts';
+import type { SearchService } from '../services/search/search.ts';
 import { newLargeMessages } from '../services/streams/large/large-messages.ts';
 import type { LargeMessages } from '../services/streams/large/large-messages.ts';
 import { StreamJanitor } from '../services/streams/maintenance/stream-janitor.ts';
@@ -38,11 +35,14 @@ import type { StreamService } from '../services/streams/streams.ts';
 import { ShardFeeds } from '../services/watch/shard-feeds.ts';
 import { newWatchService } from '../services/watch/watches.ts';
 import type { WatchService } from '../services/watch/watches.ts';
+import { connectShards } from './connect-shards.ts';
+import type { ShardPorts } from './connect-shards.ts';
 import type { EngineShares } from './messages.ts';
 import { portChannel, soon } from './port-channel.ts';
 
 export interface Services {
   readonly links: LinksService;
+  readonly search: SearchService;
   readonly kv: KvService;
   readonly changes: ChangeService;
   readonly watches: WatchService;
@@ -59,28 +59,16 @@ export interface Services {
 }
 
 /** Channels to the other threads. */
-export interface ServicePorts {
-  readonly engine: MessagePort;
-  /** Undefined without an object store. */
-  readonly coldTier: MessagePort | undefined;
+export interface ServicePorts extends ShardPorts {
   readonly maintenance: MessagePort | undefined;
+  /** Undefined if this node keeps no search index. */
+  readonly search?: SearchEndpoint | undefined;
 }
 
 /** Creates the services for the thread that calls it. */
 export function newServices(config: Config, shares: EngineShares, ports: ServicePorts): Services {
-  const engine = new RemoteEngine(portChannel(ports.engine), soon);
+  const { engine, shards } = connectShards(shares, ports);
   const random = new SystemRandom();
-  const shards = new ShardsClient({
-    engine,
-    clock: systemClock,
-    timers: systemTimers,
-    random,
-    reader: attachReader(shares.handle),
-    linkVersions: new LinkVersions(shares.linkVersions),
-    leaseBoard: new LeaseBoard(shares.leases),
-    pulse: new ShardSignal(shares.pulse),
-    coldTier: ports.coldTier === undefined ? noColdTier : new RemoteColdTier(portChannel(ports.coldTier), soon),
-  });
   const ownHosts = new Set(ownHostSet(config.links.ownHosts));
   // No link may lead to a node of this cluster, since such redirects could form a loop.
   engine.onMap((map) => {
@@ -108,8 +96,10 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     codeLength: config.links.codeLength,
     historyMs: config.links.historyDays * 24 * 3_600_000,
   };
+  const indexes = { local: ports.search, nodes: config.search.nodes, remote: remoteSearch(engine) };
   return {
     links: newLinksService(dependencies, policy),
+    search: newSearchService(dependencies, config.search.enabled ? newIndexRouter(dependencies, indexes) : undefined),
     kv: newKvService(dependencies),
     changes: newChangeService(dependencies, policy),
     watches: newWatchService(followed, feeds),

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Names the files and folders in `data.dir`, and checks that the node can use this directory.
-import { accessSync, constants, mkdirSync, readdirSync } from 'node:fs';
+import { accessSync, constants, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { textOrUndefined, utf8 } from '@shortlink/common/bytes.ts';
 import { readFileIfPresent, removeFileDurably, syncDirectory, writeFileAtomic } from './atomic-file.ts';
@@ -13,6 +13,8 @@ export interface DataDirPaths {
   readonly chunks: string;
   /** Cached parts of chunks that have no copy here. Emptied at each start. */
   readonly cache: string;
+  /** The search index. It is rebuilt if it is missing. */
+  readonly search: string;
   /** Process id of the node, for people and scripts. It is not the lock. */
   readonly pidFile: string;
   /** Written when the database has been created. If the database is missing later, it was lost. */
@@ -26,6 +28,7 @@ export function dataDirPaths(dataDir: string): DataDirPaths {
     store: join(dataDir, 'store'),
     chunks: join(dataDir, 'chunks'),
     cache: join(dataDir, 'cache'),
+    search: join(dataDir, 'search'),
     pidFile: join(dataDir, 'pid'),
     nodeIdFile: join(dataDir, 'node-id'),
     tokenKeyFile: join(dataDir, 'token-key'),
@@ -52,6 +55,10 @@ export function prepareDataDir(dataDir: string): DataDirPaths {
  */
 export function writeNodeIdFile(paths: DataDirPaths, nodeId: string): void {
   if (readFileIfPresent(paths.nodeIdFile) === undefined) writeFileAtomic(paths.nodeIdFile, utf8(`${nodeId}\n`));
+}
+
+export function removeSearchIndex(paths: DataDirPaths): void {
+  rmSync(paths.search, { recursive: true, force: true });
 }
 
 export function hasNodeIdFile(paths: DataDirPaths): boolean {

@@ -8,6 +8,7 @@ import type { AdminService } from '../../services/admin/nodes.ts';
 import type { ChangeService } from '../../services/changes/changes.ts';
 import type { KvService } from '../../services/kv/kv.ts';
 import type { LinksService } from '../../services/links/links.ts';
+import type { SearchService } from '../../services/search/search.ts';
 import type { StreamService } from '../../services/streams/streams.ts';
 import { TtlRefresher } from '../../services/streams/ttl-refresher.ts';
 import type { SignedTokens } from '../auth/principals.ts';
@@ -24,11 +25,13 @@ import { keyHandlers } from './key-handlers.ts';
 import { linkHandlers } from './link-handlers.ts';
 import { liveLocation } from './live-location.ts';
 import type { LiveTarget } from './live-location.ts';
+import { searchHandlers } from './search-handlers.ts';
 import { streamHandlers } from './stream-handlers.ts';
 import { tokenHandlers } from './token-handlers.ts';
 
 export interface ApiServices {
   readonly links: LinksService;
+  readonly search: SearchService;
   readonly kv: KvService;
   readonly changes: ChangeService;
   readonly streams: StreamService;
@@ -45,6 +48,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
   let document: JsonText | undefined;
   return {
     ...linkHandlers(services.links),
+    ...searchHandlers(services.search),
     ...keyHandlers(services.kv),
     ...changeHandlers(services.changes),
     ...streamHandlers(streams, new TtlRefresher(streams, signed.clock)),

@@ -14,6 +14,7 @@ import { newLargeMessages } from '../../services/streams/large/large-messages.ts
 import { StreamTails } from '../../services/streams/stream-tails.ts';
 import { newStreamService } from '../../services/streams/streams.ts';
 import { FakeShards, fakeDependencies } from '../../services/testing/fake-shards.ts';
+import { memorySearch } from '../../services/testing/memory-search.ts';
 import { ShardFeeds } from '../../services/watch/shard-feeds.ts';
 import { newWatchService } from '../../services/watch/watches.ts';
 import { noMetrics } from '../../telemetry/sink.ts';
@@ -79,6 +80,7 @@ export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkMain
     signed,
     maintenance: newMaintenanceService(jobs),
     links: newLinksService(dependencies, linkPolicy),
+    search: memorySearch(dependencies),
     kv: newKvService(dependencies),
     changes: newChangeService(dependencies, linkPolicy),
     watches: newWatchService(followed, feeds),

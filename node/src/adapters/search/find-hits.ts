@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+// Plans and runs a query against the search index.
+import type { DatabaseSync } from 'node:sqlite';
+import type { LinkFilter, SearchHit } from '../../ports/search-index.ts';
+import { sampleStride, sequenceBits } from './schema.ts';
+import { queryTerms } from './terms.ts';
+import type { QueryTerm } from './terms.ts';
+
+/**
+ * FTS5 reads every match of a prefix before it returns the first. If more links than this match, it is faster to test
+ * the prefix against rows until the page is full.
+ */
+const commonPrefixLinks = 30_000;
+const maxRowId = 2n ** 63n - 1n;
+
+export function findHits(db: DatabaseSync, filter: LinkFilter, limit: number, after?: SearchHit): SearchHit[] {
+  const terms = queryTerms(filter);
+  if (terms === undefined) return [];
+  const hits: SearchHit[] = [];
+  for (const hit of matches(db, terms, after?.createdAtMs)) {
+    // Within a millisecond, row IDs differ between nodes. So the last millisecond is read completely, and sorted.
+    if (hits.length >= limit && hit.createdAtMs !== hits.at(-1)?.createdAtMs) break;
+    if (after === undefined || newestFirst(after, hit) < 0) hits.push(hit);
+  }
+  return hits.sort(newestFirst).slice(0, limit);
+}
+
+function* matches(db: DatabaseSync, terms: readonly QueryTerm[], untilMs: number | undefined): Generator<SearchHit> {
+  const common = terms.filter(({ term, isPrefix }) => isPrefix && estimateLinks(db, term) > commonPrefixLinks);
+  const match = terms
+    .filter((term) => !common.includes(term))
+    .map(({ term, isPrefix }) => `"${term}"${isPrefix ? '*' : ''}`)
+    .join(' ');
+  const [source, id] =
+    match === '' ? ['links', 'id'] : ['postings(?) CROSS JOIN links ON id = postings.rowid', 'postings.rowid'];
+  const statement = db.prepare(`
+    SELECT id >> ${sequenceBits} AS created_ms, create_revision, code FROM ${source}
+    WHERE ${id} <= ? ${' AND instr(links.terms, ?)'.repeat(common.length)} ORDER BY ${id} DESC`);
+  const values = [...(match === '' ? [] : [match]), lastRowId(untilMs), ...common.map(({ term }) => ` ${term}`)];
+  for (const row of statement.iterate(...values)) {
+    yield {
+      createdAtMs: Number(row['created_ms']),
+      createRevision: Number(row['create_revision']),
+      code: String(row['code']),
+    };
+  }
+}
+
+function estimateLinks(db: DatabaseSync, prefix: string): number {
+  const sql = `SELECT count(*) AS n FROM links INDEXED BY sample WHERE create_revision % ${sampleStride} = 0 AND instr(terms, ?)`;
+  return Number(db.prepare(sql).get(` ${prefix}`)?.['n']) * sampleStride;
+}
+
+function lastRowId(timeMs: number | undefined): bigint {
+  const id = timeMs === undefined ? maxRowId : (BigInt(timeMs + 1) << BigInt(sequenceBits)) - 1n;
+  return id < maxRowId ? id : maxRowId;
+}
+
+function newestFirst(a: SearchHit, b: SearchHit): number {
+  const byCode = Number(a.code < b.code) - Number(a.code > b.code);
+  return b.createdAtMs - a.createdAtMs || b.createRevision - a.createRevision || byCode;
+}

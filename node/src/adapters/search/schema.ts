@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// Defines the SQLite schema of the search index.
+
+/** Increase this when the schema or terms.ts changes. Existing indexes are then rebuilt. */
+export const schemaVersion = 1;
+
+/**
+ * A row ID is the creation time followed by a sequence number of this many bits. FTS5 returns matches in row ID order,
+ * so a query stops after one page instead of sorting all matches.
+ */
+export const sequenceBits = 20;
+
+/** One link in this many is in the sample from which the frequency of a prefix is estimated. */
+export const sampleStride = 1021;
+
+export const settings = `
+  PRAGMA locking_mode = EXCLUSIVE;
+  PRAGMA journal_mode = WAL;
+  PRAGMA synchronous = NORMAL;
+  PRAGMA journal_size_limit = 8388608;
+  PRAGMA cache_size = -24576;
+  PRAGMA temp_store = MEMORY;
+  PRAGMA cell_size_check = ON;
+`;
+
+export const schema: string = `
+  CREATE TABLE meta (identity TEXT NOT NULL, link_count INTEGER NOT NULL, evicted_ms INTEGER);
+  CREATE TABLE shards (id INTEGER PRIMARY KEY, log_index INTEGER NOT NULL, scan_after TEXT);
+  CREATE TABLE links (
+    id INTEGER PRIMARY KEY,
+    code TEXT NOT NULL UNIQUE,
+    create_revision INTEGER NOT NULL,
+    expires_ms INTEGER,
+    creator TEXT NOT NULL,
+    tags TEXT NOT NULL,
+    terms TEXT NOT NULL
+  );
+  CREATE INDEX expiring ON links (expires_ms, code) WHERE expires_ms IS NOT NULL;
+  CREATE INDEX sample ON links (terms, create_revision) WHERE create_revision % ${sampleStride} = 0;
+  CREATE TABLE tags (creator TEXT, tag TEXT, count INTEGER NOT NULL, PRIMARY KEY (creator, tag)) WITHOUT ROWID;
+  CREATE VIRTUAL TABLE postings USING fts5(
+    terms, content = links, content_rowid = id, detail = none, columnsize = 0, tokenize = "ascii tokenchars '_'"
+  );
+`;

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { expect, onTestFinished, test } from 'vitest';
+import { freshLink } from '../../core/statemachine/rows/link.ts';
+import type { Link } from '../../core/statemachine/rows/link.ts';
+import type { LinkFilter, SearchHit } from '../../ports/search-index.ts';
+import { sampleStride } from './schema.ts';
+import { SqliteIndex } from './sqlite-index.ts';
+
+const startMs = Date.UTC(2030, 0, 1);
+
+function link(n: number, fields: Partial<Link> = {}): Link {
+  const base = { code: `c${n}`, url: 'https://example.com/', creatorId: 'ann', expiresAtMs: undefined };
+  return { ...freshLink({ ...base, createdAtMs: startMs + n, revision: n }), ...fields };
+}
+
+function put(index: SqliteIndex, links: readonly Link[], logIndex = 1): void {
+  index.update({ shard: 1, progress: { logIndex, scanAfter: undefined }, links, removedCodes: [] });
+}
+
+function indexOf(links: readonly Link[], maxLinks = 1000): SqliteIndex {
+  const index = new SqliteIndex(':memory:', 'test', maxLinks);
+  onTestFinished(() => index.close());
+  put(index, links);
+  return index;
+}
+
+function codes(index: SqliteIndex, filter: LinkFilter = {}): string[] {
+  return index.find(filter, 1000).map(({ code }) => code);
+}
+
+function temporaryFile(): string {
+  const directory = mkdtempSync(join(tmpdir(), 'shortlink-search-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  return join(directory, 'index.db');
+}
+
+test.each<[string, Partial<Link>]>([
+  ['spri', { code: 'sale/Spring_30' }],
+  ['a.b/c', { url: 'https://a.b/catalog' }],
+  ['  REPORT\u00A0quart ', { title: 'Quarterly report' }],
+  ['launch', { tags: ['q3 launch'] }],
+  ['poster', { notes: 'Printed on\nposters' }],
+  ['cafe', { title: 'Café' }],
+  ['cafe\u0301', { title: 'CAFÉ' }],
+  ['STRASSE', { title: 'Straße' }],
+  ['istanbul', { title: 'İSTANBUL' }],
+  ['ΚΟΣ', { title: 'κόσμος' }],
+  ['ａｂｃ', { title: 'abc' }],
+  ['москв', { url: new URL('https://example.com/wiki/Москва').href }],
+  ['bücher', { url: new URL('https://bücher.example/').href }],
+  ['xn--bcher-kva.example', { url: 'https://xn--bcher-kva.example/' }],
+  ['タワー', { title: '東京タワーの歴史' }],
+  ['史', { title: '東京タワーの歴史' }],
+  ['果iphone', { title: '苹果新iPhone' }],
+  ['서울', { title: '서울에서' }],
+  ['ไทย', { title: 'ภาษาไทยง่าย' }],
+  ['हिन्', { title: 'हिन्दी' }],
+  ['كتاب', { title: 'كِتَاب' }],
+  ['🚀', { title: 'Launch🚀' }],
+  ['"rock" AND (roll*', { title: 'Rock and roll' }],
+  ['title:x -y ^z', { notes: 'title x y z' }],
+])('%j finds %j', (text, fields) => {
+  expect(codes(indexOf([link(1, fields), link(2)]), { text })).toEqual([fields.code ?? 'c1']);
+});
+
+test.each(['c1 OR c2', 'example NOT c1', '*', '"', 'xample', '_c616e6e', '京都'])('%j finds nothing', (text) => {
+  expect(codes(indexOf([link(1, { title: '東京の都' }), link(2)]), { text })).toEqual([]);
+});
+
+test('any title is found by its own text', () => {
+  const index = indexOf([]);
+  const unit = fc.oneof(fc.string({ unit: 'binary' }), fc.string({ unit: 'grapheme' }), fc.string());
+  fc.assert(
+    fc.property(fc.string({ unit }), (title) => {
+      put(index, [link(1, { title })]);
+      expect(codes(index, { text: `c1 ${title}` })).toEqual(['c1']);
+    }),
+  );
+});
+
+test('filters match exactly, and text in a link cannot imitate them', () => {
+  const index = indexOf([
+    link(1, { tags: ['a', 'b'], url: 'https://example.org/' }),
+    link(2, { tags: ['a'], creatorId: 'anna', disabled: true }),
+    link(3, { tags: ['a b'], creatorId: 'Ann', title: '_c616e6e ＿t61 _d', url: 'https://example.org/x' }),
+  ]);
+  expect(codes(index, { tags: ['a'] })).toEqual(['c2', 'c1']);
+  expect(codes(index, { tags: ['a', 'b'] })).toEqual(['c1']);
+  expect(codes(index, { creatorId: 'ann' })).toEqual(['c1']);
+  expect(codes(index, { creatorId: '' })).toEqual([]);
+  expect(codes(index, { url: 'HTTPS://Example.org' })).toEqual(['c1']);
+  expect(codes(index, { disabled: true })).toEqual(['c2']);
+  expect(codes(index, { disabled: false, text: 'org' })).toEqual(['c3', 'c1']);
+});
+
+test('a common prefix, which is tested against rows, matches like a rare one', () => {
+  const titles = ['common', 'common', 'uncommon'];
+  const links = Array.from({ length: 60 }, (_, n) => link(n, { title: titles[n % 3] ?? '' }));
+  const sampled = indexOf(links.map((one) => ({ ...one, createRevision: one.createRevision * sampleStride })));
+  expect(codes(sampled, { text: 'comm' })).toHaveLength(40);
+  for (const text of ['comm', 'comm c1', 'comm exam'])
+    expect(codes(sampled, { text })).toEqual(codes(indexOf(links), { text }));
+});
+
+test.each([{}, { text: 'example' }])('pages of %j continue on an index that was built in another order', (filter) => {
+  const links = Array.from({ length: 20 }, (_, n) => link(n, { createdAtMs: startMs + Math.floor(n / 7) }));
+  const [one, other] = [indexOf(links), indexOf(links.toReversed())];
+  const hits: SearchHit[] = [];
+  for (let page = 0; page < 8; page++) hits.push(...(page % 2 === 0 ? one : other).find(filter, 3, hits.at(-1)));
+  expect(hits.map(({ code }) => code)).toEqual(links.map(({ code }) => code).toReversed());
+  expect(one.find(filter, 3, link(0, { createdAtMs: Number.MAX_SAFE_INTEGER }))).toHaveLength(3);
+});
+
+test('above the limit, the newest links are kept', () => {
+  const index = indexOf([link(2, { tags: ['old'] }), link(4)], 2);
+  expect(index.isTruncated).toBe(false);
+  put(index, [link(3)]);
+  put(index, [link(1)]);
+  expect(codes(index, { text: 'example' })).toEqual(['c4', 'c3']);
+  expect([index.isTruncated, index.linkCount, index.countTags(undefined, 9)]).toEqual([true, 2, []]);
+});
+
+test('links and progress are committed together', () => {
+  const file = temporaryFile();
+  const first = new SqliteIndex(file, 'test', 1);
+  put(first, [link(1), link(2)], 7);
+  first.commit();
+  put(first, [link(3)], 8);
+  first.close();
+  const second = new SqliteIndex(file, 'test', 1);
+  expect([codes(second), second.progress(1)?.logIndex, second.linkCount, second.isTruncated]).toEqual([
+    ['c2'],
+    7,
+    1,
+    true,
+  ]);
+  second.close();
+  expect(() => new SqliteIndex(file, 'another cluster', 1)).toThrow('was built for');
+  writeFileSync(file, 'x'.repeat(5000));
+  expect(() => new SqliteIndex(file, 'test', 1)).toThrow('not a database');
+});

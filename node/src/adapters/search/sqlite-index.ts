@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: Apache-2.0
+// Stores the search index in SQLite.
+import { DatabaseSync } from 'node:sqlite';
+import type { SQLOutputValue, StatementSync } from 'node:sqlite';
+import type { ShardId } from '@shortlink/common/ids.ts';
+import type { Link } from '../../core/statemachine/rows/link.ts';
+import type {
+  CodeRange,
+  IndexUpdate,
+  LinkFilter,
+  SearchHit,
+  SearchIndex,
+  ShardProgress,
+  TagCount,
+} from '../../ports/search-index.ts';
+import { findHits } from './find-hits.ts';
+import { schema, schemaVersion, sequenceBits, settings } from './schema.ts';
+import { linkTerms } from './terms.ts';
+
+type Row = Record<string, SQLOutputValue>;
+
+interface Entry {
+  readonly link: Link;
+  readonly terms: string;
+}
+
+/** Sorts after every code. */
+const afterAllCodes = '\u{10FFFF}';
+
+export class SqliteIndex implements SearchIndex {
+  linkCount: number;
+  readonly #db: DatabaseSync;
+  readonly #maxLinks: number;
+  readonly #statements = new Map<string, StatementSync>();
+  /** Creation time of the newest evicted link. */
+  #evictedMs: number | undefined;
+
+  /** @throws Error if the file is damaged, or was built from another source, with another limit or by another release. */
+  constructor(file: string, source: string, maxLinks: number) {
+    this.#db = new DatabaseSync(file);
+    this.#maxLinks = maxLinks;
+    try {
+      const meta = this.#initialize(`schema ${schemaVersion}, at most ${maxLinks} links, ${source}`);
+      this.linkCount = Number(meta['link_count']);
+      this.#evictedMs = optionalNumber(meta['evicted_ms']);
+    } catch (error) {
+      this.#db.close();
+      throw error;
+    }
+  }
+
+  get isTruncated(): boolean {
+    return this.#evictedMs !== undefined;
+  }
+
+  progress(shard: ShardId): ShardProgress | undefined {
+    const row = this.#sql('SELECT * FROM shards WHERE id = ?').get(shard);
+    return row && { logIndex: Number(row['log_index']), scanAfter: row['scan_after']?.toString() };
+  }
+
+  update({ shard, progress, links, removedCodes }: IndexUpdate): void {
+    if (!this.#db.isTransaction) this.#db.exec('BEGIN');
+    const byCode = this.#sql('SELECT * FROM links WHERE code = ?');
+    const outdated = removedCodes.flatMap((code) => byCode.all(code));
+    const added: Entry[] = [];
+    for (const link of links) {
+      if (link.createdAtMs < (this.#evictedMs ?? 0)) continue;
+      const entry = { link, terms: linkTerms(link) };
+      const row = byCode.get(link.code);
+      if (row !== undefined && isUnchanged(row, entry)) continue;
+      if (row !== undefined) outdated.push(row);
+      added.push(entry);
+    }
+    // FTS5 starts a new segment whenever a row ID is lower than the previous one.
+    for (const row of outdated.sort((a, b) => Number(idOf(a) - idOf(b)))) this.#delete(row);
+    for (const entry of added.sort((a, b) => a.link.createdAtMs - b.link.createdAtMs)) this.#insert(entry);
+    this.#evict();
+    this.#sql('REPLACE INTO shards VALUES (?, ?, ?)').run(shard, progress.logIndex, progress.scanAfter ?? null);
+  }
+
+  commit(): void {
+    if (!this.#db.isTransaction) return;
+    this.#sql('UPDATE meta SET link_count = ?, evicted_ms = ?').run(this.linkCount, this.#evictedMs ?? null);
+    this.#db.exec('COMMIT');
+  }
+
+  codesIn({ gte, lt = afterAllCodes }: CodeRange): readonly string[] {
+    return this.#sql('SELECT code FROM links WHERE code >= ? AND code < ?').all(gte, lt).map(codeOf);
+  }
+
+  expiredCodes({ gte, lt = afterAllCodes }: CodeRange, nowMs: number, limit: number): readonly string[] {
+    const sql = 'SELECT code FROM links INDEXED BY expiring WHERE expires_ms <= ? AND code >= ? AND code < ? LIMIT ?';
+    return this.#sql(sql).all(nowMs, gte, lt, limit).map(codeOf);
+  }
+
+  find(filter: LinkFilter, limit: number, after?: SearchHit): readonly SearchHit[] {
+    return findHits(this.#db, filter, limit, after);
+  }
+
+  countTags(creatorId: string | undefined, limit: number): readonly TagCount[] {
+    const [where, values] = creatorId === undefined ? ['', []] : ['WHERE creator = ?', [creatorId]];
+    return this.#sql(`SELECT tag, sum(count) AS n FROM tags ${where} GROUP BY tag ORDER BY n DESC, tag LIMIT ?`)
+      .all(...values, limit)
+      .map((row) => ({ tag: String(row['tag']), count: Number(row['n']) }));
+  }
+
+  close(): void {
+    this.#db.close();
+  }
+
+  #initialize(identity: string): Row {
+    this.#db.exec(settings);
+    if (this.#sql('SELECT 1 FROM sqlite_schema').get() === undefined) {
+      this.#db.exec(`BEGIN; ${schema}`);
+      this.#sql('INSERT INTO meta VALUES (?, 0, NULL)').run(identity);
+    }
+    const meta = this.#sql('SELECT * FROM meta').get();
+    if (meta?.['identity'] === identity) return meta;
+    throw new Error(`the index was built for "${String(meta?.['identity'])}", expected "${identity}"`);
+  }
+
+  #insert({ link, terms }: Entry): void {
+    const { code, createdAtMs, createRevision, expiresAtMs = null, creatorId, tags = [] } = link;
+    const { lastInsertRowid: id } = this.#sql(insertLink).run(
+      { createdAtMs },
+      code,
+      createRevision,
+      expiresAtMs,
+      creatorId,
+      tags.join(','),
+      terms,
+    );
+    this.#sql('INSERT INTO postings (rowid, terms) VALUES (?, ?)').run(id, terms);
+    for (const tag of tags)
+      this.#sql('INSERT INTO tags VALUES (?, ?, 1) ON CONFLICT DO UPDATE SET count = count + 1').run(creatorId, tag);
+    this.linkCount++;
+  }
+
+  #delete(row: Row): void {
+    const [id, creator] = [idOf(row), String(row['creator'])];
+    this.#sql("INSERT INTO postings (postings, rowid, terms) VALUES ('delete', ?, ?)").run(id, String(row['terms']));
+    this.#sql('DELETE FROM links WHERE id = ?').run(id);
+    for (const tag of String(row['tags']).split(',').filter(Boolean)) {
+      this.#sql('DELETE FROM tags WHERE creator = ? AND tag = ? AND count = 1').run(creator, tag);
+      this.#sql('UPDATE tags SET count = count - 1 WHERE creator = ? AND tag = ?').run(creator, tag);
+    }
+    this.linkCount--;
+  }
+
+  #evict(): void {
+    if (this.linkCount <= this.#maxLinks) return;
+    for (const row of this.#sql('SELECT * FROM links ORDER BY id LIMIT ?').all(this.linkCount - this.#maxLinks)) {
+      this.#delete(row);
+      this.#evictedMs = createdMsOf(row);
+    }
+  }
+
+  #sql(text: string): StatementSync {
+    let statement = this.#statements.get(text);
+    if (statement === undefined) {
+      statement = this.#db.prepare(text);
+      statement.setReadBigInts(true);
+      this.#statements.set(text, statement);
+    }
+    return statement;
+  }
+}
+
+/** Takes the next free row ID of the link's millisecond. */
+const insertLink = `
+  INSERT INTO links VALUES (
+    (SELECT coalesce(max(id) + 1, :createdAtMs << ${sequenceBits}) FROM links
+     WHERE id >= :createdAtMs << ${sequenceBits} AND id < (:createdAtMs + 1) << ${sequenceBits}),
+    ?, ?, ?, ?, ?, ?)`;
+
+function isUnchanged(row: Row, { link, terms }: Entry): boolean {
+  return (
+    row['terms'] === terms &&
+    createdMsOf(row) === link.createdAtMs &&
+    Number(row['create_revision']) === link.createRevision &&
+    optionalNumber(row['expires_ms']) === link.expiresAtMs
+  );
+}
+
+function idOf(row: Row): bigint {
+  return BigInt(String(row['id']));
+}
+
+function createdMsOf(row: Row): number {
+  return Number(idOf(row) >> BigInt(sequenceBits));
+}
+
+function codeOf(row: Row): string {
+  return String(row['code']);
+}
+
+function optionalNumber(value: SQLOutputValue | undefined): number | undefined {
+  return value === null ? undefined : Number(value);
+}

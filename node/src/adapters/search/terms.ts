@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+// Converts links and filters to index terms. A term contains no ASCII punctuation but `_`, so it is never FTS5 syntax.
+import { hash } from 'node:crypto';
+import { domainToUnicode } from 'node:url';
+import type { Link } from '../../core/statemachine/rows/link.ts';
+import type { LinkFilter } from '../../ports/search-index.ts';
+
+export interface QueryTerm {
+  readonly term: string;
+  readonly isPrefix: boolean;
+}
+
+/** Scripts in which words are not separated by spaces. */
+const unspaced = String.raw`[[\p{scx=Han}\p{scx=Hiragana}\p{scx=Katakana}\p{sc=Hangul}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}]&&[\p{L}\p{M}\p{N}]]`;
+const wordPattern = new RegExp(
+  String.raw`(${unspaced}+)|[[\p{L}\p{M}\p{N}]--${unspaced}]+|\p{Extended_Pictographic}|\p{RI}{2}`,
+  'gv',
+);
+/** Accents, Hebrew and Arabic vowel marks, and invisible characters such as soft hyphens. */
+const ignored = /[\u0300-\u036F]|[\p{Mn}&&[\p{scx=Hebrew}\p{scx=Arabic}]]|\p{Default_Ignorable_Code_Point}/gv;
+
+/** Returns the distinct terms of a link, each preceded by a space. */
+export function linkTerms({ code, url, title = '', notes = '', tags = [], creatorId, disabled }: Link): string {
+  const terms = new Set(wordsOf(`${code} ${url} ${title} ${tags.join(' ')} ${notes}`));
+  return ` ${[...terms, ...fieldTerms({ tags, creatorId, url, disabled })].join(' ')}`;
+}
+
+/** Returns the terms that a link must have; undefined if the text has only punctuation, which matches nothing. */
+export function queryTerms({ text = '', url, ...fields }: LinkFilter): readonly QueryTerm[] | undefined {
+  // In `example.com/do`, only the last word can be incomplete.
+  const words = [...new Set(text.split(/\s+/))].flatMap((part) =>
+    wordsOf(part, { isQuery: true }).map((term, i, all) => ({
+      term,
+      isPrefix: i === all.length - 1 || isUnspaced(term),
+    })),
+  );
+  if (words.length === 0 && text.trim() !== '') return undefined;
+  const exact = fieldTerms({ ...fields, url: url && (URL.parse(url)?.href ?? url) });
+  return [...words, ...exact.map((term) => ({ term, isPrefix: false }))];
+}
+
+/** Exact filters are terms too, so that SQLite intersects them with the words. No word starts with `_`. */
+function fieldTerms({ tags = [], creatorId, url, disabled }: LinkFilter): string[] {
+  const terms = tags.map((tag) => `_t${Buffer.from(tag).toString('hex')}`);
+  if (creatorId !== undefined) terms.push(`_c${Buffer.from(creatorId).toString('hex')}`);
+  if (url !== undefined) terms.push(`_u${hash('sha256', url).slice(0, 16)}`);
+  if (disabled !== undefined) terms.push(disabled ? '_d' : '_e');
+  return terms;
+}
+
+function wordsOf(text: string, { isQuery = false } = {}): string[] {
+  const decoded = decodeUrlText(text);
+  if (/^[ -~]*$/.test(decoded)) return decoded.toLowerCase().match(/[a-z0-9]+/g) ?? [];
+  return [...fold(decoded).matchAll(wordPattern)].flatMap(([word, run]) => {
+    if (run === undefined) return [word];
+    // Overlapping pairs find a word anywhere in the run. The last character is indexed alone, for one-character queries.
+    const pairs = Array.from(run).map((character, i, all) => character + (all[i + 1] ?? ''));
+    return isQuery && pairs.length > 1 ? pairs.slice(0, -1) : pairs;
+  });
+}
+
+function isUnspaced(term: string): boolean {
+  return term.matchAll(wordPattern).next().value?.[1] !== undefined;
+}
+
+/** URLs are stored in ASCII, but people search for what the address bar shows. */
+function decodeUrlText(text: string): string {
+  return text
+    .replaceAll(/\bxn--[a-z0-9-]+/gi, (label) => domainToUnicode(label) || label)
+    .replaceAll(/(?:%[0-9a-f]{2})+/gi, (escaped) => {
+      const decoded = Buffer.from(escaped.replaceAll('%', ''), 'hex').toString();
+      return decoded.includes('\uFFFD') ? escaped : decoded;
+    });
+}
+
+/** Removes differences in case, accents and width. The detour through upper case turns ß into ss. */
+function fold(text: string): string {
+  const plain = text.normalize('NFKD').replaceAll(ignored, '');
+  return plain.toLowerCase().toUpperCase().toLowerCase().replaceAll('ς', 'σ').normalize('NFC');
+}

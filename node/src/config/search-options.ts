@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { OptionTable } from '@shortlink/common/options.ts';
+
+/** Options of the search index. */
+export const searchOptions = {
+  'search.enabled': {
+    kind: 'bool',
+    default: true,
+    help: 'Serve link searches and tag counts. The index uses no resources until the first search.',
+  },
+  'search.nodes': {
+    kind: 'list',
+    default: [],
+    maxItems: 64,
+    help: 'Names of the nodes that keep a search index; other nodes forward searches to them. If empty, every node keeps its own. Use the same value on all nodes.',
+  },
+  'search.maxLinks': {
+    kind: 'int',
+    default: 2_000_000,
+    min: 1,
+    max: 100_000_000,
+    unit: 'links',
+    help: 'Maximum number of links in the search index. Above it, the oldest links are left out and results are marked incomplete. Changing it rebuilds the index.',
+  },
+} as const satisfies OptionTable;

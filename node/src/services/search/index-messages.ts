@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+// Defines the requests to a search index and its responses, which travel between threads and nodes as JSON.
+import { textOrUndefined, utf8 } from '@shortlink/common/bytes.ts';
+import { limits } from '@shortlink/common/limits.ts';
+import {
+  hasFields,
+  isCount,
+  isFlag,
+  isListOf,
+  isOneOf,
+  isOptional,
+  isText,
+  isWithin,
+} from '@shortlink/common/shape.ts';
+import type { Shape } from '@shortlink/common/shape.ts';
+import type { LinkFilter, SearchHit, TagCount } from '../../ports/search-index.ts';
+
+export interface IndexRequest {
+  /** `tags` uses only the creator of the filter. */
+  readonly type: 'links' | 'tags';
+  readonly filter: LinkFilter;
+  readonly after?: SearchHit | undefined;
+  readonly limit: number;
+}
+
+export interface IndexResponse {
+  readonly hits: readonly SearchHit[];
+  readonly tags: readonly TagCount[];
+  readonly complete: boolean;
+}
+
+export const isHit: Shape<SearchHit> = hasFields<SearchHit>({
+  createdAtMs: isCount,
+  createRevision: isCount,
+  code: isText,
+});
+
+export const isIndexRequest: Shape<IndexRequest> = hasFields<IndexRequest>({
+  type: isOneOf('links', 'tags'),
+  filter: hasFields<LinkFilter>({
+    text: isOptional(isText),
+    tags: isOptional(isListOf(isText)),
+    creatorId: isOptional(isText),
+    url: isOptional(isText),
+    disabled: isOptional(isFlag),
+  }),
+  after: isOptional(isHit),
+  limit: isWithin(1, limits.listMaxLinks + 1),
+});
+
+export const isIndexResponse: Shape<IndexResponse> = hasFields<IndexResponse>({
+  hits: isListOf(isHit),
+  tags: isListOf(hasFields<TagCount>({ tag: isText, count: isCount })),
+  complete: isFlag,
+});
+
+export function encodeIndexMessage(message: IndexRequest | IndexResponse | SearchHit): Uint8Array {
+  return utf8(JSON.stringify(message));
+}
+
+/** Returns undefined unless the bytes are JSON of the given shape. */
+export function decodeIndexMessage<T>(bytes: Uint8Array, hasShape: Shape<T>): T | undefined {
+  try {
+    const value: unknown = JSON.parse(textOrUndefined(bytes) ?? '');
+    return hasShape(value) ? value : undefined;
+  } catch {
+    return undefined;
+  }
+}

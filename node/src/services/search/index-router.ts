@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+// Chooses the index that answers a query: this node's own, or that of a node in `search.nodes`.
+import { ServiceError } from '@shortlink/common/errors.ts';
+import type { NodeId } from '@shortlink/common/ids.ts';
+import type { SearchEndpoint } from '../../ports/search-index.ts';
+import type { CallOptions } from '../../ports/shards.ts';
+import type { ServiceDependencies } from '../shared/dependencies.ts';
+import { currentMap } from '../shared/find-shard.ts';
+import { timeLeft } from '../shared/time-left.ts';
+import { decodeIndexMessage, encodeIndexMessage, isIndexResponse } from './index-messages.ts';
+import type { IndexRequest, IndexResponse } from './index-messages.ts';
+
+export interface IndexLocations {
+  /** Undefined if this node keeps no index. */
+  readonly local: SearchEndpoint | undefined;
+  /** Names of the nodes that keep one. */
+  readonly nodes: readonly string[];
+  readonly remote: (node: NodeId) => SearchEndpoint;
+}
+
+/** @throws ServiceError unavailable */
+export type IndexRouter = (request: IndexRequest, options: CallOptions) => Promise<IndexResponse>;
+
+export function newIndexRouter(
+  { shards, clock }: Pick<ServiceDependencies, 'shards' | 'clock'>,
+  { local, nodes, remote }: IndexLocations,
+): IndexRouter {
+  let turn = 0;
+  // Round robin keeps every index built, so that one can take over from another.
+  const remoteEndpoints = (): readonly SearchEndpoint[] => {
+    const members = currentMap(shards).nodes.filter(({ name }) => nodes.includes(name));
+    if (members.length === 0)
+      throw new ServiceError('unavailable', `search.nodes (${nodes.join(', ')}) names no member of the cluster`);
+    const first = turn++ % members.length;
+    return [...members.slice(first), ...members.slice(0, first)].map(({ id }) => remote(id));
+  };
+  return async (request, options) => {
+    const left = timeLeft(clock, options);
+    const endpoints = local === undefined ? remoteEndpoints() : [local];
+    for (const endpoint of endpoints) {
+      // A node that hangs must leave time for the next one.
+      const timeoutMs = left().timeoutMs / (endpoint === endpoints.at(-1) ? 1 : 2);
+      const bytes = await endpoint(encodeIndexMessage(request), timeoutMs);
+      const response = bytes && decodeIndexMessage(bytes, isIndexResponse);
+      if (response !== undefined) return response;
+    }
+    const where = local === undefined ? nodes.join(', ') : 'this node';
+    throw new ServiceError('unavailable', `the search index on ${where} is unavailable; retry, or check the node log`);
+  };
+}

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+// Copies all links of one shard into the search index: a scan of the existing links, interleaved with the changes in the log.
+import { assert } from '@shortlink/common/assert.ts';
+import { fromUtf8 } from '@shortlink/common/bytes.ts';
+import type { ShardId } from '@shortlink/common/ids.ts';
+import type { ShardInfo } from '../../core/cluster/cluster-map.ts';
+import { namespaces } from '../../core/statemachine/rows/keys.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { CodeRange, IndexUpdate, SearchIndex, ShardProgress } from '../../ports/search-index.ts';
+import type { Shards } from '../../ports/shards.ts';
+import { readLinks } from './read-links.ts';
+
+export interface FeedDependencies {
+  readonly shards: Shards;
+  readonly clock: Clock;
+  readonly index: SearchIndex;
+}
+
+const readOptions = { consistency: 'linearizable', timeoutMs: 10_000 } as const;
+const batchLinks = 1000;
+
+/**
+ * Every link is read after the log index that is stored with it, so a later change is always found in the log. That
+ * holds only if calls do not overlap. Reads that fail throw a ServiceError and leave the index unchanged.
+ */
+export class LinkFeed {
+  readonly #dependencies: FeedDependencies;
+  readonly #shard: ShardId;
+  readonly #codes: CodeRange;
+  #progress: ShardProgress | undefined;
+
+  constructor(dependencies: FeedDependencies, { id, start, end }: ShardInfo) {
+    this.#dependencies = dependencies;
+    this.#shard = id;
+    // Codes are ASCII, so they compare with these strings as they do with the bytes.
+    this.#codes = { gte: String.fromCodePoint(...start), lt: end && String.fromCodePoint(...end) };
+    this.#progress = dependencies.index.progress(id);
+  }
+
+  get isScanning(): boolean {
+    return this.#progress === undefined || this.#progress.scanAfter !== undefined;
+  }
+
+  /** True if the local replica has nothing new. Contacts no other node, so an idle cluster stays idle. */
+  seemsCurrent(): boolean {
+    if (this.#progress === undefined || this.isScanning) return false;
+    const newest = this.#dependencies.shards.changesHere(this.#shard, Number.MAX_SAFE_INTEGER, false);
+    return newest?.index === this.#progress.logIndex;
+  }
+
+  /** Indexes one batch of changes. Returns true if that included everything acknowledged before the call. */
+  async applyChanges(): Promise<boolean> {
+    const { shards, clock, index } = this.#dependencies;
+    const before = this.#progress;
+    const read = { type: 'changes', after: before?.logIndex, withOwners: false } as const;
+    const [changes] = await shards.read(this.#shard, [read], readOptions);
+    assert(changes?.kind === 'changes', 'a read of changes returns changes');
+    if (before === undefined || changes.points === undefined) {
+      // The log does not reach back far enough. Existing entries stay searchable until the scan replaces them.
+      this.#update({ progress: { logIndex: changes.index, scanAfter: '' }, links: [], removedCodes: [] });
+      return true;
+    }
+    const changed = changes.points.filter(({ namespace }) => namespace === namespaces.link);
+    // A link in a chunk expires without a log entry. The shard decides, because the local clock may be wrong.
+    const expired = index.expiredCodes(this.#codes, clock.nowMs(), batchLinks);
+    const codes = [...new Set([...changed.map(({ suffix }) => fromUtf8(suffix)), ...expired])];
+    if (codes.length === 0 && changes.index === before.logIndex) return true;
+    const links = await readLinks(shards, codes, readOptions);
+    this.#update({
+      progress: { ...before, logIndex: changes.index },
+      links: [...links.values()],
+      removedCodes: codes.filter((code) => !links.has(code)),
+    });
+    const hasMoreExpired = expired.length === batchLinks && expired.some((code) => !links.has(code));
+    return changes.isWhole && !hasMoreExpired;
+  }
+
+  /** Replaces the next range of codes with the links that the shard has there. */
+  async scanPage(): Promise<void> {
+    const { shards, index } = this.#dependencies;
+    if (this.#progress?.scanAfter === undefined) return;
+    const { logIndex, scanAfter: after } = this.#progress;
+    const [page] = await shards.read(this.#shard, [{ type: 'linkRange', after, limit: batchLinks }], readOptions);
+    assert(page?.kind === 'linkRange', 'a read of a link range returns links');
+    const live = new Set(page.links.map(({ code }) => code));
+    const indexed = index.codesIn({
+      gte: after === '' ? this.#codes.gte : successor(after),
+      lt: page.next === undefined ? this.#codes.lt : successor(page.next),
+    });
+    const removedCodes = indexed.filter((code) => !live.has(code));
+    this.#update({ progress: { logIndex, scanAfter: page.next }, links: page.links, removedCodes });
+  }
+
+  #update(update: Omit<IndexUpdate, 'shard'>): void {
+    this.#dependencies.index.update({ shard: this.#shard, ...update });
+    this.#progress = update.progress;
+  }
+}
+
+/** A space sorts before every character of a code. */
+function successor(code: string): string {
+  return `${code} `;
+}

@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { SqliteIndex } from '../../adapters/search/sqlite-index.ts';
+import type { NewLink } from '../links/link-fields.ts';
+import { newLinksService } from '../links/links.ts';
+import { fakeDependencies, FakeShards } from '../testing/fake-shards.ts';
+import { FakeTime } from '../watch/testing/fake-time.ts';
+import { newIndexRouter } from './index-router.ts';
+import { Indexer } from './indexer.ts';
+import { newSearchService } from './search.ts';
+import type { SearchQuery } from './search.ts';
+
+const options = { timeoutMs: 5000 };
+const url = 'https://example.com/';
+
+function setUp(maxLinks = 10_000) {
+  const shards = new FakeShards(['m']);
+  const dependencies = fakeDependencies(shards);
+  const time = new FakeTime();
+  const storage = {
+    open: vi.fn<(source: string) => SqliteIndex>((source) => new SqliteIndex(':memory:', source, maxLinks)),
+    remove: vi.fn<() => void>(),
+    hasSpace: (): boolean => true,
+  };
+  const indexer = new Indexer({ ...dependencies, timers: time, storage, onDiscard: () => {} });
+  onTestFinished(() => indexer.stop());
+  const router = newIndexRouter(dependencies, { local: indexer.query, nodes: [], remote: () => indexer.query });
+  const search = newSearchService(dependencies, router);
+  const destinations = { schemes: new Set(['https']), ownHosts: new Set<string>() };
+  const links = newLinksService(dependencies, { destinations, codeLength: 8 });
+  const create = async (code: string, fields: Partial<NewLink> = {}) => {
+    shards.nowMs++;
+    await links.create({ code, url, creatorId: 'ann', ...fields }, options);
+  };
+  const find = async (query: Partial<SearchQuery> = {}, ifCreator?: string) => {
+    const { links: found, ...page } = await search.links({ limit: 50, ...query }, { ...options, ifCreator });
+    return { codes: found.map(({ code }) => code), ...page };
+  };
+  const tags = async (ifCreator?: string, creatorId?: string) => {
+    const page = await search.tags({ limit: 50, creatorId }, { ...options, ifCreator });
+    return page.tags.map(({ tag, count }) => `${tag}=${count}`);
+  };
+  return { shards, dependencies, time, storage, indexer, links, create, find, tags };
+}
+
+test('a search reflects every write that was acknowledged before it', async () => {
+  const { create, find, tags, links } = setUp();
+  await create('z', { title: 'Draft', tags: ['a'] });
+  expect(await find()).toEqual({ codes: ['z'], complete: true });
+  for (const code of ['a', 'b', 'c', 'd', 'y']) await create(code, { tags: ['b'] });
+  await links.update('z', { title: 'Final', tags: ['b', 'c'] }, options);
+  await links.delete('b', options);
+  expect(await find({ tags: [' B '] })).toEqual({ codes: ['y', 'd', 'c', 'a', 'z'], complete: true });
+  expect((await find({ text: 'draft' })).codes).toEqual([]);
+  expect((await find({ text: 'final' })).codes).toEqual(['z']);
+  expect(await tags()).toEqual(['b=5', 'c=1']);
+});
+
+test('a search does not rely on a catch-up that began before it', async () => {
+  const { create, find, shards, time } = setUp();
+  await find();
+  await create('a');
+  const slowRead = Promise.withResolvers<void>();
+  shards.chunks.set('a', slowRead.promise);
+  await time.pass(250);
+  await create('b');
+  const found = find();
+  await time.pass(0);
+  slowRead.resolve();
+  expect(await found).toEqual({ codes: ['b', 'a'], complete: true });
+});
+
+test('the index follows writes in the background, and reads nothing while idle', async () => {
+  const { create, find, shards, time, indexer } = setUp();
+  await find();
+  await create('a');
+  await time.pass(250);
+  expect([indexer.linkCount, indexer.isComplete]).toEqual([1, true]);
+  shards.calls.length = 0;
+  await time.pass(2000);
+  expect(shards.calls).toEqual([]);
+});
+
+test('a member sees no foreign link in results, cursors or tag counts', async () => {
+  const { create, find, tags } = setUp();
+  await create('secret1', { creatorId: 'bob', tags: ['shared', 'secret'] });
+  await create('a', { tags: ['shared'] });
+  await create('secret2', { creatorId: 'bob' });
+  await create('b');
+  const { codes, nextCursor: cursor = '' } = await find({ limit: 1 }, 'ann');
+  expect(codes).toEqual(['b']);
+  expect(JSON.parse(Buffer.from(cursor, 'base64url').toString())).toMatchObject({ code: 'b' });
+  expect(await find({ limit: 1, cursor }, 'ann')).toEqual({ codes: ['a'], complete: true });
+  for (const query of [{ text: 'secret' }, { tags: ['secret'] }, { creatorId: 'bob' }])
+    expect(await find({ ...query, limit: 1 }, 'ann')).toEqual({ codes: [], complete: true });
+  expect(await tags('ann')).toEqual(['shared=1']);
+  expect(await tags('ann', 'bob')).toEqual([]);
+});
+
+test('an expired link leaves results and tag counts without a log entry', async () => {
+  const { create, find, tags, shards } = setUp();
+  await create('a', { tags: ['t'], expiresAtMs: shards.nowMs + 60_000 });
+  expect(await tags()).toEqual(['t=1']);
+  shards.nowMs += 60_000;
+  expect([await tags(), (await find()).codes]).toEqual([[], []]);
+});
+
+test('after log compaction, a scan of several pages repairs the shard and leaves others alone', async () => {
+  const { create, find, links, shards, indexer } = setUp();
+  await links.createBatch(
+    Array.from({ length: 1000 }, (_, i) => ({ code: `b${i}`, url })),
+    options,
+  );
+  for (const code of ['a', 'c', 'l', 'm']) await create(code);
+  await find();
+  for (const code of ['a', 'b998', 'b999', 'l']) await links.delete(code, options);
+  await create('d');
+  shards.logOf(1).cut();
+  expect(await find({ limit: 3 })).toMatchObject({ codes: ['d', 'm', 'c'], complete: true });
+  expect(indexer.linkCount).toBe(1001);
+});
+
+test('results are incomplete while a shard is unavailable or slow', async () => {
+  const { create, find, shards, time } = setUp();
+  await create('a');
+  await create('z');
+  shards.failures.set(2, new ServiceError('unavailable', 'no quorum'));
+  expect(await find()).toEqual({ codes: ['a'], complete: false });
+  shards.failures.clear();
+  expect(await find()).toEqual({ codes: ['z', 'a'], complete: true });
+  await create('y');
+  shards.chunks.set('y', Promise.withResolvers<void>().promise);
+  const [found] = await Promise.all([find(), time.pass(2000)]);
+  expect(found).toEqual({ codes: ['z', 'a'], complete: false });
+});
+
+test('on a full disk the index stops growing, and still shows no deleted link', async () => {
+  const { create, find, links, storage } = setUp();
+  for (const code of ['a', 'b']) await create(code);
+  await find();
+  storage.hasSpace = () => false;
+  await links.delete('b', options);
+  await create('c');
+  expect(await find()).toEqual({ codes: ['a'], complete: false });
+});
+
+test('results are incomplete above the size limit', async () => {
+  const { create, find } = setUp(2);
+  for (const code of ['z', 'a', 'y']) await create(code);
+  expect(await find()).toEqual({ codes: ['y', 'a'], complete: false });
+});
+
+test.each(['progress', 'update', 'find'] as const)('a failure in %s rebuilds the index', async (method) => {
+  const { create, find, storage } = setUp();
+  await create('a');
+  const damaged = new SqliteIndex(':memory:', '', 10);
+  damaged[method] = () => {
+    throw new Error('database disk image is malformed');
+  };
+  storage.open.mockReturnValueOnce(damaged);
+  expect(await find()).toEqual({ codes: ['a'], complete: true });
+  expect(storage.remove).toHaveBeenCalledOnce();
+});
+
+test('errors name their cause', async () => {
+  const { find, storage, dependencies, indexer, shards } = setUp();
+  await expect(find({ cursor: 'e30' })).rejects.toMatchObject({ kind: 'invalid', field: 'cursor' });
+  const disabled = newSearchService(dependencies, undefined);
+  await expect(disabled.links({ limit: 1 }, options)).rejects.toMatchObject({ kind: 'searchDisabled' });
+  const router = newIndexRouter(dependencies, { local: undefined, nodes: ['typo'], remote: () => indexer.query });
+  await expect(router({ type: 'tags', filter: {}, limit: 1 }, options)).rejects.toThrow('(typo) names no member');
+  storage.open.mockImplementation(() => {
+    throw new Error('read-only file system');
+  });
+  await expect(find()).rejects.toThrow('the search index on this node is unavailable');
+  shards.level = 3;
+  await expect(find()).rejects.toThrow('feature level 4');
+});

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+// Searches links and counts tags for the APIs.
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { recordLevel } from '@shortlink/common/levels.ts';
+import { normalizeTag } from '@shortlink/common/link-attributes.ts';
+import type { Link } from '../../core/statemachine/rows/link.ts';
+import type { LinkFilter, SearchHit, TagCount } from '../../ports/search-index.ts';
+import type { CallOptions, Shards } from '../../ports/shards.ts';
+import { answerBytes, pageMaxBytes } from '../links/answer-size.ts';
+import { fromBase64Url, toBase64Url } from '../shared/base64url.ts';
+import type { ServiceDependencies } from '../shared/dependencies.ts';
+import { requireLevel } from '../shared/require-level.ts';
+import { timeLeft } from '../shared/time-left.ts';
+import { decodeIndexMessage, encodeIndexMessage, isHit } from './index-messages.ts';
+import type { IndexRequest, IndexResponse } from './index-messages.ts';
+import type { IndexRouter } from './index-router.ts';
+import { linksPerRead, readLinks } from './read-links.ts';
+
+export interface SearchQuery extends LinkFilter {
+  readonly limit: number;
+  readonly cursor?: string | undefined;
+}
+
+export interface SearchOptions extends CallOptions {
+  /** Set if the caller may see only the links of this creator. */
+  readonly ifCreator?: string | undefined;
+}
+
+export interface SearchPage {
+  readonly links: readonly Link[];
+  readonly nextCursor: string | undefined;
+  /** False if the index is being built, is behind a shard, or has reached its size limit. */
+  readonly complete: boolean;
+}
+
+export interface TagPage {
+  readonly tags: readonly TagCount[];
+  readonly complete: boolean;
+}
+
+/** Failures are ServiceErrors. */
+export interface SearchService {
+  links(query: SearchQuery, options: SearchOptions): Promise<SearchPage>;
+  tags(query: Pick<SearchQuery, 'creatorId' | 'limit'>, options: SearchOptions): Promise<TagPage>;
+}
+
+/** `router` is undefined if search is disabled. */
+export function newSearchService(dependencies: ServiceDependencies, router: IndexRouter | undefined): SearchService {
+  const queryIndex = async (request: IndexRequest, options: SearchOptions): Promise<IndexResponse> => {
+    if (router === undefined)
+      throw new ServiceError('searchDisabled', 'search is disabled on this node; set search.enabled to true');
+    await requireLevel(dependencies, { level: recordLevel, feature: 'searches' }, options);
+    const { ifCreator } = options;
+    const { creatorId = ifCreator } = request.filter;
+    if (ifCreator !== undefined && creatorId !== ifCreator) return { hits: [], tags: [], complete: true };
+    return router({ ...request, filter: { ...request.filter, creatorId } }, options);
+  };
+  return {
+    links: async ({ limit, cursor, tags, ...fields }, options) => {
+      const left = timeLeft(dependencies.clock, options);
+      const filter = { ...fields, tags: tags?.map(normalizeTag) };
+      const after = cursor === undefined ? undefined : hitOfCursor(cursor);
+      const { hits, complete } = await queryIndex({ type: 'links', filter, after, limit: limit + 1 }, options);
+      const { links, last } = await readHits(dependencies.shards, hits.slice(0, limit), left);
+      const hasMore = last !== undefined && last !== hits.at(-1);
+      return { links, nextCursor: hasMore ? toBase64Url(encodeIndexMessage(last)) : undefined, complete };
+    },
+    tags: async ({ creatorId, limit }, options) => {
+      const { tags, complete } = await queryIndex({ type: 'tags', filter: { creatorId }, limit }, options);
+      return { tags, complete };
+    },
+  };
+}
+
+/** Reads the links from their shards until the page is full, so an outdated index never shows a deleted or foreign link. */
+async function readHits(
+  shards: Shards,
+  hits: readonly SearchHit[],
+  options: () => SearchOptions,
+): Promise<{ readonly links: readonly Link[]; readonly last: SearchHit | undefined }> {
+  const links: Link[] = [];
+  let bytes = 0;
+  for (let i = 0; i < hits.length; i += linksPerRead) {
+    const { ifCreator, timeoutMs } = options();
+    const batch = hits.slice(i, i + linksPerRead);
+    const codes = batch.map(({ code }) => code);
+    const current = await readLinks(shards, codes, { consistency: 'linearizable', timeoutMs });
+    for (const hit of batch) {
+      const link = current.get(hit.code);
+      if (link?.createRevision !== hit.createRevision || (ifCreator ?? link.creatorId) !== link.creatorId) continue;
+      links.push(link);
+      bytes += answerBytes(link);
+      if (bytes >= pageMaxBytes) return { links, last: hit };
+    }
+  }
+  return { links, last: hits.at(-1) };
+}
+
+/** A cursor is the last hit of a page, so it reveals nothing about other links and is valid on every node. */
+function hitOfCursor(cursor: string): SearchHit {
+  const bytes = fromBase64Url(cursor);
+  const hit = bytes && decodeIndexMessage(bytes, isHit);
+  if (hit !== undefined) return hit;
+  throw new ServiceError('invalid', 'cursor must be the nextCursor of a previous search', { field: 'cursor' });
+}

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+import { SqliteIndex } from '../../adapters/search/sqlite-index.ts';
+import { newIndexRouter } from '../search/index-router.ts';
+import { Indexer } from '../search/indexer.ts';
+import { newSearchService } from '../search/search.ts';
+import type { SearchService } from '../search/search.ts';
+import type { ServiceDependencies } from '../shared/dependencies.ts';
+import { FakeTime } from '../watch/testing/fake-time.ts';
+
+/** Search over an in-memory index. Its timers never fire, so only queries update it, and it needs no cleanup. */
+export function memorySearch(dependencies: ServiceDependencies): SearchService {
+  const { query } = new Indexer({
+    ...dependencies,
+    timers: new FakeTime(),
+    storage: { open: (source) => new SqliteIndex(':memory:', source, 10_000), remove: () => {}, hasSpace: () => true },
+    onDiscard: (error) => {
+      throw error;
+    },
+  });
+  return newSearchService(dependencies, newIndexRouter(dependencies, { local: query, nodes: [], remote: () => query }));
+}
