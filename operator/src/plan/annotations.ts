@@ -47,9 +47,9 @@ export function planPodAnnotations({ pods, kubeNodes }: Observed, { fencedPods }
     const isFenced = fencedPods.includes(name);
     const reasons: string[] = [];
     if (zone !== undefined && zone !== pod.zone)
-      reasons.push(zone === noZone ? 'it need not wait for a zone' : `its machine ${kubeNode} is in zone ${zone}`);
+      reasons.push(zone === noZone ? 'its machine has no known zone' : `its machine ${kubeNode} is in zone ${zone}`);
     if (isFenced !== pod.isFenced)
-      reasons.push(isFenced ? 'spec.fencedNodes names it' : 'spec.fencedNodes does not name it any more');
+      reasons.push(isFenced ? 'it is listed in spec.fencedNodes' : 'it is no longer listed in spec.fencedNodes');
     if (reasons.length === 0 || pod.isDeleting) return [];
     const version = { uid, resourceVersion };
     return [{ action: { kind: 'annotatePod', pod: name, version, zone, isFenced }, reason: reasons.join(', and ') }];

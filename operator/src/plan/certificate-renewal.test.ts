@@ -152,7 +152,7 @@ describe('a new CA (K-I11)', () => {
   it('signs once all nodes have read it', () => {
     const early = { ...trusting, trustedSinceMs: nowMs - spreadMs + 1 };
     expect(plan({ authority: next, nodes: whole(early) })).toEqual([
-      'wait: all nodes to read the new CA, which may take 10 minutes',
+      'wait: all nodes to load the new CA, which may take 10 minutes',
     ]);
     expect(plan({ authority: next, nodes: whole({ ...trusting, trustedSinceMs: nowMs - spreadMs }) })).toEqual([
       'issue',
@@ -166,7 +166,7 @@ describe('a new CA (K-I11)', () => {
 
   it('drives out the old one once all nodes show a certificate of the new one', () => {
     expect(plan({ authority: next, nodes: whole({ ...shown, issuedAtMs: nowMs - spreadMs + 1 }) })).toEqual([
-      'wait: all nodes to use a certificate of the new CA, which may take 10 minutes',
+      'wait: all nodes to use a certificate signed by the new CA, which may take 10 minutes',
     ]);
     expect(plan({ authority: next, nodes: whole({ ...shown, issuedAtMs: nowMs - spreadMs }) })).toEqual(['trust -A']);
     expect(plan({ authority: next, nodes: whole({ ...shown, trusted: ['B'] }) })).toEqual([]);
@@ -176,10 +176,10 @@ describe('a new CA (K-I11)', () => {
     const early = { notBeforeMs: nowMs + hourMs };
     expect(plan({ authority: next, nodes: whole({ ...leaf, ...early }) })).toEqual(['trust']);
     expect(plan({ authority: next, nodes: whole({ ...trusting, ...early }) })).toEqual([
-      'wait: all nodes to read the new CA, which may take 10 minutes',
+      'wait: all nodes to load the new CA, which may take 10 minutes',
     ]);
     expect(plan({ authority: next, nodes: whole({ ...shown, ...early, issuedAtMs: nowMs + hourMs }) })).toEqual([
-      'wait: all nodes to use a certificate of the new CA, which may take 10 minutes',
+      'wait: all nodes to use a certificate signed by the new CA, which may take 10 minutes',
     ]);
   });
 
@@ -191,8 +191,8 @@ describe('a new CA (K-I11)', () => {
 
 describe('certificates that others make', () => {
   it.each([
-    ['CertManager', 'Secret links-nodes-tls, which cert-manager makes'],
-    ['Secret', 'Secret links-nodes-tls, which spec.tls.secretRef names'],
+    ['CertManager', 'Secret links-nodes-tls, which cert-manager creates'],
+    ['Secret', 'Secret links-nodes-tls, which spec.tls.secretRef refers to'],
   ] as const)('mode %s: pods wait for them, and the operator does not write them', (mode, what) => {
     const wanted = { ...intent, tls: { ...tls, mode } };
     expect(certificatesProblem(seen({ nodes: whole(leaf) }), wanted)).toBeUndefined();

@@ -27,7 +27,7 @@ export function planCertificates(
     return { steps: [], waitingFor: certManagerProblem };
   if (!isTied && (tls.mode === 'CertManager' || (tls.mode === 'Managed' && isRequested))) {
     const action = { kind: 'tieCertificate', secret: tls.nodesSecret } as const;
-    return only({ action, reason: 'cert-manager may own the Secret as well, and delete it with the Certificate' });
+    return only({ action, reason: 'the Secret would otherwise be deleted together with the cert-manager Certificate' });
   }
   // cert-manager still writes this Secret: two writers would overwrite each other for ever.
   if (tls.mode !== 'Managed' || isRequested) return { steps: [] };
@@ -49,7 +49,7 @@ export function certificatesProblem({ certificates }: Observed, { tls }: Intent)
   if (mode === 'CertManager' && certManagerProblem !== undefined) return certManagerProblem;
   // The operator creates missing and damaged Secrets itself, before any other step.
   if (mode === 'Managed') return foreignProblem(authority, tls.authoritySecret) ?? foreignProblem(nodes, nodesSecret);
-  const maker = mode === 'CertManager' ? 'cert-manager makes' : 'spec.tls.secretRef names';
+  const maker = mode === 'CertManager' ? 'cert-manager creates' : 'spec.tls.secretRef refers to';
   if (nodes.kind === 'missing') return `Secret ${nodesSecret}, which ${maker}`;
   return nodes.kind === 'damaged'
     ? `Secret ${nodesSecret}, which ${maker}, to be repaired: ${nodes.problem}`
@@ -61,7 +61,7 @@ export function foreignProblem(state: SecretState<unknown>, secret: string): str
   if (state.kind !== 'foreign') return undefined;
   const { owner } = state;
   return owner === undefined
-    ? `Secret ${secret} to be deleted: it does not belong to this cluster, so the operator leaves it alone; delete it, or set spec.tls.mode to Secret`
+    ? `Secret ${secret} to be deleted: it does not belong to this cluster, so the operator does not modify it; delete it, or set spec.tls.mode to Secret`
     : `Secret ${secret} to be deleted: it belongs to ${owner}`;
 }
 
@@ -83,8 +83,8 @@ function certificatePart(authority: AuthorityState, now: CertificateState, tls: 
   if (issuer !== authority.fingerprint) {
     const isSpread = nowMs - (trustedSinceMs ?? nowMs) >= spreadMs;
     if (!isSpread && notAfterMs - nowMs > lastMinuteMs)
-      return { steps: [], waitingFor: `all nodes to read the new CA, which may take ${spreadMs / 60_000} minutes` };
-    return only(renewCertificate(tls, 'all nodes trust the new CA by now', { issue: true }));
+      return { steps: [], waitingFor: `all nodes to load the new CA, which may take ${spreadMs / 60_000} minutes` };
+    return only(renewCertificate(tls, 'all nodes now trust the new CA', { issue: true }));
   }
   const reason = renewalReason(now, tls, nowMs) ?? earlyReason(authority, now, nowMs);
   if (reason !== undefined) return only(renewCertificate(tls, reason, { issue: true }));
@@ -93,14 +93,14 @@ function certificatePart(authority: AuthorityState, now: CertificateState, tls: 
   if (nowMs - (issuedAtMs ?? nowMs) < spreadMs)
     return {
       steps: [],
-      waitingFor: `all nodes to use a certificate of the new CA, which may take ${spreadMs / 60_000} minutes`,
+      waitingFor: `all nodes to use a certificate signed by the new CA, which may take ${spreadMs / 60_000} minutes`,
     };
-  return only(renewCertificate(tls, 'no node uses a certificate of the old CA any more', { issue: false, drop }));
+  return only(renewCertificate(tls, 'certificates signed by the old CA are no longer in use', { issue: false, drop }));
 }
 
 function renewalReason({ notAfterMs, dnsNames }: CertificateState, tls: TlsIntent, nowMs: number): string | undefined {
   const absent = tls.dnsNames.find((name) => !dnsNames.includes(name));
-  if (absent !== undefined) return `the certificate does not name ${absent}`;
+  if (absent !== undefined) return `the certificate does not cover ${absent}`;
   return notAfterMs - nowMs <= tls.renewBeforeMs ? `the certificate expires on ${dateText(notAfterMs)}` : undefined;
 }
 

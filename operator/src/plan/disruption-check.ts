@@ -15,13 +15,13 @@ const maxLagEntries = 1000;
 export function disruptionProblem(observed: Observed, intent: Intent, ordinal: number): string | undefined {
   const { statefulSet, clusterState } = observed;
   if (statefulSet === undefined || !statefulSet.isObserved)
-    return 'the StatefulSet controller to process the newest spec';
+    return 'the StatefulSet controller to process the latest spec';
   // A single node has no quorum that could be kept.
   if (statefulSet.replicas === 1) return undefined;
   const others = Array.from({ length: statefulSet.replicas }, (_, i) => i).filter((other) => other !== ordinal);
   const pods = unreadyPod(observed, intent, others);
   if (pods !== undefined) return pods;
-  if (clusterState === undefined) return 'a node that reports the state of the cluster';
+  if (clusterState === undefined) return 'a node to report the cluster state';
   const node = nodeOf(observed, intent.name, ordinal);
   return nodesProblem(clusterState, node) ?? shardsProblem(clusterState, node);
 }
@@ -70,10 +70,10 @@ export function unreadyPod(observed: Observed, intent: Intent, ordinals: readonl
 function nodesProblem({ nodes, brake }: ClusterState, except: ClusterNode | undefined): string | undefined {
   const others = nodes.filter((node) => node.id !== except?.id);
   const gone = others.find((node) => node.liveness !== 'alive');
-  if (gone !== undefined) return `node ${gone.name} (${gone.id}), which is ${gone.liveness}, to be alive again`;
+  if (gone !== undefined) return `node ${gone.name} (${gone.id}), which is ${gone.liveness}, to recover`;
   const draining = others.find((node) => node.isDraining);
   if (draining !== undefined) return `node ${draining.name} (${draining.id}) to be drained`;
-  return brake === '' ? undefined : `the brake of the ring to be released (${brake})`;
+  return brake === '' ? undefined : `the rebalancing brake to be released (${brake})`;
 }
 
 function shardsProblem(clusterState: ClusterState, except: ClusterNode | undefined): string | undefined {
@@ -91,7 +91,7 @@ function shardProblem(
   except: ClusterNode | undefined,
 ): string | undefined {
   const shard = shardName(shardId);
-  if (leaderNodeId === undefined) return `${shard} to have a leader`;
+  if (leaderNodeId === undefined) return `${shard} to elect a leader`;
   if (replicas.some(({ isLearner }) => isLearner)) return `the learner of ${shard} to catch up`;
   const staying = nodes.filter((node) => !node.isDraining).length;
   const wanted = Math.min(shardReplicas, staying);
@@ -99,7 +99,7 @@ function shardProblem(
   for (const { nodeId, lagEntries } of replicas) {
     if (nodeId === except?.id) continue;
     const name = nodes.find(({ id }) => id === nodeId)?.name ?? nodeId;
-    if (lagEntries === undefined) return `node ${name} to report on its replica of ${shard}`;
+    if (lagEntries === undefined) return `node ${name} to report the state of its replica of ${shard}`;
     if (lagEntries > maxLagEntries) return `the replica of ${shard} on node ${name} to catch up`;
   }
   return undefined;
@@ -115,7 +115,7 @@ export function readinessOf({ name, problem, waitsFor }: PodState): string {
   if (waitsFor === undefined) return `pod ${name} to be ready`;
   return isRefusal(waitsFor)
     ? `pod ${name} to be ready, but ${waitsFor}`
-    : `pod ${name} to be ready, which waits for ${waitsFor}`;
+    : `pod ${name} to be ready (it is waiting for ${waitsFor})`;
 }
 
 /** Returns whether the words of a node are a sentence of their own, since it cannot found a cluster. */

@@ -16,16 +16,16 @@ export function planDrainedNodes(observed: Observed, intent: Intent): Part {
     const ordinal = ordinalOf(intent.name, name);
     // Pods above spec.replicas leave by the scale-down.
     if (ordinal === undefined || ordinal >= intent.replicas) continue;
-    if (clusterState === undefined) return { steps: [], waitingFor: `a node that answers, to drain ${name}` };
+    if (clusterState === undefined) return { steps: [], waitingFor: `a node to accept the command to drain ${name}` };
     const members = nodesNamed(observed, name).filter((node) => !isSuperseded(observed, node));
     const draining = members.filter(({ isDraining }) => isDraining);
     if (draining.length > 0) return { steps: [], refusals, waitingFor: handoverOf(clusterState, draining) };
     // It has left already.
     if (members.length === 0) continue;
-    const remedy = `raise spec.replicas first, or take ${name} out of spec.drainedNodes`;
+    const remedy = `increase spec.replicas first, or remove ${name} from spec.drainedNodes`;
     const refusal = leaveRefusal(clusterState, members, remedy);
     if (refusal === undefined)
-      return { refusals, ...drainWhenSafe(observed, intent, members, `spec.drainedNodes names ${name}`) };
+      return { refusals, ...drainWhenSafe(observed, intent, members, `${name} is listed in spec.drainedNodes`) };
     refusals.push(refusal);
   }
   return { steps: [], refusals };

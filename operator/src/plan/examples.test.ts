@@ -49,13 +49,13 @@ describe('annotations of pods', () => {
     expect(told({ fencedPods: ['links-0', 'links-2'] })).toEqual([
       ['links-0', 'z', true, 'its machine m0 is in zone z'],
       ['links-1', 'z', false, 'its machine m1 is in zone z'],
-      ['links-2', 'z', true, 'spec.fencedNodes names it'],
+      ['links-2', 'z', true, 'it is listed in spec.fencedNodes'],
     ]);
     expect(told({})[0]).toEqual([
       'links-0',
       'z',
       false,
-      'its machine m0 is in zone z, and spec.fencedNodes does not name it any more',
+      'its machine m0 is in zone z, and it is no longer listed in spec.fencedNodes',
     ]);
   });
 
@@ -126,7 +126,7 @@ describe('a rolling update', () => {
       'a node is suspect',
       { pods: outdated },
       { nodes: [node(0, { liveness: 'suspect' }), node(1), node(2)] },
-      'node links-0 (n0), which is suspect, to be alive again, before',
+      'node links-0 (n0), which is suspect, to recover, before',
     ],
     [
       'a replica is behind',
@@ -134,7 +134,7 @@ describe('a rolling update', () => {
       { shards: [shard(0, 'n0', [0, 5000, 0])] },
       'the replica of the meta group on node links-1 to catch up',
     ],
-    ['a shard has no leader', { pods: outdated }, { shards: [shard(4, undefined)] }, 'shard 4 to have a leader'],
+    ['a shard has no leader', { pods: outdated }, { shards: [shard(4, undefined)] }, 'shard 4 to elect a leader'],
     [
       'a replica is missing',
       { pods: outdated },
@@ -145,9 +145,9 @@ describe('a rolling update', () => {
       'the brake is on',
       { pods: outdated },
       { brake: '2 of 5 nodes are down' },
-      'the brake of the ring to be released (2 of 5 nodes are down)',
+      'the rebalancing brake to be released (2 of 5 nodes are down)',
     ],
-    ['none answers', { pods: outdated, clusterState: undefined }, {}, 'a node that reports the state of the cluster'],
+    ['none answers', { pods: outdated, clusterState: undefined }, {}, 'a node to report the cluster state'],
   ] as const)('waits while %s', (_, change, clusterState, waitingFor) => {
     const made = plan(observe(3, change, clusterState));
     expect(made.steps).toEqual([]);
@@ -240,7 +240,7 @@ describe('fewer replicas', () => {
       {},
       { nodes: [node(0), node(1), node(2)], chunks: { total: 9, underReplicated: 2, moving: 2 } },
     );
-    expect(plan(behind)).toMatchObject({ steps: [], waitingFor: '2 chunks to have all copies on other nodes' });
+    expect(plan(behind)).toMatchObject({ steps: [], waitingFor: '2 chunks to be fully replicated on other nodes' });
   });
 
   it('are refused below the replicas of a shard, and where the others have no room', () => {
@@ -257,7 +257,7 @@ describe('fewer replicas', () => {
     const made = plan(left, { replicas: 3, drainedPods: ['links-1'] });
     expect(made.steps).toEqual([]);
     expect(made.refusals).toEqual([
-      expect.stringContaining('node links-3 cannot leave: only 2 nodes would be left for the 3 replicas of each shard'),
+      expect.stringContaining('node links-3 cannot be removed: only 2 nodes would remain for the 3 replicas of each shard'),
     ]);
   });
 

@@ -22,11 +22,11 @@ export function leaveRefusal(
   const { shardReplicas } = clusterState;
   const staying = stayingBeside(clusterState, leaving);
   if (staying.length < shardReplicas)
-    return `node ${namesOf(leaving)} cannot leave: only ${counted(staying.length, 'node')} would be left for the ${shardReplicas} replicas of each shard; ${remedy}`;
+    return `node ${namesOf(leaving)} cannot be removed: only ${counted(staying.length, 'node')} would remain for the ${shardReplicas} replicas of each shard; ${remedy}`;
   const needed = leaving.reduce((sum, node) => sum + (node.chunkBytes ?? 0), 0) * (1 + spareShare);
   const free = staying.reduce((sum, node) => sum + (node.diskFreeBytes ?? 0), 0);
   if (needed <= free) return undefined;
-  return `node ${namesOf(leaving)} cannot leave: its chunks need ${sizeText(needed)} on other nodes, where only ${sizeText(free)} are free; make spec.storage.size larger`;
+  return `node ${namesOf(leaving)} cannot be removed: its chunks need ${sizeText(needed)} on other nodes, where only ${sizeText(free)} are free; increase spec.storage.size`;
 }
 
 /** Removes the nodes of one pod from the cluster, but not before it is safe to do without that pod. */
@@ -39,7 +39,7 @@ export function drainWhenSafe(
   const name = leaving[0]?.name ?? '';
   const ordinal = ordinalOf(intent.name, name) ?? 0;
   if (claimOf(observed, ordinal)?.nodeId === undefined)
-    return { steps: [], waitingFor: `pod ${name} to be ready, so that it is certain whose data its volume holds` };
+    return { steps: [], waitingFor: `pod ${name} to be ready, so that the node on its volume can be identified` };
   const problem = disruptionProblem(observed, intent, ordinal);
   if (problem !== undefined) return { steps: [], waitingFor: `${problem}, before node ${name} is drained` };
   return { steps: leaving.map(({ id }) => ({ action: { kind: 'removeNode', nodeId: id }, reason })) };
@@ -72,7 +72,7 @@ export function planCancelledDrains(observed: Observed, intent: Intent): Part {
     const ordinal = ordinalOf(intent.name, node.name);
     const isWanted = ordinal !== undefined && ordinal < intent.replicas && !intent.drainedPods.includes(node.name);
     if (!isWanted || !node.isDraining || isSuperseded(observed, node) || node.liveness !== 'alive') return [];
-    const reason = `node ${node.name} is wanted again: spec.replicas is ${intent.replicas}, and spec.drainedNodes does not name it`;
+    const reason = `node ${node.name} is needed again: spec.replicas is ${intent.replicas}, and it is not listed in spec.drainedNodes`;
     return [{ action: { kind: 'cancelRemoveNode', nodeId: node.id }, reason }];
   });
   return { steps };

@@ -11,7 +11,7 @@ describe('the feature level', () => {
   it('is raised when all nodes have supported the next one for a day', () => {
     const early = plan(at({ possibleForMs: 24 * hourMs - 1 }));
     expect(early).toMatchObject({ steps: [], progress: undefined, waitingFor: undefined });
-    expect(early.later).toBe('Level 2 follows when all nodes have supported it for a day: 23 hours so far.');
+    expect(early.later).toBe('Level 2 will be enabled when all nodes have supported it for a day: 23 hours so far.');
     const due = plan(at({}));
     expect(actions(due)).toEqual(['raiseLevel 2']);
     expect(due).toMatchObject({ progress: undefined, later: undefined });
@@ -23,7 +23,7 @@ describe('the feature level', () => {
     const reached = plan(at({ ...possible, current: 2, possibleForMs: 99 * hourMs }), { level: 2 });
     expect(reached).toMatchObject({ steps: [], later: 'All nodes support level 3, and spec.level is 2.' });
     const above = plan(at({ current: 2 }), { level: 1 });
-    expect(above).toMatchObject({ steps: [], later: 'spec.level is 1, but a level is never lowered.' });
+    expect(above).toMatchObject({ steps: [], later: 'spec.level is 1, but the feature level cannot be lowered.' });
   });
 
   it('waits for nodes that do not support it, without making the cluster busy', () => {
@@ -43,7 +43,7 @@ describe('the feature level', () => {
     const pods = [pod(0, { templateHash: 'old' }), pod(1), pod(2)];
     const made = plan(observe(3, { pods }, { level: upgraded, nodes: [0, 1, 2].map((i) => node(i)) }));
     expect(actions(made)).not.toContain('raiseLevel 2');
-    expect(made.later).toBe('Level 2 follows when these pods are replaced: links-0.');
+    expect(made.later).toBe('Level 2 will be enabled when these pods are replaced: links-0.');
   });
 
   it('is left alone when there is nothing to raise, or when release 0.1 leads and reports none', () => {

@@ -25,11 +25,11 @@ export function planLevel(observed: Observed, intent: Intent): Part {
   // The user may be going back to the old release, which a higher level would refuse.
   const outdated = outdatedPods(observed, intent).map(({ name }) => name);
   if (outdated.length > 0)
-    return { steps: [], later: `Level ${to} follows when these pods are replaced: ${outdated.join(', ')}.` };
-  if (intent.level !== undefined) return raise(to, `spec.level asks for it, and all nodes support it`);
+    return { steps: [], later: `Level ${to} will be enabled when these pods are replaced: ${outdated.join(', ')}.` };
+  if (intent.level !== undefined) return raise(to, `spec.level requests it, and all nodes support it`);
   if (possibleForMs >= dayMs) return raise(to, 'all nodes have supported it for a day');
   const soFar = counted(Math.floor(possibleForMs / hourMs), 'hour');
-  return { steps: [], later: `Level ${to} follows when all nodes have supported it for a day: ${soFar} so far.` };
+  return { steps: [], later: `Level ${to} will be enabled when all nodes have supported it for a day: ${soFar} so far.` };
 }
 
 function raise(level: number, reason: string): Part {
@@ -39,7 +39,7 @@ function raise(level: number, reason: string): Part {
 /** Returns what `spec.level` keeps from happening; undefined when it makes no difference. */
 function limitText({ current, possible }: LevelReport, { level }: Intent): string | undefined {
   if (level === undefined) return undefined;
-  if (level < current) return `spec.level is ${level}, but a level is never lowered.`;
+  if (level < current) return `spec.level is ${level}, but the feature level cannot be lowered.`;
   return possible > current ? `All nodes support level ${possible}, and spec.level is ${level}.` : undefined;
 }
 

@@ -41,7 +41,7 @@ export function planForgottenNodes(observed: Observed, intent: Intent): Part {
       isForgotten(observed, intent.name, ordinal),
   );
   return deleteOwnClaims(observed, intent, forgotten, (claim) =>
-    recreate(observed, claim, `the cluster has forgotten node ${claim.nodeId ?? ''}, whose data it holds`),
+    recreate(observed, claim, `it holds the data of node ${claim.nodeId ?? ''}, which was removed from the cluster`),
   );
 }
 
@@ -64,7 +64,7 @@ export function deleteOwnClaims(
     const owner = strangers.find((one) => one.name === pod)?.clusterId ?? claim.clusterId;
     const doubt =
       owner === undefined
-        ? `cluster ${clusterId} does not know its node ${claim.nodeId ?? ''}, and no cluster is recorded on it`
+        ? `cluster ${clusterId} has no member with its node ID ${claim.nodeId ?? ''}, and the claim has no cluster ID annotation`
         : `it holds data of cluster ${owner}, not of cluster ${clusterId}`;
     const remedy = `if its data is not needed, delete the claim, and pod ${pod} if there is one`;
     if (owner === clusterId) steps.push(...deletion(claim));
@@ -107,10 +107,10 @@ function lossOf(observed: Observed, { name, isSuspended }: Intent, node: Cluster
   if (ordinal === undefined || isSuspended) return undefined;
   if (observed.claims.some(({ nodeId }) => nodeId === node.id)) return undefined;
   const claim = claimOf(observed, ordinal);
-  if (claim === undefined) return `the volume of node ${node.name} (${node.id}) does not exist any more`;
+  if (claim === undefined) return `the volume of node ${node.name} (${node.id}) no longer exists`;
   // Without a successor, the record may be that of an earlier node on the same, emptied volume.
   if (claim.nodeId === undefined || !isSuperseded(observed, node)) return undefined;
-  return `the volume of node ${node.name} (${node.id}) was replaced by one of node ${claim.nodeId}`;
+  return `the volume of node ${node.name} (${node.id}) was replaced by the volume of node ${claim.nodeId}`;
 }
 
 /**
@@ -124,7 +124,7 @@ export function unreachableAdvice({ pods, kubeNodes, quorumLoss }: Observed): st
     if (machine === undefined || machine.isReady) continue;
     // Without quorum, the data of a deleted volume cannot be replicated again.
     const alternative = quorumLoss === undefined ? ', or force-delete the pod and its volume claim' : '';
-    return `machine ${machine.name} of pod ${pod.name} does not answer: make sure that it is off, then taint it with node.kubernetes.io/out-of-service=nodeshutdown:NoExecute${alternative}`;
+    return `machine ${machine.name} of pod ${pod.name} is unreachable: make sure that it is powered off, then taint it with node.kubernetes.io/out-of-service=nodeshutdown:NoExecute${alternative}`;
   }
   return undefined;
 }

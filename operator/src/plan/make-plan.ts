@@ -181,8 +181,8 @@ function planObjects({ outdatedObjects, strayObjects, statefulSet }: Observed): 
   const reasonOf = (object: string): string => {
     if (statefulSet === undefined) return 'the cluster needs it';
     // It changes without a change of the spec, too, such as when the cluster has formed.
-    if (object.startsWith('ConfigMap ')) return 'it has the settings of the nodes, and they change';
-    return 'it is missing, or differs from what the spec asks for';
+    if (object.startsWith('ConfigMap ')) return 'the node configuration has changed';
+    return 'it is missing or does not match the spec';
   };
   const steps = outdatedObjects.map((object): Step => {
     return { action: { kind: 'applyObject', object }, reason: reasonOf(object) };
@@ -190,7 +190,7 @@ function planObjects({ outdatedObjects, strayObjects, statefulSet }: Observed): 
   const removals = strayObjects.map(({ object, uid, resourceVersion }): Step => {
     return {
       action: { kind: 'deleteObject', object, version: { uid, resourceVersion } },
-      reason: 'the spec does not ask for it any more',
+      reason: 'the spec no longer requires it',
     };
   });
   return { steps: [...steps, ...removals] };
@@ -198,7 +198,7 @@ function planObjects({ outdatedObjects, strayObjects, statefulSet }: Observed): 
 
 function planUploads({ clusterState }: Observed, { uploadReason }: Intent): Part {
   if (uploadReason === undefined) return { steps: [] };
-  if (clusterState === undefined) return { steps: [], waitingFor: 'a node that accepts the order to upload' };
+  if (clusterState === undefined) return { steps: [], waitingFor: 'a node to accept the upload command' };
   return { steps: [{ action: { kind: 'upload' }, reason: uploadReason }] };
 }
 

@@ -20,7 +20,7 @@ export function planPodCount(observed: Observed, intent: Intent): Part {
   const problem = running === 0 ? certificatesProblem(observed, intent) : undefined;
   if (problem !== undefined) return { steps: [], waitingFor: problem };
   if (running === 0 && members > 0)
-    return setReplicas(members, `the cluster had ${counted(members, 'pod')}, whose volumes are still there`);
+    return setReplicas(members, `the cluster had ${counted(members, 'pod')}, whose volumes still exist`);
   if (running === 0) return setReplicas(intent.replicas, 'the cluster is new');
   if (intent.replicas > running)
     return setReplicas(intent.replicas, `spec.replicas is ${intent.replicas}, and the StatefulSet has ${running}`);
@@ -37,7 +37,7 @@ function memberCount({ pods, claims }: Observed): number {
 
 function planSuspension({ statefulSet, pods }: Observed): Part {
   if (statefulSet !== undefined && statefulSet.replicas > 0)
-    return setReplicas(0, 'spec.suspend is true: the pods are deleted, the volumes stay');
+    return setReplicas(0, 'spec.suspend is true: pods are deleted and volumes are retained');
   const [left] = pods;
   return { steps: [], waitingFor: left === undefined ? undefined : `pod ${left.name} to terminate` };
 }

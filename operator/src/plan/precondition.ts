@@ -12,14 +12,14 @@ export function preconditionOf(action: Action): string {
   switch (action.kind) {
     case 'applyObject':
     case 'setReplicas':
-      return 'the operator still leads';
+      return 'the operator is still the leader';
     case 'renewAuthority':
     case 'renewCertificate':
-      return 'the Secret is still as it was seen, or still missing';
+      return 'the Secret is unchanged or still missing';
     case 'tieCertificate':
-      return 'the Secret is still as it was seen';
+      return 'the Secret is unchanged';
     case 'annotatePod':
-      return 'the pod is still the one that was seen';
+      return 'the pod has not been replaced';
     case 'deleteObject':
     case 'recreateStatefulSet':
     case 'deletePod':
@@ -29,16 +29,16 @@ export function preconditionOf(action: Action): string {
     case 'lowerClaim':
     case 'tieClaim':
     case 'recordNode':
-      return 'the claim is still the one that was seen';
+      return 'the claim has not been replaced';
     case 'holdNode':
     case 'releaseNode':
     case 'removeNode':
     case 'cancelRemoveNode':
-      return 'no other operator has taken charge of the cluster';
+      return 'no other operator has taken over the cluster';
     case 'markNodeOut':
-      return 'no other operator has taken charge of the cluster, and the other nodes do not hear from the node';
+      return 'no other operator has taken over the cluster, and the node sends no heartbeats';
     case 'transferLeadership':
-      return 'the node has an up-to-date replica of the shard, which votes';
+      return 'the node has an up-to-date voting replica of the shard';
     case 'raiseLevel':
       return 'every node that is not OUT supports the level';
     case 'upload':
@@ -49,5 +49,5 @@ export function preconditionOf(action: Action): string {
 }
 
 function unchanged({ uid, resourceVersion }: ObjectVersion): string {
-  return `the object is still the one that was seen (uid ${uid}, resourceVersion ${resourceVersion})`;
+  return `the object is unchanged (uid ${uid}, resourceVersion ${resourceVersion})`;
 }

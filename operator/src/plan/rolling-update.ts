@@ -76,7 +76,7 @@ function updateOrder(observed: Observed, { name }: Intent, pod: PodState): numbe
 
 function replacePod(observed: Observed, intent: Intent, pod: PodState): Step[] {
   const node = nodeOf(observed, intent.name, pod.ordinal);
-  const reason = `pod ${pod.name} was made from an older template`;
+  const reason = `pod ${pod.name} uses an outdated template`;
   const { uid, resourceVersion } = pod;
   const deletion: Step = { action: { kind: 'deletePod', pod: pod.name, version: { uid, resourceVersion } }, reason };
   if (node === undefined || observed.clusterState === undefined) return [deletion];
@@ -85,7 +85,7 @@ function replacePod(observed: Observed, intent: Intent, pod: PodState): Step[] {
     : [
         {
           action: { kind: 'holdNode', nodeId: node.id },
-          reason: `${reason}, and the others must not replace its node meanwhile`,
+          reason: `${reason}, and its data must not be rebalanced during the restart`,
         },
       ];
   return [...hold, ...handOver(observed.clusterState, node), deletion];
@@ -124,7 +124,7 @@ export function planHoldReleases(observed: Observed, intent: Intent): Part {
     const pod = ordinal === undefined ? undefined : podOf(observed, ordinal);
     const isBack = pod?.isReady === true && !pod.isDeleting && isCurrent(pod, intent);
     if (!node.isHeld || !isBack || node.liveness !== 'alive') return [];
-    return [{ action: { kind: 'releaseNode', nodeId: node.id }, reason: `pod ${pod.name} is back` }];
+    return [{ action: { kind: 'releaseNode', nodeId: node.id }, reason: `pod ${pod.name} is ready again` }];
   });
   return { steps };
 }

@@ -8,7 +8,7 @@ describe('a scale-down to fewer nodes than chunks should have copies', () => {
   const left = (moving: number) => observe(4, {}, { nodes: three, chunks: { total: 30, underReplicated: 30, moving } });
 
   it('ends when the nodes that stay have all copies that they can have', () => {
-    expect(plan(left(5))).toMatchObject({ steps: [], waitingFor: '30 chunks to have all copies on other nodes' });
+    expect(plan(left(5))).toMatchObject({ steps: [], waitingFor: '30 chunks to be fully replicated on other nodes' });
     expect(actions(plan(left(0)))).toEqual(['setReplicas 3']);
   });
 });

@@ -17,7 +17,7 @@ import { counted } from './texts.ts';
 export function planScaleDown(observed: Observed, intent: Intent): Part {
   const { statefulSet, clusterState } = observed;
   if (statefulSet === undefined || statefulSet.replicas <= intent.replicas) return { steps: [] };
-  if (clusterState === undefined) return { steps: [], waitingFor: 'a node that reports the state of the cluster' };
+  if (clusterState === undefined) return { steps: [], waitingFor: 'a node to report the cluster state' };
   const ordinal = statefulSet.replicas - 1;
   const name = podName(intent.name, ordinal);
   const leaving = nodesNamed(observed, name);
@@ -26,7 +26,7 @@ export function planScaleDown(observed: Observed, intent: Intent): Part {
   if (staying.length === 0) return { steps: [], waitingFor: handoverOf(clusterState, leaving) };
   const refusal = scaleDownRefusal(clusterState, intent, staying);
   if (refusal !== undefined) return { steps: [], refusals: [refusal] };
-  const reason = `spec.replicas is ${intent.replicas}, and pod ${name} is the highest of ${statefulSet.replicas}`;
+  const reason = `spec.replicas is ${intent.replicas}, and pod ${name} has the highest ordinal of the ${statefulSet.replicas} pods`;
   return drainWhenSafe(observed, intent, staying, reason);
 }
 
@@ -37,7 +37,7 @@ export function planScaleDown(observed: Observed, intent: Intent): Part {
 export function refuseFewerFounders({ pods, claims }: Observed, { replicas, founders = 0, isSuspended }: Intent): Part {
   const hasServed = pods.some(({ isReady }) => isReady) || claims.some(({ nodeId }) => nodeId !== undefined);
   if (replicas >= founders || hasServed || isSuspended) return { steps: [] };
-  const refusal = `spec.replicas ${replicas} takes effect only when the cluster has formed, for which all ${founders} pods that it was created with must run; if they cannot and the cluster is new, delete the ShortLinkCluster and its volume claims, and create it again`;
+  const refusal = `spec.replicas ${replicas} takes effect only when the cluster has formed, which requires all ${founders} initial pods to run; if they cannot and the cluster is new, delete the ShortLinkCluster and its volume claims, and create it again`;
   return { steps: [], refusals: [refusal] };
 }
 
@@ -58,7 +58,7 @@ export function planStrayMembers(observed: Observed, intent: Intent): Part {
   if (refusal !== undefined) return { steps: [], refusals: [refusal] };
   const steps = strays.flatMap(({ id, name }): Step[] => {
     const claim = observed.claims.find((one) => one.ordinal === ordinalOf(intent.name, name));
-    const reason = `node ${name} has no pod any more, and none is wanted`;
+    const reason = `node ${name} no longer has a pod, and the spec does not require one`;
     const removal: Step = { action: { kind: 'removeNode', nodeId: id }, reason };
     if (claim === undefined || claim.nodeId !== undefined || claim.isDeleting) return [removal];
     // Written down while the node is still a member: afterwards it could not be told whose data the volume holds, and
@@ -88,9 +88,9 @@ function scaleDownRefusal(
 ): string | undefined {
   const { shardReplicas } = clusterState;
   if (replicas < shardReplicas)
-    return `spec.replicas ${replicas} is less than the ${shardReplicas} replicas of each shard, which are on different nodes; set it to ${shardReplicas} or more`;
+    return `spec.replicas ${replicas} is less than the ${shardReplicas} replicas of each shard, which must be on different nodes; set it to ${shardReplicas} or more`;
   // Nodes of spec.drainedNodes have a pod, but are not members any more.
-  return leaveRefusal(clusterState, leaving, 'take nodes out of spec.drainedNodes, or keep spec.replicas');
+  return leaveRefusal(clusterState, leaving, 'remove nodes from spec.drainedNodes, or keep spec.replicas');
 }
 
 /**
@@ -102,10 +102,10 @@ function shrink(observed: Observed, intent: Intent, { chunks }: ClusterState, or
   const { underReplicated, moving } = chunks;
   // With fewer nodes than `chunks.redundancy`, chunks have too few copies for good, and none is left to be made.
   if (underReplicated > 0 && moving > 0)
-    return { steps: [], waitingFor: `${counted(underReplicated, 'chunk')} to have all copies on other nodes` };
+    return { steps: [], waitingFor: `${counted(underReplicated, 'chunk')} to be fully replicated on other nodes` };
   const problem = disruptionProblem(observed, intent, ordinal);
   if (problem !== undefined) return { steps: [], waitingFor: `${problem}, before pod ${name} is removed` };
-  const reason = `the cluster has forgotten node ${name}: every shard and every chunk has its copies elsewhere`;
+  const reason = `node ${name} was removed from the cluster, and its data is fully replicated on other nodes`;
   return { steps: [{ action: { kind: 'setReplicas', replicas: ordinal }, reason }] };
 }
 
@@ -124,7 +124,7 @@ export function planLeftoverVolumes(observed: Observed, intent: Intent): Part {
     !clusterState.nodes.some(({ id, name }) => id === claim.nodeId || name === podName(intent.name, claim.ordinal));
   return deleteOwnClaims(observed, intent, observed.claims.filter(isLeftover), (claim) => {
     const { name, uid, resourceVersion } = claim;
-    const reason = `the cluster has forgotten the node whose data it holds, and pod ${podName(intent.name, claim.ordinal)} is gone`;
+    const reason = `its node was removed from the cluster, and pod ${podName(intent.name, claim.ordinal)} is gone`;
     return [{ action: { kind: 'deleteClaim', claim: name, version: { uid, resourceVersion } }, reason }];
   });
 }

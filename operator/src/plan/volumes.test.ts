@@ -66,7 +66,7 @@ describe('volumes', () => {
     ]);
     const exact = plan(observed, { volumeBytes: 1000 });
     expect(actions(exact)).toEqual([]);
-    expect(exact.refusals[0]).toContain('set spec.storage.size a little above 1k, or to 60k if that is meant');
+    expect(exact.refusals[0]).toContain('set spec.storage.size slightly above 1k, or to 60k to keep the expansion');
   });
 
   it('that users enlarge themselves stay as they are', () => {

@@ -19,7 +19,7 @@ export function planVolumes({ claims, statefulSet }: Observed, { volumeBytes }: 
   const grow = small
     .filter(({ canGrow }) => canGrow === true)
     .map((claim): Step => {
-      const reason = `spec.storage.size is ${size}, and ${claim.name} asks for ${quantityText(claim.requestedBytes)}`;
+      const reason = `spec.storage.size is ${size}, and ${claim.name} requests ${quantityText(claim.requestedBytes)}`;
       return { action: { kind: 'growClaim', claim: claim.name, bytes: volumeBytes }, reason };
     });
   const fixed = small
@@ -35,7 +35,7 @@ export function planVolumes({ claims, statefulSet }: Observed, { volumeBytes }: 
   const isUncertain = waitingFor !== undefined && !hasGrown && (statefulSet?.claimBytes ?? 0) < volumeBytes;
   if (statefulSet !== undefined && statefulSet.claimBytes !== volumeBytes && !isUncertain) {
     const { uid, resourceVersion } = statefulSet;
-    const reason = 'volumes that it creates later must be as large as the others; its pods stay';
+    const reason = 'its volume claim template must have the new size; the pods keep running';
     return {
       steps: [{ action: { kind: 'recreateStatefulSet', version: { uid, resourceVersion } }, reason }],
       refusals,
@@ -58,7 +58,7 @@ function planExcess(
   const steps = excess
     .filter(({ capacityBytes = 0 }) => capacityBytes < volumeBytes)
     .map(({ name, requestedBytes }): Step => {
-      const reason = `spec.storage.size is ${quantityText(volumeBytes)}, and ${name} still asks for ${quantityText(requestedBytes)}`;
+      const reason = `spec.storage.size is ${quantityText(volumeBytes)}, and ${name} still requests ${quantityText(requestedBytes)}`;
       return { action: { kind: 'lowerClaim', claim: name, bytes: volumeBytes }, reason };
     });
   const refusals = excess
@@ -66,7 +66,7 @@ function planExcess(
     .filter(({ capacityBytes = 0, resizeProblem }) => capacityBytes >= volumeBytes && resizeProblem !== undefined)
     .map(({ name, requestedBytes, capacityBytes = 0 }) => {
       const [asked, has] = [quantityText(requestedBytes), quantityText(capacityBytes)];
-      return `volume ${name} still asks for ${asked}, which Kubernetes lowers only to more than the ${has} that it has; set spec.storage.size a little above ${has}, or to ${asked} if that is meant`;
+      return `volume ${name} still requests ${asked}, and Kubernetes can only reduce that to a size above its capacity of ${has}; set spec.storage.size slightly above ${has}, or to ${asked} to keep the expansion`;
     });
   return { steps, refusals };
 }
@@ -74,7 +74,7 @@ function planExcess(
 function growthProblem({ name, canGrow }: ClaimState): string {
   return canGrow === false
     ? 'its storage class does not allow expansion; set allowVolumeExpansion on the class, replace the node, or restore the previous size'
-    : `its storage class cannot be read; let the operator read it (watchMachines: true), or set the size that PersistentVolumeClaim ${name} requests yourself`;
+    : `its storage class cannot be read; grant the operator permission (watchMachines: true), or resize PersistentVolumeClaim ${name} manually`;
 }
 
 /**

@@ -16,7 +16,7 @@ export function planWrongClaims(observed: Observed, intent: Intent): Part {
   const steps = observed.claims.flatMap((claim) => {
     if (claim.hadVolume || claim.nodeId !== undefined) return [];
     const problem = isSurplus(observed, intent, claim)
-      ? 'no pod needs it any more'
+      ? 'is no longer needed by any pod'
       : differenceOf(claim, observed, intent);
     return problem === undefined ? [] : recreate(observed, claim, `${claim.name} never had a volume, and ${problem}`);
   });
@@ -39,11 +39,11 @@ function differenceOf(
   if (statefulSet !== undefined && createdMs >= statefulSet.createdMs) return undefined;
   const wantedClass = intent.storageClass ?? defaultStorageClass;
   if (storageClass !== wantedClass)
-    return `asks for ${classText(storageClass)}, while the spec asks for ${classText(wantedClass)}`;
+    return `requests ${classText(storageClass)}, but the spec requires ${classText(wantedClass)}`;
   const wantedBytes = statefulSet?.claimBytes ?? intent.volumeBytes;
   return requestedBytes === wantedBytes
     ? undefined
-    : `asks for ${quantityText(requestedBytes)}, while the spec asks for ${quantityText(wantedBytes)}`;
+    : `requests ${quantityText(requestedBytes)}, but the spec requires ${quantityText(wantedBytes)}`;
 }
 
 function classText(name: string | undefined): string {

@@ -36,7 +36,7 @@ describe('pods that are members of another cluster', () => {
   it.each([false, true])('are named, and their map does not count; it has a quorum: %s', async (quorum) => {
     strangers = ['links-2'];
     hasQuorum = quorum;
-    const message = 'Pods that are members of another cluster than cluster: links-2 (old).';
+    const message = 'Pods that belong to a cluster other than cluster: links-2 (old).';
     expect(await statusSoon()).toMatchObject({ id: 'cluster', degraded: { reason: 'OtherCluster', message } });
     strangers = [];
     expect(await statusSoon()).toMatchObject(whole);

@@ -44,7 +44,7 @@ describe('the status in an outage', () => {
     const { suffer } = await running();
     const { status, conditions } = await suffer(leaderless, empty, empty);
     const message =
-      'Quorum is lost for the meta group, shard 1, shard 2, shard 3. Lost or empty volumes: data-links-1, data-links-2. Keep these volumes, which hold the remaining data: data-links-0. See docs/operations/backup.md.';
+      'Quorum is lost for the meta group, shard 1, shard 2, shard 3. Lost or empty volumes: data-links-1, data-links-2. Keep these volumes, which hold the remaining data: data-links-0. See docs/operations/node-failure.md#quorum-loss.';
     expect(conditions).toMatchObject({
       Ready: { status: 'False', reason: 'QuorumLost', message },
       Degraded: { status: 'True', reason: 'QuorumLost', message },

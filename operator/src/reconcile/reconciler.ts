@@ -121,7 +121,7 @@ export class Reconciler {
     const cluster = isUsable ? withAuthorities(stored, secrets.nodes, this.#options.pki) : stored;
     forgetUnusable(cluster, secrets, certificates, cachedReads);
     const clusterApi = clusterApiOf(cluster);
-    const view = await this.#orReport(cluster, 'asking the nodes', signal, async () =>
+    const view = await this.#orReport(cluster, 'querying the nodes', signal, async () =>
       this.#view(clusterApi, cached.pods, signal),
     );
     const nowMs = clock.nowMs();

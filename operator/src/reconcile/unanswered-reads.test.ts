@@ -52,7 +52,7 @@ describe('what cannot be read and nothing can be decided without', () => {
       throw errors.forbidden();
     };
     await rounds(3);
-    const message = expect.stringContaining('asking the nodes failed: not allowed');
+    const message = expect.stringContaining('querying the nodes failed: not allowed');
     expect(await condition('Degraded')).toMatchObject({ status: 'True', reason: 'StepFailed', message });
     const others = (conditions: typeof before) => ({
       ...conditions,

@@ -90,7 +90,7 @@ describe('certificates of cert-manager', () => {
     for (let i = 0; i < 10; i++) await scene.round();
     expect(await seen(scene)).toMatchObject({
       isStarted: false,
-      waitingFor: 'Secret links-nodes-tls, which cert-manager makes',
+      waitingFor: 'Secret links-nodes-tls, which cert-manager creates',
     });
     const request = defined(await scene.kubectl.get(resources.certificate, nodesTls, never), 'the request');
     expect(request).toMatchObject({
@@ -176,7 +176,7 @@ describe('certificates of cert-manager', () => {
     expect(await seen(scene)).toMatchObject({
       reason: 'CertManagerMissing',
       isStarted: false,
-      waitingFor: 'cert-manager to be installed: the API server does not know cert-manager.io/v1',
+      waitingFor: 'cert-manager to be installed: the API server does not serve cert-manager.io/v1',
     });
   });
 });
@@ -188,7 +188,7 @@ describe('certificates of the user', () => {
     const scene = new Scene();
     await scene.want({ tls });
     for (let i = 0; i < 5; i++) await scene.round();
-    const waitingFor = 'Secret mine, which spec.tls.secretRef names';
+    const waitingFor = 'Secret mine, which spec.tls.secretRef refers to';
     expect(await seen(scene)).toEqual({ reason: 'SecretMissing', isStarted: false, waitingFor });
     const mine = await scene.kubectl.create(
       resources.secret,

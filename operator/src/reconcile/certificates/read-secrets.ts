@@ -98,8 +98,8 @@ async function readCertificateRequest(
     const status = error instanceof KubeError ? error.status : undefined;
     // 404 means that the kind is unknown: a missing object is not an error.
     if (status === 404)
-      return { problem: 'cert-manager to be installed: the API server does not know cert-manager.io/v1' };
-    if (status === 403) return { problem: 'permission to read and write certificates of cert-manager.io' };
+      return { problem: 'cert-manager to be installed: the API server does not serve cert-manager.io/v1' };
+    if (status === 403) return { problem: 'permission to read and write certificates.cert-manager.io' };
     throw error;
   }
 }

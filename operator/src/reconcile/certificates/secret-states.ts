@@ -78,8 +78,8 @@ function isOurs({ metadata }: SecretObject, { name, uid }: Owner): boolean {
 function readAuthority(secret: SecretObject, pki: Pki): AuthorityState | string {
   const pair = { certificate: secretText(secret, 'tls.crt'), key: secretText(secret, 'tls.key') };
   const [certificate] = pki.read(pair.certificate) ?? [];
-  if (certificate?.isAuthority !== true) return 'tls.crt is not the certificate of a CA';
-  return pki.belongs(pair) ? certificate : 'tls.key is not the key of tls.crt';
+  if (certificate?.isAuthority !== true) return 'tls.crt is not a CA certificate';
+  return pki.belongs(pair) ? certificate : 'tls.key does not match tls.crt';
 }
 
 /**
@@ -91,9 +91,9 @@ function readCertificate(secret: SecretObject, pki: Pki): CertificateState | str
   const authorities = pki.read(secretText(secret, 'ca.crt'));
   const chain = pki.read(pair.certificate);
   const [certificate] = chain ?? [];
-  if (authorities === undefined) return 'ca.crt has no certificate of a CA';
+  if (authorities === undefined) return 'ca.crt contains no CA certificate';
   if (chain === undefined || certificate === undefined) return 'tls.crt is not a certificate';
-  if (!pki.belongs(pair)) return 'tls.key is not the key of tls.crt';
+  if (!pki.belongs(pair)) return 'tls.key does not match tls.crt';
   const issuer = issuerOf(chain, authorities, pki);
   if (issuer === undefined) return 'tls.crt is not signed by any CA in ca.crt';
   return {

@@ -31,7 +31,7 @@ export async function withUidOfExisting(api: KubeApi, wanted: DesiredObject, sig
       return { ...object, metadata: { ...object.metadata, ...(uid === undefined ? {} : { uid }) } };
     case 'earlier':
       throw new NotOursError(
-        `${what} belongs to an earlier cluster of this name: waiting until Kubernetes has deleted it`,
+        `${what} belongs to an earlier cluster with the same name: waiting for Kubernetes to delete it`,
       );
     case 'foreign':
       throw new NotOursError(

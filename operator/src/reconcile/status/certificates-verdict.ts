@@ -33,11 +33,11 @@ export function certificatesVerdict(
     return verdict(type, 'SecretDamaged', `Secret ${authoritySecret} cannot be used: ${authority.problem}.`);
   if (nodes.kind === 'damaged')
     return verdict(type, 'SecretDamaged', `Secret ${nodesSecret} cannot be used: ${nodes.problem}.`);
-  if (nodes.kind !== 'whole') return verdict(type, 'SecretMissing', `There is no Secret ${nodesSecret} yet.`);
+  if (nodes.kind !== 'whole') return verdict(type, 'SecretMissing', `Secret ${nodesSecret} does not exist yet.`);
   const found =
     mode === 'Managed' && authority.kind === 'whole' && authority.content.notBeforeMs > nowMs
       ? notYetValid(
-          `The CA of Secret ${authoritySecret}`,
+          `The CA in Secret ${authoritySecret}`,
           authority.content.notBeforeMs,
           `delete Secret ${authoritySecret}`,
         )
@@ -60,23 +60,23 @@ function ofCertificate(
 ): Verdict {
   const end = timeText(notAfterMs);
   if (notAfterMs <= nowMs)
-    return verdict(type, 'Expired', `The certificate of Secret ${nodesSecret} expired on ${end}.`);
+    return verdict(type, 'Expired', `The certificate in Secret ${nodesSecret} expired on ${end}.`);
   if (notBeforeMs > nowMs) {
     const remedy = mode === 'Secret' ? `renew Secret ${nodesSecret}` : `delete Secret ${nodesSecret}`;
-    return notYetValid(`The certificate of Secret ${nodesSecret}`, notBeforeMs, remedy);
+    return notYetValid(`The certificate in Secret ${nodesSecret}`, notBeforeMs, remedy);
   }
   const [pods = ''] = wanted;
   if (!dnsNames.includes(pods))
-    return verdict(type, 'NamesMissing', `The certificate of Secret ${nodesSecret} does not contain the name ${pods}.`);
+    return verdict(type, 'NamesMissing', `The certificate in Secret ${nodesSecret} does not contain the name ${pods}.`);
   // Half of the time for the renewal has passed: it is overdue, or only the user can do it.
   if (notAfterMs - nowMs <= renewBeforeMs / 2)
     return verdict(
       type,
       'ExpiresSoon',
-      `The certificate of Secret ${nodesSecret} expires on ${end}, and its renewal is overdue.`,
+      `The certificate in Secret ${nodesSecret} expires on ${end}, and its renewal is overdue.`,
     );
   if (mode === 'Secret')
-    return verdict(type, 'Given', `Valid until ${end}; you have to renew Secret ${nodesSecret} yourself.`);
+    return verdict(type, 'Given', `Valid until ${end}; Secret ${nodesSecret} must be renewed manually.`);
   if (trusted.length > 1)
     return verdict(type, 'RotatingAuthority', `Valid until ${end}; nodes trust the old CA and the new one.`);
   const renewal = timeText(notAfterMs - renewBeforeMs);
@@ -89,6 +89,6 @@ function notYetValid(what: string, notBeforeMs: number, remedy: string): Verdict
   return verdict(
     type,
     'NotYetValid',
-    `${what} is not valid before ${timeText(notBeforeMs)}: ${cause}. Set the clocks right; if this message stays, ${remedy}.`,
+    `${what} is not valid before ${timeText(notBeforeMs)}: ${cause}. Correct the clocks; if this message persists, ${remedy}.`,
   );
 }

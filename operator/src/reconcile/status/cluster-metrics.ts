@@ -22,37 +22,37 @@ export const clusterMetrics = {
     type: 'gauge',
     merge: 'max',
     labels: { ...ofCluster, pods: ['wanted', 'present', 'ready'] },
-    help: 'Pods of the cluster: as many as spec.replicas wants, as there are, and as are ready.',
+    help: 'Number of desired, existing and ready pods.',
   },
   shortlink_operator_cluster_nodes: {
     type: 'gauge',
     merge: 'max',
     labels: { ...ofCluster, state: nodeStates },
-    help: 'Members of the cluster by their state in the status. UNKNOWN: any other.',
+    help: 'Cluster members by state. UNKNOWN if no node reports the state.',
   },
   shortlink_operator_cluster_shards: {
     type: 'gauge',
     merge: 'max',
     labels: { ...ofCluster, leader: ['known', 'none'] },
-    help: 'Shards of the cluster by whether a node leads them, without the meta group.',
+    help: 'Shards with and without a known leader, excluding the meta group.',
   },
   shortlink_operator_cluster_chunks: {
     type: 'gauge',
     merge: 'max',
     labels: { ...ofCluster, chunks: ['total', 'underReplicated'] },
-    help: 'Chunks of the cluster, and those of them with fewer copies than spec.chunks.redundancy.',
+    help: 'Total and under-replicated chunks. Absent while no node reports them.',
   },
   shortlink_operator_cluster_step_seconds: {
     type: 'gauge',
     merge: 'max',
     labels: ofCluster,
-    help: 'How long the plan of the cluster has been at its present step; 0 while there is nothing to do.',
+    help: 'Time spent in the current plan step; 0 when idle.',
   },
   shortlink_operator_cluster_generation_lag: {
     type: 'gauge',
     merge: 'max',
     labels: ofCluster,
-    help: 'Changes of the specification that the status is not about yet.',
+    help: 'Number of spec generations that the status does not reflect yet.',
   },
 } as const satisfies MetricTable;
 

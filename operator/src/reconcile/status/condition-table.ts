@@ -15,30 +15,20 @@ interface ConditionText {
 }
 
 const progressTexts = {
-  Creating: on(
-    'The cluster is new: its objects, pods and volumes are being created, and its nodes form a cluster.',
-    '',
+  Creating: on("The cluster's objects, pods and volumes are being created.", '',
   ),
-  Scaling: on(
-    'Nodes join, or are drained and leave.',
-    'Nothing, as long as `status.plan.waitingFor` changes: see [scaling](../operations/scaling.md).',
+  Scaling: on('Nodes are joining, or are being drained and removed.', 'If `status.plan.waitingFor` stops changing, see [scaling](../operations/scaling.md).',
   ),
-  Upgrading: on(
-    'Pods are replaced one by one, because their template has changed.',
-    'Nothing, unless `Degraded` names a pod: see [a bad image](../operations/upgrade.md#roll-back).',
+  Upgrading: on('The pod template has changed, and pods are being replaced one at a time.', 'If `Degraded` names a pod, [roll back](../operations/upgrade.md#roll-back).',
   ),
-  Resizing: on('Volumes grow.', 'Nothing, unless it lasts: see [growth](../operations/scaling.md#expand-volumes).'),
-  Replacing: on(
-    'A lost node is being replaced, or a node is being drained.',
-    'See [lost pods, volumes and machines](../operations/node-failure.md), if `status.plan.waitingFor` asks for something.',
+  Resizing: on('Volumes are being expanded.', 'If this persists, see [volume expansion](../operations/scaling.md#expand-volumes).'),
+  Replacing: on('A lost node is being replaced, or a node is being drained.', 'If `status.plan.waitingFor` requires action, see [node failure](../operations/node-failure.md).',
   ),
-  Recovering: on(
-    'A member is not there: its pod starts again, or its machine does not answer.',
-    'Nothing, if it ends soon. Otherwise see [lost pods, volumes and machines](../operations/node-failure.md).',
+  Recovering: on('A member is unavailable because its pod is restarting or its machine is unreachable.', 'If this persists, see [node failure](../operations/node-failure.md).',
   ),
-  Suspending: on('The pods are being deleted; the volumes stay.', ''),
-  Resuming: on('All pods of a suspended cluster are coming back.', ''),
-  Updating: on('Objects such as Services are being changed to what the spec asks for.', ''),
+  Suspending: on('The pods are being deleted. Volumes are retained.', ''),
+  Resuming: on('The pods of a suspended cluster are starting.', ''),
+  Updating: on('Objects such as Services are being updated to match the spec.', ''),
 } as const;
 
 const quorumLost = [
@@ -47,7 +37,7 @@ const quorumLost = [
 ] as const;
 
 const paused = unknown(
-  '`spec.paused` is true: the operator does not work on it.',
+  '`spec.paused` is true: reconciliation is paused.',
   'Set it to false when you are done: [pause](../operations/upgrade.md#pause-reconciliation).',
 );
 
@@ -62,65 +52,41 @@ export const conditionTable = {
       Serving: on('A pod is ready, and every shard has a leader.', ''),
       Suspended: off('The cluster is suspended, and has no pods.', 'Set `spec.suspend` to false.'),
       QuorumLost: off(...quorumLost),
-      TokenRejected: unknown(
-        'The nodes reject the admin token, so the operator cannot read their state. Redirects are not affected.',
-        'Wait until the kubelet has updated the Secret in the pods, which takes about a minute.',
+      TokenRejected: unknown('The nodes reject the admin token, so the operator cannot read their state. Redirects are not affected.', 'Wait up to two minutes for the kubelet to update the Secret in the pods.',
       ),
-      NoPodReady: off(
-        'No pod serves requests.',
-        'Wait while the cluster is being created. Otherwise look at `Degraded`, and at the events and logs of the pods.',
+      NoPodReady: off('No pod is ready.', "This is normal during creation. Otherwise check `Degraded`, and the pods' events and logs.",
       ),
-      NoAnswer: off(
-        'Pods are ready, but none reports the state of the cluster to the operator; or the cluster has not formed yet.',
-        'Does a NetworkPolicy, a [service mesh](../operations/security.md#in-a-service-mesh) or a changed token keep the operator from port 8086, or 8082 for pods of release 0.1? Has the meta group [a quorum](../operations/node-failure.md#quorum-loss)?',
+      NoAnswer: off('Pods are ready, but none reports the cluster state to the operator, or the cluster has not formed yet.', 'Check whether a NetworkPolicy or [service mesh](../operations/security.md#in-a-service-mesh) blocks the operator from port 8086 (8082 for release 0.1), and whether the meta group has [quorum](../operations/node-failure.md#quorum-loss).',
       ),
-      ShardsWithoutLeader: off(
-        'Links of these shards cannot be written at the moment, and new ones not be followed.',
-        'An election takes seconds. If it lasts longer, [a quorum is missing](../operations/node-failure.md#quorum-loss); start the pods that `Degraded` names.',
+      ShardsWithoutLeader: off('The listed shards reject writes and serve only stale redirects.', 'An election takes seconds. If this persists, check the network between the pods and see [quorum loss](../operations/node-failure.md#quorum-loss).',
       ),
     },
   },
   Progressing: {
-    meaning: 'The operator has steps to do, or waits for something; the message says what.',
-    reasons: { AsWanted: off('Everything is as the spec asks for it.', ''), Paused: paused, ...progressTexts },
+    meaning:'The operator is changing the cluster or waiting. The message has the details.',
+    reasons: { AsWanted: off('The cluster matches its spec.', ''), Paused: paused, ...progressTexts },
   },
   Degraded: {
-    meaning: 'Something is wrong or was refused, and may need your help. The cluster may still serve: see `Ready`.',
+    meaning:'Something has failed or was rejected, and may require action. `Ready` shows whether the cluster is still serving.',
     reasons: {
       Whole: off('Every node is alive.', ''),
       Suspended: off('The cluster is suspended.', ''),
-      NoAnswer: unknown(
-        'No node reports which nodes are alive, and no pod shows a problem. That is usual while a cluster starts.',
-        'See `Ready`.',
+      NoAnswer: unknown('No node reports liveness, and no pod shows a problem. This is normal during startup.', 'See `Ready`.',
       ),
       QuorumLost: on(...quorumLost),
-      StepFailed: on(
-        'The API server or the cluster refused the last step; the message has its words. The step is tried again, with growing pauses.',
-        'Do what the message asks for: missing rights, a quota, an admission webhook. "Another operator is in charge" ends by itself, unless two operators watch the same namespace.',
+      StepFailed: on('The API server or the cluster rejected the last step. It is retried with exponential backoff.', 'Fix the cause in the message, such as a missing permission, a quota or an admission webhook. A conflict with another operator resolves automatically, unless two installations watch the same namespace.',
       ),
-      Refused: on(
-        'The operator refuses a change of the spec that would cost redundancy or cannot succeed, or to delete a volume that may be of another cluster. Everything else goes on, unless it waits for the pod of such a volume.',
-        'The message says what makes it possible: see [scaling](../operations/scaling.md#scale-down-is-rejected-or-stuck), [growth](../operations/scaling.md#expand-volumes) and [volumes of another cluster](../operations/backup.md#volumes-from-another-cluster). Or set the old value again.',
+      Refused: on('The operator rejected a spec change that would reduce redundancy or cannot succeed, or did not delete a volume that may belong to another cluster. Unrelated work continues.', 'Follow the message, or revert the change. See [scaling down](../operations/scaling.md#scale-down-is-rejected-or-stuck), [volume expansion](../operations/scaling.md#expand-volumes) and [volumes from another cluster](../operations/backup.md#volumes-from-another-cluster).',
       ),
-      OtherCluster: on(
-        'The pods are members of different clusters, as after a rebuild beside volumes of the old cluster. The status describes the one in which most pods reach a leader.',
-        'Decide which cluster is to go on: [volumes of another cluster](../operations/backup.md#volumes-from-another-cluster).',
+      OtherCluster: on('The pods belong to different clusters, for example after a restore that left old volumes in place. The status describes the cluster in which most pods reach a leader.', 'Decide which cluster to keep. See [volumes from another cluster](../operations/backup.md#volumes-from-another-cluster).',
       ),
-      NodesFenced: on(
-        'Nodes are stopped because `spec.fencedNodes` names them.',
-        'Take them out of the list when you have finished examining them: [fencing](../operations/node-failure.md#fence-a-node).',
+      NodesFenced: on('The nodes listed in `spec.fencedNodes` are stopped.', 'Remove them from the list when you have finished. See [fencing](../operations/node-failure.md#fence-a-node).',
       ),
-      PodRefused: on(
-        'Kubernetes does not create a pod or its volume claim; the message has the words of the quota, the LimitRange, Pod Security or the webhook that refuses it.',
-        'Change what the message names. The operator has the pod tried again every half minute.',
+      PodRefused: on('A quota, LimitRange, Pod Security admission or webhook rejects a pod or its volume claim.', 'Fix the cause in the message. The operator triggers a retry every 30 seconds.',
       ),
-      PodNotReady: on(
-        'A pod does not start or run, or waits for more than a minute; the message has the words of the scheduler, the kubelet, the provisioner of its volume or the node.',
-        '`kubectl describe pod`, `kubectl logs --previous`; then [troubleshooting](../operations/troubleshooting.md#a-node-does-not-start), or [a bad image](../operations/upgrade.md#roll-back).',
+      PodNotReady: on('A pod fails to start, or has been unready for more than a minute. The message quotes the scheduler, kubelet, volume provisioner or node.', 'Run `kubectl describe pod` and `kubectl logs --previous`. See [troubleshooting](../operations/troubleshooting.md#a-node-does-not-start), or [roll back](../operations/upgrade.md#roll-back).',
       ),
-      NodeNotAlive: on(
-        'The other nodes get no heartbeat from a node: it is suspect, down or out.',
-        'Wait if the node is restarting. Otherwise: [lost pods, volumes and machines](../operations/node-failure.md).',
+      NodeNotAlive: on('A node sends no heartbeats, and is SUSPECT, DOWN or OUT.', 'Unless the node is restarting, see [node failure](../operations/node-failure.md).',
       ),
     },
   },
@@ -128,156 +94,116 @@ export const conditionTable = {
     meaning: 'The number of nodes is being changed.',
     reasons: {
       Scaling: progressTexts.Scaling,
-      NumberOfNodesAsWanted: off('The number of nodes is as the spec asks, or the change was refused.', ''),
+      NumberOfNodesAsWanted: off('The number of nodes matches the spec, or the change was rejected.', ''),
       Paused: paused,
     },
   },
   Upgrading: {
-    meaning: 'Pods are being replaced by pods of the newest template.',
+    meaning:'A rolling update is in progress.',
     reasons: {
       Upgrading: progressTexts.Upgrading,
-      PodsAsWanted: off('Every pod is of the newest template.', ''),
+      PodsAsWanted: off('Every pod uses the current template.', ''),
       Paused: paused,
     },
   },
   StorageResizing: {
-    meaning: 'Volumes are being enlarged.',
+    meaning:'Volumes are being expanded.',
     reasons: {
       Resizing: progressTexts.Resizing,
-      VolumesAsWanted: off('No volume is growing. `Degraded` names those that cannot grow.', ''),
+      VolumesAsWanted: off('No volume is being expanded. `Degraded` lists volumes that cannot expand.', ''),
       Paused: paused,
     },
   },
   UploadsHealthy: {
     meaning: 'Data that is due for upload reaches the object store.',
     reasons: {
-      Uploading: on('Uploads succeed, and fewer than four generations of each shard wait for theirs.', ''),
-      Failing: off(
-        'A node could not write to the object store or read from it, in all its attempts; the message has the words of the object store. Reads and writes go on until too much data waits (`Behind`).',
-        'The message tells the cause: the address, an unknown host name, credentials, rights or a full bucket. See also [the object store is away](../operations/tiered-storage.md#object-store-outages).',
+      Uploading: on('Uploads are succeeding, and every shard has fewer than four generations pending.', ''),
+      Failing: off("A node's object store requests fail after all retries. Reads and writes continue until the backlog is too large (`Behind`).", 'Check the endpoint, DNS, credentials, permissions and bucket capacity. See [object store outages](../operations/tiered-storage.md#object-store-outages).',
       ),
-      NoObjectStore: unknown(
-        'The spec names no object store.',
-        'Nothing, if that is intended. An object store can be [added](../operations/object-store.md) later; without one, all links are lost if all volumes are.',
+      NoObjectStore: unknown('No object store is configured.', '[Add one](../operations/object-store.md) if you need backups. Without it, losing all volumes loses all data.',
       ),
-      WrongSchedule: off(
-        '`spec.chunks.uploadSchedule` or its time zone is invalid. Nodes still upload by size and age.',
-        'Correct it, as the message says.',
+      WrongSchedule: off('`spec.chunks.uploadSchedule` or its time zone is invalid. Nodes still upload by size and age.', 'Correct the value named in the message.',
       ),
-      NoAnswer: unknown('No node reports on its uploads.', 'See `Ready`.'),
-      Behind: off(
-        'Four or more generations of a shard wait for the object store. At 16, and beyond `spec.chunks.maxHotSize`, writes are refused.',
-        '[The object store is away](../operations/tiered-storage.md#object-store-outages), or too slow.',
+      NoAnswer: unknown('No node reports its upload status.', 'See `Ready`.'),
+      Behind: off('A shard has four or more generations pending. Writes are rejected at 16, or above `spec.chunks.maxHotSize`.', 'Check whether the object store is [unavailable](../operations/tiered-storage.md#object-store-outages) or too slow.',
       ),
-      Late: off(
-        'An upload that was requested more than an hour ago is not complete.',
-        '`kubectl shortlink status` names the shards; then do as for `Behind`.',
+      Late: off('An upload requested more than an hour ago has not completed.', 'Find the shards with `kubectl shortlink status`, then see `Behind`.',
       ),
     },
   },
   RingBalanced: {
-    meaning: 'Every chunk has its copies on the nodes that the ring assigns.',
+    meaning:'All chunk copies are on their assigned nodes.',
     reasons: {
-      Balanced: on('Every chunk is where it should be.', ''),
+      Balanced: on('No chunk needs to be copied or moved.', ''),
       NoAnswer: unknown('No node reports the state of the ring.', 'See `Ready`.'),
-      UnderReplicated: off(
-        'Chunks have fewer copies on nodes than `spec.chunks.redundancy`. The object store still has them.',
-        'The cluster restores them by itself if enough nodes have free space: [a holder is missing](../operations/tiered-storage.md#under-replicated-chunks). With fewer nodes than `spec.chunks.redundancy`, add nodes or lower it.',
+      UnderReplicated: off('Chunks have fewer local copies than `spec.chunks.redundancy`. They are still in the object store.', 'Copies are [restored automatically](../operations/tiered-storage.md#under-replicated-chunks) if enough nodes have disk space. If there are fewer nodes than `spec.chunks.redundancy`, add nodes or lower it.',
       ),
       Moving: off('Chunks are being copied to other nodes, after nodes joined or left.', ''),
     },
   },
   CertificatesValid: {
-    meaning:
-      'Nodes have valid certificates for each other; the message says until when, and who renews them. It also names pods that the operator still asks in plain text.',
+    meaning:'The node certificates are valid. The message shows their expiry, how they are renewed, and any pods that the operator contacts without TLS.',
     reasons: {
       Issued: on('Valid, and renewed by the operator or by cert-manager.', ''),
-      Given: on(
-        'Valid; in mode `Secret` you renew it yourself.',
-        'Renew the Secret before the time that the message names.',
+      Given: on('Valid. In mode `Secret`, renewal is manual.', 'Renew the Secret before the time in the message.',
       ),
-      RotatingAuthority: on(
-        'Nodes trust the old CA and the new one, until all of them use certificates of the new one.',
-        '',
+      RotatingAuthority: on('The CA is being rotated. Nodes trust both CAs until all use the new certificate.', '',
       ),
-      ExpiresSoon: on(
-        'Less than half of `spec.tls.renewBefore` is left, and the certificate has not been renewed.',
-        'Mode `Secret`: renew it. Otherwise find out what keeps it from being renewed: does the operator run, is `spec.paused` set, what does cert-manager report? See [security](../operations/security.md#certificates-on-kubernetes).',
+      ExpiresSoon: on('Less than half of `spec.tls.renewBefore` remains, and the certificate has not been renewed.', 'In mode `Secret`, renew it. Otherwise check the operator, `spec.paused` and cert-manager. See [certificates](../operations/security.md#certificates-on-kubernetes).',
       ),
       Disabled: off(
         '`spec.tls.mode` is `Disabled`: traffic between nodes is not encrypted.',
         'Nothing, if that is intended.',
       ),
-      Expired: off(
-        'The certificate has expired: nodes cannot open new connections to each other.',
-        'As for `ExpiresSoon`, at once.',
+      Expired: off('The certificate has expired, so nodes cannot open new connections to each other.', 'Follow the steps for `ExpiresSoon` immediately.',
       ),
-      NotYetValid: off(
-        "By the operator's clock, the certificate or the CA is not valid yet. Unless that clock is behind, nodes cannot open new connections to each other with it.",
-        'Set the clocks right. If the reason stays, delete the Secret that the message names; in mode `Secret`, renew it. See [security](../operations/security.md#certificates-that-are-not-yet-valid).',
+      NotYetValid: off("According to the operator's clock, the certificate or CA is not valid yet. If that clock is correct, nodes cannot open new connections to each other.", 'Correct the clocks. If this persists, delete the Secret named in the message, or renew it in mode `Secret`. See [certificates that are not yet valid](../operations/security.md#certificates-that-are-not-yet-valid).',
       ),
-      SecretMissing: off(
-        'The Secret with the certificate does not exist yet. A new cluster waits for it.',
-        'Mode `Secret`: create it. Mode `CertManager`: look at the Certificate. Otherwise wait.',
+      SecretMissing: off('The certificate Secret does not exist yet. A new cluster waits for it.', 'In mode `Secret`, create it. In mode `CertManager`, check the Certificate. Otherwise wait.',
       ),
-      SecretDamaged: off(
-        'Key and certificate do not belong together, or no CA of `ca.crt` has signed it.',
-        'Mode `Managed`: the operator repairs it. Otherwise repair it yourself.',
+      SecretDamaged: off('The key does not match the certificate, or no CA in `ca.crt` signed it.', 'In mode `Managed`, the operator repairs the Secret. Otherwise replace it.',
       ),
-      SecretNotOurs: off(
-        'A Secret of that name does not belong to this cluster, so the operator leaves it alone.',
-        'Delete it, choose another name for the cluster, or use mode `Secret`.',
+      SecretNotOurs: off('A Secret with that name exists but does not belong to this cluster, so the operator does not modify it.', 'Delete it, choose another cluster name, or use mode `Secret`.',
       ),
       NamesMissing: off(
         'The certificate does not contain the names of the pods, so nodes reject it.',
         'Issue it for `*.NAME-nodes.NAMESPACE.svc`.',
       ),
-      CertManagerMissing: off(
-        'The API server does not know `cert-manager.io/v1`, or the operator may not use it.',
-        'Install cert-manager, or choose another mode.',
+      CertManagerMissing: off('The API server does not serve `cert-manager.io/v1`, or the operator lacks permission to use it.', 'Install cert-manager, or choose another mode.',
       ),
     },
   },
   ZonesKnown: {
-    meaning: 'Each pod knows the zone of its machine, so that replicas and copies are spread over zones.',
+    meaning:'The zone of every pod is known, so replicas and chunk copies are spread over zones.',
     reasons: {
-      Known: on('Each pod knows its zone.', ''),
-      NodesNotReadable: off(
-        'The operator may not read the Nodes of Kubernetes (`watchMachines: false`), or does not find this one.',
-        'Nothing, if zones do not matter to you. Otherwise grant the right: [its rights](../operations/kubernetes.md#rbac).',
+      Known: on('The zone of every pod is known.', ''),
+      NodesNotReadable: off('The operator lacks permission to read Kubernetes Nodes (`watchMachines: false`), or cannot find this one.', 'If you use zones, [grant the permission](../operations/kubernetes.md#rbac).',
       ),
-      NoLabel: off(
-        'The machine has no label `spec.scheduling.zoneLabel`. Pods are still spread over machines.',
-        'Add the label, if there are zones.',
+      NoLabel: off('The machine lacks the label in `spec.scheduling.zoneLabel`. Pods and replicas are still spread over machines.', 'Add the label if you use zones.',
       ),
     },
   },
   PodsSpread: {
-    meaning: 'Each pod has a machine of its own, so that the loss of one machine costs one node.',
+    meaning:'Every pod runs on a different machine, so a machine failure affects only one node.',
     reasons: {
-      Apart: on('No two pods run on one machine.', ''),
-      MachineShared: off(
-        'Several pods run on one machine and are lost together with it; the message names them.',
-        'Add a machine if there are too few. Then [move a pod](../operations/node-failure.md#two-pods-share-a-machine).',
+      Apart: on('Every pod runs on a different machine.', ''),
+      MachineShared: off('Several pods share a machine. The message lists them, and the shards that would lose quorum if it failed.', 'If quorum is at risk, see [two pods share a machine](../operations/node-failure.md#two-pods-share-a-machine).',
       ),
     },
   },
   Monitored: {
-    meaning:
-      'A PodMonitor tells Prometheus which pods to scrape. The condition exists only when `spec.monitoring.podMonitor` is enabled.',
+    meaning:'A PodMonitor selects the pods. This condition is present only if `spec.monitoring.podMonitor` is enabled.',
     reasons: {
       PodMonitor: on('There is a PodMonitor.', ''),
-      NoPodMonitors: off(
-        'Kubernetes does not know the kind PodMonitor, or the operator has no right to list it.',
-        'Install the Prometheus operator, or scrape the pods otherwise: [monitoring](../operations/monitoring.md).',
+      NoPodMonitors: off('The PodMonitor CRD is not installed, or the operator lacks permission to list PodMonitors.', 'Install the Prometheus operator, or [configure scraping manually](../operations/monitoring.md).',
       ),
     },
   },
   SizeAdvised: {
-    meaning: 'The number of nodes is a good one.',
+    meaning:'The cluster has a recommended number of nodes.',
     reasons: {
       Odd: on('An odd number, and at least three.', ''),
-      TooFew: off('The loss of one node stops writes.', 'Use at least three nodes for anything that matters.'),
+      TooFew: off('The loss of one node stops writes.', 'Use at least three nodes in production.'),
       Even: off(
         'An even number of nodes tolerates no more failures than the odd number below it.',
         'Add one node, or remove one.',
@@ -285,23 +211,21 @@ export const conditionTable = {
     },
   },
   Paused: {
-    meaning: 'The operator only reports, and changes nothing.',
+    meaning:'The operator updates the status but changes nothing else.',
     reasons: {
       SpecPaused: on(
         '`spec.paused` is true.',
         'Set it to false when you are done: [pause](../operations/upgrade.md#pause-reconciliation).',
       ),
-      NotPaused: off('The operator acts.', ''),
+      NotPaused: off('Reconciliation is active.', ''),
     },
   },
   Suspended: {
     meaning: 'There are no pods, and the volumes are kept.',
     reasons: {
-      SpecSuspend: on(
-        '`spec.suspend` is true.',
-        '[Suspend](../operations/upgrade.md#suspend-a-cluster) says how it ends.',
+      SpecSuspend: on('`spec.suspend` is true.', 'Set it to false to [resume the cluster](../operations/upgrade.md#suspend-a-cluster).',
       ),
-      NotSuspended: off('The pods run.', ''),
+      NotSuspended: off('The cluster is not suspended.', ''),
     },
   },
 } as const satisfies Readonly<Record<string, ConditionText>>;

@@ -88,20 +88,20 @@ function verdicts(situation: Situation): Verdict[] {
     ...monitored(situation),
     cluster.spec.paused
       ? verdict('Paused', 'SpecPaused', pausedText)
-      : verdict('Paused', 'NotPaused', 'The operator acts.'),
+      : verdict('Paused', 'NotPaused', 'Reconciliation is active.'),
     cluster.spec.suspend
       ? verdict('Suspended', 'SpecSuspend', 'spec.suspend is true: there are no pods, and the volumes are kept.')
-      : verdict('Suspended', 'NotSuspended', 'The pods run.'),
+      : verdict('Suspended', 'NotSuspended', 'The cluster is not suspended.'),
   ];
 }
 
-const pausedText = 'spec.paused is true: the operator only reports.';
+const pausedText = 'spec.paused is true: the operator only updates the status.';
 
 function progressing({ cluster, plan }: Situation): Verdict {
   if (cluster.spec.paused) return verdict('Progressing', 'Paused', pausedText);
   if (plan.progress === undefined) {
-    const exception = plan.refusals.length === 0 ? '' : ', but for what was refused: see Degraded';
-    return verdict('Progressing', 'AsWanted', `Everything is as the spec asks for it${exception}.`);
+    const exception = plan.refusals.length === 0 ? '' : ', except for rejected changes: see Degraded';
+    return verdict('Progressing', 'AsWanted', `The cluster matches its spec${exception}.`);
   }
   // The last pod of a rolling update comes back like any other pod.
   const isLastOfUpdate = plan.progress === 'Recovering' && isTrue(cluster.status?.conditions, 'Upgrading');
@@ -125,14 +125,14 @@ function during<T extends 'Scaling' | 'Upgrading' | 'StorageResizing'>(
   const goesOn = plan.unfinished.some((one) => !separate.has(one)) && isTrue(cluster.status?.conditions, type);
   return goesOn || plan.unfinished.includes(reasons.busy)
     ? verdict(type, reasons.busy, doing(plan))
-    : verdict(type, reasons.idle, 'No step of this kind is planned.');
+    : verdict(type, reasons.idle, 'No such change is in progress.');
 }
 
 const meshText =
-  'The pods are in a service mesh: let the operator reach their ports 8082 and 8086 without its TLS (docs/operations/security.md, "In a service mesh").';
+  'The pods are in a service mesh: exclude ports 8082 and 8086 from mesh TLS so that the operator can connect (docs/operations/security.md, "In a service mesh").';
 
 const tokenText =
-  'The nodes do not accept the admin token yet, so the operator cannot read their state. A changed Secret takes about a minute to reach the pods. Redirects are not affected.';
+  'The nodes do not accept the admin token yet, so the operator cannot read their state. A changed Secret can take two minutes to reach the pods. Redirects are not affected.';
 
 /** True when redirects and writes are served: a pod is ready, and every shard has a leader. */
 function ready({ cluster, observed }: Situation): Verdict {
@@ -170,7 +170,7 @@ function degraded({ cluster, observed, plan, failure }: Situation): Verdict {
   const { clusterId = '', strangers = [] } = observed.clusterState ?? {};
   if (strangers.length > 0) {
     const pods = strangers.map((one) => `${one.name} (${one.clusterId})`).toSorted();
-    const message = `Pods that are members of another cluster than ${clusterId}: ${pods.join(', ')}.`;
+    const message = `Pods that belong to a cluster other than ${clusterId}: ${pods.join(', ')}.`;
     return verdict('Degraded', 'OtherCluster', message);
   }
   const [refusal] = plan.refusals;
@@ -188,7 +188,7 @@ function degraded({ cluster, observed, plan, failure }: Situation): Verdict {
   const inOrder = members.toSorted((a, b) => a.ordinal - b.ordinal);
   const late = inOrder.find((pod) => pod.waitsFor !== undefined && isLate(pod, observed.nowMs));
   if (late?.waitsFor !== undefined) {
-    const cause = isRefusal(late.waitsFor) ? late.waitsFor : `it waits for ${late.waitsFor}`;
+    const cause = isRefusal(late.waitsFor) ? late.waitsFor : `it is waiting for ${late.waitsFor}`;
     return verdict('Degraded', 'PodNotReady', `Pod ${late.name} is not ready: ${cause}.`);
   }
   if (observed.clusterState === undefined)
@@ -210,7 +210,7 @@ function uploads({ cluster, observed: { nowMs, clusterState }, uploads: shards }
     return verdict(type, 'NoObjectStore', 'spec.objectStore is not set: links are stored on the nodes only.');
   const schedule = uploadSchedule(cluster);
   if (schedule !== undefined && 'problem' in schedule) return verdict(type, 'WrongSchedule', schedule.problem);
-  if (shards === undefined) return verdict(type, 'NoAnswer', 'No node reports on its uploads.');
+  if (shards === undefined) return verdict(type, 'NoAnswer', 'No node reports its upload status.');
   const behind = shards.filter(({ waiting }) => waiting >= behindFrom);
   if (behind.length > 0) return verdict(type, 'Behind', `Uploads are behind: ${behind.map(waitingText).join(', ')}.`);
   const failing = clusterState?.nodes.find(({ objectStoreProblem }) => objectStoreProblem !== undefined);
@@ -222,9 +222,9 @@ function uploads({ cluster, observed: { nowMs, clusterState }, uploads: shards }
     return verdict(
       type,
       'Late',
-      `The upload of ${requestedAt} is not complete: ${waiting.map(waitingText).join(', ')}.`,
+      `The upload requested at ${requestedAt} is not complete: ${waiting.map(waitingText).join(', ')}.`,
     );
-  return verdict(type, 'Uploading', 'Uploads reach the object store.');
+  return verdict(type, 'Uploading', 'Uploads to the object store are succeeding.');
 }
 
 function waitingText({ shard, waiting }: UploadReport): string {
@@ -236,7 +236,7 @@ function ring(situation: Situation): Verdict {
   if (clusterState === undefined) return verdict('RingBalanced', 'NoAnswer', 'No node reports the state of the ring.');
   const { underReplicated, moving, total } = clusterState.chunks;
   if (underReplicated > 0)
-    return verdict('RingBalanced', 'UnderReplicated', `${underReplicated} of ${total} chunks have too few copies.`);
+    return verdict('RingBalanced', 'UnderReplicated', `${underReplicated} of ${total} chunks are under-replicated.`);
   if (moving > 0)
     return verdict('RingBalanced', 'Moving', `${moving} of ${total} chunks are being copied to other nodes.`);
   if (total > 0 && hasJustChanged(situation, clusterState))
@@ -245,7 +245,7 @@ function ring(situation: Situation): Verdict {
       'Moving',
       'The ring has just changed: nodes are counting which chunks have to move.',
     );
-  return verdict('RingBalanced', 'Balanced', `All ${total} chunks are on the nodes that the ring assigns.`);
+  return verdict('RingBalanced', 'Balanced', `All ${total} chunks are on their assigned nodes.`);
 }
 
 /**
@@ -260,7 +260,7 @@ function hasJustChanged({ cluster: { status }, observed }: Situation, { ringEpoc
 
 function zones({ pods, kubeNodes }: Observed): Verdict {
   const unknown = pods.find(({ kubeNode, zone }) => kubeNode !== undefined && (zone ?? noZone) === noZone);
-  if (unknown === undefined) return verdict('ZonesKnown', 'Known', 'Each pod knows its zone.');
+  if (unknown === undefined) return verdict('ZonesKnown', 'Known', 'The zone of every pod is known.');
   const machine = kubeNodes.find(({ name }) => name === unknown.kubeNode);
   return machine === undefined
     ? verdict(
@@ -268,7 +268,7 @@ function zones({ pods, kubeNodes }: Observed): Verdict {
         'NodesNotReadable',
         `The operator cannot read Node ${unknown.kubeNode}: copies are spread without regard to zones.`,
       )
-    : verdict('ZonesKnown', 'NoLabel', `Node ${machine.name} has no label that names its zone.`);
+    : verdict('ZonesKnown', 'NoLabel', `Node ${machine.name} has no zone label.`);
 }
 
 function podsSpread(observed: Observed): Verdict {
@@ -277,7 +277,7 @@ function podsSpread(observed: Observed): Verdict {
     machine === undefined || its.length < 2 ? [] : [sharedMachineText(machine, its, observed)],
   );
   return shared.length === 0
-    ? verdict('PodsSpread', 'Apart', 'No two pods run on one machine.')
+    ? verdict('PodsSpread', 'Apart', 'Every pod runs on a different machine.')
     : verdict('PodsSpread', 'MachineShared', shared.join(' '));
 }
 
@@ -286,11 +286,11 @@ function monitored({ cluster, podMonitorProblem: problem }: Situation): Verdict[
   if (!cluster.spec.monitoring.podMonitor.enabled) return [];
   return [
     problem === undefined
-      ? verdict('Monitored', 'PodMonitor', 'A PodMonitor tells Prometheus which pods to scrape.')
+      ? verdict('Monitored', 'PodMonitor', 'The PodMonitor exists.')
       : verdict(
           'Monitored',
           'NoPodMonitors',
-          `There is no PodMonitor: ${problem}. Is the Prometheus operator installed?`,
+          `The PodMonitor cannot be created: ${problem}. Check that the Prometheus operator is installed.`,
         ),
   ];
 }
@@ -310,5 +310,5 @@ function sizeAdvised(replicas: number): Verdict {
 function doing({ steps, waitingFor }: Plan): string {
   const [next] = steps;
   if (next !== undefined) return `Next: ${actionName(next.action.kind)}, because ${next.reason}.`;
-  return waitingFor === undefined ? 'Nothing is left to do.' : `Waiting for ${waitingFor}.`;
+  return waitingFor === undefined ? 'No steps remain.' : `Waiting for ${waitingFor}.`;
 }

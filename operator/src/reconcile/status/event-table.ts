@@ -7,99 +7,46 @@ import type { Action } from '../../plan/step.ts';
  * there is nothing special. The text of an event is in event-text.ts.
  */
 export const eventTable: Readonly<Record<Action['kind'], { readonly meaning: string; readonly failed: string }>> = {
-  applyObject: {
-    meaning:
-      'An object of the cluster (a Service, the ConfigMap, the StatefulSet…) was created, or changed to what the spec asks for.',
-    failed: 'Quotas, admission webhooks, and rights of the operator.',
+  applyObject: { meaning: 'An object such as a Service, the ConfigMap or the StatefulSet was created or updated to match the spec.', failed: "Check quotas, admission webhooks and the operator's permissions.",
   },
-  deleteObject: { meaning: 'An object that the spec does not ask for any more was deleted.', failed: '' },
-  renewAuthority: {
-    meaning:
-      'The CA of the cluster was created, or renewed before it expires. Nodes switch to it in [several steps](../operations/security.md#certificate-renewal-and-ca-rotation).',
-    failed: 'The right to write Secrets.',
+  deleteObject: { meaning: 'An object that the spec no longer requires was deleted.', failed: '' },
+  renewAuthority: { meaning: 'The cluster CA was created or renewed. Nodes switch to it in [several steps](../operations/security.md#certificate-renewal-and-ca-rotation).', failed: 'Check the permission to write Secrets.',
   },
-  renewCertificate: {
-    meaning: 'The certificate of the nodes, or the list of CAs that they trust, was written.',
-    failed: 'The right to write Secrets.',
+  renewCertificate: { meaning: 'The node certificate or the list of trusted CAs was updated.', failed: 'Check the permission to write Secrets.',
   },
-  tieCertificate: {
-    meaning:
-      'The cluster became an owner of the Secret with the certificate of the nodes, beside the Certificate of cert-manager, so that the Secret stays when the Certificate goes.',
-    failed: 'The right to write Secrets.',
+  tieCertificate: { meaning: 'The cluster was added as an owner of the certificate Secret, so that the Secret outlives the cert-manager Certificate.', failed: 'Check the permission to write Secrets.',
   },
-  annotatePod: {
-    meaning: 'A pod got annotations: the zone of its machine, and whether its node is fenced.',
-    failed: 'Usually the pod was replaced meanwhile; the step is repeated for the new one.',
+  annotatePod: { meaning: 'A pod was annotated with its zone and fencing state.', failed: 'Usually the pod was just replaced. The step is retried for the new pod.',
   },
-  setReplicas: {
-    meaning:
-      'The number of pods was changed, to create, scale, suspend or resume the cluster. Before a scale-down, the leaving node was drained and forgotten.',
-    failed: '',
+  setReplicas: { meaning: 'The number of pods was changed to create, scale, suspend or resume the cluster. A node is drained and removed before its pod is deleted.', failed: '',
   },
-  recreateStatefulSet: {
-    meaning:
-      'The StatefulSet was deleted without its pods, to be created again: only so do later volumes get the size that the spec asks for.',
-    failed: '',
+  recreateStatefulSet: { meaning: 'The StatefulSet was deleted, leaving its pods running, so that it can be recreated with the new volume size.', failed: '',
   },
-  growClaim: {
-    meaning: 'A larger volume was asked for.',
-    failed:
-      'Quotas, and whether the storage class can grow volumes: [growth](../operations/scaling.md#expand-volumes).',
+  growClaim: { meaning: 'A volume expansion was requested.', failed: 'Check quotas, and whether the storage class [allows expansion](../operations/scaling.md#expand-volumes).',
   },
-  lowerClaim: {
-    meaning: 'A growth that did not happen was taken back, since `spec.storage.size` was lowered.',
-    failed: 'Kubernetes can do this by default from 1.32 on: [growth](../operations/scaling.md#cancel-an-expansion).',
+  lowerClaim: { meaning: 'A pending expansion was cancelled because `spec.storage.size` was reduced.', failed: '[Cancelling an expansion](../operations/scaling.md#cancel-an-expansion) is enabled by default from Kubernetes 1.32.',
   },
-  deletePod: {
-    meaning:
-      'A pod was deleted, to be created again: in a rolling update, or together with its claim. The note has the reason.',
-    failed: '',
+  deletePod: { meaning: 'A pod was deleted so that it is recreated, in a rolling update or together with its claim. The event note gives the reason.', failed: '',
   },
-  deleteClaim: {
-    meaning:
-      'A claim was deleted: the cluster has forgotten the node of its volume, the volume is lost, or there never was one and the claim asked for the wrong class or size: [when volumes are deleted](../operations/scaling.md#volume-retention).',
-    failed: '',
+  deleteClaim: { meaning: 'A claim was deleted because its node was removed, its volume is lost, or it was never bound and requested the wrong class or size. See [volume retention](../operations/scaling.md#volume-retention).', failed: '',
   },
-  recordNode: {
-    meaning:
-      'A claim got annotations that record the node and the cluster whose data its volume holds. Only such volumes are ever deleted.',
-    failed: '',
+  recordNode: { meaning: 'A claim was annotated with the IDs of its node and cluster. The operator requires them before it deletes an intact volume.', failed: '',
   },
-  tieClaim: {
-    meaning:
-      'A claim was tied to the cluster, to be deleted with it, or released from it, as `spec.deletionPolicy` says.',
-    failed: '',
+  tieClaim: { meaning: 'The owner reference of a claim was added or removed to match `spec.deletionPolicy`.', failed: '',
   },
-  holdNode: {
-    meaning: 'The other nodes were told that a node will be away for a moment, so that they do not move its data.',
-    failed: 'No leader of the meta group, or another operator is in charge.',
+  holdNode: { meaning: 'A node was put on hold, so that its data is not rebalanced while it restarts.', failed: 'The meta group has no leader, or another operator has taken over.',
   },
-  releaseNode: { meaning: 'The node is back, and the hold has ended.', failed: 'As for `HoldNode`.' },
-  markNodeOut: {
-    meaning:
-      'A node was marked OUT because its volume does not exist any more: others replace it without waiting for `spec.ring.outAfter`.',
-    failed: 'A node that is alive cannot be marked OUT: does its pod still run somewhere?',
+  releaseNode: { meaning: 'The node is ready again, and its hold was released.', failed: 'See `HoldNode`.' },
+  markNodeOut: { meaning: 'A node was marked OUT because its volume no longer exists. It is replaced without waiting for `spec.ring.outAfter`.', failed: 'A live node cannot be marked OUT. Check whether its pod is still running.',
   },
-  removeNode: {
-    meaning:
-      'The drain of a node began: its leaderships, replicas and chunks go to others, and then the cluster forgets it.',
-    failed: 'As for `HoldNode`; and the last node that takes data cannot leave.',
+  removeNode: { meaning: 'A node began draining. Its leaderships, replicas and chunks move to other nodes, and it is then removed.', failed: 'See `HoldNode`. The last active node cannot be removed.',
   },
-  cancelRemoveNode: { meaning: 'A drain was cancelled: the node stays.', failed: 'As for `HoldNode`.' },
-  transferLeadership: {
-    meaning: 'The leadership of a shard was transferred, before the pod of its leader restarts.',
-    failed: 'The other node was not up to date at that moment. It is tried again.',
+  cancelRemoveNode: { meaning: 'A drain was cancelled, and the node remains a member.', failed: 'See `HoldNode`.' },
+  transferLeadership: { meaning: 'Leadership of a shard was transferred before its leader restarts.', failed: 'The target replica was not up to date. The step is retried.',
   },
-  raiseLevel: {
-    meaning:
-      'The [feature level](../operations/upgrade.md#feature-levels) of the cluster was raised, as `spec.level` says. Nodes of an older release are refused from then on.',
-    failed: 'A node that does not support the level has joined or come back meanwhile.',
+  raiseLevel: { meaning: 'The [feature level](../operations/upgrade.md#feature-levels) was raised according to `spec.level`. Older releases can no longer join.', failed: 'A node that does not support the level has just joined or returned.',
   },
-  upload: {
-    meaning:
-      'All shards were ordered to upload the data that only the nodes have, by the schedule or by the annotation.',
-    failed:
-      'As for `HoldNode`. Besides, a shard refuses while [16 of its generations](../operations/tiered-storage.md#object-store-outages) wait for upload.',
+  upload: { meaning: 'The schedule or the upload annotation triggered an upload of all shards.', failed: 'See `HoldNode`. A shard also rejects the command while [16 generations](../operations/tiered-storage.md#object-store-outages) are pending.',
   },
 };
 

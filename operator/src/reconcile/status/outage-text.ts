@@ -17,7 +17,7 @@ export function quorumLossText(loss: QuorumLoss, { pods, refusedPods }: Observed
     ...listed('Lost or empty volumes', lostVolumes),
     ...listed('Keep these volumes, which hold the remaining data', volumesToKeep),
     ...listed('Bring back these unavailable pods', unavailablePods.map(withCause)),
-    `See docs/operations/${unavailablePods.length === 0 ? 'backup' : 'node-failure'}.md.`,
+    'See docs/operations/node-failure.md#quorum-loss.',
   ].join(' ');
 }
 

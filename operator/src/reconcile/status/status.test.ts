@@ -198,7 +198,7 @@ describe('conditions', () => {
     expect(monitored({ cluster: asking })).toMatchObject({ status: 'True', reason: 'PodMonitor' });
     const problem = monitored({ cluster: asking, podMonitorProblem: 'Kubernetes knows no PodMonitor' });
     expect(problem).toMatchObject({ status: 'False', reason: 'NoPodMonitors' });
-    expect(problem?.message).toContain('Kubernetes knows no PodMonitor. Is the Prometheus operator installed?');
+    expect(problem?.message).toContain('Kubernetes knows no PodMonitor. Check that the Prometheus operator is installed.');
   });
 
   it('do not call a ring balanced whose chunks were counted before it changed', () => {
@@ -321,7 +321,7 @@ describe('conditions', () => {
     expect(condition(after(30_000), 'Degraded')).not.toMatchObject({ reason: 'PodNotReady' });
     expect(condition(after(90_000), 'Degraded')).toMatchObject({
       reason: 'PodNotReady',
-      message: `Pod links-0 is not ready: it waits for ${waitsFor}.`,
+      message: `Pod links-0 is not ready: it is waiting for ${waitsFor}.`,
     });
     // A node that has left as the spec asks waits for ever.
     const drained = cluster({ drainedNodes: ['links-0'] });

@@ -126,7 +126,7 @@ function planOf({ cluster, observed, plan, failure }: Situation): { readonly pla
   if (next === undefined && plan.waitingFor === undefined) return {};
   const step = next === undefined ? 'wait' : stepText(next.action);
   const before = cluster.status?.plan;
-  const waits = [failure === undefined ? undefined : `the next attempt, since ${failure}`, plan.waitingFor];
+  const waits = [failure === undefined ? undefined : `a retry, because ${failure}`, plan.waitingFor];
   const waitingFor = waits.filter((one) => one !== undefined).join('; ');
   const now = timeText(observed.nowMs);
   return {

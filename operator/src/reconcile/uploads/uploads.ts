@@ -33,7 +33,7 @@ function annotated({ metadata, status }: ShortLinkCluster): DueUpload | undefine
   const wantedMs = Date.parse(wanted ?? '');
   const orderedMs = Date.parse(status?.upload?.requestedAt ?? '');
   if (wanted === undefined || Number.isNaN(wantedMs) || orderedMs >= wantedMs) return undefined;
-  const because = `annotation ${uploadAnnotation} asks for it since ${wanted}`;
+  const because = `annotation ${uploadAnnotation} requested it at ${wanted}`;
   // A time that was cut to the second would stay before the request, which would be due for ever.
   const requestedAt = wantedMs % 1000 === 0 ? timeText(wantedMs) : new Date(wantedMs).toISOString();
   return { reason: 'Annotation', requestedAt, because };
@@ -42,7 +42,7 @@ function annotated({ metadata, status }: ShortLinkCluster): DueUpload | undefine
 function scheduled(cluster: ShortLinkCluster, nowMs: number): DueUpload | undefined {
   const nextMs = nextScheduleMs(cluster, nowMs, false);
   if (nextMs === undefined || nextMs > nowMs) return undefined;
-  const because = `spec.chunks.uploadSchedule asked for it at ${timeText(nextMs)}`;
+  const because = `spec.chunks.uploadSchedule was due at ${timeText(nextMs)}`;
   return { reason: 'Schedule', requestedAt: timeText(nowMs), because };
 }
 
