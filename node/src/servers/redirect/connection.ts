@@ -4,7 +4,7 @@ import type { Socket } from 'node:net';
 import type { Resolution } from '../../services/links/redirect.ts';
 import { firstRequestGraceMs } from '../shared/late-clients.ts';
 import type { CodeBatcher } from './code-batcher.ts';
-import { pastedCode } from './pasted-code.ts';
+import { pastedCode } from '../../services/links/pasted-code.ts';
 import { RequestReader } from './request-reader.ts';
 import type { PageStatus, Responses } from './responses.ts';
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Repairs links that were pasted from chat, mail or documents. It runs only after the exact code was not found, so it costs
 // successful redirects nothing and never hides an existing link.
+import { textOrUndefined } from '@shortlink/common/bytes.ts';
 import { isLinkCode } from '../../core/statemachine/codes/link-code.ts';
 
 const maxPathLength = 1024;
@@ -32,10 +33,9 @@ export function pastedCode(path: string): string | undefined {
 }
 
 function withoutSurroundings(path: string): string {
-  const text = Buffer.from(path, 'latin1').toString('utf8').replaceAll(invisible, '');
-  const [, code = '', rest = ''] = codeAndRest.exec(text) ?? [];
-  // U+FFFD stands for a byte that is not UTF-8, which may be a letter in another encoding.
-  return !rest.startsWith('\uFFFD') && suffixes.some((suffix) => suffix.test(rest)) ? trimEnd(code, '/') : path;
+  const text = textOrUndefined(Uint8Array.from(path, (byte) => byte.codePointAt(0) ?? 0)) ?? '';
+  const [, code = '', rest = ''] = codeAndRest.exec(text.replaceAll(invisible, '')) ?? [];
+  return suffixes.some((suffix) => suffix.test(rest)) ? trimEnd(code, '/') : path;
 }
 
 function trimEnd(text: string, characters: string): string {

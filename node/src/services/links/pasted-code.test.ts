@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
+import { utf8 } from '@shortlink/common/bytes.ts';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { pastedCode } from './pasted-code.ts';
 
 /** Returns the codes that are looked up after the path itself, if none exists. */
 function candidates(path: string): string[] {
-  const code = pastedCode(Buffer.from(path).toString('latin1'));
+  const code = pastedCode(String.fromCodePoint(...utf8(path)));
   return code === undefined ? [] : [code, ...candidates(code)];
 }
 
