@@ -30,7 +30,7 @@ describe('nodes that are to be drained', () => {
     const refused = plan(observe(3), { drainedPods: ['links-1'] });
     expect(refused.steps).toEqual([]);
     expect(refused.refusals).toEqual([
-      expect.stringContaining('node links-1 cannot be removed: only 2 nodes would be left'),
+      expect.stringContaining('node links-1 cannot be removed: only 2 nodes would remain'),
     ]);
     const full = [0, 1, 2, 3].map((i) => node(i, { chunkBytes: 5000, diskFreeBytes: 1000 }));
     expect(plan(observe(4, {}, { nodes: full }), four).refusals[0]).toContain('need 5.9 KiB on other nodes');

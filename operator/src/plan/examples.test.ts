@@ -120,7 +120,7 @@ describe('a rolling update', () => {
       'a node says what it waits for',
       { pods: [pod(0, { isReady: false, waitsFor: 'initial nodes that do not answer' }), ...outdated.slice(1)] },
       {},
-      'pod links-0 to be ready, which waits for initial nodes that do not answer, before pod links-2 is replaced',
+      'pod links-0 to be ready (it is waiting for initial nodes that do not answer), before pod links-2 is replaced',
     ],
     [
       'a node is suspect',
@@ -343,7 +343,7 @@ describe('a node that is lost', () => {
     const pods = [pod(0), pod(1), pod(2, { isReady: false, isDeleting: true })];
     const made = plan(observe(3, { pods, kubeNodes }));
     expect(made.steps).toEqual([]);
-    expect(made.waitingFor).toContain('machine m2 of pod links-2 does not answer');
+    expect(made.waitingFor).toContain('machine m2 of pod links-2 is unreachable');
   });
 
   it('and forgotten is replaced by a new one when its pod is wanted again', () => {

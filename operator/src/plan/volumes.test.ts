@@ -38,7 +38,7 @@ describe('volumes', () => {
     expect(plan(stuck, { volumeBytes: 2000 }).refusals[0]).toContain('its storage class does not allow expansion');
     const unknown = observe(3, { claims: [claim(0, { canGrow: undefined }), claim(1), claim(2)] });
     const refused = plan(unknown, { volumeBytes: 2000 });
-    expect(refused.refusals[0]).toContain('set the size that PersistentVolumeClaim data-links-0 requests yourself');
+    expect(refused.refusals[0]).toContain('resize PersistentVolumeClaim data-links-0 manually');
     expect(actions(refused)).toEqual(['growClaim data-links-1 2000', 'growClaim data-links-2 2000']);
     // The volume that replaces it will have the wanted size.
     const asked = [

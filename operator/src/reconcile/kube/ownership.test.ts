@@ -134,7 +134,7 @@ it('what an earlier cluster of the name has left is waited for, not taken', asyn
     metadata: { uid: before.metadata.uid, ownerReferences: [earlier] },
     data: { mine: 'x' },
   });
-  expect(await degraded()).toContain('ConfigMap links-config belongs to an earlier cluster of this name');
+  expect(await degraded()).toContain('ConfigMap links-config belongs to an earlier cluster with the same name');
   const now = defined(await read(configMap, 'links-config'), 'ConfigMap');
   await scene.kubectl.replace(configMap, { ...now, metadata: { ...now.metadata, finalizers: [] } }, never);
   await scene.settle();
