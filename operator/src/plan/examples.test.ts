@@ -257,7 +257,9 @@ describe('fewer replicas', () => {
     const made = plan(left, { replicas: 3, drainedPods: ['links-1'] });
     expect(made.steps).toEqual([]);
     expect(made.refusals).toEqual([
-      expect.stringContaining('node links-3 cannot be removed: only 2 nodes would remain for the 3 replicas of each shard'),
+      expect.stringContaining(
+        'node links-3 cannot be removed: only 2 nodes would remain for the 3 replicas of each shard',
+      ),
     ]);
   });
 

@@ -29,7 +29,10 @@ export function planLevel(observed: Observed, intent: Intent): Part {
   if (intent.level !== undefined) return raise(to, `spec.level requests it, and all nodes support it`);
   if (possibleForMs >= dayMs) return raise(to, 'all nodes have supported it for a day');
   const soFar = counted(Math.floor(possibleForMs / hourMs), 'hour');
-  return { steps: [], later: `Level ${to} will be enabled when all nodes have supported it for a day: ${soFar} so far.` };
+  return {
+    steps: [],
+    later: `Level ${to} will be enabled when all nodes have supported it for a day: ${soFar} so far.`,
+  };
 }
 
 function raise(level: number, reason: string): Part {

@@ -37,7 +37,10 @@ describe('a claim whose node the cluster does not know', () => {
 
   it.each([
     ['old', 'volume data-links-1 is kept: it holds data of cluster old, not of cluster c;'],
-    [undefined, 'volume data-links-1 is kept: cluster c has no member with its node ID n1, and the claim has no cluster ID annotation;'],
+    [
+      undefined,
+      'volume data-links-1 is kept: cluster c has no member with its node ID n1, and the claim has no cluster ID annotation;',
+    ],
   ])('is kept and named when its recorded cluster is %s (K-I8)', (clusterId, words) => {
     const wanted = plan(observe(3, { claims: recorded(clusterId), pods: restarting }, { nodes }));
     expect(wanted).toMatchObject({ steps: [], refusals: [expect.stringContaining(words)] });

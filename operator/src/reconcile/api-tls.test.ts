@@ -44,7 +44,7 @@ describe('the operator', () => {
     };
     await scene.want({ image: released });
     expect(await told()).toContain(
-      'admin token in plain text to links-0, links-1, links-2, which have no port for TLS',
+      'admin token in plain text to links-0, links-1, links-2, which have no ports for TLS',
     );
     expect(await asked(scene)).toEqual([8082, 8082, 8082]);
     await scene.want({ image: 'shortlink/node:0.2.0' });

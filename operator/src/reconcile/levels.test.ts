@@ -25,7 +25,9 @@ describe('the feature level of a cluster that is upgraded', () => {
     const message = 'Level 2 will be enabled when all nodes have supported it for a day: 0 hours so far.';
     expect(status?.level).toEqual({ current: 1, possible: 2, message });
     expect(status?.conditions).toContainEqual(expect.objectContaining({ type: 'Progressing', status: 'False' }));
-    expect((await new PluginRig(scene).run('status')).out).toMatch(/^level +1\. Level 2 will be enabled when all nodes/m);
+    expect((await new PluginRig(scene).run('status')).out).toMatch(
+      /^level +1\. Level 2 will be enabled when all nodes/m,
+    );
     await scene.double.run(24 * hourMs, hourMs);
     expect((await scene.settle()).status?.level).toEqual({ current: 2, possible: 2 });
     expect(scene.life.told).toContain('all nodes have supported it for a day');

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Answers the requests on one connection to the redirect port, and closes it when the client is idle or too slow.
 import type { Socket } from 'node:net';
+import { pastedCode } from '../../services/links/pasted-code.ts';
 import type { Resolution } from '../../services/links/redirect.ts';
 import { firstRequestGraceMs } from '../shared/late-clients.ts';
 import type { CodeBatcher } from './code-batcher.ts';
-import { pastedCode } from '../../services/links/pasted-code.ts';
 import { RequestReader } from './request-reader.ts';
 import type { PageStatus, Responses } from './responses.ts';
 

@@ -15,16 +15,26 @@ interface ConditionText {
 }
 
 const progressTexts = {
-  Creating: on("The cluster's objects, pods and volumes are being created.", '',
+  Creating: on("The cluster's objects, pods and volumes are being created.", ''),
+  Scaling: on(
+    'Nodes are joining, or are being drained and removed.',
+    'If `status.plan.waitingFor` stops changing, see [scaling](../operations/scaling.md).',
   ),
-  Scaling: on('Nodes are joining, or are being drained and removed.', 'If `status.plan.waitingFor` stops changing, see [scaling](../operations/scaling.md).',
+  Upgrading: on(
+    'The pod template has changed, and pods are being replaced one at a time.',
+    'If `Degraded` names a pod, [roll back](../operations/upgrade.md#roll-back).',
   ),
-  Upgrading: on('The pod template has changed, and pods are being replaced one at a time.', 'If `Degraded` names a pod, [roll back](../operations/upgrade.md#roll-back).',
+  Resizing: on(
+    'Volumes are being expanded.',
+    'If this persists, see [volume expansion](../operations/scaling.md#expand-volumes).',
   ),
-  Resizing: on('Volumes are being expanded.', 'If this persists, see [volume expansion](../operations/scaling.md#expand-volumes).'),
-  Replacing: on('A lost node is being replaced, or a node is being drained.', 'If `status.plan.waitingFor` requires action, see [node failure](../operations/node-failure.md).',
+  Replacing: on(
+    'A lost node is being replaced, or a node is being drained.',
+    'If `status.plan.waitingFor` requires action, see [node failure](../operations/node-failure.md).',
   ),
-  Recovering: on('A member is unavailable because its pod is restarting or its machine is unreachable.', 'If this persists, see [node failure](../operations/node-failure.md).',
+  Recovering: on(
+    'A member is unavailable because its pod is restarting or its machine is unreachable.',
+    'If this persists, see [node failure](../operations/node-failure.md).',
   ),
   Suspending: on('The pods are being deleted. Volumes are retained.', ''),
   Resuming: on('The pods of a suspended cluster are starting.', ''),
@@ -52,41 +62,66 @@ export const conditionTable = {
       Serving: on('A pod is ready, and every shard has a leader.', ''),
       Suspended: off('The cluster is suspended, and has no pods.', 'Set `spec.suspend` to false.'),
       QuorumLost: off(...quorumLost),
-      TokenRejected: unknown('The nodes reject the admin token, so the operator cannot read their state. Redirects are not affected.', 'Wait up to two minutes for the kubelet to update the Secret in the pods.',
+      TokenRejected: unknown(
+        'The nodes reject the admin token, so the operator cannot read their state. Redirects are not affected.',
+        'Wait up to two minutes for the kubelet to update the Secret in the pods.',
       ),
-      NoPodReady: off('No pod is ready.', "This is normal during creation. Otherwise check `Degraded`, and the pods' events and logs.",
+      NoPodReady: off(
+        'No pod is ready.',
+        "This is normal during creation. Otherwise check `Degraded`, and the pods' events and logs.",
       ),
-      NoAnswer: off('Pods are ready, but none reports the cluster state to the operator, or the cluster has not formed yet.', 'Check whether a NetworkPolicy or [service mesh](../operations/security.md#in-a-service-mesh) blocks the operator from port 8086 (8082 for release 0.1), and whether the meta group has [quorum](../operations/node-failure.md#quorum-loss).',
+      NoAnswer: off(
+        'Pods are ready, but none reports the cluster state to the operator, or the cluster has not formed yet.',
+        'Check whether a NetworkPolicy or [service mesh](../operations/security.md#in-a-service-mesh) blocks the operator from port 8086 (8082 for release 0.1), and whether the meta group has [quorum](../operations/node-failure.md#quorum-loss).',
       ),
-      ShardsWithoutLeader: off('The listed shards reject writes and serve only stale redirects.', 'An election takes seconds. If this persists, check the network between the pods and see [quorum loss](../operations/node-failure.md#quorum-loss).',
+      ShardsWithoutLeader: off(
+        'The listed shards reject writes and serve only stale redirects.',
+        'An election takes seconds. If this persists, check the network between the pods and see [quorum loss](../operations/node-failure.md#quorum-loss).',
       ),
     },
   },
   Progressing: {
-    meaning:'The operator is changing the cluster or waiting. The message has the details.',
+    meaning: 'The operator is changing the cluster or waiting. The message has the details.',
     reasons: { AsWanted: off('The cluster matches its spec.', ''), Paused: paused, ...progressTexts },
   },
   Degraded: {
-    meaning:'Something has failed or was rejected, and may require action. `Ready` shows whether the cluster is still serving.',
+    meaning:
+      'Something has failed or was rejected, and may require action. `Ready` shows whether the cluster is still serving.',
     reasons: {
       Whole: off('Every node is alive.', ''),
       Suspended: off('The cluster is suspended.', ''),
-      NoAnswer: unknown('No node reports liveness, and no pod shows a problem. This is normal during startup.', 'See `Ready`.',
+      NoAnswer: unknown(
+        'No node reports liveness, and no pod shows a problem. This is normal during startup.',
+        'See `Ready`.',
       ),
       QuorumLost: on(...quorumLost),
-      StepFailed: on('The API server or the cluster rejected the last step. It is retried with exponential backoff.', 'Fix the cause in the message, such as a missing permission, a quota or an admission webhook. A conflict with another operator resolves automatically, unless two installations watch the same namespace.',
+      StepFailed: on(
+        'The API server or the cluster rejected the last step. It is retried with exponential backoff.',
+        'Fix the cause in the message, such as a missing permission, a quota or an admission webhook. A conflict with another operator resolves automatically, unless two installations watch the same namespace.',
       ),
-      Refused: on('The operator rejected a spec change that would reduce redundancy or cannot succeed, or did not delete a volume that may belong to another cluster. Unrelated work continues.', 'Follow the message, or revert the change. See [scaling down](../operations/scaling.md#scale-down-is-rejected-or-stuck), [volume expansion](../operations/scaling.md#expand-volumes) and [volumes from another cluster](../operations/backup.md#volumes-from-another-cluster).',
+      Refused: on(
+        'The operator rejected a spec change that would reduce redundancy or cannot succeed, or did not delete a volume that may belong to another cluster. Unrelated work continues.',
+        'Follow the message, or revert the change. See [scaling down](../operations/scaling.md#scale-down-is-rejected-or-stuck), [volume expansion](../operations/scaling.md#expand-volumes) and [volumes from another cluster](../operations/backup.md#volumes-from-another-cluster).',
       ),
-      OtherCluster: on('The pods belong to different clusters, for example after a restore that left old volumes in place. The status describes the cluster in which most pods reach a leader.', 'Decide which cluster to keep. See [volumes from another cluster](../operations/backup.md#volumes-from-another-cluster).',
+      OtherCluster: on(
+        'The pods belong to different clusters, for example after a restore that left old volumes in place. The status describes the cluster in which most pods reach a leader.',
+        'Decide which cluster to keep. See [volumes from another cluster](../operations/backup.md#volumes-from-another-cluster).',
       ),
-      NodesFenced: on('The nodes listed in `spec.fencedNodes` are stopped.', 'Remove them from the list when you have finished. See [fencing](../operations/node-failure.md#fence-a-node).',
+      NodesFenced: on(
+        'The nodes listed in `spec.fencedNodes` are stopped.',
+        'Remove them from the list when you have finished. See [fencing](../operations/node-failure.md#fence-a-node).',
       ),
-      PodRefused: on('A quota, LimitRange, Pod Security admission or webhook rejects a pod or its volume claim.', 'Fix the cause in the message. The operator triggers a retry every 30 seconds.',
+      PodRefused: on(
+        'A quota, LimitRange, Pod Security admission or webhook rejects a pod or its volume claim.',
+        'Fix the cause in the message. The operator triggers a retry every 30 seconds.',
       ),
-      PodNotReady: on('A pod fails to start, or has been unready for more than a minute. The message quotes the scheduler, kubelet, volume provisioner or node.', 'Run `kubectl describe pod` and `kubectl logs --previous`. See [troubleshooting](../operations/troubleshooting.md#a-node-does-not-start), or [roll back](../operations/upgrade.md#roll-back).',
+      PodNotReady: on(
+        'A pod fails to start, or has been unready for more than a minute. The message quotes the scheduler, kubelet, volume provisioner or node.',
+        'Run `kubectl describe pod` and `kubectl logs --previous`. See [troubleshooting](../operations/troubleshooting.md#a-node-does-not-start), or [roll back](../operations/upgrade.md#roll-back).',
       ),
-      NodeNotAlive: on('A node sends no heartbeats, and is SUSPECT, DOWN or OUT.', 'Unless the node is restarting, see [node failure](../operations/node-failure.md).',
+      NodeNotAlive: on(
+        'A node sends no heartbeats, and is SUSPECT, DOWN or OUT.',
+        'Unless the node is restarting, see [node failure](../operations/node-failure.md).',
       ),
     },
   },
@@ -99,7 +134,7 @@ export const conditionTable = {
     },
   },
   Upgrading: {
-    meaning:'A rolling update is in progress.',
+    meaning: 'A rolling update is in progress.',
     reasons: {
       Upgrading: progressTexts.Upgrading,
       PodsAsWanted: off('Every pod uses the current template.', ''),
@@ -107,7 +142,7 @@ export const conditionTable = {
     },
   },
   StorageResizing: {
-    meaning:'Volumes are being expanded.',
+    meaning: 'Volumes are being expanded.',
     reasons: {
       Resizing: progressTexts.Resizing,
       VolumesAsWanted: off('No volume is being expanded. `Degraded` lists volumes that cannot expand.', ''),
@@ -118,89 +153,123 @@ export const conditionTable = {
     meaning: 'Data that is due for upload reaches the object store.',
     reasons: {
       Uploading: on('Uploads are succeeding, and every shard has fewer than four generations pending.', ''),
-      Failing: off("A node's object store requests fail after all retries. Reads and writes continue until the backlog is too large (`Behind`).", 'Check the endpoint, DNS, credentials, permissions and bucket capacity. See [object store outages](../operations/tiered-storage.md#object-store-outages).',
+      Failing: off(
+        "A node's object store requests fail after all retries. Reads and writes continue until the backlog is too large (`Behind`).",
+        'Check the endpoint, DNS, credentials, permissions and bucket capacity. See [object store outages](../operations/tiered-storage.md#object-store-outages).',
       ),
-      NoObjectStore: unknown('No object store is configured.', '[Add one](../operations/object-store.md) if you need backups. Without it, losing all volumes loses all data.',
+      NoObjectStore: unknown(
+        'No object store is configured.',
+        '[Add one](../operations/object-store.md) if you need backups. Without it, losing all volumes loses all data.',
       ),
-      WrongSchedule: off('`spec.chunks.uploadSchedule` or its time zone is invalid. Nodes still upload by size and age.', 'Correct the value named in the message.',
+      WrongSchedule: off(
+        '`spec.chunks.uploadSchedule` or its time zone is invalid. Nodes still upload by size and age.',
+        'Correct the value named in the message.',
       ),
       NoAnswer: unknown('No node reports its upload status.', 'See `Ready`.'),
-      Behind: off('A shard has four or more generations pending. Writes are rejected at 16, or above `spec.chunks.maxHotSize`.', 'Check whether the object store is [unavailable](../operations/tiered-storage.md#object-store-outages) or too slow.',
+      Behind: off(
+        'A shard has four or more generations pending. Writes are rejected at 16, or above `spec.chunks.maxHotSize`.',
+        'Check whether the object store is [unavailable](../operations/tiered-storage.md#object-store-outages) or too slow.',
       ),
-      Late: off('An upload requested more than an hour ago has not completed.', 'Find the shards with `kubectl shortlink status`, then see `Behind`.',
+      Late: off(
+        'An upload requested more than an hour ago has not completed.',
+        'Find the shards with `kubectl shortlink status`, then see `Behind`.',
       ),
     },
   },
   RingBalanced: {
-    meaning:'All chunk copies are on their assigned nodes.',
+    meaning: 'All chunk copies are on their assigned nodes.',
     reasons: {
       Balanced: on('No chunk needs to be copied or moved.', ''),
       NoAnswer: unknown('No node reports the state of the ring.', 'See `Ready`.'),
-      UnderReplicated: off('Chunks have fewer local copies than `spec.chunks.redundancy`. They are still in the object store.', 'Copies are [restored automatically](../operations/tiered-storage.md#under-replicated-chunks) if enough nodes have disk space. If there are fewer nodes than `spec.chunks.redundancy`, add nodes or lower it.',
+      UnderReplicated: off(
+        'Chunks have fewer local copies than `spec.chunks.redundancy`. They are still in the object store.',
+        'Copies are [restored automatically](../operations/tiered-storage.md#under-replicated-chunks) if enough nodes have disk space. If there are fewer nodes than `spec.chunks.redundancy`, add nodes or lower it.',
       ),
       Moving: off('Chunks are being copied to other nodes, after nodes joined or left.', ''),
     },
   },
   CertificatesValid: {
-    meaning:'The node certificates are valid. The message shows their expiry, how they are renewed, and any pods that the operator contacts without TLS.',
+    meaning:
+      'The node certificates are valid. The message shows their expiry, how they are renewed, and any pods that the operator contacts without TLS.',
     reasons: {
       Issued: on('Valid, and renewed by the operator or by cert-manager.', ''),
-      Given: on('Valid. In mode `Secret`, renewal is manual.', 'Renew the Secret before the time in the message.',
-      ),
-      RotatingAuthority: on('The CA is being rotated. Nodes trust both CAs until all use the new certificate.', '',
-      ),
-      ExpiresSoon: on('Less than half of `spec.tls.renewBefore` remains, and the certificate has not been renewed.', 'In mode `Secret`, renew it. Otherwise check the operator, `spec.paused` and cert-manager. See [certificates](../operations/security.md#certificates-on-kubernetes).',
+      Given: on('Valid. In mode `Secret`, renewal is manual.', 'Renew the Secret before the time in the message.'),
+      RotatingAuthority: on('The CA is being rotated. Nodes trust both CAs until all use the new certificate.', ''),
+      ExpiresSoon: on(
+        'Less than half of `spec.tls.renewBefore` remains, and the certificate has not been renewed.',
+        'In mode `Secret`, renew it. Otherwise check the operator, `spec.paused` and cert-manager. See [certificates](../operations/security.md#certificates-on-kubernetes).',
       ),
       Disabled: off(
         '`spec.tls.mode` is `Disabled`: traffic between nodes is not encrypted.',
         'Nothing, if that is intended.',
       ),
-      Expired: off('The certificate has expired, so nodes cannot open new connections to each other.', 'Follow the steps for `ExpiresSoon` immediately.',
+      Expired: off(
+        'The certificate has expired, so nodes cannot open new connections to each other.',
+        'Follow the steps for `ExpiresSoon` immediately.',
       ),
-      NotYetValid: off("According to the operator's clock, the certificate or CA is not valid yet. If that clock is correct, nodes cannot open new connections to each other.", 'Correct the clocks. If this persists, delete the Secret named in the message, or renew it in mode `Secret`. See [certificates that are not yet valid](../operations/security.md#certificates-that-are-not-yet-valid).',
+      NotYetValid: off(
+        "According to the operator's clock, the certificate or CA is not valid yet. If that clock is correct, nodes cannot open new connections to each other.",
+        'Correct the clocks. If this persists, delete the Secret named in the message, or renew it in mode `Secret`. See [certificates that are not yet valid](../operations/security.md#certificates-that-are-not-yet-valid).',
       ),
-      SecretMissing: off('The certificate Secret does not exist yet. A new cluster waits for it.', 'In mode `Secret`, create it. In mode `CertManager`, check the Certificate. Otherwise wait.',
+      SecretMissing: off(
+        'The certificate Secret does not exist yet. A new cluster waits for it.',
+        'In mode `Secret`, create it. In mode `CertManager`, check the Certificate. Otherwise wait.',
       ),
-      SecretDamaged: off('The key does not match the certificate, or no CA in `ca.crt` signed it.', 'In mode `Managed`, the operator repairs the Secret. Otherwise replace it.',
+      SecretDamaged: off(
+        'The key does not match the certificate, or no CA in `ca.crt` signed it.',
+        'In mode `Managed`, the operator repairs the Secret. Otherwise replace it.',
       ),
-      SecretNotOurs: off('A Secret with that name exists but does not belong to this cluster, so the operator does not modify it.', 'Delete it, choose another cluster name, or use mode `Secret`.',
+      SecretNotOurs: off(
+        'A Secret with that name exists but does not belong to this cluster, so the operator does not modify it.',
+        'Delete it, choose another cluster name, or use mode `Secret`.',
       ),
       NamesMissing: off(
         'The certificate does not contain the names of the pods, so nodes reject it.',
         'Issue it for `*.NAME-nodes.NAMESPACE.svc`.',
       ),
-      CertManagerMissing: off('The API server does not serve `cert-manager.io/v1`, or the operator lacks permission to use it.', 'Install cert-manager, or choose another mode.',
+      CertManagerMissing: off(
+        'The API server does not serve `cert-manager.io/v1`, or the operator lacks permission to use it.',
+        'Install cert-manager, or choose another mode.',
       ),
     },
   },
   ZonesKnown: {
-    meaning:'The zone of every pod is known, so replicas and chunk copies are spread over zones.',
+    meaning: 'The zone of every pod is known, so replicas and chunk copies are spread over zones.',
     reasons: {
       Known: on('The zone of every pod is known.', ''),
-      NodesNotReadable: off('The operator lacks permission to read Kubernetes Nodes (`watchMachines: false`), or cannot find this one.', 'If you use zones, [grant the permission](../operations/kubernetes.md#rbac).',
+      NodesNotReadable: off(
+        'The operator lacks permission to read Kubernetes Nodes (`watchMachines: false`), or cannot find this one.',
+        'If you use zones, [grant the permission](../operations/kubernetes.md#rbac).',
       ),
-      NoLabel: off('The machine lacks the label in `spec.scheduling.zoneLabel`. Pods and replicas are still spread over machines.', 'Add the label if you use zones.',
+      NoLabel: off(
+        'The machine lacks the label in `spec.scheduling.zoneLabel`. Pods and replicas are still spread over machines.',
+        'Add the label if you use zones.',
       ),
     },
   },
   PodsSpread: {
-    meaning:'Every pod runs on a different machine, so a machine failure affects only one node.',
+    meaning: 'Every pod runs on a different machine, so a machine failure affects only one node.',
     reasons: {
       Apart: on('Every pod runs on a different machine.', ''),
-      MachineShared: off('Several pods share a machine. The message lists them, and the shards that would lose quorum if it failed.', 'If quorum is at risk, see [two pods share a machine](../operations/node-failure.md#two-pods-share-a-machine).',
+      MachineShared: off(
+        'Several pods share a machine. The message lists them, and the shards that would lose quorum if it failed.',
+        'If quorum is at risk, see [two pods share a machine](../operations/node-failure.md#two-pods-share-a-machine).',
       ),
     },
   },
   Monitored: {
-    meaning:'A PodMonitor selects the pods. This condition is present only if `spec.monitoring.podMonitor` is enabled.',
+    meaning:
+      'A PodMonitor selects the pods. This condition is present only if `spec.monitoring.podMonitor` is enabled.',
     reasons: {
       PodMonitor: on('There is a PodMonitor.', ''),
-      NoPodMonitors: off('The PodMonitor CRD is not installed, or the operator lacks permission to list PodMonitors.', 'Install the Prometheus operator, or [configure scraping manually](../operations/monitoring.md).',
+      NoPodMonitors: off(
+        'The PodMonitor CRD is not installed, or the operator lacks permission to list PodMonitors.',
+        'Install the Prometheus operator, or [configure scraping manually](../operations/monitoring.md).',
       ),
     },
   },
   SizeAdvised: {
-    meaning:'The cluster has a recommended number of nodes.',
+    meaning: 'The cluster has a recommended number of nodes.',
     reasons: {
       Odd: on('An odd number, and at least three.', ''),
       TooFew: off('The loss of one node stops writes.', 'Use at least three nodes in production.'),
@@ -211,7 +280,7 @@ export const conditionTable = {
     },
   },
   Paused: {
-    meaning:'The operator updates the status but changes nothing else.',
+    meaning: 'The operator updates the status but changes nothing else.',
     reasons: {
       SpecPaused: on(
         '`spec.paused` is true.',
@@ -223,7 +292,9 @@ export const conditionTable = {
   Suspended: {
     meaning: 'There are no pods, and the volumes are kept.',
     reasons: {
-      SpecSuspend: on('`spec.suspend` is true.', 'Set it to false to [resume the cluster](../operations/upgrade.md#suspend-a-cluster).',
+      SpecSuspend: on(
+        '`spec.suspend` is true.',
+        'Set it to false to [resume the cluster](../operations/upgrade.md#suspend-a-cluster).',
       ),
       NotSuspended: off('The cluster is not suspended.', ''),
     },

@@ -198,7 +198,9 @@ describe('conditions', () => {
     expect(monitored({ cluster: asking })).toMatchObject({ status: 'True', reason: 'PodMonitor' });
     const problem = monitored({ cluster: asking, podMonitorProblem: 'Kubernetes knows no PodMonitor' });
     expect(problem).toMatchObject({ status: 'False', reason: 'NoPodMonitors' });
-    expect(problem?.message).toContain('Kubernetes knows no PodMonitor. Check that the Prometheus operator is installed.');
+    expect(problem?.message).toContain(
+      'Kubernetes knows no PodMonitor. Check that the Prometheus operator is installed.',
+    );
   });
 
   it('do not call a ring balanced whose chunks were counted before it changed', () => {
