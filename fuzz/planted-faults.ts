@@ -41,7 +41,7 @@ export const mutants: readonly Mutant[] = [
     table: 'peers',
     target: 'peer-frame',
     file: 'node/src/adapters/peers/raft-message-codec.ts',
-    from: 'if (type === undefined) throw new WireError(`unknown type ${number} of a raft message`);',
+    from: 'if (type === undefined) throw new WireError(`unknown Raft message type ${number}`);',
     to: '',
   },
   {

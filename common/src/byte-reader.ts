@@ -46,7 +46,7 @@ export class ByteReader {
 
   uint64(): number {
     const value = this.uint32() * 0x1_0000_0000 + this.uint32();
-    if (!Number.isSafeInteger(value)) throw new DecodeError('uint64 beyond 2^53');
+    if (!Number.isSafeInteger(value)) throw new DecodeError('uint64 exceeds 2^53');
     return value;
   }
 
@@ -57,7 +57,7 @@ export class ByteReader {
       const byte = this.uint8();
       value += (byte & 0x7f) * scale;
       if (byte < 0x80) {
-        if (!Number.isSafeInteger(value)) throw new DecodeError('varint beyond 2^53');
+        if (!Number.isSafeInteger(value)) throw new DecodeError('varint exceeds 2^53');
         return value;
       }
       scale *= 0x80;
@@ -98,7 +98,7 @@ export class ByteReader {
 
   /** @throws DecodeError when bytes are left */
   end(): void {
-    if (this.remaining !== 0) throw new DecodeError(`${this.remaining} bytes after the end`);
+    if (this.remaining !== 0) throw new DecodeError(`${this.remaining} unexpected trailing bytes`);
   }
 
   #knownText(length: number): string | undefined {

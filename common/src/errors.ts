@@ -5,26 +5,26 @@
  * Each kind exists because callers react to it in their own way. All servers use this table, so that they answer alike.
  */
 export const errorKinds = {
-  invalid: { http: 422, grpc: 3, retryable: false, title: 'The request is not valid' },
-  malformed: { http: 400, grpc: 3, retryable: false, title: 'The request cannot be read' },
-  unauthenticated: { http: 401, grpc: 16, retryable: false, title: 'A valid API token is needed' },
-  forbidden: { http: 403, grpc: 7, retryable: false, title: 'The API token lacks the scope' },
-  notFound: { http: 404, grpc: 5, retryable: false, title: 'There is nothing under this name' },
-  conflict: { http: 409, grpc: 6, retryable: false, title: 'The name is taken' },
-  gone: { http: 410, grpc: 5, retryable: false, title: 'The link is deleted or expired' },
-  preconditionFailed: { http: 412, grpc: 9, retryable: false, title: 'A condition of the request does not hold' },
-  tooLarge: { http: 413, grpc: 8, retryable: false, title: 'The request is too large' },
+  invalid: { http: 422, grpc: 3, retryable: false, title: 'Invalid request' },
+  malformed: { http: 400, grpc: 3, retryable: false, title: 'Malformed request' },
+  unauthenticated: { http: 401, grpc: 16, retryable: false, title: 'Authentication required' },
+  forbidden: { http: 403, grpc: 7, retryable: false, title: 'Permission denied' },
+  notFound: { http: 404, grpc: 5, retryable: false, title: 'Not found' },
+  conflict: { http: 409, grpc: 6, retryable: false, title: 'Name already in use' },
+  gone: { http: 410, grpc: 5, retryable: false, title: 'Link deleted or expired' },
+  preconditionFailed: { http: 412, grpc: 9, retryable: false, title: 'Precondition failed' },
+  tooLarge: { http: 413, grpc: 8, retryable: false, title: 'Request too large' },
   idempotencyMismatch: {
     http: 422,
     grpc: 3,
     retryable: false,
-    title: 'The idempotency key was used with another request',
+    title: 'Idempotency key reused with a different request',
   },
-  overloaded: { http: 503, grpc: 8, retryable: true, title: 'The node has too much to do' },
-  unavailable: { http: 503, grpc: 14, retryable: true, title: 'The shard cannot answer now' },
-  timeout: { http: 503, grpc: 4, retryable: true, title: 'The deadline passed; the outcome is unknown' },
+  overloaded: { http: 503, grpc: 8, retryable: true, title: 'Node overloaded' },
+  unavailable: { http: 503, grpc: 14, retryable: true, title: 'Shard unavailable' },
+  timeout: { http: 503, grpc: 4, retryable: true, title: 'Deadline exceeded; the outcome is unknown' },
   searchDisabled: { http: 501, grpc: 12, retryable: false, title: 'Search is disabled' },
-  internal: { http: 500, grpc: 13, retryable: false, title: 'The node failed' },
+  internal: { http: 500, grpc: 13, retryable: false, title: 'Internal error' },
 } as const satisfies Record<string, ErrorKindInfo>;
 
 export interface ErrorKindInfo {

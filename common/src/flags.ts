@@ -36,7 +36,7 @@ export function parseFlags(table: OptionTable, argv: readonly string[]): ParsedF
       i++;
     }
     if (value === undefined && isSwitch) value = 'true';
-    if (value === undefined && Object.hasOwn(table, name)) problems.push(problem(name, 'needs a value'));
+    if (value === undefined && Object.hasOwn(table, name)) problems.push(problem(name, 'requires a value'));
     else add({ table, raw, problems }, name, value);
   }
   return { layer: { raw, source: (name) => `--${name}` }, positionals, problems };
@@ -70,7 +70,7 @@ function add(sink: Sink, name: string, value: string | undefined): void {
     sink.raw.set(name, Array.isArray(before) ? [...before, value] : [before, value]);
     return;
   }
-  if (before !== undefined) sink.problems.push(problem(name, 'is given twice'));
+  if (before !== undefined) sink.problems.push(problem(name, 'is specified more than once'));
   sink.raw.set(name, value);
 }
 

@@ -39,8 +39,8 @@ export const newClusterMs = 60_000;
 /** The feature levels of a cluster, with what each one adds and the first release that supports it. */
 export const levels: Readonly<Record<number, { readonly release: string; readonly adds: string }>> = {
   1: { release: '0.1', adds: 'everything that release 0.1 reads and writes' },
-  2: { release: '0.2', adds: 'redirects from memory, by read leases; quicker writes of keys' },
-  3: { release: '0.2', adds: 'streams; changes of several things at once; names of tokens in the log' },
+  2: { release: '0.2', adds: 'read leases for in-memory redirects; faster key writes' },
+  3: { release: '0.2', adds: 'streams; transactions; token names in the log' },
   4: { release: '0.3', adds: 'link titles, tags, notes and history; API keys; machines as failure domains' },
 };
 
@@ -61,7 +61,7 @@ export function nodesBelow(wanted: number, behind: readonly BehindNode[], names:
   return behind
     .filter(({ level }) => level === undefined || level < wanted)
     .map(({ nodeId, level }) => {
-      const state = level === undefined ? 'does not answer' : `level ${level}`;
+      const state = level === undefined ? 'not responding' : `level ${level}`;
       return `${names.get(nodeId) ?? nodeId} (${state})`;
     })
     .join(', ');
@@ -70,5 +70,8 @@ export function nodesBelow(wanted: number, behind: readonly BehindNode[], names:
 /** Returns why a node that supports levels up to `supported` cannot take part in a cluster at `level`; undefined when it can. */
 export function levelRefusal(level: number, supported: number): string | undefined {
   if (supported >= level) return undefined;
-  return `the cluster is at level ${level}, and this node supports levels up to ${supported}: start ${releaseFor(level)} on it`;
+  return (
+    `the cluster is at feature level ${level}, but this node supports only level ${supported}: ` +
+    `upgrade it to ${releaseFor(level)}`
+  );
 }

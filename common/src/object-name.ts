@@ -22,19 +22,20 @@ export function checkObjectPrefix(prefix: string): string | undefined {
 /** Checks the start of names, for a list. Returns what is wrong, in words that follow "is"; undefined when it is valid. */
 export function checkNameStart(start: string): string | undefined {
   if (start.length > limits.objectNameMaxBytes) return `longer than ${limits.objectNameMaxBytes} bytes`;
-  if (!startPattern.test(start)) return 'not made of A-Z a-z 0-9 . _ = - and /';
-  return start.startsWith('/') || start.includes('//') ? 'not segments with one / between them' : undefined;
+  if (!startPattern.test(start)) return 'not limited to the characters A-Z a-z 0-9 . _ = - and /';
+  return start.startsWith('/') || start.includes('//') ? 'not a path of non-empty segments separated by /' : undefined;
 }
 
 function checkPath(path: string, maxBytes: number): string | undefined {
   if (path === '') return 'empty';
   if (path.length > maxBytes) return `longer than ${maxBytes} bytes`;
   for (const segment of path.split('/')) {
-    if (segment === '') return 'not segments with one / between them';
+    if (segment === '') return 'not a path of non-empty segments separated by /';
     if (segment.length > limits.objectSegmentMaxBytes) {
-      return `not in segments of at most ${limits.objectSegmentMaxBytes} bytes`;
+      return `not a path with segments of at most ${limits.objectSegmentMaxBytes} bytes`;
     }
-    if (!segmentPattern.test(segment)) return 'not segments of A-Z a-z 0-9 . _ = - that begin with no dot';
+    if (!segmentPattern.test(segment))
+      return 'not a valid path: segments may contain only A-Z a-z 0-9 . _ = - and must not start with a dot';
   }
   return undefined;
 }

@@ -9,7 +9,7 @@ export type ObjectStorePlace =
   | { readonly kind: 's3'; readonly bucket: string; readonly prefix: string };
 
 const bucketPattern = /^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/;
-const forms = 'neither file:///FOLDER nor s3://BUCKET or s3://BUCKET/PREFIX';
+const forms = 'not an object store URL: use file:///FOLDER, s3://BUCKET or s3://BUCKET/PREFIX';
 
 /** `problem` says what is wrong with the URL, in words that follow "is". */
 export function parseObjectStoreUrl(url: string): ObjectStorePlace | { readonly problem: string } {
@@ -25,21 +25,23 @@ export function checkObjectStoreUrl(url: string): string | undefined {
 }
 
 function filePlace(authority: string, path: string): ObjectStorePlace | { readonly problem: string } {
-  if (authority !== '') return { problem: 'a file URL with a host: write file:///FOLDER, with three slashes' };
+  if (authority !== '') return { problem: 'a file URL with a host: use file:///FOLDER, with three slashes' };
   const folder = decoded(path)?.replace(/\/+$/, '');
-  if (folder === undefined || folder.includes('\0')) return { problem: 'not a file URL: % needs two digits behind it' };
-  return folder === '' ? { problem: 'the root folder: name one below it' } : { kind: 'file', folder };
+  if (folder === undefined || folder.includes('\0'))
+    return { problem: 'not a valid file URL: % must be followed by two hexadecimal digits' };
+  return folder === '' ? { problem: 'the root directory: use a subdirectory' } : { kind: 'file', folder };
 }
 
 function s3Place(bucket: string, path: string): ObjectStorePlace | { readonly problem: string } {
   if (!bucketPattern.test(bucket)) {
     return {
-      problem: 'without the name of a bucket: 3 to 63 of a-z, 0-9, . and -, with a letter or digit at both ends',
+      problem:
+        'missing a valid bucket name: use 3 to 63 characters (a-z, 0-9, . and -), starting and ending with a letter or digit',
     };
   }
   const prefix = path.slice(1).replace(/\/$/, '');
   const wrong = checkObjectPrefix(prefix);
-  return wrong === undefined ? { kind: 's3', bucket, prefix } : { problem: `with a prefix that is ${wrong}` };
+  return wrong === undefined ? { kind: 's3', bucket, prefix } : { problem: `invalid: its prefix is ${wrong}` };
 }
 
 function decoded(text: string): string | undefined {

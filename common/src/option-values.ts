@@ -113,9 +113,9 @@ export function parseOption(spec: OptionSpec, given: unknown): Parsed {
 
 function parseString(spec: StringSpec, raw: unknown): Parsed {
   const text = scalarText(raw);
-  if (text === undefined) return { problem: `${show(raw)} is not text` };
+  if (text === undefined) return { problem: `${show(raw)} is not a string` };
   if (text.length > textMaxLength) return { problem: `is longer than ${textMaxLength} characters` };
-  if (text === '' && spec.required === true) return { problem: 'is empty' };
+  if (text === '' && spec.required === true) return { problem: 'must not be empty' };
   const wrong = spec.check?.(text);
   if (wrong === undefined) return { value: text };
   return { problem: spec.secret === true ? `is ${wrong}` : `${show(text)} is ${wrong}` };
@@ -126,15 +126,15 @@ function parseNumber(spec: NumberSpec, raw: unknown, units: Readonly<Record<stri
   const scale = units[match?.[2] ?? '-'];
   const accepted = Object.keys(units).filter((unit) => unit !== '');
   if (match === null || scale === undefined) {
-    const bare = spec.needsUnit === true ? '' : ', bare or';
-    const suffix = accepted.length === 0 ? '' : `${bare} with one of ${accepted.join(', ')}`;
-    return { problem: `${show(raw)} is not a whole number${suffix}` };
+    const bare = spec.needsUnit === true ? '' : ', optionally';
+    const suffix = accepted.length === 0 ? '' : `${bare} with a unit (${accepted.join(', ')})`;
+    return { problem: `${show(raw)} must be an integer${suffix}` };
   }
   const value = Number(match[1]) * scale;
   if (spec.needsUnit === true && match[2] === '' && value !== 0)
     return { problem: `${show(raw)} has no unit: add one of ${accepted.join(', ')}` };
-  if (value < spec.min) return { problem: `${show(raw)} is below ${formatNumber(spec, spec.min)}` };
-  if (value > spec.max) return { problem: `${show(raw)} is above ${formatNumber(spec, spec.max)}` };
+  if (value < spec.min) return { problem: `${show(raw)} must be at least ${formatNumber(spec, spec.min)}` };
+  if (value > spec.max) return { problem: `${show(raw)} must be at most ${formatNumber(spec, spec.max)}` };
   return { value };
 }
 
@@ -142,25 +142,24 @@ function parseBool(raw: unknown): Parsed {
   const text = scalarText(raw);
   if (text === 'true') return { value: true };
   if (text === 'false') return { value: false };
-  return { problem: `${show(raw)} is neither true nor false` };
+  return { problem: `${show(raw)} must be true or false` };
 }
 
 function parseEnum(spec: EnumSpec, raw: unknown): Parsed {
   const text = scalarText(raw);
   const value = spec.values.find((one) => String(one) === text);
-  return value === undefined ? { problem: `${show(raw)} is not one of ${spec.values.join(', ')}` } : { value };
+  return value === undefined ? { problem: `${show(raw)} must be one of ${spec.values.join(', ')}` } : { value };
 }
 
 function parseList(spec: ListSpec, raw: unknown): Parsed {
   const parts: unknown[] = Array.isArray(raw) ? raw : [raw];
   const items = spec.oneItemPerFlag === true ? parts : parts.flatMap(splitList);
-  if (items.length > spec.maxItems)
-    return { problem: `has ${items.length} items, at most ${spec.maxItems} are allowed` };
+  if (items.length > spec.maxItems) return { problem: `has ${items.length} items; the maximum is ${spec.maxItems}` };
   const value: string[] = [];
   for (const item of items) {
     const text = spec.verbatim === true ? scalarText(item) : scalarText(item)?.trim();
     if (text === undefined || (text === '' && spec.verbatim !== true) || text.length > textMaxLength) {
-      return { problem: `${show(item)} is not an item of a list` };
+      return { problem: `${show(item)} is not a valid list item` };
     }
     const wrong = spec.check?.(text);
     if (wrong !== undefined) return { problem: `${show(text)} is ${wrong}` };

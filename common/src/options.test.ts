@@ -35,8 +35,8 @@ describe('values', () => {
     [size, null],
     [wait, '5KiB'],
     [wait, [1]],
-  ])('%# what is not a whole number with a known unit is refused', (spec, raw) => {
-    expect(problemOf(spec, raw)).toContain('is not a whole number');
+  ])('%# rejects anything but an integer with a known unit', (spec, raw) => {
+    expect(problemOf(spec, raw)).toContain('must be an integer');
   });
 
   test('a value out of a Windows file may begin with a byte-order mark and end with a line end', () => {
@@ -64,7 +64,7 @@ describe('values', () => {
   );
 
   test('limits are named in the unit of the option', () => {
-    expect(problemOf(wait, '2d')).toBe('"2d" is above 1d');
+    expect(problemOf(wait, '2d')).toBe('"2d" must be at most 1d');
   });
 
   test('a written value reads back as itself', () => {
@@ -84,9 +84,9 @@ describe('values', () => {
   test('lists refuse empty, repeated and too many items', () => {
     expect(parseOption(names, 'a, b')).toEqual({ value: ['a', 'b'] });
     expect(parseOption(names, '')).toEqual({ value: [] });
-    expect(problemOf(names, 'a,,b')).toContain('not an item');
+    expect(problemOf(names, 'a,,b')).toContain('not a valid list item');
     expect(problemOf(names, 'a,a')).toContain('twice');
-    expect(problemOf(names, 'a,b,c,d')).toContain('at most 3');
+    expect(problemOf(names, 'a,b,c,d')).toContain('maximum is 3');
   });
 });
 
@@ -101,7 +101,7 @@ describe('flags', () => {
 
   test('a switch takes true and false and nothing else as its value', () => {
     const flags = parseFlags(table, ['--quiet', 'false', '--quiet=maybe']);
-    expect(flags.problems.map((one) => one.message)).toEqual(['is given twice']);
+    expect(flags.problems.map((one) => one.message)).toEqual(['is specified more than once']);
     expect(flags.layer.raw.get('quiet')).toBe('maybe');
   });
 

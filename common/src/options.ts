@@ -88,7 +88,7 @@ export function resolveOptions<T extends OptionTable>(table: T, layers: readonly
 function unknownOption(table: OptionTable, name: string, source: string): OptionProblem {
   const near = nearest(name, Object.keys(table));
   const hint = near === undefined ? '' : `; did you mean ${near}?`;
-  return { option: name, source, message: `is not an option${hint}` };
+  return { option: name, source, message: `unknown option${hint}` };
 }
 
 /** The name that the user probably meant; undefined when more than a third of its letters differ. */

@@ -111,6 +111,6 @@ describe('the report', () => {
 it('parses options, and reports wrong ones', () => {
   expect(parseCommandLine([])).toMatchObject({ links: 2_000_000, 'seal-bytes': 4 * mib });
   expect(parseCommandLine(['--links', '5'])).toContain('--links');
-  expect(parseCommandLine(['more'])).toContain('more is too much');
+  expect(parseCommandLine(['more'])).toContain('unexpected arguments: more');
   expect(usage()).toContain('--cut-seconds');
 });

@@ -57,7 +57,7 @@ it(
     ] as const;
     const refused = serviceClient(ChangeService, grpc).change(create(ChangeRequestSchema, { parts: [...parts] }));
     await expect(refused).rejects.toMatchObject({
-      details: expect.stringContaining(`part 1: the next message gets the number ${changes + 1}`),
+      details: expect.stringContaining(`part 1: expected number mismatch: the next message number is ${changes + 1}`),
     });
     grpc.close();
     expect(await shortlink.keys.get('hello')).toMatchObject({ value: `${changes}` });

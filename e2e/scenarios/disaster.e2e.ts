@@ -132,7 +132,7 @@ async function disaster(store: TestStore): Promise<void> {
     await expectAll(cluster);
     const again = await runProgram(['cluster', 'rebuild', '--from', store.url, '--data', data]);
     expect(again).toMatchObject({ exitCode: 4 });
-    expect(again.err).toContain('holds nodes already');
+    expect(again.err).toContain('already contains nodes');
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -145,7 +145,7 @@ async function refusesFormation(store: TestStore, data: string): Promise<void> {
   const set = settings(store).flatMap((one) => ['--set', one]);
   const dev = await runProgram(['dev', '--nodes', '1', '--data', data, ...set]);
   expect(dev.exitCode).toBe(4);
-  expect(dev.err).toMatch(/formation is refused: .* holds cluster .*shortlink cluster rebuild --from/);
+  expect(dev.err).toMatch(/formation is refused: .* already contains cluster .*shortlink cluster rebuild --from/);
   const basePort = await freeBasePort(1);
   const node = new TestNode(data, 0, basePort);
   mkdirSync(node.folder, { recursive: true });

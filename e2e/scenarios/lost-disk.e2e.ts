@@ -94,5 +94,5 @@ it('refuses to start when the database of a node that had data is missing', asyn
   rmSync(join(victim.folder, 'store'), { recursive: true });
   victim.start();
   expect(await victim.exitCode()).not.toBe(0);
-  expect(victim.log).toMatch(/holds no store/);
+  expect(victim.log).toMatch(/the database that this node created/);
 });

@@ -14,13 +14,13 @@ it('on nearly full disks writers to streams learn at once that there is no room,
   await eventually('the level of streams', async () => (await creation()).headers.get('retry-after') === '10');
   const refusal = await creation();
   expect(refusal.status).toBe(503);
-  const detail = expect.stringMatching(/streams\.minFreeBytes.*try again in 10 seconds/);
+  const detail = expect.stringMatching(/streams\.minFreeBytes.*retry after 10 seconds/);
   expect(await refusal.json()).toMatchObject({ type: 'https://shortlink.dev/problems/overloaded', detail });
 
   const shortlink = connect({ nodes: cluster.nodes.map(({ api }) => api) });
   await expect(shortlink.stream('log').append(1)).rejects.toMatchObject({ kind: 'overloaded', retryAfterMs: 10_000 });
   const { err } = await cli(cluster, 'stream', 'append', 'log', 'text', '--create');
-  expect(err).toMatch(/streams\.minFreeBytes.*try again in 10 seconds/s);
+  expect(err).toMatch(/streams\.minFreeBytes.*retry after 10 seconds/s);
 
   expect((await createLink(cluster.node(1), { url: 'https://example.com/', code: 'a' })).status).toBe(201);
   expect(await visit(cluster.node(2), 'a')).toEqual({ status: 302, location: 'https://example.com/' });

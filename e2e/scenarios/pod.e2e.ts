@@ -61,7 +61,10 @@ async function startup(): Promise<number> {
 
 it('waits for its zone, says so, and ends at once on SIGTERM', async () => {
   node.start();
-  await eventually('the node to wait', async () => (await node.health())?.waitingFor?.includes('the zone') === true);
+  await eventually(
+    'the node to wait',
+    async () => (await node.health())?.waitingFor?.includes('zone to appear') === true,
+  );
   expect(await startup()).toBe(503);
   expect(node.isRunning()).toBe(false);
   node.signalStarted('SIGTERM');
@@ -70,7 +73,10 @@ it('waits for its zone, says so, and ends at once on SIGTERM', async () => {
 
 it('takes over a new zone and new tokens without a restart', async () => {
   node.start();
-  await eventually('the node to wait', async () => (await node.health())?.waitingFor?.includes('the zone') === true);
+  await eventually(
+    'the node to wait',
+    async () => (await node.health())?.waitingFor?.includes('zone to appear') === true,
+  );
   replace('zone', 'east');
   await eventually('readiness', async () => node.isWritable());
   expect(await startup()).toBe(200);
@@ -85,9 +91,7 @@ it('takes over a new zone and new tokens without a restart', async () => {
   expect((await cluster('first')).status).toBe(401);
   // A malformed file leaves the old tokens valid.
   replace('tokens', 'nonsense\n');
-  await eventually('the log to report the malformed file', () =>
-    node.log.includes('cannot be used: the old ones count'),
-  );
+  await eventually('the log to report the malformed file', () => node.log.includes('keeping the previous tokens'));
   expect((await cluster('second')).status).toBe(200);
   expect(node.pid()).toBe(pid);
 });

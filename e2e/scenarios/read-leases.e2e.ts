@@ -52,7 +52,7 @@ it('redirects from memory, goes on without a majority, and says how old the answ
   const link = `${last.api}/api/v1/links/known`;
   await eventually('a refusal that names the cause', async () => {
     const refusal = await createLink(last, { url, code: 'new' });
-    return refusal.status === 503 && (await refusal.text()).includes('reaches no majority');
+    return refusal.status === 503 && (await refusal.text()).includes('cannot reach a quorum');
   });
   for (const consistency of ['linearizable', 'lease']) {
     const refused = await fetch(link, { headers: { 'x-shortlink-consistency': consistency } });

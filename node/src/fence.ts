@@ -15,7 +15,7 @@ export class Fence {
   /** With an empty `path` the node is never fenced. @throws when the file exists and cannot be read */
   constructor(path: string, logger: Logger, intervalMs?: number) {
     if (path === '') return;
-    const onTrouble = (error: unknown): void => logger.warn({ err: error }, 'the file of the fence cannot be read');
+    const onTrouble = (error: unknown): void => logger.warn({ err: error }, 'cannot read the fence file');
     const onChange = (): void => {
       for (const listener of this.#listeners.splice(0)) listener();
     };
@@ -59,15 +59,15 @@ export interface FencedNode {
 export async function waitWhileFenced(node: FencedNode): Promise<boolean> {
   const { fence, ops, maxConnections, metrics, logger, stop } = node;
   if (!fence.isRaised) return true;
-  logger.warn({}, 'the node is fenced: it does not start until the fence is taken away');
-  const waitingFor = 'its fence to be taken away: its volume is being examined';
+  logger.warn({}, 'the node is fenced and will not start until the fence is removed');
+  const waitingFor = 'the fence to be removed after volume inspection';
   const server = new OpsServer({
     maxConnections,
     readiness: () => ({ ready: false, writable: false, waitingFor }),
     isStarted: () => true,
     isLive: () => true,
     metrics,
-    onError: (error) => logger.error({ err: error }, 'a request failed by a defect'),
+    onError: (error) => logger.error({ err: error }, 'request failed with an internal error'),
   });
   await server.listen(ops);
   const isReleased = await Promise.race([fence.until(false).then(() => true), stop.then(() => false)]);

@@ -43,15 +43,15 @@ async function run(flags: readonly string[]): Promise<{ readonly code: unknown; 
 
 describe('a node that cannot start says why in one sentence', () => {
   it.each([
-    ['a file for its folder', () => ['--data.dir', join(folder, 'text')], /the data directory .* cannot be used/],
+    ['a file for its folder', () => ['--data.dir', join(folder, 'text')], /cannot use data directory/],
     ['tokens that are none', () => ['--auth.tokensFile', join(folder, 'text')], /tokens file: line 1 is not/],
-    ['a folder for a file', () => ['--node.fenceFile', folder], /the file .* cannot be read: EISDIR/],
+    ['a folder for a file', () => ['--node.fenceFile', folder], /cannot read .*: EISDIR/],
     [
       'certificates that are none',
       () => ['caFile', 'certFile', 'keyFile'].flatMap((name) => [`--tls.peer.${name}`, join(folder, 'text')]),
       /are not a CA, a certificate and its key in PEM/,
     ],
-    ['the port of another process', () => ['--redirect.address', takenAddress], /cannot listen on .*another process/],
+    ['the port of another process', () => ['--redirect.address', takenAddress], /cannot listen on .*already in use/],
   ])('with %s', async (_mistake, flags, sentence) => {
     expect(await run(flags())).toEqual({ code: 1, lines: [expect.stringMatching(sentence)] });
   });

@@ -57,7 +57,12 @@ async function runBehindFence(config: Config, shared: ProcessParts): Promise<voi
   if (!(await waitWhileFenced({ fence, ops, maxConnections, metrics: hub, logger, stop: signal }))) return;
   const fenced = fence
     .until(true)
-    .then(() => logger.warn({}, 'the node is fenced: it ends, and waits when it starts again'));
+    .then(() =>
+      logger.warn(
+        {},
+        'the node is fenced and is shutting down; after a restart, it will wait until the fence is removed',
+      ),
+    );
   await runUnfenced(config, shared, { signal, fenced });
   fence.stop();
 }
@@ -78,7 +83,7 @@ async function runUnfenced(config: Config, shared: ProcessParts, reasons: StopRe
   const { logger, metrics, hub, openFiles } = shared;
   const stop = Promise.race([reasons.signal, reasons.fenced]);
   const onFatal = (message: string): void => die(logger, message);
-  const onError = (error: unknown): void => logger.error({ err: error }, 'a request failed by a defect');
+  const onError = (error: unknown): void => logger.error({ err: error }, 'request failed with an internal error');
   // Only an orderly shutdown disposes the parts: after a failure the process exits as it is.
   const parts = new AsyncDisposableStack();
 
@@ -108,7 +113,7 @@ async function runUnfenced(config: Config, shared: ProcessParts, reasons: StopRe
 
   const started = await Promise.race([engine.started(), stop]);
   if (started === undefined) {
-    logger.info({}, 'node stopped before it had started');
+    logger.info({}, 'node stopped during startup');
     // To exit while RocksDB opens its files is as safe as a power failure.
     process.exit(0);
   }
@@ -146,7 +151,7 @@ function limitApiConnections(
 ): () => void {
   const onRefused = (refused: number): void => {
     metrics.add('shortlink_node_api_connections_dropped_total', 1);
-    if (refused === 1) logger.warn({ max }, 'too many connections to the APIs: further ones are closed');
+    if (refused === 1) logger.warn({ max }, 'API connection limit reached; dropping new connections');
   };
   return limitConnections({ max, exemptPort: opsPort, onRefused });
 }

@@ -38,7 +38,7 @@ test('a shutdown that hangs ends after its time limit', async () => {
   parts.defer(async () => hanging.promise);
   const { done, fatal } = stop({ 'shutdown.lameDuckMs': 0, 'shutdown.timeoutMs': 100 }, parts);
   await vi.waitUntil(() => fatal.length > 0, { timeout: 10_000 });
-  expect(fatal).toEqual(['the node did not stop in time']);
+  expect(fatal).toEqual(['graceful shutdown timed out']);
   hanging.resolve();
   await done;
 });

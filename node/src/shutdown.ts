@@ -52,7 +52,7 @@ export async function shutDown(config: Config, { signal, fenced }: StopReasons, 
   ]);
   logger.info({}, 'node stopping');
   await sleep(config.shutdown.lameDuckMs);
-  setTimeout(() => onFatal('the node did not stop in time'), config.shutdown.timeoutMs).unref();
+  setTimeout(() => onFatal('graceful shutdown timed out'), config.shutdown.timeoutMs).unref();
   await engine.drain(handOverMs);
   await within(closeConnectionsMs, listeners.drain());
   await parts.disposeAsync();

@@ -114,10 +114,10 @@ function argumentProblems(
   // What follows `-token` may be a secret, so it is not shown.
   const short = given.find((text) => text.startsWith('-') && Object.hasOwn(flags, nameIn(text)));
   if ((extra.length > 0 || isRepeated) && short !== undefined)
-    return [`-${nameIn(short)}: write it as --${nameIn(short)}`];
+    return [`-${nameIn(short)}: use --${nameIn(short)} (two dashes)`];
   return [
-    ...missing.map((spec) => `${spec.name.toUpperCase()} is missing: ${spec.help}`),
-    ...extra.map((text) => `${JSON.stringify(text)} is one argument too many`),
+    ...missing.map((spec) => `missing argument ${spec.name.toUpperCase()}: ${spec.help}`),
+    ...extra.map((text) => `unexpected argument ${JSON.stringify(text)}`),
   ];
 }
 

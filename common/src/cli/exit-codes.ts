@@ -3,14 +3,14 @@
 /** The exit codes of all commands. Scripts rely on them. */
 export const exitCodes = {
   ok: { code: 0, meaning: 'done' },
-  failed: { code: 1, meaning: 'failed for a reason that no other code stands for' },
-  usage: { code: 2, meaning: 'wrong flags or arguments, or the cluster refuses the input as invalid' },
-  notFound: { code: 3, meaning: 'there is nothing under this name, or it is deleted or expired' },
+  failed: { code: 1, meaning: 'any failure not covered by another exit code' },
+  usage: { code: 2, meaning: 'invalid flags or arguments, or the cluster rejected the input' },
+  notFound: { code: 3, meaning: 'the item does not exist, was deleted or has expired' },
   conflict: {
     code: 4,
-    meaning: 'the name is taken, or a condition does not hold: a revision, or how the cluster is set up',
+    meaning: 'the name is already in use, or a precondition (revision, cluster configuration) failed',
   },
-  unavailable: { code: 5, meaning: 'the cluster cannot be reached or cannot answer in time; try again' },
+  unavailable: { code: 5, meaning: 'the cluster is unreachable or timed out; try again' },
 } as const;
 
 export type ExitName = keyof typeof exitCodes;

@@ -24,7 +24,7 @@ export function usageOf(program: string, command: Command): string {
 /** The two columns of a flag in the help: `--limit N` and `Rows at most. (default 100)`. */
 export function flagLine(name: string, spec: OptionSpec): readonly [string, string] {
   const variable = flagVariables.some((one) => one === name)
-    ? `, variable ${environmentName(environmentPrefix, name)}`
+    ? ` [env: ${environmentName(environmentPrefix, name)}]`
     : '';
   const fallback = describeDefault(spec);
   const note = fallback === 'none' || fallback === 'empty' || spec.kind === 'bool' ? '' : ` (${defaultNote(fallback)})`;
@@ -69,7 +69,7 @@ export function overview({ name, headline, commands, elsewhere = [] }: Program):
   const codes = Object.values(exitCodes).map(({ code, meaning }) => [`  ${code}`, meaning]);
   return [
     headline,
-    `usage: ${name} COMMAND [--flags]; ${name} COMMAND --help tells the rest`,
+    `usage: ${name} COMMAND [--flags]; run ${name} COMMAND --help for details`,
     aligned(lines),
     `exit codes\n${aligned(codes)}`,
   ].join('\n\n');

@@ -56,7 +56,7 @@ export function ioOf(process: Process): Io {
     if (isOutputGone) return;
     isOutputGone = true;
     if (code === 'EPIPE') return;
-    stderr.write(`the output cannot be written: ${message}\n`);
+    stderr.write(`cannot write output: ${message}\n`);
     process.once('exit', () => (process.exitCode = exitCodes.failed.code));
   });
   stderr.on('error', () => undefined);

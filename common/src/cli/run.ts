@@ -49,10 +49,10 @@ function overviewOrError(program: Program, words: readonly string[], io: Io): vo
   if (first.startsWith('-')) {
     if (first === '--version') io.out(program.version);
     else if (first === '--help' || first === '-h') io.out(overview(program));
-    else throw new CliError('usage', `${first} needs a command before it`);
+    else throw new CliError('usage', `${first} must follow a command`);
   } else if (group.length > 0) {
     const known = group.map((command) => command.path.join(' ')).join(', ');
-    throw new CliError('usage', `${first} needs one of: ${known}`);
+    throw new CliError('usage', `${first} requires a subcommand: ${known}`);
   } else if (other !== undefined) {
     throw new CliError('usage', `${first} is not part of this installation: ${other.instead}`);
   } else {
@@ -60,7 +60,7 @@ function overviewOrError(program: Program, words: readonly string[], io: Io): vo
       first,
       commands.map((command) => command.path[0] ?? ''),
     );
-    const hint = near === undefined ? `${name} --help lists the commands` : `did you mean ${near}?`;
-    throw new CliError('usage', `there is no command ${JSON.stringify(first)}; ${hint}`);
+    const hint = near === undefined ? `run ${name} --help to list commands` : `did you mean ${near}?`;
+    throw new CliError('usage', `unknown command ${JSON.stringify(first)}; ${hint}`);
   }
 }

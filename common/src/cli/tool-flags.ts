@@ -23,6 +23,6 @@ export function parseToolFlags<T extends OptionTable>(flags: T, argv: readonly s
 /** Does the same for a program that takes flags only. Returns their values, or a text that says what is wrong. */
 export function parseOnlyFlags<T extends OptionTable>(flags: T, argv: readonly string[]): RawValues<T> | string {
   const { values, words, problems } = parseToolFlags(flags, argv);
-  const wrong = words.length > 0 ? [...problems, `${words.join(' ')} is too much`] : problems;
+  const wrong = words.length > 0 ? [...problems, `unexpected arguments: ${words.join(' ')}`] : problems;
   return wrong.length > 0 ? wrong.join('\n') : values;
 }

@@ -14,11 +14,11 @@ const branchesByText = new Map([
   ['starts an election to get leadership', 'a leadership is handed over'],
   ['] restored snapshot', 'a snapshot is installed'],
   ['transition out of joint configuration', 'a joint configuration is left'],
-  ['replica added, empty', 'a replica is added'],
+  ['empty replica added', 'a replica is added'],
   ['replica destroyed', 'a replica is destroyed'],
   ['joined a cluster as a new node', 'a node joins'],
-  ['the ring changes', 'the ring changes'],
-  ['the level of the cluster was raised', 'the level is raised'],
+  ['updating the ring', 'the ring changes'],
+  ['cluster feature level raised', 'the level is raised'],
   ['formation is refused', 'no cluster forms beside another one'],
 ]);
 

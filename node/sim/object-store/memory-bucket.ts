@@ -100,7 +100,7 @@ export class MemoryBucket {
 
   writePart(id: number, number: number, body: Uint8Array): void {
     const upload = this.#uploads.get(id);
-    if (upload === undefined) throw new ObjectStoreError('invalid', 'the upload is gone: start a new one');
+    if (upload === undefined) throw new ObjectStoreError('invalid', 'the upload no longer exists: start a new one');
     upload.parts.offsetOf(number, body.length);
     upload.parts.written(number, body.length);
     upload.bodies.set(number, copyBytes(body));
@@ -171,5 +171,5 @@ function infoOf(name: string, { body, modifiedMs }: StoredObject): ObjectInfo {
  */
 export function verifyCrc32(what: string, body: Uint8Array, expected: number | undefined): void {
   if (expected === undefined || crc32(body) === expected) return;
-  throw new ObjectStoreError('corrupt', `${what} does not have the checksum that was sent with it: send it again`);
+  throw new ObjectStoreError('corrupt', `checksum mismatch for ${what}: upload it again`);
 }

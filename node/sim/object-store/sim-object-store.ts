@@ -92,7 +92,10 @@ export class SimObjectStore implements ObjectStore {
     return this.#call({ operation: 'get', name, timeoutMs }, (fault) => {
       const body = this.#bucket.get(name);
       if (body !== undefined && body.length > maxBytes) {
-        throw new ObjectStoreError('invalid', `${name} has ${body.length} bytes, more than ${maxBytes}: read ranges`);
+        throw new ObjectStoreError(
+          'invalid',
+          `${name} is ${body.length} bytes, which exceeds the limit of ${maxBytes}: use range reads`,
+        );
       }
       return body && asStored(fault, copyBytes(body));
     });

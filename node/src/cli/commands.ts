@@ -33,7 +33,7 @@ const main = fileURLToPath(new URL('./main.ts', import.meta.url));
 export const shortlink: Program = {
   name: 'shortlink',
   version,
-  headline: 'shortlink — short links that a team can run by itself and never outgrow.',
+  headline: 'shortlink — a self-hosted, highly available URL shortener.',
   commands: [
     linkCreate,
     linkGet,
@@ -82,7 +82,7 @@ export const shortlink: Program = {
     {
       path: ['plan'],
       summary: 'Show what the operator would do for the ShortLinkCluster in a file (-f FILE)',
-      instead: 'run it in the folder of the project, or use kubectl shortlink plan',
+      instead: 'run it from a source checkout, or use kubectl shortlink plan',
     },
   ],
 };

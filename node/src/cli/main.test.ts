@@ -28,7 +28,7 @@ test.runIf(existsSync('/dev/full'))('output that cannot be written is a failure'
   const full = openSync('/dev/full', 'w');
   expect(await run(['--help'], full)).toMatchObject({
     code: 1,
-    err: expect.stringMatching(/^the output .*ENOSPC.*\n$/),
+    err: expect.stringMatching(/^cannot write output: .*ENOSPC.*\n$/),
   });
   closeSync(full);
 });
@@ -49,9 +49,7 @@ test.runIf(process.platform === 'linux')('text that is not UTF-8 is refused, not
     const child = spawn('sh', ['-c', line], { stdio: ['ignore', 'ignore', 'pipe'] });
     return text(child.stderr);
   };
-  expect(await runShell(shell(latin1))).toBe(
-    'shortlink: argument 3 is not UTF-8 text, and would be changed: convert it\n',
-  );
+  expect(await runShell(shell(latin1))).toBe('shortlink: argument 3 is not valid UTF-8; convert it to UTF-8\n');
   // The character that Node.js puts in place of such bytes may also be meant.
   expect(await runShell(shell('\uFFFD'))).toContain('"127.0.0.1:x" is not');
 });
@@ -64,5 +62,5 @@ test('a data folder that cannot be used is named in one line', { timeout }, asyn
     1,
   );
   expect(ran.code).toBe(1);
-  expect(ran.err).toMatch(/^shortlink: the data directory .*ENOTDIR.*check the path and its owner\n$/);
+  expect(ran.err).toMatch(/^shortlink: cannot use data directory .*ENOTDIR.*check the path and its ownership\n$/);
 });

@@ -9,27 +9,27 @@ import { runCli } from './testing/fake-io.ts';
 describe('wrong use ends with exit code 2 and says what is wrong', () => {
   test.each([
     [[], 'usage: shortlink COMMAND'],
-    [['lnk'], 'there is no command "lnk"; did you mean link?'],
-    [['link'], 'link needs one of: link create, link get'],
-    [['link', 'get'], 'CODE is missing: the code of the link'],
-    [['link', 'get', 'a', 'b'], '"b" is one argument too many'],
-    [['link', 'get', 'a', '--outptu', 'json'], '--outptu: is not an option; did you mean output?'],
+    [['lnk'], 'unknown command "lnk"; did you mean link?'],
+    [['link'], 'link requires a subcommand: link create, link get'],
+    [['link', 'get'], 'missing argument CODE: the code of the link'],
+    [['link', 'get', 'a', 'b'], 'unexpected argument "b"'],
+    [['link', 'get', 'a', '--outptu', 'json'], '--outptu: unknown option; did you mean output?'],
     [['link', 'list'], '--creator-id: is required'],
-    [['link', 'delete', 'a', '--idempotency-key', '€'], '"€" is not a value that HTTP can send'],
+    [['link', 'delete', 'a', '--idempotency-key', '€'], '"€" is not a valid HTTP header value'],
     [['link', 'update', 'a'], 'nothing to change is given'],
     [['link', 'create', 'u', '--expires-in', '1d', '--expires-at', 'x'], 'not both'],
     [['info', '--api', 'localhost:1'], '"localhost:1" is not http://host:port'],
     [
       ['info', '--api', 'http://me:geheim@localhost:1'],
-      '"http://…@localhost:1" is not http://host:port; a token is given',
+      '"http://…@localhost:1" is not http://host:port; pass the token',
     ],
-    [['scan', 'a', '--prefix', 'b'], 'not both'],
-    [['add-node'], 'give --data, or --name and --peer-address'],
-    [['add-node', '--data', '.', '--set', 'log.levle=info'], 'is not option=value with a known option'],
+    [['scan', 'a', '--prefix', 'b'], 'cannot be combined'],
+    [['add-node'], 'specify either --data, or both --name and --peer-address'],
+    [['add-node', '--data', '.', '--set', 'log.levle=info'], 'must be option=value with a known option'],
     [['node', 'x'], '"x" is not a flag'],
-    [['node', '--config', 'does-not-exist.yaml'], 'the configuration cannot be read'],
-    [['node', '--log.level', 'loud'], 'log.level (from --log.level): "loud" is not one of'],
-    [['--json'], '--json needs a command before it'],
+    [['node', '--config', 'does-not-exist.yaml'], 'cannot read the configuration'],
+    [['node', '--log.level', 'loud'], 'log.level (from --log.level): "loud" must be one of'],
+    [['--json'], '--json must follow a command'],
   ])('%j', async (argv, message) => {
     const ran = await runCli(argv);
     expect(ran.err).toContain(message);
@@ -38,7 +38,7 @@ describe('wrong use ends with exit code 2 and says what is wrong', () => {
 
   test('a secret behind a misspelt flag is not shown', async () => {
     const dev = ['dev', '--set', 'auth.token=geheim'];
-    expect((await runCli(dev)).err).toBe('shortlink: --set auth.token: is not option=value with a known option');
+    expect((await runCli(dev)).err).toBe('shortlink: --set auth.token: must be option=value with a known option');
     for (const argv of [['-token', 'geheim'], ['-token=geheim'], ['--tokne', 'geheim'], ['--tokne=geheim']]) {
       const ran = await runCli(['info', ...argv]);
       expect(ran).toMatchObject({ exitCode: 2, out: '' });

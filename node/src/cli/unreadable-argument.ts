@@ -12,7 +12,7 @@ const without = new Set(['node', 'dev', 'add-node']);
 export function unreadableArgument(argv: readonly string[]): string | undefined {
   const index = argv.findIndex((text) => text.includes('\uFFFD'));
   if (index < 0 || without.has(argv[0] ?? '') || isCommandLineUtf8()) return undefined;
-  return `argument ${index + 1} is not UTF-8 text, and would be changed: convert it`;
+  return `argument ${index + 1} is not valid UTF-8; convert it to UTF-8`;
 }
 
 /** Whether U+FFFD was typed. Only Linux tells; elsewhere it counts as damage, since hardly any text holds this character. */

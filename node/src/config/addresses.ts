@@ -27,7 +27,7 @@ function isReachable(text: string): boolean {
 }
 
 export function checkListenAddress(text: string): string | undefined {
-  return parseHostPort(text) === undefined ? 'not host:port' : undefined;
+  return parseHostPort(text) === undefined ? 'not a valid host:port address' : undefined;
 }
 
 /** Accepts an empty text too, which turns a listener off. */
@@ -36,13 +36,17 @@ export function checkOptionalAddress(text: string): string | undefined {
 }
 
 export function checkReachableAddress(text: string): string | undefined {
-  return isReachable(text) ? undefined : 'not host:port that others can connect to';
+  return isReachable(text) ? undefined : 'not a host:port address that other nodes can connect to';
 }
 
 export function checkNamedAddress(text: string): string | undefined {
-  return parseNamedAddress(text) === undefined ? 'not name=host:port that others can connect to' : undefined;
+  return parseNamedAddress(text) === undefined
+    ? 'not name=host:port with an address that other nodes can connect to'
+    : undefined;
 }
 
 export function checkNodeName(text: string): string | undefined {
-  return isNodeName(text) ? undefined : 'not 1 to 63 of a-z, 0-9, . and -, with a letter or digit at both ends';
+  return isNodeName(text)
+    ? undefined
+    : 'not a valid name: use 1 to 63 characters (a-z, 0-9, . and -), starting and ending with a letter or digit';
 }

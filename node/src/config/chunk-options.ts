@@ -15,35 +15,41 @@ export const chunkOptions = {
     default: 256 * mib,
     min: 4 * kib,
     max: 8 * gib,
-    help: 'A generation of a shard is sealed and uploaded once its rows have this size.',
+    help: 'Seal and upload a shard’s active generation when it reaches this size.',
   },
   'chunks.sealAfterMs': {
     kind: 'durationMs',
     default: dayMs,
     min: 1000,
     max: 365 * dayMs,
-    help: 'A generation of a shard is sealed and uploaded once its oldest row has this age.',
+    help: 'Seal and upload a shard’s active generation when its oldest row reaches this age.',
   },
   'chunks.drainUploadMs': {
     kind: 'durationMs',
     default: 5 * minuteMs,
     min: 0,
     max: dayMs,
-    help: 'When a node is removed, its replicas wait up to this long until the rows of their shards are in the object store, so that there is less to move. 0: they do not wait.',
+    help:
+      'Maximum time to wait for a departing node’s shards to upload their hot data before moving its replicas, so ' +
+      'that there is less to move. 0 disables the wait.',
   },
   'chunks.maxHotBytes': {
     kind: 'bytes',
     derived: '24 times chunks.sealAfterBytes',
     min: 4 * kib,
     max: 1024 * gib,
-    help: 'Once 16 generations of a shard wait for the object store and its rows on the nodes have this size, writes are refused as overloaded.',
+    help:
+      'Reject writes as overloaded when a shard’s hot tier reaches this size and 16 of its generations are waiting ' +
+      'for the object store.',
   },
   'chunks.checkpointEveryMs': {
     kind: 'durationMs',
     default: 60_000,
     min: 100,
     max: dayMs,
-    help: 'Pause between two checkpoints of a shard. A checkpoint copies the rows that are not in chunks yet to the object store: if all nodes are lost, only what was written after it is lost.',
+    help:
+      'Interval between checkpoints of a shard. A checkpoint copies rows that are not yet in chunks to the object ' +
+      'store. If all nodes are lost, only writes since the last checkpoint are lost.',
   },
   'chunks.redundancy': {
     kind: 'int',
@@ -51,7 +57,9 @@ export const chunkOptions = {
     min: 1,
     max: 16,
     unit: 'nodes',
-    help: 'Number of nodes that keep a copy of each chunk on their disks, in different zones if possible. Copies make reads fast and serve them while the object store cannot be reached.',
+    help:
+      'Number of nodes that keep a local copy of each chunk, in different zones if possible. Local copies speed up ' +
+      'reads and keep them available during an object store outage.',
   },
   'chunks.maxCandidates': {
     kind: 'int',
@@ -59,28 +67,32 @@ export const chunkOptions = {
     min: 2,
     max: 64,
     unit: 'chunks',
-    help: 'Most chunks that a lookup of one key may have to read. A lower limit makes reads of absent keys cheaper, but merges write more.',
+    help:
+      'Maximum number of chunks that one key lookup may read. A lower value makes lookups of missing keys cheaper ' +
+      'but increases write amplification.',
   },
   'chunks.mergeTargetBytes': {
     kind: 'bytes',
     default: 256 * mib,
     min: 64 * kib,
     max: 8 * gib,
-    help: 'Size at which a merge ends a chunk and starts the next one.',
+    help: 'Target size of the chunks that a merge produces.',
   },
   'chunks.gcMinAgeMs': {
     kind: 'durationMs',
     default: hourMs,
     min: 1000,
     max: 365 * dayMs,
-    help: 'How long an object stays in the object store after it is no longer in use, for reads and backups that started before.',
+    help: 'How long an unused object is kept in the object store, so that reads and backups in progress can finish.',
   },
   'chunks.orphanMinAgeMs': {
     kind: 'durationMs',
     default: 25 * hourMs,
     min: 1000,
     max: 365 * dayMs,
-    help: 'Age at which an object that was never recorded as a chunk may be deleted, and an unfinished upload is aborted. It is measured by the clock of the object store and must be longer than any upload takes, with a reserve for clocks that differ.',
+    help:
+      'Minimum age, by the object store’s clock, before an object that was never recorded as a chunk is deleted or ' +
+      'an incomplete upload is aborted. Must exceed the longest upload plus a margin for clock skew.',
   },
   'chunks.bytesPerSecond': {
     kind: 'bytes',
@@ -88,27 +100,31 @@ export const chunkOptions = {
     min: 64 * kib,
     max: 16 * gib,
     unit: 'bytes/s',
-    help: 'Highest rate at which a node copies and checks chunks, so that Raft is not slowed down on disk and network.',
+    help: 'Rate limit for copying and verifying chunks on each node. Reserves disk and network bandwidth for Raft.',
   },
   'chunks.tailCacheBytes': {
     kind: 'bytes',
     default: 256 * mib,
     min: mib,
     max: 64 * gib,
-    help: 'Memory for the filters and indexes of chunks.',
+    help: 'Memory for caching chunk filters and indexes.',
   },
   'chunks.blockCacheBytes': {
     kind: 'bytes',
     default: 64 * mib,
     min: mib,
     max: 64 * gib,
-    help: 'Memory for recently read blocks of chunks. Blocks of lists and of custom codes take at most half of the heap that Node.js gives a thread, and 3GiB.',
+    help:
+      'Memory for caching recently read chunk blocks. Blocks for lists and custom codes are further limited to half ' +
+      'of the thread’s Node.js heap or 3GiB, whichever is less.',
   },
   'chunks.diskCacheBytes': {
     kind: 'bytes',
     default: gib,
     min: 0,
     max: 64 * gib,
-    help: 'Disk space for a cache of parts of chunks of which this node keeps no copy. The cache is empty after a start, and is deleted when the disk has little more left than 1 GiB, or than streams.minFreeBytes. 0: no cache.',
+    help:
+      'Disk space for caching chunks that have no local copy. The cache is cleared at startup, and when free space ' +
+      'approaches 1 GiB or streams.minFreeBytes. 0 disables the cache.',
   },
 } as const satisfies OptionTable;

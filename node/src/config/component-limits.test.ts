@@ -37,7 +37,7 @@ test('options that fit stay as they are, without a warning', () => {
 test('a cache that its component cannot hold is lowered, and one warning says to what', () => {
   const { config, warnings } = fitToComponents(configOf('--redirect.cacheBytes', '8GiB'), roomy);
   expect(config.redirect.cacheBytes).toBe(2 * gib);
-  expect(warnings).toEqual([expect.stringMatching(/^redirect.cacheBytes is 8GiB, and 2GiB is used: /)]);
+  expect(warnings).toEqual([expect.stringMatching(/^redirect.cacheBytes was reduced from 8GiB to 2GiB: /)]);
 });
 
 test('connections leave files for the store, shared by the threads for redirects', () => {
@@ -49,5 +49,5 @@ test('connections leave files for the store, shared by the threads for redirects
   expect([256, 1024, 4096, 65_536].map(opsConnections)).toEqual([16, 64, 128, 256]);
   const { config, warnings } = fitToComponents(configOf('--redirect.threads', '2'), { ...roomy, openFiles: 4096 });
   expect(config.redirect.maxConnections).toBe(1152);
-  expect(warnings).toEqual([expect.stringContaining('this process may open 4096 files')]);
+  expect(warnings).toEqual([expect.stringContaining('limited to 4096 open files')]);
 });

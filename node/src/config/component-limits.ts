@@ -80,17 +80,24 @@ export function fitToComponents(config: Config, limits: ComponentLimits): Fitted
   const fit = (name: CappedOption, value: number, max: number, reason: string): number => {
     if (value <= max) return value;
     const [given, used] = [value, max].map((one) => formatOption(options[name], one));
-    warnings.push(`${name} is ${given}, and ${used} is used: ${reason}`);
+    warnings.push(`${name} was reduced from ${given} to ${used}: ${reason}`);
     return max;
   };
   const heapMaxBytes = heapCacheBytes(limits.heapBytes);
-  const heapReason = 'the cache needs the heap of one thread, which has no room for more';
+  const heapReason = 'the cache must fit in the heap of one thread';
   const { rocksdb, redirect } = config;
-  const cacheBytes = fit('rocksdb.cacheBytes', rocksdb.cacheBytes, limits.rocksCacheBytes, 'RocksDB takes no more');
+  const cacheBytes = fit(
+    'rocksdb.cacheBytes',
+    rocksdb.cacheBytes,
+    limits.rocksCacheBytes,
+    'this is the maximum that RocksDB accepts',
+  );
   const linkCacheBytes = fit('redirect.cacheBytes', redirect.cacheBytes, heapMaxBytes, heapReason);
   const connections = clientConnections(limits.openFiles) * redirectShareOfConnections;
   const perThread = Math.max(1, Math.floor(connections / redirect.threads));
-  const filesReason = `this process may open ${limits.openFiles} files, connections included; raise that limit (LimitNOFILE of a service, ulimit -n)`;
+  const filesReason =
+    `the process is limited to ${limits.openFiles} open files, including connections; raise the limit with ulimit ` +
+    '-n or systemd’s LimitNOFILE';
   const maxConnections = fit('redirect.maxConnections', redirect.maxConnections, perThread, filesReason);
   const fitted: Config = {
     ...config,

@@ -17,7 +17,7 @@ export const linkOptions = {
     maxItems: 64,
     unit: 'host or host:port',
     check: checkHost,
-    help: 'Host names of this service. Links to them are refused, because they could redirect in circles.',
+    help: 'Host names of this service. Links to them are rejected to prevent redirect loops.',
   },
   'links.codeLength': {
     kind: 'int',
@@ -30,7 +30,7 @@ export const linkOptions = {
   'links.reuseDeadCodes': {
     kind: 'bool',
     default: false,
-    help: 'Whether the code of a deleted or expired link may be used again. Only read when the cluster is formed, and then kept in its policy.',
+    help: 'Allow the code of a deleted or expired link to be reused. Read only when the cluster is created, then stored ' + 'in the cluster policy.',
   },
   'links.historyDays': {
     kind: 'int',
@@ -46,7 +46,7 @@ export const linkOptions = {
     maxItems: 16,
     unit: 'scheme',
     check: checkScheme,
-    help: 'Schemes that the URLs of links may have.',
+    help: 'URL schemes allowed in links.',
   },
 } as const satisfies OptionTable;
 
@@ -63,5 +63,5 @@ function checkHost(text: string): string | undefined {
 }
 
 function checkScheme(text: string): string | undefined {
-  return /^[a-z][a-z0-9+.-]{0,31}$/.test(text) ? undefined : 'not the scheme of a URL in lower case';
+  return /^[a-z][a-z0-9+.-]{0,31}$/.test(text) ? undefined : 'not a lowercase URL scheme';
 }

@@ -22,14 +22,14 @@ export const liveOptions = {
     kind: 'string',
     unit: 'host:port',
     check: checkOptionalAddress,
-    help: 'Address on which the node tells clients at once what changes. Without it there is no such listener, except that nodes of shortlink dev use the port 400 above that of api.address where it is free.',
+    help: 'Listen address for watches and streams (the live port). Disabled if unset, except that shortlink dev uses ' + 'the port of api.address plus 400 if it is free.',
   },
   'live.tlsAddress': {
     kind: 'string',
     default: '',
     unit: 'host:port',
     check: checkOptionalAddress,
-    help: 'Address on which the node also does so over TLS, with the certificate of tls.api.certFile. Empty: not at all.',
+    help: 'Additional listen address for watches and streams over TLS, using tls.api.certFile. Disabled if empty.',
   },
   'live.publicUrl': {
     kind: 'string',

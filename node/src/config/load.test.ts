@@ -43,7 +43,7 @@ describe('sources', () => {
 
   test('a switch needs no value, other flags do', () => {
     expect(accepted({ argv: [...needed, '--links.reuseDeadCodes'] }).links.reuseDeadCodes).toBe(true);
-    expect(problems({ argv: [...needed, '--log.level'] })).toEqual(['log.level (from --log.level): needs a value']);
+    expect(problems({ argv: [...needed, '--log.level'] })).toEqual(['log.level (from --log.level): requires a value']);
   });
 
   test('durations and sizes accept units, lists accept commas and YAML lists', () => {
@@ -61,7 +61,7 @@ describe('sources', () => {
       env: { SHORTLINK_REDIRECT_PORT_8080_TCP_ADDR: '10.0.0.1', SHORTLINK_PORT: 'tcp://x', SHORTLINK_LGO_LEVEL: 'x' },
     });
     expect('warnings' in loaded && loaded.warnings).toEqual([
-      'the variable SHORTLINK_LGO_LEVEL is not an option and is ignored',
+      'ignoring environment variable SHORTLINK_LGO_LEVEL: unknown option',
     ]);
   });
 
@@ -106,7 +106,7 @@ describe('problems', () => {
 
   test('a file that is not YAML is named with the line', () => {
     expect(problems({ yaml: 'a: [1' })[0]).toMatch(/^config\.yaml: .* line 1/);
-    expect(problems({ yaml: '- a' })).toEqual(['config.yaml: is not a map of options']);
+    expect(problems({ yaml: '- a' })).toEqual(['config.yaml: must be a mapping of option names to values']);
   });
 
   test('what YAML allows and a configuration does not need is a problem, too', () => {
@@ -116,18 +116,18 @@ describe('problems', () => {
   });
 
   test('limits of the table hold: the window of idempotency keys is never below a minute', () => {
-    expect(problems({ env: { SHORTLINK_IDEMPOTENCY_WINDOW_MS: '59999' } })[0]).toContain('"59999" is below 1m');
+    expect(problems({ env: { SHORTLINK_IDEMPOTENCY_WINDOW_MS: '59999' } })[0]).toContain('"59999" must be at least 1m');
   });
 
   test('two listeners cannot take one port, a wildcard overlaps with every host', () => {
     const found = problems({ argv: [...needed, '--api.address', '127.0.0.1:8080'] });
-    expect(found).toEqual(['api.address: takes the port of redirect.address']);
+    expect(found).toEqual(['api.address: uses the same port as redirect.address']);
   });
 
   test('a node that neither founds nor joins has nowhere to go', () => {
     const found = problems({ argv: ['--node.name', 'b', '--data.dir', '/d', '--peer.advertise', 'b:8083'] });
     expect(found).toHaveLength(1);
-    expect(found[0]).toMatch(/^cluster\.join: is empty/);
+    expect(found[0]).toMatch(/^cluster\.join: is required/);
   });
 
   test('a consequence of a bad option is not reported a second time', () => {
@@ -159,17 +159,17 @@ describe('ports of the APIs for TLS', () => {
     const found = problems({ argv: [...needed, ...files] });
     expect(found).toHaveLength(2);
     expect(found[0]).toMatch(
-      /^tls\.api\.certFile: has no effect: set api\.tlsAddress, grpc\.tlsAddress or live\.tlsAddress/,
+      /^tls\.api\.certFile: has no effect without a TLS listener: set api\.tlsAddress, grpc\.tlsAddress or live\.tlsAddress/,
     );
   });
 
   test('take ports of their own, and tokens where other machines reach them', () => {
     const open = (address: string): string[] => [...needed, ...files, '--api.tlsAddress', address];
-    expect(problems({ argv: open('127.0.0.1:8081') })).toEqual(['api.tlsAddress: takes the port of api.address']);
+    expect(problems({ argv: open('127.0.0.1:8081') })).toEqual(['api.tlsAddress: uses the same port as api.address']);
     expect(problems({ argv: open('0.0.0.0:8084') })[0]).toMatch(/^api\.tlsAddress: .* set auth\.tokensFile/);
     expect(problems({ argv: [...open('0.0.0.0:8084'), ...tokens] })).toEqual([]);
     expect(problems({ argv: open('8084') })).toEqual([
-      'api.tlsAddress (from --api.tlsAddress): "8084" is not host:port',
+      'api.tlsAddress (from --api.tlsAddress): "8084" is not a valid host:port address',
     ]);
   });
 });
@@ -190,9 +190,9 @@ describe('the live listener', () => {
 
   test('takes a port of its own, and tokens where other machines reach it', () => {
     const open = (address: string): string[] => [...needed, '--live.address', address];
-    expect(problems({ argv: open('127.0.0.1:8081') })).toEqual(['live.address: takes the port of api.address']);
+    expect(problems({ argv: open('127.0.0.1:8081') })).toEqual(['live.address: uses the same port as api.address']);
     expect(problems({ argv: open('0.0.0.0:8084') })[0]).toMatch(
-      /^live\.address: 0\.0\.0\.0:8084 can .* set auth\.tokensFile/,
+      /^live\.address: 0\.0\.0\.0:8084 is reachable .* set auth\.tokensFile/,
     );
     expect(problems({ argv: [...needed, '--live.tlsAddress', '127.0.0.1:8084'] })).toEqual([
       'tls.api.certFile: is required by live.tlsAddress',
@@ -247,7 +247,7 @@ describe('the limit of the hot tier', () => {
   test('is not below that size', () => {
     const argv = [...needed, '--chunks.sealAfterBytes', '1000000', '--chunks.maxHotBytes', '999999'];
     expect(problems({ argv })).toEqual([
-      expect.stringMatching(/^chunks\.maxHotBytes: must not be below .* \(1000000\)/),
+      expect.stringMatching(/^chunks\.maxHotBytes: must be at least .* \(1000000\)/),
     ]);
   });
 });
@@ -325,7 +325,7 @@ describe('a file that may mean something else than it does', () => {
   test('warns of a text that YAML reads as another number, and keeps the value', () => {
     expect(load({ yaml: 'node: { zone: 1.10 }' })).toMatchObject({
       config: { node: { zone: '1.1' } },
-      warnings: ['config.yaml: node.zone: 1.10 is read as 1.1; write "1.1" to keep that, or "1.10"'],
+      warnings: ['config.yaml: node.zone: 1.10 is parsed as 1.1; write "1.1" or "1.10" to say which you mean'],
     });
     for (const yaml of ['node: { zone: 1.1 }', 'node: { zone: "1.10" }', 'redirect: { threads: 02 }'])
       expect(load({ yaml })).toMatchObject({ warnings: [] });
@@ -334,7 +334,7 @@ describe('a file that may mean something else than it does', () => {
   test('warns of an option that is given twice, and takes the last value', () => {
     expect(load({ yaml: 'redirect.status: 301\nredirect: { status: 307 }' })).toMatchObject({
       config: { redirect: { status: 307 } },
-      warnings: ['config.yaml: redirect.status: is given twice; the last value counts'],
+      warnings: ['config.yaml: redirect.status: is specified more than once; using the last value'],
     });
   });
 });

@@ -61,7 +61,7 @@ function flagLayer(argv: readonly string[], problems: OptionProblem[]): OptionLa
   const flags = parseFlags(options, argv);
   problems.push(...flags.problems);
   for (const arg of flags.positionals) {
-    problems.push({ option: arg, source: undefined, message: 'is not a flag; write --name value' });
+    problems.push({ option: arg, source: undefined, message: 'is not a flag; use --name value' });
   }
   return flags.layer;
 }
@@ -84,7 +84,7 @@ function strayVariables(env: ConfigSources['env']): string[] {
   return Object.keys(env)
     .filter((name) => name.startsWith(`${environmentPrefix}_`) && !known.has(name))
     .filter((name) => !clientVariables.has(name) && !serviceLink.test(name))
-    .map((name) => `the variable ${name} is not an option and is ignored`);
+    .map((name) => `ignoring environment variable ${name}: unknown option`);
 }
 
 function fileLayer(file: ConfigSources['file'], problems: OptionProblem[], warnings: string[]): OptionLayer {
@@ -94,9 +94,10 @@ function fileLayer(file: ConfigSources['file'], problems: OptionProblem[], warni
   const read = treeOf(file.text);
   for (const message of read.problems) problems.push({ option: file.name, source: undefined, message });
   if (read.problems.length > 0 || read.tree === null || read.tree === undefined) return { raw, source };
-  if (!isMap(read.tree)) problems.push({ option: file.name, source: undefined, message: 'is not a map of options' });
+  if (!isMap(read.tree))
+    problems.push({ option: file.name, source: undefined, message: 'must be a mapping of option names to values' });
   for (const [name, value] of flatten(read.tree)) {
-    if (raw.has(name)) warnings.push(`${source(name)}: is given twice; the last value counts`);
+    if (raw.has(name)) warnings.push(`${source(name)}: is specified more than once; using the last value`);
     raw.set(name, value);
   }
   for (const [name, value] of raw) {
@@ -115,7 +116,7 @@ function changeByYaml(file: ConfigFile, name: string, value: unknown): string | 
   // In the failsafe schema every scalar is text.
   const written = new Map(flatten(treeOf(file.text, 'failsafe').tree)).get(name);
   if (typeof written !== 'string' || written === String(value)) return undefined;
-  return `${written} is read as ${value}; write "${value}" to keep that, or "${written}"`;
+  return `${written} is parsed as ${value}; write "${value}" or "${written}" to say which you mean`;
 }
 
 function treeOf(text: string, schema?: 'failsafe'): { readonly tree?: unknown; readonly problems: readonly string[] } {

@@ -11,7 +11,9 @@ export const nodeOptions = {
     kind: 'string',
     required: true,
     check: checkNodeName,
-    help: 'Name of the node, unique in the cluster. The name is for people; the cluster knows the node by an id that is created once and kept in data.dir.',
+    help:
+      'Human-readable node name, unique in the cluster. The cluster identifies the node by an ID that is generated ' +
+      'once and stored in data.dir.',
   },
   'node.zone': {
     kind: 'string',
@@ -27,25 +29,34 @@ export const nodeOptions = {
     kind: 'string',
     path: true,
     default: '',
-    help: 'File with the zone. It may be written later, as in Kubernetes, where the zone of a pod is known once it is scheduled. It has priority over node.zone and is read again when it changes. A file with `-` says that there is no zone to wait for.',
+    help:
+      'File that contains the node’s zone. Overrides node.zone and is reloaded when it changes. It may be written ' +
+      'after startup, as in Kubernetes, where the zone is known only once the pod is scheduled. The content `-` ' +
+      'means that the node has no zone.',
   },
   'node.zoneWaitMs': {
     kind: 'durationMs',
     default: 30_000,
     min: 0,
     max: 10 * minuteMs,
-    help: 'How long a node whose zone the cluster does not know yet waits for node.zoneFile. Then it starts without a zone and sets it once the file has one.',
+    help:
+      'How long to wait for node.zoneFile if the cluster does not yet know this node’s zone. After that, the node ' +
+      'starts without a zone and sets it when the file is written.',
   },
   'node.fenceFile': {
     kind: 'string',
     path: true,
     default: '',
-    help: 'File that contains true while the node must not run, for example while its volume is examined: a running node shuts down, and a node that is started waits. It is read again when it changes.',
+    help:
+      'File that fences the node while it contains true, for example during a volume inspection: a running node ' +
+      'shuts down and a starting node waits. Reloaded when it changes.',
   },
   'node.dualStack': {
     kind: 'bool',
     default: false,
-    help: 'Whether listeners on 0.0.0.0 accept IPv6 connections, too, where the machine has IPv6, and those on 127.0.0.1 take ::1 where it has no IPv4. The operator sets it for its pods.',
+    help:
+      'Accept IPv6 connections on 0.0.0.0 listeners if the host has IPv6, and bind 127.0.0.1 listeners to ::1 if it ' +
+      'has no IPv4. The operator enables this for its pods.',
   },
   'node.weight': {
     kind: 'int',
@@ -53,6 +64,6 @@ export const nodeOptions = {
     min: 1,
     max: limits.nodeMaxWeight,
     unit: '%',
-    help: 'Capacity of the node for chunks, in percent of a usual node.',
+    help: 'Chunk capacity of this node, as a percentage of a standard node.',
   },
 } as const satisfies OptionTable;

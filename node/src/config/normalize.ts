@@ -126,8 +126,7 @@ function peerAdvertise(raw: RawConfig): string | undefined {
 
 function advertiseProblems(raw: RawConfig): OptionProblem[] {
   if (peerAdvertise(raw) !== undefined) return [];
-  const message =
-    'is required: peer.address listens on every interface, and the node is not among cluster.initialNodes';
+  const message = 'is required when peer.address listens on all interfaces and the node is not in cluster.initialNodes';
   return [{ option: 'peer.advertise', source: undefined, message }];
 }
 
@@ -136,7 +135,9 @@ function membershipProblems(raw: RawConfig): OptionProblem[] {
   const nodes = raw['cluster.initialNodes'].flatMap((text) => parseNamedAddress(text) ?? []);
   const founder = nodes.some((node) => node.name === raw['node.name']);
   if (!founder && raw['cluster.join'].length === 0) {
-    const message = `is empty, and ${JSON.stringify(raw['node.name'])} is not among cluster.initialNodes: name the members through which the node joins`;
+    const message =
+      `is required because ${JSON.stringify(raw['node.name'])} is not in cluster.initialNodes: list the peer ` +
+      'addresses of existing members';
     problems.push({ option: 'cluster.join', source: undefined, message });
   }
   for (const field of ['name', 'address'] as const) {
@@ -145,7 +146,7 @@ function membershipProblems(raw: RawConfig): OptionProblem[] {
     problems.push({
       option: 'cluster.initialNodes',
       source: undefined,
-      message: `has the ${field} ${twice[field]} twice`,
+      message: `has a duplicate ${field}: ${twice[field]}`,
     });
   }
   return problems;
@@ -153,7 +154,9 @@ function membershipProblems(raw: RawConfig): OptionProblem[] {
 
 function tickProblems(raw: RawConfig): OptionProblem[] {
   if (raw['raft.electionTicks'] > raw['raft.heartbeatTicks']) return [];
-  const message = `must be above raft.heartbeatTicks (${raw['raft.heartbeatTicks']}), or followers start elections although the leader is alive`;
+  const message =
+    `must be greater than raft.heartbeatTicks (${raw['raft.heartbeatTicks']}), or followers will start elections ` +
+    'against a healthy leader';
   return [{ option: 'raft.electionTicks', source: undefined, message }];
 }
 
@@ -163,14 +166,14 @@ function livenessProblems(raw: RawConfig): OptionProblem[] {
   order.forEach((option, i) => {
     const before = order[i - 1];
     if (before === undefined || raw[option] > raw[before]) return;
-    problems.push({ option, source: undefined, message: `must be above ${before} (${raw[before]} ms)` });
+    problems.push({ option, source: undefined, message: `must be greater than ${before} (${raw[before]} ms)` });
   });
   return problems;
 }
 
 function flowProblems(raw: RawConfig): OptionProblem[] {
   if (raw['raft.maxUncommittedBytes'] >= raw['raft.maxInflightBytes']) return [];
-  const message = 'must not be below raft.maxInflightBytes, which could never be reached then';
+  const message = 'must be at least raft.maxInflightBytes';
   return [{ option: 'raft.maxUncommittedBytes', source: undefined, message }];
 }
 
@@ -183,7 +186,7 @@ function listenerProblems(raw: RawConfig): OptionProblem[] {
       if (own === undefined || before === undefined || own.port === 0 || own.port !== before.port) return false;
       return own.host === before.host || isWildcard(own.host) || isWildcard(before.host);
     });
-    if (clash !== undefined) problems.push({ option, source: undefined, message: `takes the port of ${clash}` });
+    if (clash !== undefined) problems.push({ option, source: undefined, message: `uses the same port as ${clash}` });
   });
   return problems;
 }
@@ -191,12 +194,12 @@ function listenerProblems(raw: RawConfig): OptionProblem[] {
 function tlsProblems(raw: RawConfig): OptionProblem[] {
   if (raw['auth.clientCaFile'] !== '' && raw['tls.peer.certFile'] === '') {
     const message =
-      'needs tls.peer.{caFile,certFile,keyFile}: the APIs then speak TLS with the certificate of the node';
+      'requires tls.peer.{caFile,certFile,keyFile}, because the APIs then serve TLS with the node’s peer certificate';
     return [{ option: 'auth.clientCaFile', source: undefined, message }];
   }
   const missing = peerTls.filter((name) => raw[name] === '');
   if (missing.length === 0 || missing.length === peerTls.length) return [];
-  const message = 'is required as soon as another of tls.peer.{caFile,certFile,keyFile} is given';
+  const message = 'is required when any of tls.peer.{caFile,certFile,keyFile} is set';
   return missing.map((option) => ({ option, source: undefined, message }));
 }
 
@@ -204,8 +207,7 @@ function apiTlsProblems(raw: RawConfig): OptionProblem[] {
   const listener = apiTlsListeners.find((name) => raw[name] !== '');
   const given = apiTls.filter((name) => raw[name] !== '');
   if (listener === undefined) {
-    const message =
-      'has no effect: set api.tlsAddress, grpc.tlsAddress or live.tlsAddress to the address that is to speak TLS';
+    const message = 'has no effect without a TLS listener: set api.tlsAddress, grpc.tlsAddress or live.tlsAddress';
     return given.map((option) => ({ option, source: undefined, message }));
   }
   const missing = apiTls.filter((name) => raw[name] === '');
@@ -214,7 +216,7 @@ function apiTlsProblems(raw: RawConfig): OptionProblem[] {
 
 function objectStoreProblems(raw: RawConfig): OptionProblem[] {
   if (raw['objectStore.url'].startsWith('s3://')) return [];
-  const message = 'is for buckets only, and objectStore.url is not s3://BUCKET/PREFIX';
+  const message = 'applies only when objectStore.url is s3://BUCKET/PREFIX';
   return s3Only.filter((name) => raw[name] !== '').map((option) => ({ option, source: undefined, message }));
 }
 
@@ -235,7 +237,7 @@ function eraseProblems(raw: RawConfig): OptionProblem[] {
 function hotLimitProblems(raw: RawConfig): OptionProblem[] {
   const [limit, sealAfter] = [raw['chunks.maxHotBytes'], raw['chunks.sealAfterBytes']];
   if (limit === undefined || limit >= sealAfter) return [];
-  const message = `must not be below chunks.sealAfterBytes (${sealAfter})`;
+  const message = `must be at least chunks.sealAfterBytes (${sealAfter})`;
   return [{ option: 'chunks.maxHotBytes', source: undefined, message }];
 }
 
@@ -250,6 +252,6 @@ function exposureProblems(raw: RawConfig): OptionProblem[] {
     .map(({ option, address }) => ({
       option,
       source: undefined,
-      message: `${address} can be reached from other machines: set auth.tokensFile, or listen on 127.0.0.1`,
+      message: `${address} is reachable from other machines without authentication: set auth.tokensFile, or listen on 127.0.0.1`,
     }));
 }

@@ -28,7 +28,7 @@ export const options = {
     // A node that has begun in a folder with a line end in its name must find its data there.
     verbatim: true,
     required: true,
-    help: 'Folder for all data of the node: database, identity and pid file. It is created when it is missing.',
+    help: 'Directory for the node’s database, identity and PID file. Created if it does not exist.',
   },
 
   'cluster.initialNodes': {
@@ -37,7 +37,9 @@ export const options = {
     maxItems: 15,
     unit: 'name=host:port',
     check: checkNamedAddress,
-    help: 'The nodes that form the cluster, with their peer addresses. The list must be the same on each of them. A node that is already a member only uses it to find members that it cannot reach.',
+    help:
+      'Names and peer addresses of the nodes that bootstrap the cluster. Must be identical on each of them. An ' +
+      'existing member uses the list only to rediscover unreachable members.',
   },
   'cluster.join': {
     kind: 'list',
@@ -45,42 +47,46 @@ export const options = {
     maxItems: 32,
     unit: 'host:port',
     check: checkReachableAddress,
-    help: 'Peer addresses of members of a cluster, which a new node joins when it is not among cluster.initialNodes. A node that is already a member only uses them to find members that it cannot reach.',
+    help:
+      'Peer addresses of existing members, through which a node that is not in cluster.initialNodes joins. An ' +
+      'existing member uses them only to rediscover unreachable members.',
   },
   'cluster.removalNoticeMs': {
     kind: 'durationMs',
     default: 0,
     min: 0,
     max: 600_000,
-    help: 'How long a node that is removed or fenced still serves while /readyz already says 503, so that load balancers stop using it first.',
+    help: 'How long a removed or fenced node keeps serving while /readyz returns 503, so that load balancers can drain it.',
   },
   'cluster.levelSoakMs': {
     kind: 'durationMs',
     default: 86_400_000,
     min: 0,
     max: 2_592_000_000,
-    help: 'How long all nodes must support a higher feature level before the cluster is raised to it. Until then you can go back to the old release. Counts only without an operator, which decides by itself.',
+    help:
+      'How long all nodes must support a higher feature level before the cluster raises it automatically. Until ' +
+      'then, you can roll back to the previous release. Ignored when the operator manages the cluster.',
   },
   'shards.initial': {
     kind: 'int',
     default: 1,
     min: 1,
     max: 1024,
-    help: 'Number of shards of a new cluster. Their ranges have equal width.',
+    help: 'Number of shards in a new cluster. The key space is divided evenly among them.',
   },
   'shards.streams': {
     kind: 'int',
     default: 0,
     min: 0,
     max: 256,
-    help: 'Number of shards of a new cluster that hold nothing but streams. 0: streams lie in the first shard.',
+    help: 'Number of dedicated stream shards in a new cluster. With 0, streams are stored in the first shard.',
   },
   'shards.replicas': {
     kind: 'int',
     default: 3,
     min: 1,
     max: 7,
-    help: 'Replicas of each shard that vote; fewer while the cluster has fewer nodes.',
+    help: 'Number of voting replicas per shard, limited by the number of nodes.',
   },
 
   'ring.suspectAfterMs': {
@@ -88,21 +94,21 @@ export const options = {
     default: 5000,
     min: 100,
     max: 10 * minuteMs,
-    help: 'A node without a heartbeat for this long is SUSPECT. This has no consequences yet.',
+    help: 'Time without a heartbeat before a node is marked SUSPECT. This state is informational.',
   },
   'ring.downAfterMs': {
     kind: 'durationMs',
     default: 15_000,
     min: 200,
     max: 60 * minuteMs,
-    help: 'A node without a heartbeat for this long is DOWN: requests go to other nodes, but no data is moved.',
+    help: 'Time without a heartbeat before a node is marked DOWN: requests go to other nodes, but no data is moved.',
   },
   'ring.outAfterMs': {
     kind: 'durationMs',
     default: 10 * minuteMs,
     min: 300,
     max: 7 * dayMs,
-    help: 'A node without a heartbeat for this long is OUT: other nodes take its replicas and chunks.',
+    help: 'Time without a heartbeat before a node is marked OUT: its replicas and chunks are reassigned to other nodes.',
   },
   'ring.brakePercent': {
     kind: 'int',
@@ -110,7 +116,9 @@ export const options = {
     min: 0,
     max: 100,
     unit: '%',
-    help: 'While more than this share of the nodes is DOWN, no node goes OUT and no data is moved. With the default, a cluster of three nodes can replace one.',
+    help:
+      'While more than this percentage of nodes is DOWN, no node is marked OUT and no data is moved. The default ' +
+      'allows a three-node cluster to replace one node.',
   },
 
   'redirect.address': {
@@ -118,20 +126,20 @@ export const options = {
     default: '0.0.0.0:8080',
     unit: 'host:port',
     check: checkListenAddress,
-    help: 'Address on which the node serves redirects.',
+    help: 'Listen address for redirects.',
   },
   'redirect.advertise': {
     kind: 'string',
     derived: 'host of peer.advertise, port of redirect.address',
     unit: 'host:port',
     check: checkReachableAddress,
-    help: 'Redirect address under which others reach this node.',
+    help: 'Redirect address that this node advertises.',
   },
   'redirect.status': {
     kind: 'enum',
     values: [301, 302, 303, 307, 308],
     default: 302,
-    help: 'HTTP status of a redirect. Clients may cache 301 and 308 for ever, and then do not notice that a link was changed or deleted.',
+    help: 'HTTP status code for redirects. Clients may cache 301 and 308 indefinitely and miss later changes to the link.',
   },
   'redirect.maxAgeSeconds': {
     kind: 'int',
@@ -139,7 +147,7 @@ export const options = {
     min: 0,
     max: 31_536_000,
     unit: 's',
-    help: 'How long clients may cache a redirect (max-age of Cache-Control), at most until the link expires. 0: not at all (no-store).',
+    help: 'How long clients may cache a redirect (Cache-Control max-age), capped at the link’s expiry. 0 sends no-store.',
   },
   'redirect.threads': { kind: 'int', default: 1, min: 1, max: 64, help: 'Worker threads that serve redirects.' },
   'redirect.cacheBytes': {
@@ -147,33 +155,41 @@ export const options = {
     default: 64 * mib,
     min: 0,
     max: 16 * gib,
-    help: 'Memory of each redirect thread for a cache of links, about 300 bytes for each. The links that were not followed for the longest time are dropped first. At most half of the heap that Node.js gives a thread is used, and 3GiB. 0: every redirect reads the database.',
+    help:
+      'Size of each redirect thread’s LRU link cache, at about 300 bytes per link. Limited to half of the thread’s ' +
+      'Node.js heap or 3GiB, whichever is less. With 0, every redirect reads the database.',
   },
   'redirect.leases': {
     kind: 'bool',
     default: true,
-    help: 'Whether this node answers redirects from memory while it has a read lease. Turn it off on machines that are suspended, or moved while they run: their clocks stand still meanwhile, and a visitor could be sent to the old address of a link.',
+    help:
+      'Serve redirects from memory while holding a read lease. Disable this on machines that can be suspended or ' +
+      'live-migrated: their clocks pause, so a visitor could be redirected to a link’s previous URL.',
   },
   'redirect.staleAfterMs': {
     kind: 'durationMs',
     default: 3000,
     min: 0,
     max: 24 * 60 * minuteMs,
-    help: 'When a shard has not answered for this time, links are followed as this node knows them (with the field Age), if it had a read lease and a cache.',
+    help:
+      'How long to wait for an unresponsive shard before serving redirects from local data, with an Age header. ' +
+      'Requires an earlier read lease and the link cache.',
   },
   'redirect.staleMaxMs': {
     kind: 'durationMs',
     default: 60 * minuteMs,
     min: 0,
     max: 7 * 24 * 60 * minuteMs,
-    help: 'Without a majority for longer than this, redirects are answered with 503. 0: from the beginning.',
+    help: 'How long to serve stale redirects after losing quorum before returning 503. 0 disables stale redirects.',
   },
   'redirect.maxConnections': {
     kind: 'int',
     default: 10_000,
     min: 1,
     max: 1_000_000,
-    help: 'Most open connections of each redirect thread; further ones are closed at once. Fewer are used where the process may not open so many files.',
+    help:
+      'Maximum open connections per redirect thread. Additional connections are dropped. Reduced automatically if ' +
+      'the open file limit is too low.',
   },
 
   'api.address': {
@@ -181,42 +197,42 @@ export const options = {
     default: '127.0.0.1:8081',
     unit: 'host:port',
     check: checkListenAddress,
-    help: 'Address on which the node serves the HTTP API.',
+    help: 'Listen address for the HTTP API.',
   },
   'api.advertise': {
     kind: 'string',
     derived: 'host of peer.advertise, port of api.address',
     unit: 'host:port',
     check: checkReachableAddress,
-    help: 'HTTP API address under which others reach this node.',
+    help: 'HTTP API address that this node advertises.',
   },
   'api.tlsAddress': {
     kind: 'string',
     default: '',
     unit: 'host:port',
     check: checkOptionalAddress,
-    help: 'Address on which the node also serves the HTTP API over TLS, with the certificate of tls.api.certFile. Empty: not at all.',
+    help: 'Additional listen address for the HTTP API over TLS, using tls.api.certFile. Disabled if empty.',
   },
   'grpc.address': {
     kind: 'string',
     default: '127.0.0.1:8082',
     unit: 'host:port',
     check: checkListenAddress,
-    help: 'Address on which the node serves the gRPC API.',
+    help: 'Listen address for the gRPC API.',
   },
   'grpc.advertise': {
     kind: 'string',
     derived: 'host of peer.advertise, port of grpc.address',
     unit: 'host:port',
     check: checkReachableAddress,
-    help: 'gRPC address under which others reach this node.',
+    help: 'gRPC address that this node advertises.',
   },
   'grpc.tlsAddress': {
     kind: 'string',
     default: '',
     unit: 'host:port',
     check: checkOptionalAddress,
-    help: 'Address on which the node also serves the gRPC API over TLS, with the certificate of tls.api.certFile. Empty: not at all.',
+    help: 'Additional listen address for the gRPC API over TLS, using tls.api.certFile. Disabled if empty.',
   },
   ...liveOptions,
   'peer.address': {
@@ -224,65 +240,71 @@ export const options = {
     default: '0.0.0.0:8083',
     unit: 'host:port',
     check: checkListenAddress,
-    help: 'Address on which the node accepts connections of other nodes.',
+    help: 'Listen address for connections from other nodes.',
   },
   'peer.advertise': {
     kind: 'string',
-    derived: 'own entry of cluster.initialNodes, else peer.address unless that is every interface',
+    derived: 'this node’s entry in cluster.initialNodes, otherwise peer.address unless it is a wildcard',
     unit: 'host:port',
     check: checkReachableAddress,
-    help: 'Peer address under which other nodes reach this node.',
+    help: 'Address that other nodes use to connect to this node.',
   },
   'ops.address': {
     kind: 'string',
     default: '0.0.0.0:9090',
     unit: 'host:port',
     check: checkListenAddress,
-    help: 'Address on which the node serves probes (/startupz, /livez, /readyz) and /metrics.',
+    help: 'Listen address for health probes (/startupz, /livez, /readyz) and /metrics.',
   },
 
   'tls.peer.caFile': {
     kind: 'string',
     path: true,
     default: '',
-    help: 'PEM file of the CA that signs the certificates of the nodes. With certFile and keyFile it turns on mutual TLS between nodes.',
+    help:
+      'PEM file with the CA that signs node certificates. Together with certFile and keyFile, enables mutual TLS ' +
+      'between nodes.',
   },
   'tls.peer.certFile': {
     kind: 'string',
     path: true,
     default: '',
-    help: 'PEM file with the certificate of this node.',
+    help: 'PEM file with this node’s certificate.',
   },
-  'tls.peer.keyFile': { kind: 'string', path: true, default: '', help: 'PEM file with the key of this node.' },
+  'tls.peer.keyFile': { kind: 'string', path: true, default: '', help: 'PEM file with this node’s private key.' },
   'tls.api.certFile': {
     kind: 'string',
     path: true,
     default: '',
-    help: 'PEM file with the certificate that api.tlsAddress, grpc.tlsAddress and live.tlsAddress show to clients. It is read again when it changes.',
+    help: 'PEM file with the server certificate for api.tlsAddress, grpc.tlsAddress and live.tlsAddress. Reloaded when it changes.',
   },
   'tls.api.keyFile': {
     kind: 'string',
     path: true,
     default: '',
-    help: 'PEM file with the key of tls.api.certFile.',
+    help: 'PEM file with the private key for tls.api.certFile.',
   },
   'auth.tokensFile': {
     kind: 'string',
     path: true,
     default: '',
-    help: 'File of API tokens with their scopes. It is read again when it changes. Without this option, auth.adminTokenFile and auth.clientCaFile the APIs need no authentication.',
+    help:
+      'File that lists API tokens and their scopes. Reloaded when it changes. Authentication is disabled unless ' +
+      'this option, auth.adminTokenFile or auth.clientCaFile is set.',
   },
   'auth.adminTokenFile': {
     kind: 'string',
     path: true,
     default: '',
-    help: 'File with one more token of scope admin, in plain text, such as a mounted Secret. auth.tokensFile is not needed then.',
+    help:
+      'File, such as a mounted Secret, that contains one plaintext token with the admin scope. Works with or ' +
+      'without auth.tokensFile.',
   },
   'auth.clientCaFile': {
     kind: 'string',
     path: true,
     default: '',
-    help: 'PEM file of a CA. The APIs accept clients with its certificates.',
+    help: 'PEM file with a CA whose client certificates the APIs accept.',
   },
 
   ...objectStoreOptions,
@@ -296,14 +318,16 @@ export const options = {
     default: 10 * minuteMs,
     min: minuteMs,
     max: 7 * dayMs,
-    help: 'How long the answer to a request with an idempotency key is remembered, at least.',
+    help: 'Minimum time for which the response to a request with an idempotency key is retained.',
   },
   'expiry.collectIntervalMs': {
     kind: 'durationMs',
     default: 10_000,
     min: 100,
     max: dayMs,
-    help: 'Pause between two searches of a shard for expired links. An expired link answers 410 at once; the search only frees its row.',
+    help:
+      'Interval between scans of a shard for expired links. An expired link returns 410 immediately; the scan only ' +
+      'reclaims its storage.',
   },
 
   ...raftOptions,
@@ -313,48 +337,52 @@ export const options = {
     default: 5000,
     min: 100,
     max: 10 * minuteMs,
-    help: 'Time limit of requests without a deadline of their own.',
+    help: 'Timeout for requests that do not set a deadline.',
   },
   'connections.idleTimeoutMs': {
     kind: 'durationMs',
     default: minuteMs,
     min: 1000,
     max: 60 * minuteMs,
-    help: 'How long connections for redirects and for the HTTP API may be idle before the node closes them. It must be longer than a load balancer in front keeps its idle connections, which is 60 s for AWS and 600 s for Google, or visitors get a 502 now and then.',
+    help:
+      'Idle timeout for redirect and HTTP API connections. Must exceed your load balancer’s idle timeout (60 s on ' +
+      'AWS, 600 s on Google Cloud) to avoid intermittent 502 errors.',
   },
   'shutdown.lameDuckMs': {
     kind: 'durationMs',
     default: 2000,
     min: 0,
     max: 10 * minuteMs,
-    help: 'How long the node still serves after SIGTERM while /readyz already says 503, so that load balancers stop using it first.',
+    help: 'How long the node keeps serving after SIGTERM while /readyz returns 503, so that load balancers can drain it.',
   },
   'shutdown.timeoutMs': {
     kind: 'durationMs',
     default: 20_000,
     min: 100,
     max: 60 * minuteMs,
-    help: 'How long the shutdown may take after shutdown.lameDuckMs, before the process exits without finishing it.',
+    help: 'Time allowed for graceful shutdown after shutdown.lameDuckMs. The process then exits regardless.',
   },
   'log.level': {
     kind: 'enum',
     values: ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'],
     default: 'info',
-    help: 'Lowest level of messages that are logged.',
+    help: 'Minimum log level.',
   },
   'rocksdb.cacheBytes': {
     kind: 'bytes',
     default: 128 * mib,
     min: mib,
     max: 1024 * gib,
-    help: 'Size of the block cache of RocksDB. Above 4095MiB, 4095MiB is used.',
+    help: 'RocksDB block cache size, capped at 4095MiB.',
   },
   'rocksdb.memtableBytes': {
     kind: 'bytes',
     default: 32 * mib,
     min: mib,
     max: 4 * gib,
-    help: 'Size of a memtable of RocksDB, of which there are up to four. Each node takes up to 30 % less, so that they do not all compact at once.',
+    help:
+      'Size of each of up to four RocksDB memtables. Each node reduces it by up to 30% so that nodes do not all ' +
+      'compact at the same time.',
   },
 } as const satisfies OptionTable;
 

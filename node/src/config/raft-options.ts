@@ -14,14 +14,16 @@ export const raftOptions = {
     default: 10_000,
     min: 100,
     max: 60 * minuteMs,
-    help: 'A node whose clock differs from those of a majority by more than this gives up the lead, also if it is elected again. After a start, so does one whose clock is that far ahead of most nodes that it hears.',
+    help:
+      'Maximum clock skew. A leader steps down whenever its clock differs from the majority’s by more than this. ' +
+      'After startup, it also steps down if its clock is this far ahead of most reachable nodes.',
   },
   'raft.tickMs': {
     kind: 'durationMs',
     default: 100,
     min: 5,
     max: 10_000,
-    help: 'Length of a tick, the unit of time of Raft.',
+    help: 'Duration of a Raft tick.',
   },
   'raft.electionTicks': {
     kind: 'int',
@@ -29,7 +31,7 @@ export const raftOptions = {
     min: 3,
     max: 1000,
     unit: 'ticks',
-    help: 'A follower that hears no leader for this many ticks, up to twice as many at random, starts an election.',
+    help: 'Election timeout in ticks, randomized between this value and twice this value.',
   },
   'raft.heartbeatTicks': {
     kind: 'int',
@@ -37,21 +39,21 @@ export const raftOptions = {
     min: 1,
     max: 500,
     unit: 'ticks',
-    help: 'Ticks between two Raft heartbeats of a leader.',
+    help: 'Leader heartbeat interval in ticks.',
   },
   'raft.maxInflightBytes': {
     kind: 'bytes',
     default: 16 * mib,
     min: limits.proposalMaxBytes,
     max: gib,
-    help: 'Most log bytes that are sent to a follower before it acknowledges them.',
+    help: 'Maximum unacknowledged log bytes in flight to each follower.',
   },
   'raft.maxUncommittedBytes': {
     kind: 'bytes',
     default: 64 * mib,
     min: limits.proposalMaxBytes,
     max: 4 * gib,
-    help: 'Most log bytes of a shard that are proposed but not committed; further writes are refused as overloaded.',
+    help: 'Maximum uncommitted log bytes per shard. Further writes are rejected as overloaded.',
   },
   'raft.compactEntries': {
     kind: 'int',
@@ -59,14 +61,16 @@ export const raftOptions = {
     min: 10,
     max: 100_000_000,
     unit: 'entries',
-    help: 'Applied log entries that are kept for slow followers before the log is compacted.',
+    help: 'Number of applied log entries retained for slow followers before the log is compacted.',
   },
   'raft.compactBytes': {
     kind: 'bytes',
     default: 64 * mib,
     min: mib,
     max: 64 * gib,
-    help: 'Size of the applied log entries that are kept. The log is compacted as soon as one of the two limits is reached.',
+    help:
+      'Size of the applied log entries retained for slow followers. The log is compacted when either this limit or ' +
+      'raft.compactEntries is reached.',
   },
   'snapshot.bytesPerSecond': {
     kind: 'bytes',
@@ -74,7 +78,7 @@ export const raftOptions = {
     min: 64 * kib,
     max: 64 * gib,
     unit: 'bytes/s',
-    help: 'Highest rate at which a node sends Raft snapshots, to all receivers together.',
+    help: 'Rate limit for sending Raft snapshots, shared by all receivers.',
   },
   'stateHash.intervalEntries': {
     kind: 'int',
@@ -82,6 +86,6 @@ export const raftOptions = {
     min: 1,
     max: 100_000_000,
     unit: 'entries',
-    help: 'Log entries between two comparisons of the replicas’ state hashes.',
+    help: 'Number of log entries between comparisons of the replicas’ state hashes.',
   },
 } as const satisfies OptionTable;

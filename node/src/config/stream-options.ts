@@ -13,34 +13,43 @@ export const streamOptions = {
     default: tib,
     min: mib,
     max: 1024 * tib,
-    help: 'What one stream may hold. An append that would pass it is refused. What was deleted or cut off does not count.',
+    help: 'Maximum size of a stream, excluding deleted and trimmed messages. Appends that would exceed it are rejected.',
   },
   'streams.maxMessageBytes': {
     kind: 'bytes',
     default: 256 * mib,
     min: mib,
     max: 16 * gib,
-    help: 'Largest message that this node takes for a stream. Every byte of it goes through the log of its shard. Messages of JSON streams have at most 1MiB.',
+    help:
+      'Maximum size of a stream message accepted by this node. The whole message is replicated through the shard’s ' +
+      'Raft log. Messages in JSON streams are limited to 1MiB.',
   },
   'streams.minFreeBytes': {
     kind: 'bytes',
     default: 0,
     min: 0,
     max: 1024 * tib,
-    help: 'When less space is free on the disk of a node, its shards take no more messages of streams, so that links and keys have the rest. 0: a tenth of the disk, at most 5 GiB.',
+    help:
+      'When a node’s free disk space falls below this value, its shards reject stream appends to reserve space for ' +
+      'links and keys. 0 means 10% of the disk, up to 5 GiB.',
   },
   'data.minFreeBytes': {
     kind: 'bytes',
     default: 0,
     min: 0,
     max: 1024 * tib,
-    help: 'When less space is free on the disks of so many nodes of a shard that the others are no majority, it takes no more links and keys either. Whatever deletes goes on. New replicas go to other nodes, if they can. 0: 3 % of the disk, at most 1 GiB.',
+    help:
+      'A shard rejects link and key writes unless a majority of its nodes have this much free disk space. Deletes ' +
+      'are still accepted, and new replicas are placed on other nodes if possible. 0 means 3% of the disk, up to 1 ' +
+      'GiB.',
   },
   'streams.eraseWithinMs': {
     kind: 'durationMs',
     derived: '30 days, or twice the sum of chunks.sealAfterMs and chunks.gcMinAgeMs if that is longer',
     min: 4000,
     max: 10 * 365 * dayMs,
-    help: 'Time in which messages that were deleted from a stream, cut off, or passed one of its limits are erased from all objects of the bucket. Chunks that have some are merged for it, if no merge was due.',
+    help:
+      'Deadline for erasing deleted, trimmed and expired stream messages from the object store. If necessary, the ' +
+      'affected chunks are merged early.',
   },
 } as const satisfies OptionTable;

@@ -26,8 +26,7 @@ test.each([0, 1, 2])(
     cluster.shortagesByNode.set(short, 'streams');
     await heard();
     for (const node of [0, 1, 2]) {
-      const refusal =
-        /^overloaded: shard 1 takes no more messages of streams: .*streams\.minFreeBytes.*try again in 10 s/;
+      const refusal = /^overloaded: shard 1 is rejecting stream appends: .*streams\.minFreeBytes.*retry after 10 s/;
       await expect(proposed(appendStream('log', ['4']), node)).rejects.toThrow(refusal);
       await expect(proposed(appendStream('new', []), node)).rejects.toThrow(refusal);
       expect(await proposed(create(`new-${node}`, 'https://example.com/'), node)).toMatchObject({ kind: 'link' });

@@ -41,7 +41,7 @@ export function healthCheck(parts: HealthParts): () => EngineHealth {
       ready: false,
       writable: false,
       servesStale: isOutage && unreachable.every((shard) => canReadStale(parts, shard)),
-      waitingFor: `a leader of shard ${first.id} that can be reached from here`,
+      waitingFor: `a reachable leader for shard ${first.id}`,
     };
   };
 }
@@ -57,7 +57,7 @@ function waitsFor({ formation, volume }: HealthParts): string | undefined {
   if (formation.waitingFor !== undefined) return formation.waitingFor;
   if (volume.map === undefined) return 'the first cluster map';
   const own = volume.map.nodes.find((node) => node.id === volume.nodeId);
-  if (own?.state === 'draining') return 'nothing: this node is being removed from the cluster, and others serve for it';
+  if (own?.state === 'draining') return 'nothing: this node is being removed from the cluster; use another node';
   if (own === undefined) {
     return 'nothing: this node was removed from the cluster; stop it, empty its data.dir and start it again to join as a new node';
   }

@@ -42,7 +42,7 @@ test('writes wait for the object store, through every node, with a word about wh
   for (const node of [0, 1, 2]) {
     const refused = written(`refused-${node}`, 1, node);
     await expect(refused).rejects.toThrow(
-      /^overloaded: shard 1 takes no more writes: 16 generations .*chunks\.maxHotBytes \(7000\).* object store/,
+      /^overloaded: shard 1 is rejecting writes: 16 generations .*chunks\.maxHotBytes \(7000\).* object store/,
     );
   }
   for (const engine of cluster.engines) {
@@ -62,7 +62,7 @@ test('messages of streams are refused first, and the rest of the room is for lin
     await proposed(appendStream('log', ['3'])).catch((error: unknown) => (refusal = error));
   }
   const message = expect.stringMatching(
-    /overloaded: shard 1 takes no more messages of streams: .*chunks\.maxHotBytes \(7000\)/,
+    /overloaded: shard 1 is rejecting stream appends: .*chunks\.maxHotBytes \(7000\)/,
   );
   expect(refusal).toMatchObject({ message });
   expect(await written('last', maxHotBytes)).toMatchObject({ kind: 'link' });

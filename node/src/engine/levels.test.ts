@@ -115,7 +115,7 @@ describe('the level of a cluster', () => {
     const answer = await ask(cluster, { type: 'raiseLevel', to: 2 });
     expect(answer).toEqual({
       type: 'refused',
-      message: 'level 2 needs release 0.2 or later on every node that is not OUT; still missing: n2 (level 1)',
+      message: 'level 2 requires release 0.2 or later on every node that is not OUT; waiting for: n2 (level 1)',
     });
     expect(await ask(cluster, { type: 'raiseLevel', to: 3 })).toMatchObject({ type: 'refused' });
   });
@@ -129,7 +129,7 @@ describe('the level of a cluster', () => {
     await cluster.run(60);
     expect(await ask(cluster, { type: 'raiseLevel', to: 2 })).toEqual({
       type: 'unavailable',
-      message: 'level 2 needs release 0.2 or later on every node that is not OUT; still missing: n2 (does not answer)',
+      message: 'level 2 requires release 0.2 or later on every node that is not OUT; waiting for: n2 (not responding)',
     });
     await cluster.stop(1);
     await cluster.run(60);
@@ -146,7 +146,7 @@ describe('the level of a cluster', () => {
     await cluster.run(60);
     expect(late.volume.clusterId).toBeUndefined();
     expect(late.health().waitingFor).toContain(
-      `the cluster is at level ${newestLevel}, and this node supports levels up to 1`,
+      `the cluster is at feature level ${newestLevel}, but this node supports only level 1`,
     );
   });
 });
@@ -261,7 +261,7 @@ it('a cluster with shards for streams is not formed with a founder that would en
   await cluster.stop(2);
   cluster.start(2, old);
   await cluster.run(50);
-  expect(cluster.engines[0]?.health().waitingFor).toBe('release 0.2 or later on n2, which shards.streams needs');
+  expect(cluster.engines[0]?.health().waitingFor).toBe('release 0.2 or later on n2, which shards.streams requires');
   await cluster.stop(2);
   cluster.start(2);
   await cluster.until('formation', () => cluster.engines.every((engine) => engine.health().writable));

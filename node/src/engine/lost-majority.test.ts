@@ -69,10 +69,7 @@ it('without a majority, writes and linearizable reads are refused at once, and w
     const client = clientOf(cluster, engine);
     for (const ask of [() => client.write('b'), client.read]) {
       const { outcome, message, tookMs } = await settled(cluster, ask());
-      expect([outcome, message]).toEqual([
-        'unavailable',
-        expect.stringContaining('reaches no majority of the replicas of shard 1'),
-      ]);
+      expect([outcome, message]).toEqual(['unavailable', expect.stringContaining('cannot reach a quorum of shard 1')]);
       expect(tookMs).toBeLessThanOrEqual(100);
     }
     expect(await settled(cluster, client.stale())).toMatchObject({ outcome: 'ok' });
@@ -133,10 +130,7 @@ it('a node without the shard hears of it, too', async () => {
     for (const engine of lost) cluster.network.cut(engine?.nodeId ?? '');
     await cluster.run(60);
     const { outcome, message, tookMs } = await settled(cluster, client.write('b'));
-    expect([outcome, message]).toEqual([
-      'unavailable',
-      expect.stringContaining('reaches no majority of the replicas of shard 1'),
-    ]);
+    expect([outcome, message]).toEqual(['unavailable', expect.stringContaining('cannot reach a quorum of shard 1')]);
     expect(tookMs).toBeLessThanOrEqual(100);
   }
 });
@@ -160,7 +154,7 @@ it('a node without the shard asks the other replicas when one is cut off from th
   cluster.network.cutPair(others[0]?.nodeId ?? '', others[1]?.nodeId ?? '');
   await cluster.run(60);
   const { outcome, message, tookMs } = await settled(cluster, client.write('c'));
-  expect([outcome, message]).toEqual(['unavailable', expect.stringContaining('reaches no majority')]);
+  expect([outcome, message]).toEqual(['unavailable', expect.stringContaining('cannot reach a quorum')]);
   expect(tookMs).toBeLessThanOrEqual(100);
 });
 

@@ -13,7 +13,7 @@ export function requireObjectName(name: string): void {
 
 export function requireRange(name: string, { offset, length }: ByteRange): void {
   if (Number.isSafeInteger(offset) && offset >= 0 && Number.isSafeInteger(length) && length >= 1) return;
-  throw invalid(`${length} bytes from ${offset} are not a range of ${name}`);
+  throw invalid(`invalid range for ${name}: ${length} bytes at offset ${offset}`);
 }
 
 export function requireNameStart(prefix: string): void {
@@ -24,7 +24,7 @@ export function requireNameStart(prefix: string): void {
 export function requireListQuery({ prefix, limit }: ListQuery): void {
   requireNameStart(prefix);
   if (Number.isInteger(limit) && limit >= 1 && limit <= limits.objectListMaxNames) return;
-  throw invalid(`a page of ${limit} names is not one of 1 to ${limits.objectListMaxNames}`);
+  throw invalid(`page size must be 1 to ${limits.objectListMaxNames}, got ${limit}`);
 }
 
 /** Keeps the sizes of the parts of an upload, and checks that they make a complete object. */
@@ -36,7 +36,7 @@ export class UploadParts {
   constructor(name: string, { partBytes }: UploadOptions, minPartBytes: number) {
     requireObjectName(name);
     if (!Number.isSafeInteger(partBytes) || partBytes < minPartBytes || partBytes < 1) {
-      throw invalid(`parts of ${partBytes} bytes are too small for this store, which takes ${minPartBytes} or more`);
+      throw invalid(`part size must be at least ${minPartBytes} bytes for this object store, got ${partBytes}`);
     }
     this.#name = name;
     this.#partBytes = partBytes;
@@ -45,7 +45,7 @@ export class UploadParts {
   /** Returns the offset of a part in the object. */
   offsetOf(number: number, length: number): number {
     if (!Number.isInteger(number) || number < 1 || number > limits.objectMaxParts) {
-      throw invalid(`part ${number} of ${this.#name} is not one of 1 to ${limits.objectMaxParts}: use larger parts`);
+      throw invalid(`part number ${number} of ${this.#name} must be 1 to ${limits.objectMaxParts}: use larger parts`);
     }
     if (length < 1 || length > this.#partBytes) {
       throw invalid(`part ${number} of ${this.#name} has ${length} bytes instead of 1 to ${this.#partBytes}`);
@@ -60,7 +60,7 @@ export class UploadParts {
   /** Returns the number of parts and the size of the object. Refuses gaps, and short parts before the last one. */
   whole(): { readonly count: number; readonly size: number } {
     const count = this.#lengths.size;
-    if (count === 0) throw invalid(`the upload of ${this.#name} has no parts: an empty object is a put`);
+    if (count === 0) throw invalid(`the upload of ${this.#name} has no parts: use put for an empty object`);
     let size = 0;
     for (let number = 1; number <= count; number++) {
       const length = this.#lengths.get(number);

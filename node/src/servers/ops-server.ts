@@ -92,7 +92,7 @@ export class OpsServer {
       page = await this.#page(message);
     } catch (error) {
       this.#options.onError(error);
-      page = { status: 500, type: plain, text: 'see the log of the node\n' };
+      page = { status: 500, type: plain, text: 'see the node’s log for details\n' };
     }
     response.writeHead(page.status, {
       'content-type': page.type,
@@ -120,7 +120,7 @@ export class OpsServer {
           text: await this.#options.metrics.render(this.readiness),
         };
       default:
-        return { status: 404, type: plain, text: 'not found; there are /startupz, /livez, /readyz and /metrics\n' };
+        return { status: 404, type: plain, text: 'not found; use /startupz, /livez, /readyz or /metrics\n' };
     }
   }
 

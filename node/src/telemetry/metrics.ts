@@ -31,23 +31,23 @@ export const nodeMetrics = {
   shortlink_node_info: {
     type: 'gauge',
     merge: 'max',
-    help: '1 while the process runs.',
+    help: 'Always 1 while the process is running.',
   },
   shortlink_node_build_info: {
     type: 'gauge',
     merge: 'max',
     labels: { version: 'fixed' },
-    help: '1; the label is the version of the program, which names the commit of a build that is no release.',
+    help: 'Always 1. The label is the program version, which includes the commit for unreleased builds.',
   },
   shortlink_node_tls_certificate_start_timestamp_seconds: {
     type: 'gauge',
     merge: 'max',
-    help: 'Start of validity of this node’s certificate for other nodes, in seconds since 1970. Absent without mutual TLS.',
+    help: 'Start of the validity period of this node’s peer certificate, in Unix seconds. Absent without mutual TLS.',
   },
   shortlink_node_tls_certificate_expiry_timestamp_seconds: {
     type: 'gauge',
     merge: 'max',
-    help: 'End of validity of this node’s certificate for other nodes, in seconds since 1970. Absent without mutual TLS.',
+    help: 'Expiry time of this node’s peer certificate, in Unix seconds. Absent without mutual TLS.',
   },
   shortlink_node_api_certificate_expiry_timestamp_seconds: {
     type: 'gauge',
@@ -57,7 +57,7 @@ export const nodeMetrics = {
   shortlink_node_ready: {
     type: 'gauge',
     merge: 'max',
-    help: '1 while the node can answer redirects.',
+    help: '1 while the node can serve redirects.',
   },
 
   shortlink_node_writable: {
@@ -67,68 +67,68 @@ export const nodeMetrics = {
   },
   shortlink_node_state_hash_mismatches_total: {
     type: 'counter',
-    help: 'How often the state hash of a replica on this node differed from its leader’s.',
+    help: 'State hash mismatches between a replica on this node and its leader.',
   },
   shortlink_node_hot_keys: {
     type: 'gauge',
     merge: 'max',
     labels: { shard: 'shard' },
-    help: 'Links and keys of the shard in generations that are not retired yet, whose rows are on the nodes. Only with an object store.',
+    help: 'Links and keys in the shard’s hot tier (generations not yet retired). Reported only with an object store.',
   },
   shortlink_node_hot_bytes: {
     type: 'gauge',
     merge: 'max',
     labels: { shard: 'shard' },
-    help: 'Approximate size of the shard’s rows in generations that are not retired yet. Only with an object store.',
+    help: 'Approximate size of the shard’s hot tier (generations not yet retired). Reported only with an object store.',
   },
   shortlink_node_generations_waiting: {
     type: 'gauge',
     merge: 'max',
     labels: { shard: 'shard' },
-    help: 'Generations of the shard that are sealed and not retired yet. Their number grows while the object store cannot be reached.',
+    help: 'Sealed generations of the shard that are not yet retired. Grows while the object store is unreachable.',
   },
   shortlink_node_chunks: {
     type: 'gauge',
     merge: 'max',
     labels: { state: ['sealed', 'exported', 'placed', 'retired', 'garbage'] },
-    help: 'Generations that are not retired yet, chunks in use (retired), and objects that wait to be deleted (garbage), of all shards, as this node knows them.',
+    help: 'This node’s view of all shards, by state: generations not yet retired, chunks in use (retired) and objects awaiting deletion (garbage).',
   },
   shortlink_node_chunks_held: {
     type: 'gauge',
     merge: 'max',
-    help: 'Chunks of which this node has reported a copy on its disk.',
+    help: 'Chunks for which this node has reported a local copy.',
   },
   shortlink_node_chunks_under_replicated: {
     type: 'gauge',
     merge: 'max',
-    help: 'Chunks with fewer copies on nodes than chunks.redundancy asks for. They are still in the object store.',
+    help: 'Chunks with fewer local copies than chunks.redundancy requires. They remain in the object store.',
   },
   shortlink_node_chunks_moving: {
     type: 'gauge',
     merge: 'max',
-    help: 'Copies of chunks that are missing on the nodes that should have them.',
+    help: 'Chunk copies missing from the nodes they are assigned to.',
   },
   shortlink_node_chunk_candidates: {
     type: 'gauge',
     merge: 'max',
     labels: { shard: 'shard' },
-    help: 'Most chunks that a lookup of one key may have to read. Merges keep it at or below chunks.maxCandidates.',
+    help: 'Maximum number of chunks that one key lookup may read. Merges keep it at or below chunks.maxCandidates.',
   },
   shortlink_node_chunk_rewrites: {
     type: 'gauge',
     merge: 'max',
     labels: { shard: 'shard' },
-    help: 'Write amplification of merges: how often the bytes of the shard’s chunks were rewritten on average. This is an upper bound.',
+    help: 'Write amplification of merges: an upper bound on the average number of times the shard’s chunk data has been rewritten.',
   },
   shortlink_node_chunk_garbage_bytes: {
     type: 'gauge',
     merge: 'max',
-    help: 'Size of objects that are no longer in use and wait to be deleted, of all shards, as this node knows them.',
+    help: 'Size of unused objects awaiting deletion across all shards, as seen by this node.',
   },
   shortlink_node_chunk_garbage_overdue_seconds: {
     type: 'gauge',
     merge: 'max',
-    help: 'Time beyond chunks.gcMinAgeMs for which this process has seen the oldest object that waits to be deleted; 0: none is overdue.',
+    help: 'How long the oldest unused object has awaited deletion beyond chunks.gcMinAgeMs, as observed by this process; 0 if none is overdue.',
   },
   shortlink_node_chunk_scrub_objects: {
     type: 'gauge',
@@ -139,21 +139,21 @@ export const nodeMetrics = {
   shortlink_node_chunk_scrub_seconds: {
     type: 'gauge',
     merge: 'max',
-    help: 'End of the last scrub on this node, in seconds since 1970; 0: none has run since the process started.',
+    help: 'Completion time of the last scrub on this node, in Unix seconds; 0 if none has run since the process started.',
   },
   shortlink_node_chunk_events_total: {
     type: 'counter',
     labels: { event: chunkEvents },
-    help: 'Finished steps of work on chunks on this node. corrupt: an object or a copy did not have the content that was written.',
+    help: 'Completed chunk operations on this node. corrupt counts objects and copies that failed verification.',
   },
   shortlink_node_chunk_bytes_total: {
     type: 'counter',
     labels: { event: chunkEvents },
-    help: 'Bytes of chunks that these steps have processed.',
+    help: 'Bytes processed by chunk operations.',
   },
   shortlink_node_chunk_failures_total: {
     type: 'counter',
-    help: 'Steps of work on chunks that failed. They are tried again.',
+    help: 'Failed chunk operations. They are retried automatically.',
   },
   shortlink_node_checkpoint_age_seconds: {
     type: 'gauge',
@@ -165,46 +165,46 @@ export const nodeMetrics = {
     type: 'gauge',
     merge: 'max',
     labels: { shard: 'shard' },
-    help: 'Age of the oldest chunk of a shard in which deleted messages wait for a merge, reported by its leader; 0: none were found. It should stay below streams.eraseWithinMs.',
+    help: 'Age of the shard’s oldest chunk with deleted messages awaiting erasure, reported by the leader; 0 if none was found. Should stay below streams.eraseWithinMs.',
   },
   shortlink_node_superseded: {
     type: 'gauge',
     merge: 'max',
-    help: '1 once another cluster was rebuilt from the object store of this one. This cluster still serves, but uploads nothing more.',
+    help: '1 once another cluster has been rebuilt from this cluster’s object store. This cluster keeps serving but stops uploading.',
   },
   shortlink_node_chunk_missing_total: {
     type: 'counter',
-    help: 'Reads of chunks that are in use but missing in the object store.',
+    help: 'Reads of referenced chunks that are missing from the object store.',
   },
   shortlink_node_chunk_reads_total: {
     type: 'counter',
     labels: { tier: tiers },
-    help: 'Reads of parts of chunks by source: a copy on this disk (local), the cache on this disk (cache), a copy on another node (holder), the object store (store).',
+    help: 'Chunk range reads by source: a local copy (local), the disk cache (cache), a copy on another node (holder) or the object store (store).',
   },
   shortlink_node_chunk_read_bytes_total: {
     type: 'counter',
     labels: { tier: tiers },
-    help: 'Bytes of chunks that were read, by source as in shortlink_node_chunk_reads_total.',
+    help: 'Chunk bytes read, by source (see shortlink_node_chunk_reads_total).',
   },
   shortlink_node_chunk_cache_bytes: {
     type: 'gauge',
     merge: 'max',
-    help: 'Size of the disk cache for chunks of which this node keeps no copy; see chunks.diskCacheBytes.',
+    help: 'Size of the disk cache for chunks with no local copy; see chunks.diskCacheBytes.',
   },
   shortlink_node_chunk_cache_off: {
     type: 'gauge',
     merge: 'max',
-    help: '1 while the disk cache for chunks is off because the disk is nearly full or fails. It is tried again every ten minutes.',
+    help: '1 while the chunk disk cache is disabled because the disk is nearly full or failing. The node retries every ten minutes.',
   },
   shortlink_node_chunk_cache_damaged_total: {
     type: 'counter',
-    help: 'Parts of chunks that were damaged in the disk cache. They were read again from another source.',
+    help: 'Corrupt ranges found in the chunk disk cache and read again from another source.',
   },
   shortlink_node_raft_leader: {
     type: 'gauge',
     merge: 'max',
     labels: { shard: 'shard' },
-    help: '1 while this node leads the shard (0: the meta group).',
+    help: '1 while this node leads the shard. Shard 0 is the meta group.',
   },
   shortlink_node_raft_term: {
     type: 'gauge',
@@ -234,7 +234,7 @@ export const nodeMetrics = {
     type: 'gauge',
     merge: 'max',
     labels: { shard: 'shard' },
-    help: 'Voters of the shard that its leader reaches, itself included. Writes need more than half of the voters.',
+    help: 'Voters that the shard’s leader can reach, including itself. Writes require a majority of voters.',
   },
   shortlink_node_raft_messages_total: {
     type: 'counter',
@@ -248,28 +248,28 @@ export const nodeMetrics = {
   },
   shortlink_node_raft_snapshot_received_bytes_total: {
     type: 'counter',
-    help: 'Bytes of snapshots that were received completely.',
+    help: 'Bytes in fully received snapshots.',
   },
 
   shortlink_node_disk_free_bytes: {
     type: 'gauge',
     merge: 'max',
-    help: 'Free space for the process in the file system of data.dir.',
+    help: 'Disk space available to the process on the file system that contains data.dir.',
   },
   shortlink_node_disk_size_bytes: {
     type: 'gauge',
     merge: 'max',
-    help: 'Size of the file system of data.dir.',
+    help: 'Size of the file system that contains data.dir.',
   },
   shortlink_node_clock_offset_seconds: {
     type: 'gauge',
     merge: 'max',
-    help: 'Largest difference between the clock of this node and that of another one that it has heard recently. It includes the delay of the message.',
+    help: 'Largest clock offset between this node and any recently seen peer, including network delay.',
   },
   shortlink_node_turn_seconds: {
     type: 'histogram',
     buckets: secondsFine,
-    help: 'Duration of a turn of the engine, from the step of all groups to the answers.',
+    help: 'Duration of one engine loop iteration (turn), from stepping the Raft groups to sending responses.',
   },
   shortlink_node_fsync_seconds: {
     type: 'histogram',
@@ -279,17 +279,17 @@ export const nodeMetrics = {
   shortlink_node_turn_entries: {
     type: 'histogram',
     buckets: counts,
-    help: 'Log entries of a synchronous write, of all groups together.',
+    help: 'Log entries per fsync, across all Raft groups.',
   },
   shortlink_node_turn_bytes: {
     type: 'histogram',
     buckets: byteSizes,
-    help: 'Log bytes of a synchronous write, of all groups together.',
+    help: 'Log bytes per fsync, across all Raft groups.',
   },
   shortlink_node_proposal_mutations: {
     type: 'histogram',
     buckets: counts,
-    help: 'Mutations in a proposal; each link of a batch counts as one.',
+    help: 'Mutations per proposal. Each link in a batch counts as one.',
   },
   shortlink_node_proposals_total: {
     type: 'counter',
@@ -299,13 +299,13 @@ export const nodeMetrics = {
   shortlink_node_no_room_total: {
     type: 'counter',
     labels: { event: ['stream', 'row'], tier: ['disk', 'hot'] },
-    help: 'Writes that this node refused as leader because a disk or the hot tier is full: messages of streams first, links and keys last.',
+    help: 'Writes that this node rejected as leader because a disk or the hot tier is full. Stream appends are rejected first, then link and key writes.',
   },
   shortlink_node_read_lease: {
     type: 'gauge',
     merge: 'max',
     labels: { shard: 'shard' },
-    help: 'Whether this node has a read lease for the shard: then it answers redirects from memory.',
+    help: '1 while this node holds a read lease for the shard and can serve its redirects from memory.',
   },
   shortlink_node_read_indexes_total: {
     type: 'counter',
@@ -321,31 +321,31 @@ export const nodeMetrics = {
     type: 'gauge',
     merge: 'sum',
     labels: { queue: ['proposals', 'reads', 'forwards'] },
-    help: 'Requests that wait in the queues of this node.',
+    help: 'Requests queued on this node.',
   },
   shortlink_node_peer_connected: {
     type: 'gauge',
     merge: 'max',
     labels: { node: 'node' },
-    help: '1 while this node is connected to the other node.',
+    help: '1 while this node is connected to the peer.',
   },
   shortlink_node_peer_connections_dropped_total: {
     type: 'counter',
-    help: 'Connections to the port for other nodes that were closed at once, because too many were open.',
+    help: 'Peer connections dropped because the connection limit was reached.',
   },
   shortlink_node_peer_streams_refused_total: {
     type: 'counter',
-    help: 'Streams of other nodes that were refused, for example because they belong to another cluster. The log has the reasons.',
+    help: 'Peer streams rejected, for example because the peer belongs to another cluster. See the log for the reason.',
   },
   shortlink_node_ring_epoch: {
     type: 'gauge',
     merge: 'max',
-    help: 'Newest epoch of the ring that this node knows.',
+    help: 'Latest ring epoch known to this node.',
   },
   shortlink_node_level: {
     type: 'gauge',
     merge: 'max',
-    help: 'Feature level of the cluster, as this node knows it.',
+    help: 'Cluster feature level, as seen by this node.',
   },
   shortlink_node_level_possible: {
     type: 'gauge',
@@ -356,27 +356,27 @@ export const nodeMetrics = {
     type: 'gauge',
     merge: 'max',
     labels: { state: ['ALIVE', 'SUSPECT', 'DOWN', 'OUT'] },
-    help: 'Nodes of the cluster by state, as the leader of the meta group judges them. Only that leader reports it.',
+    help: 'Cluster nodes by liveness state. Only the leader of the meta group reports it.',
   },
   shortlink_node_ring_braked: {
     type: 'gauge',
     merge: 'max',
-    help: '1 while too many nodes are DOWN at once, so that no data is moved. Only the leader of the meta group reports it.',
+    help: '1 while data movement is paused because too many nodes are DOWN. Only the leader of the meta group reports it.',
   },
   shortlink_node_heartbeats_withheld: {
     type: 'gauge',
     merge: 'max',
-    help: '1 while this node sends no heartbeats, because its disk or its engine hangs.',
+    help: '1 while this node withholds heartbeats because its disk or engine is stalled.',
   },
   shortlink_node_heartbeats_total: {
     type: 'counter',
-    help: 'Heartbeats of this node to the meta group. It sends none while its disk or its engine hangs.',
+    help: 'Heartbeats sent to the meta group. The node sends none while its disk or engine is stalled.',
   },
   shortlink_node_replica_healthy: {
     type: 'gauge',
     merge: 'max',
     labels: { shard: 'shard' },
-    help: '0 after the state hash of the replica on this node differed from its leader’s.',
+    help: '0 once this replica’s state hash has diverged from its leader’s.',
   },
 
   ...requestMetrics,
@@ -386,13 +386,13 @@ export const nodeMetrics = {
     type: 'gauge',
     merge: 'max',
     labels: { thread: threads, quantile: ['0.5', '0.99', '1'] },
-    help: 'Delay of the event loop since the previous measurement.',
+    help: 'Event loop delay since the previous measurement.',
   },
   shortlink_node_heap_bytes: {
     type: 'gauge',
     merge: 'sum',
     labels: { thread: threads },
-    help: 'Memory of the JavaScript heaps.',
+    help: 'JavaScript heap memory.',
   },
 } as const satisfies MetricTable;
 

@@ -42,7 +42,7 @@ export function processMetrics(): Registry {
     registry.removeSingleMetric(name);
     const gauge = new Gauge({
       name,
-      help: `Delay of the event loop since the last scrape, with an interval of ${includedMs} ms: ${figure}.`,
+      help: `Event loop delay since the last scrape, including the ${includedMs} ms sampling interval: ${figure}.`,
       registers: [],
       collect() {
         this.set(histogram.count === 0 ? includedMs / 1000 : read());

@@ -7,21 +7,21 @@ export const requestMetrics = {
   shortlink_node_redirects_total: {
     type: 'counter',
     labels: { result: ['found', 'stale', 'notFound', 'gone', 'unavailable', 'refused'] },
-    help: 'Requests for redirects, by result.',
+    help: 'Redirect requests, by result.',
   },
   shortlink_node_leased_redirects_total: {
     type: 'counter',
-    help: 'Redirects that were answered from memory, by a read lease.',
+    help: 'Redirects served from memory under a read lease.',
   },
   shortlink_node_redirect_seconds: {
     type: 'histogram',
     buckets: secondsFine,
-    help: 'Duration of requests for redirects, from the event-loop turn in which they were read.',
+    help: 'Redirect latency, measured from the event loop iteration that read the request.',
   },
   shortlink_node_redirect_batch_codes: {
     type: 'histogram',
     buckets: counts,
-    help: 'Codes that were resolved with one call.',
+    help: 'Codes resolved per batched lookup.',
   },
   shortlink_node_link_cache_lookups_total: {
     type: 'counter',
@@ -31,32 +31,32 @@ export const requestMetrics = {
   shortlink_node_link_cache_bytes: {
     type: 'gauge',
     merge: 'sum',
-    help: 'Approximate memory of the link caches.',
+    help: 'Approximate memory used by the link caches.',
   },
   shortlink_node_redirect_connections: {
     type: 'gauge',
     merge: 'sum',
-    help: 'Open connections for redirects.',
+    help: 'Open redirect connections.',
   },
   shortlink_node_redirect_connections_dropped_total: {
     type: 'counter',
-    help: 'Connections for redirects that were closed at once, because too many were open.',
+    help: 'Redirect connections dropped because the connection limit was reached.',
   },
 
   shortlink_node_api_requests_total: {
     type: 'counter',
     labels: { transport: ['http', 'grpc'], outcome: ['ok', 'clientError', 'serverError'] },
-    help: 'Requests to the APIs. Each message of a stream counts as one.',
+    help: 'API requests. Each message on a streaming call counts as one.',
   },
   shortlink_node_api_request_seconds: {
     type: 'histogram',
     labels: { transport: ['http', 'grpc'] },
     buckets: secondsCoarse,
-    help: 'Duration of requests to the APIs.',
+    help: 'API request latency.',
   },
   shortlink_node_api_connections_dropped_total: {
     type: 'counter',
-    help: 'Connections to the HTTP API and the gRPC API that were closed at once, because too many were open.',
+    help: 'HTTP and gRPC API connections dropped because the connection limit was reached.',
   },
 
   shortlink_node_watches: {
@@ -68,15 +68,15 @@ export const requestMetrics = {
   shortlink_node_watch_events_total: {
     type: 'counter',
     labels: { transport: ['http', 'grpc'], event: ['changes', 'mark', 'reset'] },
-    help: 'Events that watches have told their clients. Changes that were told together count as one.',
+    help: 'Watch events sent to clients. A batch of changes counts as one.',
   },
   shortlink_node_watches_dropped_total: {
     type: 'counter',
     labels: { transport: ['http', 'grpc'], result: ['stuck', 'tooMany'] },
-    help: 'Watches that the node has ended: too many were open, or the client took nothing for ten minutes (only http).',
+    help: 'Watches closed by the node because the watch limit was reached or (HTTP only) the client read nothing for ten minutes.',
   },
   shortlink_node_live_connections_dropped_total: {
     type: 'counter',
-    help: 'Connections to the listener live that were closed at once, because too many were open.',
+    help: 'Live port connections dropped because the connection limit was reached.',
   },
 } as const satisfies MetricTable;

@@ -43,15 +43,16 @@ export function meteredChunks(
       count: (event: ChunkEvent, bytes = 0) => {
         metrics.add('shortlink_node_chunk_events_total', 1, { event });
         if (bytes > 0) metrics.add('shortlink_node_chunk_bytes_total', bytes, { event });
-        if (event === 'diskFull') chunkProblem = 'the disk has no room for more copies of chunks; reads go elsewhere';
+        if (event === 'diskFull')
+          chunkProblem = 'not enough disk space for more chunk copies; reads will use other sources';
         if (event === 'fetched') chunkProblem = undefined;
         if (writes.has(event)) trouble.written();
-        if (event === 'corrupt') logger.error({}, 'a chunk is not what was written; it is made or copied again');
+        if (event === 'corrupt') logger.error({}, 'corrupt chunk detected; it will be re-created or copied again');
       },
       failed: (work, error) => {
         metrics.add('shortlink_node_chunk_failures_total', 1);
         trouble.failed(work, error);
-        logger.warn({ err: error }, `${work} failed; it will be tried again`);
+        logger.warn({ err: error }, `${work} failed; will retry`);
       },
       done: (work) => trouble.done(work),
       checkpointAges: (agesMs) => {

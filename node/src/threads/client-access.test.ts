@@ -62,9 +62,9 @@ test('further tokens may be missing beside an admin token, and may come', async 
 });
 
 test('the only file of tokens must be there, and an admin token always', () => {
-  expect(() => open('tokensFile')).toThrow('tokensFile is missing');
+  expect(() => open('tokensFile')).toThrow('tokensFile not found');
   writeFileSync(join(folder, 'tokensFile'), '');
-  expect(() => open('tokensFile', 'adminTokenFile')).toThrow('adminTokenFile is missing');
+  expect(() => open('tokensFile', 'adminTokenFile')).toThrow('adminTokenFile not found');
 });
 
 test('without any file every client is let in', () => {

@@ -39,9 +39,8 @@ export interface ClientAccess {
 /** @throws Error when a file cannot be used */
 export function openClientAccess(config: Config, logger: Logger): ClientAccess {
   const tokens = followTokens(config, {
-    onChange: (entries) => logger.info({ tokens: entries.length }, 'the API tokens were read again'),
-    onTrouble: (error) =>
-      logger.error({ err: error }, 'the API tokens were changed and cannot be used: the old ones count'),
+    onChange: (entries) => logger.info({ tokens: entries.length }, 'reloaded API tokens'),
+    onTrouble: (error) => logger.error({ err: error }, 'cannot reload API tokens; keeping the previous tokens'),
   });
   const { auth, tls } = config;
   const acceptsCertificates = auth.clientCaFile !== '';
@@ -78,12 +77,12 @@ function showCertificate<P extends 'ca' | 'cert' | 'key'>(
   const listeners: ((certificate: SecureContextOptions) => void)[] = [];
   const followed = followTls(files, {
     onChange: (certificate) => {
-      logger.info({}, 'the APIs show a new certificate');
+      logger.info({}, 'reloaded the API certificate');
       for (const listener of listeners) listener(certificate);
     },
     onTrouble: (error) =>
-      logger.error({ err: error }, 'the certificates of the APIs were changed and cannot be used: the old ones stay'),
-    onFlaw: (flaw) => logger.error({ err: flaw }, 'connections to the APIs may fail because of their certificates'),
+      logger.error({ err: error }, 'cannot reload API certificates; keeping the previous certificates'),
+    onFlaw: (flaw) => logger.error({ err: flaw }, 'API connections may fail because of a certificate problem'),
     mayTrustNobody: true,
   });
   // A client may send a token instead of a certificate, so the server asks for one and does not insist on it.
@@ -115,7 +114,7 @@ function followTokens(
       const bytes = contents[i];
       if (bytes !== undefined) return source.parse(decodeText(bytes));
       if (source.isOptional) return [];
-      throw new Error(`the file of API tokens ${source.path} is missing`);
+      throw new Error(`API tokens file ${source.path} not found`);
     });
   return new WatchedFiles(
     sources.map(({ path }) => path),

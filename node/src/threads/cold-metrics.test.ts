@@ -34,5 +34,5 @@ it('counts damaged parts, and objects that are missing, which it logs', () => {
   meters.onMissing('object x is not in the store');
   expect(valueOf('shortlink_node_chunk_cache_damaged_total')).toBe(2);
   expect(valueOf('shortlink_node_chunk_missing_total')).toBe(1);
-  expect(lines.join('')).toContain('object x is not in the store, although the chunk set names it');
+  expect(lines.join('')).toContain('object x is not in the store, but the shard still references it');
 });

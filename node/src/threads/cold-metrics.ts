@@ -19,10 +19,10 @@ export function meteredReads(metrics: MetricsSink, logger: Logger): ColdMeters {
       metrics.add('shortlink_node_chunk_read_bytes_total', bytes, { tier });
     },
     onCorruptCopy: (name) =>
-      logger.error({ object: name }, 'a copy of a chunk is corrupt; it is read from the store and copied again'),
+      logger.error({ object: name }, 'a local chunk copy is corrupt; fetching it again from the object store'),
     onMissing: (message) => {
       metrics.add('shortlink_node_chunk_missing_total', 1);
-      logger.error({}, `${message}, although the chunk set names it`);
+      logger.error({}, `${message}, but the shard still references it`);
     },
     diskCache: meteredDiskCache(metrics, logger),
   };
@@ -36,7 +36,7 @@ function meteredDiskCache(metrics: MetricsSink, logger: Logger): DiskCacheObserv
     switchedOff: (problem) => {
       metrics.set('shortlink_node_chunk_cache_off', problem === undefined ? 0 : 1);
       if (problem === undefined) return;
-      logger.warn({ problem }, 'the disk is full or fails; the disk cache of chunks is off for the next ten minutes');
+      logger.warn({ problem }, 'the disk is full or failing; disabling the chunk disk cache for ten minutes');
     },
     damaged: () => metrics.add('shortlink_node_chunk_cache_damaged_total', 1),
   };

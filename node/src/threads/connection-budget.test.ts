@@ -68,8 +68,7 @@ it('counts all connections to the port for other nodes that it closes, and names
   closers.push(limitPeerConnections(1, observer, { nowMs: () => 0, monotonicMs: () => nowMs }));
   expect((await visit(port)).outcome).toBe('served');
   for (let i = 0; i < 3; i++) expect((await visit(port)).outcome).toBe('closed');
-  const line =
-    'warn too many connections to the port for other nodes: further ones are closed {"peer":"127.0.0.1","max":1}';
+  const line = 'warn peer connection limit reached; dropping new connections {"peer":"127.0.0.1","max":1}';
   expect(observer).toMatchObject({ refused: 3, lines: [line] });
   nowMs = 3_600_000;
   expect((await visit(port)).outcome).toBe('closed');

@@ -57,7 +57,7 @@ export function limitConnections({ max, pool, exemptPort, onRefused }: Connectio
 /** Does the same for the port for other nodes. A cluster needs a few connections for each of its nodes. */
 export function limitPeerConnections(max: number, observer: PeersObserver, clock: Clock): () => void {
   const refusals = new RejectionLog(clock);
-  const message = 'too many connections to the port for other nodes: further ones are closed';
+  const message = 'peer connection limit reached; dropping new connections';
   const onRefused = (_: number, peer: string): void => {
     observer.count('connectionDropped');
     if (refusals.isDue(peer, message)) observer.log('warn', message, { peer, max });

@@ -69,13 +69,13 @@ function peerCertificates(): PeerCertificates | undefined {
   const paths = { ca: caFile, cert: certFile, key: keyFile };
   const files = followTls(paths, {
     onChange: (tls) => {
-      logger.info({}, 'new connections between nodes use a new certificate');
+      logger.info({}, 'reloaded the peer certificate for new connections');
       certificates.replace(tls);
       showValidity(tls.cert);
     },
     onTrouble: (error) =>
-      logger.error({ err: error }, 'the certificates between nodes were changed and cannot be used: the old ones stay'),
-    onFlaw: (flaw) => logger.error({ err: flaw }, 'connections between nodes may fail because of their certificates'),
+      logger.error({ err: error }, 'cannot reload peer certificates; keeping the previous certificates'),
+    onFlaw: (flaw) => logger.error({ err: flaw }, 'peer connections may fail because of a certificate problem'),
   });
   const certificates = new PeerCertificates(files.value);
   showValidity(files.value.cert);
@@ -92,7 +92,7 @@ async function ownZone(volume: Volume): Promise<ZoneFile | undefined> {
   const file = new ZoneFile(zoneFile, logger);
   if (zone !== '' || zoneOf(volume) !== undefined) return file;
   await file.wait(zoneWaitMs, () => {
-    const waitingFor = `the zone of this node in ${zoneFile}, for at most ${zoneWaitMs / 1000} s`;
+    const waitingFor = `this node’s zone to appear in ${zoneFile}, for at most ${zoneWaitMs / 1000} s`;
     root.report({ type: 'health', health: { ready: false, writable: false, waitingFor } });
   });
   return file;

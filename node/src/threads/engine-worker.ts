@@ -16,7 +16,7 @@ const readyLimitSeconds = 10;
 const hanging: EngineHealth = {
   ready: false,
   writable: false,
-  waitingFor: 'its engine, which hangs in a write or in a loop',
+  waitingFor: 'the stalled storage engine to respond',
 };
 /** About two seconds of requests, entries and rows at full load. */
 const heapHeadroomMib = 128;

@@ -36,7 +36,8 @@ root.run(async () => {
   const services = newServices(config, shares, { engine, coldTier, maintenance: undefined });
   const { watches, streams, largeMessages, streamTails: tails } = services;
   services.onMap((map) => access.signed.keys.useMap(map));
-  const onError = (error: unknown): void => logger.error({ err: error }, 'a watch or a stream failed by a defect');
+  const onError = (error: unknown): void =>
+    logger.error({ err: error }, 'watch or stream request failed with an internal error');
   const random = new SystemRandom();
   const tools = { clock: systemClock, timers: systemTimers, random };
   const tokens = { ...access, origins: config.live.origins, revoker: new TokenRevoker(services.admin, systemClock) };
@@ -61,7 +62,7 @@ root.run(async () => {
   const onRefused = (refused: number): void => {
     metrics.add('shortlink_node_live_connections_dropped_total', 1);
     if (refused === 1)
-      logger.warn({ max: maxConnections }, 'too many connections for watches: further ones are closed');
+      logger.warn({ max: maxConnections }, 'live port connection limit reached; dropping new connections');
   };
   parts.defer(limitConnections({ max: maxConnections, pool, onRefused }));
   const servers = liveAddresses(config).map(({ isTls, address }) => {

@@ -30,16 +30,18 @@ export async function objectStoreIsSafe(
   while (!isOver()) {
     const report = await check(store, random);
     if (typeof report === 'string') {
-      onTrouble(`it cannot be checked: ${report}`);
-      logger.warn({ reason: report }, 'the object store cannot be checked now; nothing is written to it until it can');
+      onTrouble(`the safety check could not run: ${report}`);
+      logger.warn({ reason: report }, 'cannot check the object store; uploads are paused until the check passes');
     } else if (report.verdict === 'safe') {
-      logger.info({}, 'the object store keeps its promises');
+      logger.info({}, 'object store check passed');
       return true;
     } else if (report.verdict === 'unsafe') {
-      throw new Error(`${verdictLine(report)}. Run "shortlink object-store check" for more, and use another store`);
+      throw new Error(
+        `${verdictLine(report)}. Run "shortlink object-store check" for details, and use another object store`,
+      );
     } else {
       onTrouble(verdictLine(report));
-      logger.warn({ reason: verdictLine(report) }, 'the object store fails; nothing is written to it for the moment');
+      logger.warn({ reason: verdictLine(report) }, 'the object store is failing; uploads are paused');
     }
     await sleep(pauseMs);
   }

@@ -16,13 +16,13 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 it('says that another process has the store only when it has', async () => {
   const config = configWith({ 'data.dir': folder });
   const store = await openKv(config);
-  await expect(openKv(config)).rejects.toThrow(/^another process runs on this data directory; stop it/);
+  await expect(openKv(config)).rejects.toThrow(/^another process is using this data directory; stop it/);
   await store.close();
 
   const lock = join(folder, 'store', 'LOCK');
   unlinkSync(lock);
   mkdirSync(lock);
-  await expect(openKv(config)).rejects.toThrow(/LOCK: Is a directory; check that the volume can be written to/);
+  await expect(openKv(config)).rejects.toThrow(/LOCK: Is a directory; check that the volume is writable/);
 });
 
 it('nodes with the same options get memtables of different sizes, within the budget', async () => {

@@ -31,7 +31,7 @@ export async function openKv(config: Config, keeper?: bigint): Promise<RocksKvEn
     if (!(error instanceof StoreFailedError)) throw error;
     const message = isLocked(error.cause)
       ? ownerAdvice(paths)
-      : `${error.message}; check that the volume can be written to, and that its files belong to the user of this process`;
+      : `${error.message}; check that the volume is writable and that its files are owned by this process’s user`;
     throw new StoreFailedError(message, { cause: error });
   }
 }

@@ -73,7 +73,7 @@ root.run(async () => {
     maxConnections: config.redirect.maxConnections,
     limits: { idleTimeoutMs: config.connections.idleTimeoutMs },
     sharesAddress: config.redirect.threads > 1,
-    onError: (error) => root.logger.error({ err: error }, 'a redirect could not be resolved'),
+    onError: (error) => root.logger.error({ err: error }, 'failed to resolve a redirect'),
   });
   const onRefused = (): void => metrics.add('shortlink_node_redirect_connections_dropped_total', 1);
   if (pool !== undefined) parts.defer(limitConnections({ max: pool.max, pool, onRefused }));

@@ -93,10 +93,10 @@ function checkTls({ ca, cert, key }: Readonly<Partial<Record<TlsPart, Buffer>>>,
   const isNewCa = ca !== undefined && rules.knownCa?.equals(ca) !== true;
   // Node.js takes the CAs up to the first one that it cannot read, and says nothing of the rest.
   if (isNewCa && certificatesIn(ca).length === 0 && rules.mayTrustNobody !== true)
-    throw new Error('the file of the CA holds no certificate');
+    throw new Error('the CA file contains no certificate');
   // OpenSSL compares a key only with a certificate of the same algorithm.
   if (cert !== undefined && key !== undefined && !new X509Certificate(cert).checkPrivateKey(createPrivateKey(key)))
-    throw new Error('the key is not that of the certificate');
+    throw new Error('the private key does not match the certificate');
 }
 
 /** @throws Error when one of them is damaged */

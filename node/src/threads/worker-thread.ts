@@ -46,7 +46,7 @@ export class WorkerThread<Order, Report = never> {
     });
     this.#worker.on('error', (error) => onFatal(uncaughtText(name, error)));
     this.#worker.on('exit', (code) => {
-      if (!this.#stopping) onFatal(`the ${name} thread ended with code ${code}`);
+      if (!this.#stopping) onFatal(`the ${name} thread exited with code ${code}`);
     });
   }
 
@@ -78,7 +78,10 @@ export class WorkerThread<Order, Report = never> {
 function uncaughtText(name: ThreadName, error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   if ('code' in error && error.code === 'ERR_WORKER_OUT_OF_MEMORY')
-    return `the ${name} thread has used up its heap: give the node more memory, or Node.js a larger heap (NODE_OPTIONS=--max-old-space-size=MIB)`;
+    return (
+      `the ${name} thread ran out of heap memory: give the node more memory, or raise the heap limit ` +
+      '(NODE_OPTIONS=--max-old-space-size=MIB)'
+    );
   return error.stack ?? error.message;
 }
 

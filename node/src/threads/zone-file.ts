@@ -29,7 +29,7 @@ export class ZoneFile {
       ([bytes]) => this.#parse(bytes),
       {
         onChange: (zone) => this.#learn(zone),
-        onTrouble: (error) => logger.warn({ err: error }, 'the file with the zone of this node cannot be read'),
+        onTrouble: (error) => logger.warn({ err: error }, 'cannot read the zone file'),
       },
       intervalMs,
     );
@@ -58,7 +58,7 @@ export class ZoneFile {
     if (!this.#isSettled) {
       this.#logger.warn(
         { file: this.#path, waitedMs: waitMs },
-        'zone unknown: the file did not name it in time; the node goes on without a zone, and takes it up when it comes',
+        'zone unknown: timed out waiting for the zone file; continuing without a zone until it is written',
       );
     }
   }
@@ -71,7 +71,7 @@ export class ZoneFile {
   #parse(bytes: Buffer | undefined): string | undefined {
     const text = bytes === undefined ? '' : decodeText(bytes).trim();
     if (text === '' || text === noZone || zoneName.test(text)) return text === '' ? undefined : text;
-    this.#logger.warn({ file: this.#path }, 'the file with the zone of this node holds something else, and is ignored');
+    this.#logger.warn({ file: this.#path }, 'ignoring the zone file because it does not contain a valid zone');
     return undefined;
   }
 
@@ -81,7 +81,7 @@ export class ZoneFile {
     this.#isSettled = true;
     this.#settled.resolve();
     if (zone === noZone || zone === this.#zone) return;
-    this.#logger.info({ zone, before: this.#zone }, 'the zone of this node is known');
+    this.#logger.info({ zone, before: this.#zone }, 'node zone detected');
     this.#zone = zone;
     for (const listener of this.#listeners) listener(zone);
   }

@@ -34,7 +34,7 @@ describe('the feature level', () => {
     for (const level of [undefined, 2]) {
       const made = plan(at({ possible: 1, behind }), { level });
       expect(made).toMatchObject({ steps: [], progress: undefined, waitingFor: undefined });
-      expect(made.later).toBe('Level 2 needs release 0.2 or later on links-0 (level 1), links-2 (does not answer).');
+      expect(made.later).toBe('Level 2 needs release 0.2 or later on links-0 (level 1), links-2 (not responding).');
     }
     expect(plan(at({ current: 2 }), { level: 7 }).later).toBe('Level 7 needs a later release on all nodes.');
   });

@@ -134,6 +134,8 @@ async function roomOnDisk<T>(work: () => Promise<T>): Promise<T> {
     return await work();
   } catch (cause) {
     if (!isDiskFull(cause)) throw cause;
-    throw new ChunkDiskFullError('the disk has no room for another copy of a chunk; reads go elsewhere', { cause });
+    throw new ChunkDiskFullError('not enough disk space for more chunk copies; reads will use other sources', {
+      cause,
+    });
   }
 }

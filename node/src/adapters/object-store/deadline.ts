@@ -10,9 +10,7 @@ import { systemTimers } from '../system/system-timers.ts';
 export async function withDeadline<T>(what: string, timeoutMs: number, work: Promise<T>): Promise<T> {
   const late = Promise.withResolvers<never>();
   const cancel = systemTimers.after(timeoutMs, () => {
-    late.reject(
-      new ObjectStoreError('timeout', `${what}: no answer in ${timeoutMs} ms; whether it was done is unknown`),
-    );
+    late.reject(new ObjectStoreError('timeout', `${what}: timed out after ${timeoutMs} ms; the outcome is unknown`));
   });
   try {
     return await Promise.race([work, late.promise]);

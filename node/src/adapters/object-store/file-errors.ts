@@ -15,17 +15,17 @@ export function isAbsent(error: unknown): boolean {
 }
 
 const advice: Readonly<Record<string, string>> = {
-  ENOSPC: 'make room on its disk',
+  ENOSPC: 'free up disk space',
   EDQUOT: 'raise its quota',
-  EACCES: 'let the user of this process read and write it',
-  EPERM: 'it must be on a file system with hard links, and the user of this process must own it',
-  EROFS: 'mount it for writing',
-  EXDEV: 'it must be on one file system: nothing below it may be a mount point',
+  EACCES: 'grant this process’s user read and write permission',
+  EPERM: 'it must be on a file system with hard links and be owned by this process’s user',
+  EROFS: 'mount it read-write',
+  EXDEV: 'it must be on a single file system, with no nested mount points',
   EMLINK: 'it must be on a file system with hard links',
   ENOTSUP: 'it must be on a file system with hard links',
   EOPNOTSUPP: 'it must be on a file system with hard links',
-  EMFILE: 'raise the limit of open files of this process',
-  ENFILE: 'raise the limit of open files of this machine',
+  EMFILE: 'raise the process’s open file limit',
+  ENFILE: 'raise the system’s open file limit',
 };
 const denied = ['EACCES', 'EROFS'];
 const unsuitable = ['EPERM', 'EXDEV', 'EMLINK', 'ENOTSUP', 'EOPNOTSUPP'];

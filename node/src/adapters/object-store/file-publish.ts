@@ -84,7 +84,7 @@ async function makeFolders(root: string, name: string): Promise<void> {
 }
 
 function nested(name: string): ObjectStoreError {
-  const message = `${name} cannot be the name of an object: an object cannot lie below the name of another object`;
+  const message = `invalid object name ${name}: an object cannot be nested under another object`;
   return new ObjectStoreError('invalid', message);
 }
 

@@ -136,7 +136,7 @@ describe('an error of the file system', () => {
   const failed = (code: string) => fromFileError('/objects', Object.assign(new Error(`${code}: it failed`), { code }));
 
   it.each([
-    ['ENOSPC', 'unavailable', 'make room'],
+    ['ENOSPC', 'unavailable', 'free up disk space'],
     ['EACCES', 'denied', 'read and write'],
     ['EXDEV', 'invalid', 'mount point'],
     ['EPERM', 'invalid', 'hard links'],

@@ -78,7 +78,7 @@ export class FileObjectStore implements ObjectStore {
       try {
         await writeSynced(file, sent);
         const outcome = await publish(this.#root, file, name);
-        if (outcome === 'gone') throw new ObjectStoreError('unavailable', `${file} was removed while it was written`);
+        if (outcome === 'gone') throw new ObjectStoreError('unavailable', `${file} was removed while being written`);
         return outcome;
       } finally {
         await rm(file, { force: true });
@@ -108,7 +108,10 @@ export class FileObjectStore implements ObjectStore {
     return this.#call(`get ${name}`, timeoutMs, async () =>
       this.#read(name, (size) => {
         if (size <= maxBytes) return { offset: 0, length: size };
-        throw new ObjectStoreError('invalid', `${name} has ${size} bytes, more than ${maxBytes}: read ranges`);
+        throw new ObjectStoreError(
+          'invalid',
+          `${name} is ${size} bytes, which exceeds the limit of ${maxBytes}: use range reads`,
+        );
       }),
     );
   }
@@ -229,13 +232,13 @@ export class FileObjectStore implements ObjectStore {
 
   async #requireStore(): Promise<void> {
     if (await isThere(this.#uploads)) return;
-    throw new ObjectStoreError('unavailable', `the object store in ${this.#root} is not there: is it mounted?`);
+    throw new ObjectStoreError('unavailable', `object store directory ${this.#root} not found: is it mounted?`);
   }
 }
 
 function verify(what: string, body: Uint8Array, expected: number | undefined): void {
   if (expected === undefined || crc32(body) === expected) return;
-  throw new ObjectStoreError('corrupt', `${what} does not have the checksum that was sent with it: send it again`);
+  throw new ObjectStoreError('corrupt', `checksum mismatch for ${what}: upload it again`);
 }
 
 async function writeSynced(path: string, body: Uint8Array): Promise<void> {
@@ -252,7 +255,7 @@ async function readRange(name: string, file: FileHandle, { offset, length }: Byt
   const out = new Uint8Array(length);
   for (let done = 0; done < length;) {
     const { bytesRead } = await file.read(out, done, length - done, offset + done);
-    if (bytesRead === 0) throw new ObjectStoreError('corrupt', `${name} became shorter while it was read`);
+    if (bytesRead === 0) throw new ObjectStoreError('corrupt', `${name} was truncated while being read`);
     done += bytesRead;
   }
   return out;

@@ -45,7 +45,8 @@ export class FileUpload {
 
   async writePart(number: number, body: Uint8Array): Promise<void> {
     const offset = this.#parts.offsetOf(number, body.length);
-    if (this.#isOver) throw new ObjectStoreError('invalid', `the upload of ${this.#name} is gone: start a new one`);
+    if (this.#isOver)
+      throw new ObjectStoreError('invalid', `the upload of ${this.#name} no longer exists: start a new one`);
     const write = this.#write(offset, body).then(() => this.#parts.written(number, body.length));
     this.#writing.add(write);
     await write.finally(() => this.#writing.delete(write));

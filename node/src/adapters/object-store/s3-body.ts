@@ -10,11 +10,10 @@ import { ObjectStoreError } from '../../ports/object-store.ts';
  */
 export async function readBody(answer: GetObjectCommandOutput, accept: (size: number) => void): Promise<Uint8Array> {
   const { Body, ContentLength } = answer;
-  if (!(Body instanceof Readable)) throw new ObjectStoreError('unavailable', 'an answer without a body');
+  if (!(Body instanceof Readable)) throw new ObjectStoreError('unavailable', 'the response has no body');
   try {
     // Without the length, a body that was cut off would look complete.
-    if (ContentLength === undefined)
-      throw new ObjectStoreError('unavailable', 'an answer without the length of its body');
+    if (ContentLength === undefined) throw new ObjectStoreError('unavailable', 'the response has no Content-Length');
     accept(ContentLength);
     return await readExactly(Body, ContentLength);
   } finally {
@@ -31,5 +30,8 @@ async function readExactly(body: Readable, size: number): Promise<Uint8Array> {
     done += bytes.length;
   }
   if (done === size) return out;
-  throw new ObjectStoreError('unavailable', `the body has ${done} bytes instead of ${size}: the connection broke`);
+  throw new ObjectStoreError(
+    'unavailable',
+    `received ${done} bytes instead of ${size}: the connection was interrupted`,
+  );
 }

@@ -64,7 +64,7 @@ export class S3Calls {
     const cancel = systemTimers.after(timeoutMs, () => deadline.abort());
     try {
       if (!(await this.#connections.take(deadline.signal))) {
-        const message = `${label}: not sent in ${timeoutMs} ms: ${maxConnections} other calls still wait for the store`;
+        const message = `${label}: not sent within ${timeoutMs} ms: ${maxConnections} other object store requests are still pending`;
         throw new ObjectStoreError('timeout', message);
       }
       try {
@@ -85,7 +85,7 @@ export class S3Calls {
   /** `lateMs` is the time limit that the call has reached, if it has. */
   #problem(label: string, error: unknown, lateMs: number | undefined): Error {
     if (lateMs === undefined) return fromS3Error(label, error, this.#note);
-    const message = `${label}: no answer in ${lateMs} ms; whether it was done is unknown`;
+    const message = `${label}: timed out after ${lateMs} ms; the outcome is unknown`;
     return new ObjectStoreError('timeout', message, { cause: error });
   }
 

@@ -49,7 +49,7 @@ export class CredentialsFile {
     } catch (error) {
       if (error instanceof ObjectStoreError) throw error;
       const reason = error instanceof Error ? error.message : String(error);
-      throw new ObjectStoreError('denied', `the credentials cannot be read: ${reason}`, { cause: error });
+      throw new ObjectStoreError('denied', `cannot read the credentials: ${reason}`, { cause: error });
     }
   }
 
@@ -58,8 +58,8 @@ export class CredentialsFile {
     if (accessKeyId === undefined || secretAccessKey === undefined) {
       const wanted = isFolder
         ? 'the files AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY'
-        : 'aws_access_key_id = … and aws_secret_access_key = …, bare or below [default]';
-      throw new ObjectStoreError('denied', `${this.#path} does not hold ${wanted}`);
+        : 'aws_access_key_id = … and aws_secret_access_key = …, at the top level or under [default]';
+      throw new ObjectStoreError('denied', `${this.#path} must contain ${wanted}`);
     }
     return {
       accessKeyId,

@@ -8,20 +8,20 @@ import type { S3Failure, S3Meaning } from './s3-failure.ts';
 import { meaningWithoutAnswer } from './s3-unanswered.ts';
 
 const page = 'docs/operations/object-store.md';
-const clock: S3Meaning = { kind: 'unavailable', advice: 'the clock of this machine is wrong, or that of the store' };
+const clock: S3Meaning = { kind: 'unavailable', advice: 'check the clocks of this machine and the object store' };
 const credentials: S3Meaning = { kind: 'denied', advice: `check the credentials (${page})` };
 const region: S3Meaning = { kind: 'invalid', advice: 'set objectStore.region to the region of the bucket' };
 /** The advice for answers that no S3 server gives: those of a web page, a proxy, or a port that expects TLS. */
-const elsewhere = 'no S3 server answers like this: check objectStore.endpoint (http or https, host, port)';
-const changed: S3Meaning = { kind: 'corrupt', advice: 'bytes changed on the way' };
+const elsewhere = 'this is not an S3 response: check objectStore.endpoint (http or https, host, port)';
+const changed: S3Meaning = { kind: 'corrupt', advice: 'data was corrupted in transit' };
 const full: S3Meaning = { kind: 'denied', advice: 'raise the quota of the bucket or of its owner' };
 const account: S3Meaning = {
   kind: 'denied',
-  advice: 'the provider of the store has blocked the account or the bucket: ask there',
+  advice: 'the account or bucket is blocked: contact your storage provider',
 };
 const encryptionKey: S3Meaning = {
   kind: 'denied',
-  advice: `the bucket is encrypted with a key that cannot be used: check that key, and the right to use it (${page})`,
+  advice: `the bucket’s encryption key is unusable: check the key and its permissions (${page})`,
 };
 const slower: S3Meaning = { kind: 'throttled' };
 
@@ -44,7 +44,10 @@ const meanings: Readonly<Record<string, S3Meaning>> = {
   InternalError: { kind: 'unavailable' },
   RequestTimeout: { kind: 'unavailable' },
   RequestTimeTooSkewed: clock,
-  AccessDenied: { kind: 'denied', advice: `the credentials lack a right: ${page} has a policy to copy` },
+  AccessDenied: {
+    kind: 'denied',
+    advice: `the credentials lack a required permission: see the example policy in ${page}`,
+  },
   InvalidAccessKeyId: credentials,
   SignatureDoesNotMatch: credentials,
   ExpiredToken: credentials,
@@ -64,14 +67,17 @@ const meanings: Readonly<Record<string, S3Meaning>> = {
   AllAccessDisabled: account,
   NotSignedUp: account,
   NoSuchBucket: { kind: 'invalid', advice: 'create the bucket, or correct objectStore.url' },
-  NoSuchUpload: { kind: 'invalid', advice: 'the upload is gone: start a new one' },
-  ObjectParentIsFile: { kind: 'invalid', advice: 'an object cannot lie below the name of another object' },
-  ExistingObjectIsDirectory: { kind: 'invalid', advice: 'an object cannot lie below the name of another object' },
-  NotImplemented: { kind: 'invalid', advice: 'the store cannot do what is needed: shortlink object-store check' },
+  NoSuchUpload: { kind: 'invalid', advice: 'the upload no longer exists: start a new one' },
+  ObjectParentIsFile: { kind: 'invalid', advice: 'an object cannot be nested under another object' },
+  ExistingObjectIsDirectory: { kind: 'invalid', advice: 'an object cannot be nested under another object' },
+  NotImplemented: {
+    kind: 'invalid',
+    advice: 'the object store lacks a required feature: run shortlink object-store check',
+  },
   PermanentRedirect: region,
   AuthorizationHeaderMalformed: region,
   IllegalLocationConstraintException: region,
-  InvalidRange: { kind: 'corrupt', advice: 'the object is shorter than it was when it was written' },
+  InvalidRange: { kind: 'corrupt', advice: 'the object has been truncated' },
 };
 
 /**
@@ -104,7 +110,8 @@ function byStatus(failure: S3Failure): S3Meaning {
   if (status === 401 || status === 403) return credentials;
   if (status === 409) return { kind: 'conflict' };
   // Parts of uploads have 8 MiB; nginx, for example, allows 1 MiB unless it is told otherwise.
-  if (status === 413) return { kind: 'invalid', advice: 'a proxy before the store must allow bodies of 8 MiB' };
+  if (status === 413)
+    return { kind: 'invalid', advice: 'any proxy in front of the object store must allow 8 MiB request bodies' };
   if (status === 429) return slower;
   if (status === 301 || status === 307) return region;
   // A 404 without an error code of S3 comes from a proxy that does not know the store, not from the store.

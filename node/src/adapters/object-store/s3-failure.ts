@@ -39,7 +39,7 @@ function oneLine(message: string): string {
   const reason = /:SSL routines:[^:]*:([^:]+):/.exec(message)?.[1];
   return (reason ?? message)
     .replace(/Deserialization error: to see the raw response.*/s, '')
-    .replace(/^@aws-sdk XML parse error.*/s, 'the answer is not the XML of S3')
+    .replace(/^@aws-sdk XML parse error.*/s, 'the response is not valid S3 XML')
     .replace(/^@smithy\/node-http-handler - /, '')
     .replace(/; if the root CA is installed locally.*/s, '')
     .replaceAll(/\s+/g, ' ')

@@ -62,15 +62,12 @@ describe('a mistake in the settings is told at once, with what to do:', () => {
   it.each<[string, StubAnswer, ObjectStoreErrorKind, string?]>([
     ['a web page', answer(200, '<!doctype html><html><link rel=x></html>'), 'unavailable'],
     ['a login', answer(302, '', { location: '/login' }), 'invalid'],
-    ['a proxy for small bodies', answer(413, '<html><hr></html>'), 'invalid', 'must allow bodies of 8 MiB'],
+    ['a proxy for small bodies', answer(413, '<html><hr></html>'), 'invalid', 'must allow 8 MiB request bodies'],
     ['a port that expects TLS', answer(400, 'Client sent an HTTP request to an HTTPS server.\n'), 'invalid'],
-  ])(
-    '%s instead of an S3 server',
-    async (_, response, kind, words = 'no S3 server answers like this: check objectSt') => {
-      stub.script(response);
-      expect(await failure({})).toMatchObject(told(kind, words));
-    },
-  );
+  ])('%s instead of an S3 server', async (_, response, kind, words = 'this is not an S3 response: check objectSt') => {
+    stub.script(response);
+    expect(await failure({})).toMatchObject(told(kind, words));
+  });
 
   it('a web identity whose file is not there', async () => {
     vi.stubEnv('AWS_WEB_IDENTITY_TOKEN_FILE', '/nowhere/token');
@@ -80,14 +77,14 @@ describe('a mistake in the settings is told at once, with what to do:', () => {
 
   it('a key that is empty', async () => {
     stub.writeCredentials('');
-    expect(await failure({})).toMatchObject({ kind: 'denied', message: expect.stringContaining('does not hold') });
+    expect(await failure({})).toMatchObject({ kind: 'denied', message: expect.stringContaining('must contain') });
     expect(stub.requests).toEqual([]);
   });
 
   it('a key with characters that cannot be sent, which the message does not show', async () => {
     stub.writeCredentials('hidden-\u0001');
     const error = await failure({});
-    expect(error).toMatchObject(told('denied', 'the credentials hold a character that no key has'));
+    expect(error).toMatchObject(told('denied', 'the credentials contain an invalid character'));
     expect(String(error)).not.toContain('hidden');
   });
 });
@@ -115,12 +112,12 @@ describe('an error without an answer', () => {
 });
 
 it.each([
-  ['AccessDenied', 'policy to copy'],
+  ['AccessDenied', 'example policy'],
   ['InvalidAccessKeyId', 'check the credentials'],
   ['InvalidObjectState', 'lifecycle rule'],
   ['QuotaExceeded', 'quota'],
   ['AllAccessDisabled', 'provider'],
-  ['KMS.DisabledException', 'encrypted'],
+  ['KMS.DisabledException', 'encryption key'],
 ])('%s says what to do about it', async (code, words) => {
   stub.script(errorAnswer(code.startsWith('KMS') ? 400 : 403, code));
   const store = new S3ObjectStore(stub.settings());

@@ -88,7 +88,10 @@ describe.skipIf(why !== undefined).each<S3ServerKind>(['versitygw', 'minio'])('o
       exitCode: 0,
     });
     const beside = await runCli(['object-store', 'check', `s3://${bucket}/beside`, ...place]);
-    expect(beside).toMatchObject({ exitCode: 1, err: expect.stringContaining('the credentials lack a right') });
+    expect(beside).toMatchObject({
+      exitCode: 1,
+      err: expect.stringContaining('the credentials lack a required permission'),
+    });
   });
 
   describe('an S3 store', () => {

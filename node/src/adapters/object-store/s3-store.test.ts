@@ -291,7 +291,10 @@ describe('with more calls than connections', () => {
   it('the others are told at their deadline that they were not sent', async () => {
     const first = puts(connections);
     await expect.poll(() => held.length).toBe(connections);
-    const late = { kind: 'timeout', message: expect.stringContaining('put b in s3://chunks/p/: not sent in 10 ms') };
+    const late = {
+      kind: 'timeout',
+      message: expect.stringContaining('put b in s3://chunks/p/: not sent within 10 ms'),
+    };
     await expect(store.put('b', body, { timeoutMs: 10 })).rejects.toMatchObject(late);
     for (const response of held) response.end();
     await Promise.all(first);
@@ -332,7 +335,7 @@ describe('a folder of credentials, as a Secret is mounted', () => {
   it('that lacks one says which files it needs', async () => {
     write('', { AWS_ACCESS_KEY_ID: 'hidden-id' });
     const problem = await store.put('a', body, call).catch(String);
-    expect(problem).toContain('does not hold the files AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY');
+    expect(problem).toContain('must contain the files AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY');
     expect(problem).not.toContain('hidden-id');
   });
 });

@@ -86,7 +86,7 @@ export class S3ObjectStore implements ObjectStore {
       async (abortSignal) => this.#calls.client.send(command, { abortSignal }),
     );
     if (UploadId === undefined)
-      throw new ObjectStoreError('unavailable', `start ${name}: an answer without an upload id`);
+      throw new ObjectStoreError('unavailable', `start ${name}: the response has no upload ID`);
     return new S3Upload(this.#calls, { name, uploadId: UploadId }, parts);
   }
 
@@ -94,7 +94,10 @@ export class S3ObjectStore implements ObjectStore {
     requireObjectName(name);
     return this.#get(name, timeoutMs, undefined, (size) => {
       if (size <= maxBytes) return;
-      throw new ObjectStoreError('invalid', `${name} has ${size} bytes, more than ${maxBytes}: read ranges`);
+      throw new ObjectStoreError(
+        'invalid',
+        `${name} is ${size} bytes, which exceeds the limit of ${maxBytes}: use range reads`,
+      );
     });
   }
 
@@ -104,7 +107,7 @@ export class S3ObjectStore implements ObjectStore {
     const { offset, length } = range;
     return this.#get(name, timeoutMs, `bytes=${offset}-${offset + length - 1}`, (size) => {
       if (size === length) return;
-      throw new ObjectStoreError('corrupt', `${name} has ${size} bytes from ${offset}, instead of ${length}`);
+      throw new ObjectStoreError('corrupt', `${name} returned ${size} bytes at offset ${offset}, expected ${length}`);
     });
   }
 

@@ -6,12 +6,13 @@ import type { S3Failure, S3Meaning } from './s3-failure.ts';
 const page = 'docs/operations/object-store.md';
 const unknownIssuer: S3Meaning = {
   kind: 'denied',
-  advice: `the certificate is not from a public CA: start this process with NODE_EXTRA_CA_CERTS=FILE, the CA certificate (${page})`,
+  advice: `the certificate is not signed by a public CA: set NODE_EXTRA_CA_CERTS=FILE to the CA certificate (${page})`,
 };
 const otherHost: S3Meaning = {
   kind: 'denied',
   advice:
-    'give objectStore.endpoint a name that is in the certificate; objectStore.pathStyle true keeps the bucket out of it',
+    'the host name in objectStore.endpoint must match the certificate; set objectStore.pathStyle to true to keep ' +
+    'the bucket out of the host name',
 };
 const wrongPort: S3Meaning = {
   kind: 'invalid',
@@ -19,10 +20,13 @@ const wrongPort: S3Meaning = {
 };
 const files: S3Meaning = {
   kind: 'denied',
-  advice: 'check the credentials: AWS_* variables or AWS files name a file that cannot be read',
+  advice: 'check the credentials: an AWS_* variable or the AWS configuration refers to an unreadable file',
 };
 
-const unusable: S3Meaning = { kind: 'invalid', advice: 'check the options objectStore.* and the variables AWS_*' };
+const unusable: S3Meaning = {
+  kind: 'invalid',
+  advice: 'check the objectStore.* options and AWS_* environment variables',
+};
 
 /** By the codes of Node.js: https://nodejs.org/api/tls.html#x509-certificate-error-codes, and those of system calls. */
 const byCode: Readonly<Record<string, S3Meaning>> = {
@@ -36,16 +40,16 @@ const byCode: Readonly<Record<string, S3Meaning>> = {
   HOSTNAME_MISMATCH: otherHost,
   CERT_HAS_EXPIRED: {
     kind: 'denied',
-    advice: 'renew the certificate of the store, or correct the clock of this machine',
+    advice: 'renew the object store’s certificate, or correct this machine’s clock',
   },
-  CERT_NOT_YET_VALID: { kind: 'denied', advice: 'the clock of this machine is wrong, or that of the store' },
-  CERT_REVOKED: { kind: 'denied', advice: 'replace the certificate of the store' },
-  CERT_REJECTED: { kind: 'denied', advice: 'replace the certificate of the store' },
-  INVALID_PURPOSE: { kind: 'denied', advice: 'replace the certificate of the store by one for servers' },
+  CERT_NOT_YET_VALID: { kind: 'denied', advice: 'check the clocks of this machine and the object store' },
+  CERT_REVOKED: { kind: 'denied', advice: 'replace the object store’s certificate' },
+  CERT_REJECTED: { kind: 'denied', advice: 'replace the object store’s certificate' },
+  INVALID_PURPOSE: { kind: 'denied', advice: 'the object store must use a server certificate' },
   HPE_INVALID_CONSTANT: wrongPort,
-  ERR_INVALID_CHAR: { kind: 'denied', advice: 'the credentials hold a character that no key has: write them anew' },
+  ERR_INVALID_CHAR: { kind: 'denied', advice: 'the credentials contain an invalid character: re-enter them' },
   ENOTFOUND: { kind: 'unavailable', advice: 'check objectStore.endpoint' },
-  ECONNREFUSED: { kind: 'unavailable', advice: 'no server listens there: check objectStore.endpoint' },
+  ECONNREFUSED: { kind: 'unavailable', advice: 'no server is listening at that address: check objectStore.endpoint' },
 };
 
 const byMessage: readonly (readonly [RegExp, S3Meaning])[] = [
@@ -53,12 +57,12 @@ const byMessage: readonly (readonly [RegExp, S3Meaning])[] = [
     /^Region (is missing|not accepted)/,
     { kind: 'invalid', advice: 'set objectStore.region to the region of the bucket' },
   ],
-  [
-    /not establish a connection/,
-    { kind: 'unavailable', advice: 'check objectStore.endpoint, and firewalls on the way' },
-  ],
+  [/not establish a connection/, { kind: 'unavailable', advice: 'check objectStore.endpoint and any firewalls' }],
   [/wrong version number|packet length too long/, wrongPort],
-  [/protocol version|unsupported protocol/, { kind: 'invalid', advice: 'the store must speak TLS 1.2 or newer' }],
+  [
+    /protocol version|unsupported protocol/,
+    { kind: 'invalid', advice: 'the object store must support TLS 1.2 or newer' },
+  ],
 ];
 
 /** Before the SDK sends a request, it reads files with credentials, and uses options and variables. */

@@ -35,7 +35,7 @@ export class Acceptor {
     const { links, timers } = this.#options;
     let link: PeerLink | undefined;
     let over = false;
-    const cancelTimer = timers.after(helloTimeoutMs, () => refuse('no hello came'));
+    const cancelTimer = timers.after(helloTimeoutMs, () => refuse('timed out waiting for the peer’s hello'));
     const end = (): void => {
       cancelTimer();
       over = true;
@@ -85,7 +85,7 @@ export class Acceptor {
     const peer = hello.fromNodeId;
     // If both nodes dialled, their two streams would replace each other.
     if (peer > self.nodeId)
-      return { refusal: `node ${self.nodeId} dials node ${peer}, not the other way round`, caller: peer };
+      return { refusal: `wrong connection direction: node ${self.nodeId} must dial node ${peer}`, caller: peer };
     this.#refusals.accepted(peer);
     call.write(encodeHello(clusterId, self, peer));
     return senderOf(hello);
@@ -94,7 +94,8 @@ export class Acceptor {
   #noteRefusal(caller: string, refusal: string): void {
     const { observer } = this.#options;
     observer.count('streamRefused');
-    if (this.#refusals.isDue(caller, refusal)) observer.log('warn', 'refused a stream', { peer: caller, refusal });
+    if (this.#refusals.isDue(caller, refusal))
+      observer.log('warn', 'rejected a peer stream', { peer: caller, refusal });
   }
 }
 

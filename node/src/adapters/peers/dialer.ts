@@ -68,10 +68,10 @@ export class Dialer {
       established: () => this.#established(),
     });
     this.#hangUp = () => attempt.hangUp();
-    this.#cancelTimer = timers.after(helloTimeoutMs, () => attempt.over('no answer'));
+    this.#cancelTimer = timers.after(helloTimeoutMs, () => attempt.over('no response'));
     call.on('data', (bytes: Buffer) => attempt.received(bytes, call));
     call.on('error', (error: ServiceError) => attempt.over(error.details === '' ? error.message : error.details));
-    call.on('end', () => attempt.over('the peer ended the stream'));
+    call.on('end', () => attempt.over('the peer closed the stream'));
     call.write(encodeHello(clusterId, self, peer));
   }
 
@@ -85,7 +85,7 @@ export class Dialer {
     if (this.#stopped || this.#options.links.closed) return;
     if (trouble !== this.#lastTrouble) {
       this.#lastTrouble = trouble;
-      this.#options.observer.log('warn', 'no stream to a peer', {
+      this.#options.observer.log('warn', 'cannot connect to a peer', {
         peer: this.#options.peer,
         address: this.address,
         trouble,
@@ -133,7 +133,7 @@ class Attempt {
     const hello = decodeHello(bytes);
     const refusal = refusalOf(hello, self);
     if (refusal !== undefined || hello?.fromNodeId !== peer) {
-      this.over(refusal ?? `the address of node ${peer} led to node ${hello?.fromNodeId}`);
+      this.over(refusal ?? `expected node ${peer} at this address, but reached node ${hello?.fromNodeId}`);
       return;
     }
     this.#link = new PeerLink(senderOf(hello), stream, (reason) => this.over(reason));

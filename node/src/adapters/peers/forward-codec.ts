@@ -42,7 +42,7 @@ export function readRequest(reader: WireReader): ForwardRequest {
     else if (field === 6) payload = reader.bytes();
     else reader.skip();
   }
-  if (kind === undefined) throw new WireError('a request of unknown kind');
+  if (kind === undefined) throw new WireError('unknown request kind');
   return { id, hops, shard, kind, timeoutMs, payload };
 }
 
@@ -72,6 +72,6 @@ export function readReply(reader: WireReader): ForwardReply {
     else if (field === 6) notes = { ...notes, retryAfterMs: reader.uint() };
     else reader.skip();
   }
-  if (status === undefined) throw new WireError('a reply of unknown status');
+  if (status === undefined) throw new WireError('unknown reply status');
   return { id, status, payload, notes };
 }

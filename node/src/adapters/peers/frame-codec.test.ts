@@ -229,13 +229,13 @@ it('reports a fault, and never throws, for any bytes', () => {
 });
 
 it.each<[string, JsonObject, string]>([
-  ['an unknown type', { messages: [{ type: 99, from: 1, to: 2 }] }, 'unknown type 99'],
+  ['an unknown type', { messages: [{ type: 99, from: 1, to: 2 }] }, 'message type 99'],
   ['no type', { messages: [{ from: 1, to: 2 }] }, 'type'],
   ['no sender', { heartbeats: [{ to: 2 }] }, 'sender'],
   [
     'a gap between entries',
     { messages: [{ type: 4, from: 1, to: 2, term: 3, index: 5, entries: [{ term: 3, index: 7, type: 1 }] }] },
-    'entry 7 where 6',
+    'entry 7, expected 6',
   ],
   [
     'an entry from a later term',

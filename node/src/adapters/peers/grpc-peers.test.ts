@@ -43,9 +43,13 @@ it.each([
   ['another cluster', { ...honest, clusterId: 'other' }, 'belongs to cluster c, node node-a to cluster other'],
   ['no cluster', { ...honest, clusterId: '' }, 'belongs to cluster c'],
   ['a protocol that is too old', { ...honest, protocolVersion: 1 }, 'versions 2 to 2'],
-  ['another node in mind', { ...honest, toNodeId: 'node-x' }, 'the address of node node-x led to node node-b'],
-  ['its own name', { ...honest, fromNodeId: 'node-b' }, 'does not talk to itself'],
-  ['a larger id than this node', { ...honest, fromNodeId: 'node-c' }, 'node node-b dials node node-c'],
+  [
+    'another node in mind',
+    { ...honest, toNodeId: 'node-x' },
+    'expected node node-x at this address, but reached node node-b',
+  ],
+  ['its own name', { ...honest, fromNodeId: 'node-b' }, 'cannot connect to itself'],
+  ['a larger id than this node', { ...honest, fromNodeId: 'node-c' }, 'node node-b must dial node node-c'],
 ])('refuses a caller with %s, in words', async (_what, hello, words) => {
   const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'c', handler: handlers.b });
   const caller = stream(b.address).hello(hello);
@@ -56,7 +60,11 @@ it.each([
 });
 
 it.each([
-  ['does not support the level of the cluster', {}, 'the cluster is at level 2, and this node supports levels up to 1'],
+  [
+    'does not support the level of the cluster',
+    {},
+    'the cluster is at feature level 2, but this node supports only level 1',
+  ],
   ['supports it', { supportedLevel: 2 }, undefined],
 ])('judges a caller that %s', async (_what, more, words) => {
   const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'c', handler: handlers.b, level: 2 });
@@ -89,7 +97,7 @@ it('reaches peers whose names appear only after a while, as those of new pods do
   });
   try {
     const named = b.address.replace('127.0.0.1', 'links-1.links-nodes.web.svc');
-    await expect(a.peers.ask(named, utf8('who'), 2000)).rejects.toThrow('did not answer');
+    await expect(a.peers.ask(named, utf8('who'), 2000)).rejects.toThrow('did not respond');
     a.peers.setPeers(new Map([['node-b', named]]));
     await fixture.until(() => asked > 2);
     isKnown = true;
@@ -115,7 +123,7 @@ it('refuses a caller that does not begin with a hello', async () => {
   }
   expect(b.observer.refused).toBe(3);
   expect(b.observer.lines).toEqual([
-    'warn refused a stream {"peer":"127.0.0.1","refusal":"the stream did not begin with a hello"}',
+    'warn rejected a peer stream {"peer":"127.0.0.1","refusal":"the stream did not begin with a hello"}',
   ]);
 });
 
@@ -127,8 +135,11 @@ it('refuses a caller that says nothing', async () => {
     time.advance(3000);
     return caller.ended !== undefined;
   });
-  expect(caller.ended).toBe('no hello came');
-  expect(b.observer).toMatchObject({ refused: 1, lines: [expect.stringContaining('no hello came')] });
+  expect(caller.ended).toBe('timed out waiting for the peer’s hello');
+  expect(b.observer).toMatchObject({
+    refused: 1,
+    lines: [expect.stringContaining('timed out waiting for the peer’s hello')],
+  });
 });
 
 it('logs a refusal once on each side, however often the peer tries', async () => {
@@ -164,7 +175,7 @@ it('drops what it cannot read, and goes on with the stream', async () => {
   await fixture.until(() => handlers.b.frames.length === 1);
   expect(handlers.b.frames[0]?.frame.mapEpoch).toBe(9);
   expect(b.observer.dropped).toBe(1);
-  expect(b.observer.lines.join()).toContain('dropped what a peer sent');
+  expect(b.observer.lines.join()).toContain('dropped invalid data from a peer');
 });
 
 it('begins to dial when it becomes part of a cluster', async () => {
@@ -207,7 +218,7 @@ it('drops, counts and logs a message that no frame can hold, and sends the rest'
   await fixture.until(() => handlers.b.messages().length === 1);
   expect(handlers.b.frames[0]?.frame.raft[0]?.shard).toBe(2);
   expect(a.observer.dropped).toBe(1);
-  expect(a.observer.lines.join()).toContain('larger than a frame');
+  expect(a.observer.lines.join()).toContain('exceed the maximum frame size');
 });
 
 it('drops the messages of Raft when a peer takes them too slowly, and its replies only at twice the limit', async () => {

@@ -152,7 +152,7 @@ class GrpcTransport implements Peers {
     const { parts, tooLarge } = this.#encoder.encode(congested ? { ...frame, raft: [] } : frame);
     if (tooLarge > 0) {
       observer.count('frameDropped');
-      observer.log('error', 'dropped messages that are larger than a frame may be', { peer: to, messages: tooLarge });
+      observer.log('error', 'dropped messages that exceed the maximum frame size', { peer: to, messages: tooLarge });
     }
     for (const part of parts) link.write(part);
     this.#unflushed.add(link);
@@ -225,6 +225,6 @@ async function answerQuestion(
 }
 
 function listenError(address: string, cause: Error): Error {
-  const advice = 'stop the process that listens there, or choose another address of this machine';
+  const advice = 'stop the process using that address, or choose another local address';
   return new Error(`cannot listen for other nodes on ${address}: ${cause.message}; ${advice}`, { cause });
 }

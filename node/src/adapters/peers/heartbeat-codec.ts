@@ -60,7 +60,7 @@ export function writeSilence(writer: WireWriter, field: number, nodes: readonly 
 export function readSilence(reader: WireReader): readonly NodeId[] {
   const nodes: NodeId[] = [];
   for (let field = reader.next(); field !== 0; field = reader.next()) {
-    if (field === 1) nodes.push(textOf(reader.bytes(), 'the id of a node'));
+    if (field === 1) nodes.push(textOf(reader.bytes(), 'node ID'));
     else reader.skip();
     if (nodes.length > silenceMaxNodes) throw new WireError(`more than ${silenceMaxNodes} silent nodes`);
   }
@@ -72,14 +72,14 @@ function problemBytes(problem = ''): Uint8Array {
 }
 
 function problemText(bytes: Uint8Array): string | undefined {
-  if (bytes.length > problemMaxBytes) throw new WireError(`a problem of ${bytes.length} bytes`);
-  return bytes.length === 0 ? undefined : textOf(bytes, 'a problem');
+  if (bytes.length > problemMaxBytes) throw new WireError(`problem description is too long: ${bytes.length} bytes`);
+  return bytes.length === 0 ? undefined : textOf(bytes, 'problem description');
 }
 
 function textOf(bytes: Uint8Array, what: string): string {
   try {
     return fromUtf8(bytes);
   } catch (cause) {
-    throw new WireError(`${what} that is no UTF-8`, { cause });
+    throw new WireError(`${what} is not valid UTF-8`, { cause });
   }
 }

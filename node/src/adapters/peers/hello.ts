@@ -55,12 +55,15 @@ export function refusalOf(hello: Hello | undefined, self: Self): string | undefi
   if (hello.clusterId !== clusterId)
     return `node ${nodeId} belongs to cluster ${clusterId}, node ${hello.fromNodeId} to cluster ${hello.clusterId}`;
   if (hello.protocolVersion < oldestProtocolVersion)
-    return `node ${nodeId} speaks versions ${oldestProtocolVersion} to ${protocolVersion} of the protocol, node ${hello.fromNodeId} version ${hello.protocolVersion}`;
+    return (
+      `node ${nodeId} supports protocol versions ${oldestProtocolVersion} to ${protocolVersion}, but node ` +
+      `${hello.fromNodeId} uses version ${hello.protocolVersion}`
+    );
   const tooOld = levelRefusal(self.level(), senderOf(hello).supportedLevel);
-  if (tooOld !== undefined) return `node ${hello.fromNodeId} is refused: ${tooOld}`;
+  if (tooOld !== undefined) return `rejected node ${hello.fromNodeId}: ${tooOld}`;
   const selfTooOld = levelRefusal(hello.clusterLevel, newestLevel);
   if (selfTooOld !== undefined) return selfTooOld;
-  if (hello.toNodeId !== nodeId) return `the address of node ${hello.toNodeId} led to node ${nodeId}`;
-  if (hello.fromNodeId === '' || hello.fromNodeId === nodeId) return `node ${nodeId} does not talk to itself`;
+  if (hello.toNodeId !== nodeId) return `expected node ${hello.toNodeId} at this address, but reached node ${nodeId}`;
+  if (hello.fromNodeId === '' || hello.fromNodeId === nodeId) return `node ${nodeId} cannot connect to itself`;
   return undefined;
 }

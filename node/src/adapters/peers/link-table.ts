@@ -32,7 +32,7 @@ export class LinkTable {
       link.close('the node is shutting down');
       return;
     }
-    this.#links.get(link.peer)?.close('a newer stream took the place of this one');
+    this.#links.get(link.peer)?.close('replaced by a newer stream');
     this.#links.set(link.peer, link);
     this.#observer.log('info', 'connected to a peer', { peer: link.peer });
   }
@@ -44,7 +44,7 @@ export class LinkTable {
     const frame = decodeFrame(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length));
     if ('fault' in frame) {
       this.#observer.count('frameDropped');
-      this.#observer.log('warn', 'dropped what a peer sent', { peer: link.peer, fault: frame.fault });
+      this.#observer.log('warn', 'dropped invalid data from a peer', { peer: link.peer, fault: frame.fault });
       return;
     }
     this.#handler.onFrame(link.peer, frame);
@@ -55,7 +55,7 @@ export class LinkTable {
     if (this.#links.get(link.peer) !== link) return;
     this.#links.delete(link.peer);
     if (this.#closed) return;
-    this.#observer.log('info', 'lost the stream to a peer', { peer: link.peer });
+    this.#observer.log('info', 'lost connection to a peer', { peer: link.peer });
     this.#handler.onDisconnect(link.peer);
   }
 

@@ -27,7 +27,7 @@ function faultOfAppend(message: Message): string | undefined {
   let term = message.logTerm;
   for (const entry of message.entries) {
     index++;
-    if (entry.index !== index) return `MsgApp with entry ${entry.index} where ${index} belongs`;
+    if (entry.index !== index) return `MsgApp has entry ${entry.index}, expected ${index}`;
     if (entry.term < term || entry.term > message.term)
       return `MsgApp of term ${message.term} with an entry of term ${entry.term} after ${term}`;
     term = entry.term;

@@ -43,7 +43,7 @@ export class Questions {
     } catch (error) {
       // A failed channel waits before it connects again, and may keep an old address of a name: the next question needs a new one.
       this.#drop(address, line);
-      throw new ServiceError('unavailable', `${address} did not answer: ${reasonOf(error)}`, { cause: error });
+      throw new ServiceError('unavailable', `${address} did not respond: ${reasonOf(error)}`, { cause: error });
     } finally {
       line.waiting--;
       if (line.waiting === 0) line.cancelIdle = this.#timers.after(idleMs, () => this.#drop(address, line));
@@ -60,7 +60,7 @@ export class Questions {
     const known = this.#lineByAddress.get(address);
     if (known !== undefined) return known;
     if (this.#lineByAddress.size >= maxChannels)
-      throw new ServiceError('overloaded', `${maxChannels} addresses are being asked already`);
+      throw new ServiceError('overloaded', `requests to ${maxChannels} addresses are already in progress`);
     const line = { client: this.#channels.open(address), waiting: 0, cancelIdle: () => {} };
     this.#lineByAddress.set(address, line);
     return line;

@@ -169,7 +169,7 @@ export function readHeartbeat(reader: WireReader, type: 'MsgHeartbeat' | 'MsgHea
 function readMessageType(reader: WireReader): MessageType {
   const number = reader.uint();
   const type = messageTypes[number];
-  if (type === undefined) throw new WireError(`unknown type ${number} of a raft message`);
+  if (type === undefined) throw new WireError(`unknown Raft message type ${number}`);
   return type;
 }
 

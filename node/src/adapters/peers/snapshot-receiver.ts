@@ -36,14 +36,15 @@ export class SnapshotReceiver {
   /** The handler of SendSnapshot. */
   receive(call: ServerReadableStream<SnapshotChunk, SnapshotDone>, done: Done): void {
     if (this.#receiving >= maxReceiving) {
-      done({ code: status.RESOURCE_EXHAUSTED, details: `${maxReceiving} snapshots are arriving already` });
+      done({ code: status.RESOURCE_EXHAUSTED, details: `already receiving ${maxReceiving} snapshots` });
       return;
     }
     this.#receiving++;
     const arrival = new Arrival(this.#options, done, () => this.#receiving--);
     call.on('data', (part: SnapshotChunk) => arrival.add(part));
     call.on('end', () => arrival.refuse('the stream ended before the last part'));
-    for (const event of ['cancelled', 'error', 'close']) call.on(event, () => arrival.refuse('the stream broke'));
+    for (const event of ['cancelled', 'error', 'close'])
+      call.on(event, () => arrival.refuse('the stream was interrupted'));
   }
 }
 
@@ -78,7 +79,7 @@ class Arrival {
   refuse(why: string): void {
     if (this.#over) return;
     this.#finish();
-    this.#options.observer.log('warn', 'an arriving snapshot was refused', { why });
+    this.#options.observer.log('warn', 'rejected an incoming snapshot', { why });
     this.#sink?.abort();
     this.#done({ code: status.FAILED_PRECONDITION, details: why });
   }
@@ -91,11 +92,11 @@ class Arrival {
   }
 
   #take(part: SnapshotChunk): string | undefined {
-    if (part.sequence !== this.#nextSequence) return `part ${part.sequence} came where ${this.#nextSequence} belongs`;
+    if (part.sequence !== this.#nextSequence) return `received part ${part.sequence}, expected ${this.#nextSequence}`;
     this.#nextSequence++;
     if (this.#sink === undefined) return this.#open(part);
-    if (part.data.length > limits.snapshotChunkMaxBytes) return `a part of ${part.data.length} bytes`;
-    if (crc32(part.data) !== part.crc32) return `part ${part.sequence} is damaged`;
+    if (part.data.length > limits.snapshotChunkMaxBytes) return `invalid part size: ${part.data.length} bytes`;
+    if (crc32(part.data) !== part.crc32) return `part ${part.sequence} is corrupt`;
     if (part.data.length > 0) this.#sink.part(part.data);
     return undefined;
   }
@@ -104,15 +105,18 @@ class Arrival {
     const { self, handler } = this.#options;
     if (header === undefined) return 'the first part has no header';
     if (header.clusterId === '' || header.clusterId !== self.clusterId())
-      return `a snapshot of cluster ${header.clusterId}`;
-    if (header.toNodeId !== self.nodeId) return `a snapshot for node ${header.toNodeId} came to node ${self.nodeId}`;
+      return `the snapshot belongs to cluster ${header.clusterId}, not this cluster`;
+    if (header.toNodeId !== self.nodeId)
+      return `node ${self.nodeId} received a snapshot intended for node ${header.toNodeId}`;
     this.#sink = handler.onSnapshot(header.fromNodeId, header.header);
     return undefined;
   }
 
   #expectMore(): void {
     this.#cancelTimer();
-    this.#cancelTimer = this.#options.timers.after(stallTimeoutMs, () => this.refuse('no part came for too long'));
+    this.#cancelTimer = this.#options.timers.after(stallTimeoutMs, () =>
+      this.refuse('timed out waiting for the next part'),
+    );
   }
 
   #finish(): void {

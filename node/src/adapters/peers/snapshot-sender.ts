@@ -51,7 +51,7 @@ export class SnapshotSender {
   /** Closes the source when the transfer has ended, but never during this call. */
   send(to: NodeId, source: SnapshotSource): void {
     if (this.#closed || this.#waiting.length >= maxWaiting) {
-      const why = this.#closed ? 'the node is shutting down' : `${maxWaiting} snapshots wait already`;
+      const why = this.#closed ? 'the node is shutting down' : `${maxWaiting} snapshots are already queued`;
       queueMicrotask(() => this.#finish({ to, source }, why));
       return;
     }
@@ -87,8 +87,7 @@ export class SnapshotSender {
   }
 
   #finish({ to, source }: Job, failure: string | undefined): void {
-    if (failure !== undefined)
-      this.#options.observer.log('warn', 'a snapshot was not delivered', { peer: to, failure });
+    if (failure !== undefined) this.#options.observer.log('warn', 'failed to send a snapshot', { peer: to, failure });
     source.close(failure === undefined ? 'finished' : 'failed');
   }
 
@@ -96,7 +95,7 @@ export class SnapshotSender {
     const { self, channels, addressOf, timers } = this.#options;
     const address = addressOf(to);
     const clusterId = self.clusterId();
-    if (address === undefined || clusterId === undefined) throw new Error(`no address of node ${to} is known`);
+    if (address === undefined || clusterId === undefined) throw new Error(`the address of node ${to} is unknown`);
     const client = channels.open(address);
     const { call, response } = serviceClient(Peer, client).sendSnapshot();
     // The response tells how the call ended. A write after that also fails the stream, which must not end the process.
@@ -151,7 +150,7 @@ export class SnapshotSender {
 }
 
 function endedEarly(): never {
-  throw new Error('the peer accepted the snapshot before its end');
+  throw new Error('the peer accepted the snapshot before it was complete');
 }
 
 /** Resolves when the peer's window has accepted the part, so that only one part at a time is in memory. */

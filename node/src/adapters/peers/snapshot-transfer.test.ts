@@ -158,9 +158,9 @@ it.each([
   ['no header', [part(0, 'x')], 'no header', []],
   ['the header of another cluster', [{ header: { ...header, clusterId: 'd' } }], 'cluster d', []],
   ['the header for another node', [{ header: { ...header, toNodeId: 'node-x' } }], 'for node node-x', []],
-  ['a missing part', [first, part(1, 'x'), part(3, 'z')], 'part 3 came where 2', ['node-a: h', 'x', 'abort']],
-  ['a part twice', [first, part(1, 'x'), part(1, 'x')], 'part 1 came where 2', ['node-a: h', 'x', 'abort']],
-  ['a damaged part', [first, { ...part(1, 'x'), crc32: 5 }], 'damaged', ['node-a: h', 'abort']],
+  ['a missing part', [first, part(1, 'x'), part(3, 'z')], 'part 3, expected 2', ['node-a: h', 'x', 'abort']],
+  ['a part twice', [first, part(1, 'x'), part(1, 'x')], 'part 1, expected 2', ['node-a: h', 'x', 'abort']],
+  ['a damaged part', [first, { ...part(1, 'x'), crc32: 5 }], 'corrupt', ['node-a: h', 'abort']],
   ['too large a part', [first, part(1, 'x'.repeat(limits.snapshotChunkMaxBytes + 1))], 'bytes', ['node-a: h', 'abort']],
   ['no end', [first, part(1, 'x')], 'before the last', ['node-a: h', 'x', 'abort']],
 ])('refuses a snapshot with %s', async (_what, parts, words, events) => {
@@ -171,6 +171,6 @@ it.each([
 
 it('refuses a snapshot while it is in no cluster', async () => {
   const b = await fixture.addNode({ nodeId: 'node-b', clusterId: undefined, handler });
-  expect(await sendRawParts(b.address, [{ header: { ...header, clusterId: '' } }])).toContain('snapshot of cluster');
+  expect(await sendRawParts(b.address, [{ header: { ...header, clusterId: '' } }])).toContain('not this cluster');
   expect(handler.snapshotEvents).toEqual([]);
 });

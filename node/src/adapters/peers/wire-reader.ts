@@ -121,7 +121,7 @@ export class WireReader {
   }
 
   #expect(wire: number): void {
-    if (this.#wire !== wire) throw new WireError(`wire type ${this.#wire} where ${wire} belongs`);
+    if (this.#wire !== wire) throw new WireError(`wire type ${this.#wire}, expected ${wire}`);
   }
 
   #length(): number {

@@ -26,7 +26,7 @@ export const binding: Binding = loadBinding(
 export function loadBinding(path: string, cpuinfo: string): Binding {
   const missing = missingInstructions(cpuinfo);
   if (missing.length > 0 && diesLoading(path))
-    throw cannotLoad(`the CPU lacks instructions that it uses: ${missing.join(', ')}`);
+    throw cannotLoad(`the CPU lacks required instructions: ${missing.join(', ')}`);
   try {
     return require(path) as Binding;
   } catch (error) {

@@ -15,7 +15,9 @@ function messageOf(error: unknown): string {
 /** Turns a failed call of RocksDB into an error of the port. `doing` completes the message "RocksDB failed while …". */
 export function storeError(error: unknown, doing: string): StoreFailedError | StoreCorruptError {
   if (codeOf(error) === 'LEVEL_LOCKED') {
-    return new StoreFailedError(`another process uses the store (${doing}): ${messageOf(error)}`, { cause: error });
+    return new StoreFailedError(`the database is locked by another process (${doing}): ${messageOf(error)}`, {
+      cause: error,
+    });
   }
   const message = `RocksDB failed while ${doing}: ${messageOf(error)}`;
   return codeOf(error) === 'LEVEL_CORRUPTION'

@@ -119,7 +119,7 @@ describe('a thread that owns the store and dies while others read', () => {
 describe('a store in use', () => {
   it('is refused to a second process, with the reason, and left as it is', async () => {
     await runWriter(process.execPath, [writerScript, path, '5'], /reads/);
-    await expect(RocksKvEngine.open({ path })).rejects.toThrow(/another process uses the store/);
+    await expect(RocksKvEngine.open({ path })).rejects.toThrow(/locked by another process/);
     expect(readdirSync(path)).not.toContain('torn-tails.json');
     children.splice(0).forEach((child) => child.kill('SIGKILL'));
   });
@@ -168,7 +168,7 @@ describe('a store that lost files', () => {
   it.each([1, 60, 150])('is refused, and keeps its tables, when its manifest lacks %i bytes', async (bytes) => {
     await writeInRuns('a', 'b');
     cutManifest(bytes);
-    await expectRefusal(/MANIFEST-\d+ was cut short/);
+    await expectRefusal(/MANIFEST-\d+ is truncated/);
   });
 
   it('is refused when, after a crash, its manifest lacks what the start wrote', async () => {
@@ -178,7 +178,7 @@ describe('a store that lost files', () => {
     copyStoreFiles(path, crashed);
     await engine.close();
     cutManifest(60, crashed);
-    await expectRefusal(/was cut short/, crashed);
+    await expectRefusal(/is truncated/, crashed);
   });
 
   it('is refused when, after a stop, its manifest lacks a flush', async () => {
@@ -189,7 +189,7 @@ describe('a store that lost files', () => {
     await expect.poll(() => statSync(manifest).size, { timeout: 20_000 }).toBeGreaterThan(sizeAtStart);
     await engine.close();
     truncateSync(manifest, sizeAtStart);
-    await expectRefusal(/was cut short/);
+    await expectRefusal(/is truncated/);
   });
 
   it('opens when a crash interrupted a write to its manifest', async () => {

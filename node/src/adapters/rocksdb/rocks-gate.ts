@@ -26,7 +26,7 @@ export class RocksGate {
     if (state === gateState.open) return;
     this.leave();
     throw new StoreFailedError(
-      state === gateState.failed ? 'the store has failed before; the process must end' : 'the store is closed',
+      state === gateState.failed ? 'the database failed earlier; the process must exit' : 'the store is closed',
     );
   }
 

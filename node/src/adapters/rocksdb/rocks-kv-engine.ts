@@ -89,7 +89,7 @@ export class RocksKvEngine implements KvEngine {
     const found = findStore(path);
     if (found === 'missing') {
       if (options.mustExist === true)
-        throw new StoreCorruptError(`${path} holds no store, but this node has had one there`);
+        throw new StoreCorruptError(`the database that this node created in ${path} is missing`);
       mkdirSync(path, { recursive: true });
     } else {
       // The check must not read files that another process is changing.

@@ -28,11 +28,11 @@ export function findStore(path: string): 'missing' | 'present' {
   if (names.includes('CURRENT')) return 'present';
   // When a crash interrupts the creation, the first manifest stays behind, and no data can be lost.
   const left = names.find((name) => /^\d+\.(?:sst|log)$/.test(name) || /^MANIFEST-(?!0*1$)/.test(name));
-  if (left !== undefined) throw new StoreCorruptError(`${path} holds ${left} but no CURRENT; ${advice}`);
+  if (left !== undefined) throw new StoreCorruptError(`${path} contains ${left} but no CURRENT file; ${advice}`);
   return 'missing';
 }
 
-const advice = 'remove the data of this node, so that it joins again as a new replica';
+const advice = 'delete this node’s data so that it rejoins as a new replica';
 
 /** Checks the manifest and the write-ahead logs, and records a torn tail that is accepted. @throws StoreCorruptError */
 export function checkStoreFiles(path: string, found: 'missing' | 'present'): WalCheck {
@@ -64,7 +64,7 @@ export function checkStoreFiles(path: string, found: 'missing' | 'present'): Wal
  */
 function checkLogExists(path: string): void {
   if (namesIn(path).some((name) => /^(?:\d+\.log|MANIFEST-0*1)$/.test(name))) return;
-  throw new StoreCorruptError(`${path} holds a store but no write-ahead log (*.log); ${advice}`);
+  throw new StoreCorruptError(`${path} contains a database but no write-ahead log (*.log); ${advice}`);
 }
 
 /** RocksDB would take the cut for an interrupted write, and delete the tables that the lost end names. */
@@ -74,7 +74,7 @@ function checkManifestSize(path: string): void {
   const manifest = join(path, name);
   const size = statSync(manifest, { throwIfNoEntry: false })?.size ?? 0;
   if (size < Number(noted)) {
-    throw new StoreCorruptError(`${manifest} was cut short: it has ${size} of at least ${noted} bytes; ${advice}`);
+    throw new StoreCorruptError(`${manifest} is truncated: found ${size} bytes, expected at least ${noted}; ${advice}`);
   }
 }
 

@@ -92,7 +92,7 @@ export class WalFileScanner {
       if (this.#corrupt !== undefined) return;
       at = record.end;
     }
-    if (block.length < walBlockBytes && at < block.length) this.#break(blockOffset + at, 'header cut off');
+    if (block.length < walBlockBytes && at < block.length) this.#break(blockOffset + at, 'truncated header');
   }
 
   /** Reads a fragment whose checksum is right. */
@@ -139,7 +139,7 @@ export class WalFileScanner {
     const count = batchCount(this.#batchHeader, 0);
     // RocksDB numbers operations without gaps, so a missing number is a lost write, even where all checksums are right.
     if (this.#nextSequence !== undefined && sequence !== this.#nextSequence) {
-      this.#corruptAt(from, `the record has sequence number ${sequence} where ${this.#nextSequence} should follow`);
+      this.#corruptAt(from, `the record has sequence number ${sequence}, expected ${this.#nextSequence}`);
       return;
     }
     this.#nextSequence = sequence + count;

@@ -44,7 +44,7 @@ export function prepareDataDir(dataDir: string): DataDirPaths {
     accessSync(dataDir, constants.W_OK);
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new Error(`the data directory ${dataDir} cannot be used: ${reason}; check the path and its owner`, { cause });
+    throw new Error(`cannot use data directory ${dataDir}: ${reason}; check the path and its ownership`, { cause });
   }
   return dataDirPaths(dataDir);
 }
@@ -93,5 +93,5 @@ export function readPidFile(paths: DataDirPaths): number | undefined {
 export function ownerAdvice(paths: DataDirPaths): string {
   const pid = readPidFile(paths);
   const owner = pid === undefined ? 'another process' : `another process (pid ${pid} according to ${paths.pidFile})`;
-  return `${owner} runs on this data directory; stop it, or give this one a directory of its own`;
+  return `${owner} is using this data directory; stop it, or choose another data.dir`;
 }

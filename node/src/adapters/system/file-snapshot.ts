@@ -30,7 +30,7 @@ export function readTogether(paths: readonly string[]): FileSnapshot {
     const contents = paths.map(readIfPresent);
     if (version === versionOf(paths)) return { version, contents };
   }
-  throw new Error(`${paths.join(', ')} were changed while they were read, ${maxAttempts} times in a row`);
+  throw new Error(`${paths.join(', ')} changed while being read, ${maxAttempts} times in a row`);
 }
 
 function versionOfOne(path: string): string {
@@ -39,7 +39,7 @@ function versionOfOne(path: string): string {
     return `${dev}-${ino}-${size}-${mtimeMs}`;
   } catch (error) {
     if (isNotFound(error)) return 'absent';
-    throw new Error(`the file ${path} cannot be read: ${messageOf(error)}`, { cause: error });
+    throw new Error(`cannot read ${path}: ${messageOf(error)}`, { cause: error });
   }
 }
 
@@ -49,7 +49,7 @@ function readIfPresent(path: string): Buffer | undefined {
   } catch (error) {
     if (isNotFound(error)) return undefined;
     // Not every error of the system names its file.
-    throw new Error(`the file ${path} cannot be read: ${messageOf(error)}`, { cause: error });
+    throw new Error(`cannot read ${path}: ${messageOf(error)}`, { cause: error });
   }
 }
 

@@ -115,13 +115,13 @@ describe('a data directory', () => {
 
   it('says what to do when it cannot be used', () => {
     writeFileSync(join(directory, 'file'), '');
-    expect(() => prepareDataDir(join(directory, 'file'))).toThrow(/cannot be used.*check the path/);
+    expect(() => prepareDataDir(join(directory, 'file'))).toThrow(/cannot use data directory.*check the path/);
   });
 
   it('names its owner, whose pid file a successor replaces', () => {
     const paths = prepareDataDir(directory);
     expect(readPidFile(paths)).toBeUndefined();
-    expect(ownerAdvice(paths)).toMatch(/^another process runs/);
+    expect(ownerAdvice(paths)).toMatch(/^another process is using/);
     writePidFile(paths, 4711);
     expect(ownerAdvice(paths)).toContain('pid 4711');
     writePidFile(paths, 4712);

@@ -93,7 +93,7 @@ test('a change that cannot be read is told once, and counts as soon as it can be
     read.mockRestore();
     syncBuiltinESMExports();
   }
-  expect([files.value, troubles]).toEqual(['three', [`the file ${path} cannot be read: EMFILE`]]);
+  expect([files.value, troubles]).toEqual(['three', [`cannot read ${path}: EMFILE`]]);
 });
 
 test('a beginning that cannot be used is thrown', () => {

@@ -99,7 +99,7 @@ export async function callWithFailover<T>(
     const all = [...failures.values()];
     return (
       all.findLast(({ isFromNode }) => isFromNode === true) ??
-      all.at(-1) ?? { failure: `${addresses.join(', ')}: no answer in time` }
+      all.at(-1) ?? { failure: `${addresses.join(', ')}: request timed out` }
     );
   };
 

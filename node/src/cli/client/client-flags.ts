@@ -6,13 +6,13 @@ import { outputFlags } from '../output/print-result.ts';
 import type { Api } from './api-client.ts';
 
 function checkUrl(text: string): string | undefined {
-  if (/^https?:\/\/[^/]*@/.test(text)) return 'not http://host:port; a token is given by SHORTLINK_TOKEN';
+  if (/^https?:\/\/[^/]*@/.test(text)) return 'not http://host:port; pass the token in SHORTLINK_TOKEN instead';
   return /^https?:\/\/[^/?#]+\/?[^?#]*$/.test(text) && URL.canParse(text) ? undefined : 'not http://host:port';
 }
 
 /** Wrong characters would look like a failure of the connection, which is tried again until the time is over. */
 export function checkHeaderValue(text: string): string | undefined {
-  return /^[\t\u0020-\u007E\u0080-\u00FF]*$/.test(text) ? undefined : 'not a value that HTTP can send: use ASCII';
+  return /^[\t\u0020-\u007E\u0080-\u00FF]*$/.test(text) ? undefined : 'not a valid HTTP header value: use ASCII';
 }
 
 /** Flags of every command that calls the API of a cluster. */
@@ -24,16 +24,16 @@ export const clientFlags = {
     maxItems: 32,
     unit: 'URL,URL',
     check: checkUrl,
-    help: 'HTTP APIs of nodes of the cluster. When one does not answer, the next one is called.',
+    help: 'HTTP API URLs of cluster nodes, tried in order until one responds.',
   },
   token: {
     kind: 'string',
     secret: true,
     // Spaces around a token are ignored, as HTTP ignores them around the value of a header.
     check: (text) => checkHeaderValue(text.trim()),
-    help: 'API token. The variable is safer, since the list of processes shows flags.',
+    help: 'API token. Prefer the environment variable, because flags are visible in the process list.',
   },
-  timeout: { kind: 'durationMs', default: 10_000, min: 1, max: 3_600_000, help: 'Time for the whole command.' },
+  timeout: { kind: 'durationMs', default: 10_000, min: 1, max: 3_600_000, help: 'Timeout for the whole command.' },
   ...outputFlags,
 } as const satisfies OptionTable;
 
@@ -45,7 +45,7 @@ export const grpcFlags = {
     maxItems: 32,
     unit: 'host:port',
     check: checkReachableAddress,
-    help: 'gRPC addresses of nodes. By default they are read from --api.',
+    help: 'gRPC addresses of cluster nodes. Discovered through --api by default.',
   },
   'grpc-tls': {
     kind: 'bool',
@@ -68,7 +68,9 @@ export const readFlags = {
     kind: 'enum',
     values: ['linearizable', 'lease', 'stale'],
     default: 'linearizable',
-    help: 'What the answer includes. linearizable and lease: every write that was acknowledged before. stale: what the node that is asked has, also without a majority.',
+    help:
+      'Read consistency. linearizable and lease reads include every acknowledged write. stale reads return the ' +
+      'node’s local data and work without a quorum.',
   },
   ...clientFlags,
 } as const satisfies OptionTable;

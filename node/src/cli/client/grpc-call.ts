@@ -80,7 +80,7 @@ function watched(signal: AbortSignal, onMessage: () => void): Interceptor {
         }),
     });
     // The signal can fire just before gRPC's own deadline. If another node has responded, this status is ignored.
-    const end = (): void => call.cancelWithStatus(status.DEADLINE_EXCEEDED, 'no answer in time');
+    const end = (): void => call.cancelWithStatus(status.DEADLINE_EXCEEDED, 'request timed out');
     signal.addEventListener('abort', end, { once: true });
     return call;
   };

@@ -32,7 +32,7 @@ export async function runMaintenanceJob(api: Api, start: StartJob, waiting: Wait
   let failures = 0;
   for (let poll = 0; job.state === 'running'; poll++) {
     show(waiting, job);
-    if (waiting.deadline.aborted) throw new CliError('unavailable', 'not done in time; the node goes on by itself');
+    if (waiting.deadline.aborted) throw new CliError('unavailable', 'timed out; the job is still running');
     await sleep(poll === 0 ? firstPollMs : pollMs, undefined, { signal: waiting.deadline }).catch(() => undefined);
     try {
       job = await node.getChunkJob();
@@ -40,7 +40,8 @@ export async function runMaintenanceJob(api: Api, start: StartJob, waiting: Wait
     } catch (error) {
       if (!(error instanceof CliError) || error.exit !== 'unavailable' || ++failures > failuresMax) throw error;
     }
-    if (job.id !== started.id) throw new CliError('unavailable', 'the node was restarted; begin again');
+    if (job.id !== started.id)
+      throw new CliError('unavailable', 'the node restarted during the job; run the command again');
   }
   clearProgress(waiting.io);
   if (job.state === 'failed') throw new CliError('unavailable', job.message ?? 'the job failed');
@@ -58,7 +59,7 @@ async function startAnywhere(api: Api, start: StartJob): Promise<{ readonly node
       failure = error;
     }
   }
-  throw failure ?? new CliError('usage', 'no node was named');
+  throw failure ?? new CliError('usage', 'no node address was specified');
 }
 
 function show({ io, label }: Waiting, job: Job): void {

@@ -21,7 +21,10 @@ export async function readCluster(api: Api): Promise<ClusterView> {
   const raw = await clientOf(api).getCluster();
   const { clusterId, self, nodes } = raw;
   if (clusterId === null) {
-    throw new CliError('unavailable', `there is no cluster yet: ${self.waitingFor ?? 'it has not formed'}`);
+    throw new CliError(
+      'unavailable',
+      `the cluster has not formed yet; waiting for: ${self.waitingFor ?? 'the initial nodes'}`,
+    );
   }
   const meta = { id: 0, leaderNodeId: raw.metaLeaderNodeId, replicas: raw.meta };
   return { raw, clusterId, selfNodeId: self.nodeId, nodes, shards: [meta, ...raw.shards] };
@@ -33,9 +36,9 @@ export function findNode(cluster: ClusterView, idOrName: string): Node {
   const [node] = found;
   if (node === undefined) {
     const known = cluster.nodes.map((one) => one.name).join(', ');
-    throw new CliError('notFound', `there is no node ${JSON.stringify(idOrName)}; the cluster has ${known}`);
+    throw new CliError('notFound', `node ${JSON.stringify(idOrName)} not found; the cluster has ${known}`);
   }
-  if (found.length > 1) throw new CliError('usage', `${found.length} nodes are called ${idOrName}; name one by its id`);
+  if (found.length > 1) throw new CliError('usage', `${found.length} nodes are named ${idOrName}; specify the node ID`);
   return node;
 }
 

@@ -19,8 +19,7 @@ interface RingMember extends Pick<Node, 'id' | 'name' | 'zone' | 'weight'>, Part
 export async function readRing(api: Api): Promise<{ readonly cluster: ClusterView; readonly status: RingStatus }> {
   const cluster = await readCluster(api);
   const { ring } = cluster.raw;
-  if (ring === null)
-    throw new CliError('unavailable', 'the leader of the meta group does not answer at the moment; try again');
+  if (ring === null) throw new CliError('unavailable', 'the meta group leader is not responding; try again');
   return { cluster, status: statusOf(cluster, ring) };
 }
 

@@ -86,7 +86,7 @@ function pendingText({ shard, generation }: Pending): string {
 function timeoutText(pending: readonly Pending[], failure: string | undefined, timeoutMs: number): string {
   const more = pending.length - namedMax;
   return [
-    `not done after ${timeoutMs} ms; the cluster goes on by itself`,
+    `timed out after ${timeoutMs} ms; the upload continues in the background`,
     ...pending.slice(0, namedMax).map(pendingText),
     ...(more > 0 ? [`and ${more} more`] : []),
     ...(failure === undefined ? [] : [failure]),

@@ -19,7 +19,7 @@ const flags = {
   data: {
     kind: 'string',
     path: true,
-    help: 'Folder of shortlink dev, in which the folder of the next node is created.',
+    help: 'Data directory of a shortlink dev cluster in which to create the node.',
   },
   name: {
     kind: 'string',
@@ -30,20 +30,23 @@ const flags = {
     kind: 'string',
     unit: 'host:port',
     check: checkReachableAddress,
-    help: 'Address at which the other nodes reach the node.',
+    help: 'Address that other nodes use to connect to the new node.',
   },
-  file: { kind: 'string', path: true, help: 'File for the configuration. It must not exist yet.' },
-  'data-dir': { kind: 'string', default: 'data', help: 'Option data.dir of a node on another machine.' },
-  set: settingsFlag('An option for the new node; may be given several times.'),
+  file: { kind: 'string', path: true, help: 'File to write the configuration to. Must not already exist.' },
+  'data-dir': { kind: 'string', default: 'data', help: 'data.dir for a node on another machine.' },
+  set: settingsFlag('Set an option on the new node. Can be repeated.'),
   ...clientFlags,
 } as const;
 
 export const addNodeCommand = command({
   path: ['add-node'],
-  summary: 'Create the configuration of a node that joins the cluster',
+  summary: 'Generate the configuration for a new cluster node',
   details: [
-    'The node joins when it is started: npx shortlink node --config FILE. From then on it serves every request. It gets replicas of shards that have fewer than shards.replicas, or when another node is removed; npx shortlink info shows them.',
-    'With --data, the new node gets the next folder and ports of a cluster of shortlink dev. Otherwise give --name and --peer-address; the addresses of the members that it joins are read from the cluster.',
+    'The node joins when you start it with npx shortlink node --config FILE, and can then serve any request. It ' +
+      'receives replicas when a shard has fewer than shards.replicas or another node is removed. Use npx shortlink ' +
+      'info to see them.',
+    'With --data, the node gets the next directory and ports of a shortlink dev cluster. Otherwise, specify ' +
+      '--name and --peer-address; the join addresses are read from the cluster.',
   ],
   args: [],
   flags,
@@ -56,7 +59,7 @@ export const addNodeCommand = command({
     }
     const { name, 'peer-address': peer } = values;
     if (name === undefined || peer === undefined)
-      throw new CliError('usage', 'give --data, or --name and --peer-address');
+      throw new CliError('usage', 'specify either --data, or both --name and --peer-address');
     const cluster = await readCluster(apiOf(values));
     const members = cluster.nodes.flatMap((node) => textOf(node.addresses['peer']) ?? []);
     const text = renderConfig(
@@ -76,8 +79,7 @@ export const addNodeCommand = command({
 function addFolder(plan: { data: string; settings: GivenOptions; output: 'table' | 'json' }, io: Io): void {
   const existing = existingNodes(plan.data, io);
   const last = existing.at(-1);
-  if (last === undefined)
-    throw new CliError('usage', `${plan.data} holds no node; shortlink dev creates the first ones`);
+  if (last === undefined) throw new CliError('usage', `no nodes found in ${plan.data}; run shortlink dev first`);
   const indexes = [last.index + 1];
   const created = createNodes(existing, { data: plan.data, indexes, basePort: undefined, settings: plan.settings }, io);
   for (const node of created) {
@@ -90,7 +92,7 @@ function writeNew(file: string, text: string, io: Io): void {
   try {
     writeFileSync(file, text, { flag: 'wx' });
   } catch (cause) {
-    throw new CliError('failed', `${file} cannot be written: ${cause instanceof Error ? cause.message : ''}`, {
+    throw new CliError('failed', `cannot write ${file}: ${cause instanceof Error ? cause.message : ''}`, {
       cause,
     });
   }

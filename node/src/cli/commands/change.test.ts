@@ -28,14 +28,18 @@ test('makes the changes of a file, all or none of them', async () => {
   const made = await change(JSON.stringify([link, { putKey: { key: 'hello', value: 'a' } }]));
   expect(made).toMatchObject({ exitCode: 0, out: expect.stringMatching(/^changed at revision \d+$/), err: '' });
   const refused = await change(JSON.stringify([{ deleteKey: { key: 'hello' } }, link]));
-  expect(refused).toMatchObject({ exitCode: 4, out: '', err: expect.stringContaining('part 1: the code is taken') });
+  expect(refused).toMatchObject({
+    exitCode: 4,
+    out: '',
+    err: expect.stringContaining('part 1: the code is already in use'),
+  });
   const { out } = await change('[{"deleteKey": {"key": "hello"}}]', '--output', 'json');
   expect(JSON.parse(out)).toMatchObject({ results: [{ existed: true }] });
 });
 
 test('says what is wrong with the file', async () => {
-  expect(await change('[')).toMatchObject({ exitCode: 2, err: expect.stringContaining('changes.json cannot be read') });
-  expect(await change('{}')).toMatchObject({ exitCode: 2, err: expect.stringContaining('no JSON array') });
+  expect(await change('[')).toMatchObject({ exitCode: 2, err: expect.stringContaining('cannot read') });
+  expect(await change('{}')).toMatchObject({ exitCode: 2, err: expect.stringContaining('must contain a JSON array') });
   const ran = await runCli(['change', join(folder, 'none'), '--api', api.origin]);
   expect(ran).toMatchObject({ exitCode: 2, err: expect.stringContaining('ENOENT') });
 });
@@ -65,7 +69,7 @@ test.each([
   ['utf16le', '"\uD800"'],
 ] as const)('a file in %s that would be changed is refused', async (encoding, message) => {
   const ran = await change(Buffer.from(appending('wrong', message), encoding));
-  expect(ran).toMatchObject({ exitCode: 2, err: expect.stringContaining('neither UTF-8 nor UTF-16') });
+  expect(ran).toMatchObject({ exitCode: 2, err: expect.stringContaining('not valid UTF-8 or UTF-16') });
 });
 
 test.each(['\u001B]0;title\u0007', String.raw`[{"putKey": {"\u001b]0;title\u009b": 1}}]`])(

@@ -41,6 +41,6 @@ describe.skipIf(why !== undefined)('a chunk in a bucket', () => {
   it('is not found under another name', async () => {
     const { exitCode, err } = await runCli(['chunk', 'inspect', `${url}.old`, '--endpoint', endpoint]);
     expect(exitCode).toBe(3);
-    expect(err).toMatch(/there is no object s3:/);
+    expect(err).toMatch(/object s3:.* not found/);
   });
 });

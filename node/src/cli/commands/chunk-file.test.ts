@@ -78,12 +78,12 @@ describe('chunk verify', () => {
   });
 
   it.each([
-    ['a file that is none', ['README.md'], 1, /this is no chunk/],
+    ['a file that is none', ['README.md'], 1, /not a chunk/],
     ['a file that is not there', ['nothing.chunk'], 3, /ENOENT/],
-    ['a folder', ['node'], 1, /cannot be read/],
-    ['a place of another kind', ['https://example.com/x'], 2, /neither a file/],
-    ['an object without a name', ['s3://bucket'], 2, /neither a file/],
-    ['a name that no object has', ['s3://bucket/a//b'], 2, /not segments/],
+    ['a folder', ['node'], 1, /cannot read/],
+    ['a place of another kind', ['https://example.com/x'], 2, /must be a file path/],
+    ['an object without a name', ['s3://bucket'], 2, /must be a file path/],
+    ['a name that no object has', ['s3://bucket/a//b'], 2, /non-empty segments/],
     ['a URL with a host', ['file://host/x'], 2, /not a file URL/],
   ])('says what is wrong with %s', async (_, args, exit, message) => {
     const { exitCode, err } = await runCli(['chunk', 'verify', ...args]);

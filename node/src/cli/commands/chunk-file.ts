@@ -14,7 +14,7 @@ import { outputFlags, printResult } from '../output/print-result.ts';
 
 const placeArgument = {
   name: 'chunk',
-  help: 'a file, file:///PATH, or s3://BUCKET/NAME with the whole name of the object',
+  help: 'a file path, file:///PATH, or s3://BUCKET/NAME with the full object name',
 } as const;
 const credentials =
   'A chunk in a bucket is read with ranged GETs; credentials come from --credentials-file, or from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.';
@@ -36,9 +36,10 @@ export const chunkInspect = command({
 
 export const chunkVerify = command({
   path: ['chunk', 'verify'],
-  summary: 'Read every row of a chunk and check it against the properties',
+  summary: 'Verify every row of a chunk',
   details: [
-    'Checks checksums, order of keys, content digest, row sum, counts, filter and expiry times. The exit code is 1 when the chunk is corrupt.',
+    'Verifies checksums, key order, content digest, row sum, counts, filter and expiry times. Exits with code 1 ' +
+      'if the chunk is corrupt.',
     credentials,
   ],
   args: [placeArgument],
@@ -57,11 +58,8 @@ export const chunkVerify = command({
 
 export const chunkDump = command({
   path: ['chunk', 'dump'],
-  summary: 'Print the rows of a chunk, one JSON object a line',
-  details: [
-    'Rows are printed in the order of their keys. Those that cannot be decoded are printed in hexadecimal.',
-    credentials,
-  ],
+  summary: 'Print the rows of a chunk as JSON Lines',
+  details: ['Rows are printed in key order. Rows that cannot be decoded are printed in hexadecimal.', credentials],
   args: [placeArgument],
   flags: {
     namespace: {
@@ -75,7 +73,7 @@ export const chunkDump = command({
       default: 0,
       min: 0,
       max: Number.MAX_SAFE_INTEGER,
-      help: 'Largest number of rows. 0: no limit.',
+      help: 'Maximum number of rows; 0 means unlimited.',
     },
     ...objectStoreFlags,
   },
@@ -103,7 +101,7 @@ async function readChunk<T>(place: string, flags: StoreFlags, use: (reader: Chun
   } catch (error) {
     throw problemOf(place, error);
   }
-  throw new CliError('notFound', `there is no object ${place}`);
+  throw new CliError('notFound', `object ${place} not found`);
 }
 
 function placeOf(place: string, flags: StoreFlags): ChunkPlace {
@@ -111,11 +109,11 @@ function placeOf(place: string, flags: StoreFlags): ChunkPlace {
   const [, bucket, name] = /^s3:\/\/([^/]+)\/(.+)$/.exec(place) ?? [];
   if (bucket === undefined || name === undefined) {
     if (/^[a-z0-9]+:\/\//i.test(place))
-      throw new CliError('usage', `${place} is neither a file, nor file:///PATH, nor s3://BUCKET/NAME`);
+      throw new CliError('usage', `${place} must be a file path, file:///PATH or s3://BUCKET/NAME`);
     return { kind: 'file', path: place };
   }
   const wrong = checkObjectName(name);
-  if (wrong !== undefined) throw new CliError('usage', `the name of the object ${place} is ${wrong}`);
+  if (wrong !== undefined) throw new CliError('usage', `the object name in ${place} is ${wrong}`);
   return { kind: 'object', store: objectStoreSettings(`s3://${bucket}`, flags), name, timeoutMs: flags.timeout };
 }
 
@@ -123,7 +121,7 @@ function pathOf(url: string): string {
   try {
     return fileURLToPath(url);
   } catch (cause) {
-    throw new CliError('usage', `${url} is not a file URL: write file:///PATH`, { cause });
+    throw new CliError('usage', `${url} is not a file URL: use file:///PATH`, { cause });
   }
 }
 
@@ -131,7 +129,7 @@ function problemOf(place: string, error: unknown): unknown {
   if (error instanceof ChunkCorruptError) return new CliError('failed', `${place}: ${error.message}`, { cause: error });
   if (error instanceof Error && 'code' in error && typeof error.code === 'string') {
     const exit = error.code === 'ENOENT' ? 'notFound' : 'failed';
-    return new CliError(exit, `${place} cannot be read: ${error.message}`, { cause: error });
+    return new CliError(exit, `cannot read ${place}: ${error.message}`, { cause: error });
   }
   return objectStoreProblem(error);
 }

@@ -9,16 +9,18 @@ import { printResult } from '../output/print-result.ts';
 
 export const chunkGcCommand = command({
   path: ['chunk', 'gc'],
-  summary: 'Delete objects in the object store that are not used any more',
+  summary: 'Delete unused objects from the object store',
   details: [
-    'The cluster also does this regularly. An object that a merge has replaced is deleted after chunks.gcMinAgeMs, when a manifest without it was published. An object that was never on record is deleted after chunks.orphanMinAgeMs, when it cannot get on record any more. All other objects stay.',
-    'With --dry-run, nothing is deleted. The node continues if the command is interrupted.',
+    'The cluster also collects garbage automatically. An object replaced by a merge is deleted after ' +
+      'chunks.gcMinAgeMs, once a manifest without it has been published. An orphaned upload is deleted after ' +
+      'chunks.orphanMinAgeMs, once it can no longer be committed. All other objects are kept.',
+    'With --dry-run, nothing is deleted. Interrupting the command does not stop the job.',
   ],
   args: [],
   flags: {
-    'dry-run': { kind: 'bool', default: false, help: 'Only show which objects would be deleted, and why others stay.' },
+    'dry-run': { kind: 'bool', default: false, help: 'Show which objects would be deleted and why others are kept.' },
     ...clientFlags,
-    timeout: { ...clientFlags.timeout, default: 600_000, help: 'Time for the whole command.' },
+    timeout: { ...clientFlags.timeout, default: 600_000, help: 'Timeout for the whole command.' },
   },
   run: async ({ flags, io }) => {
     const deadline = AbortSignal.timeout(flags.timeout);
@@ -28,7 +30,7 @@ export const chunkGcCommand = command({
     const { collections } = await runMaintenanceJob(api, start, {
       deadline,
       io,
-      label: 'looking through the object store',
+      label: 'scanning the object store',
     });
     printResult(io, flags.output, { dryRun, shards: collections }, () =>
       [objectTable(collections, dryRun), restTable(collections)].join('\n\n'),

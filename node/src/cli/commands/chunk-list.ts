@@ -17,8 +17,14 @@ export const chunkListCommand = command({
   args: [],
   flags: {
     shard: { kind: 'int', min: 1, max: 999_999_999, help: 'List this shard only.' },
-    limit: { kind: 'int', default: 100, min: 0, max: limits.listMaxLinks, help: 'Largest number of chunks. 0: none.' },
-    cursor: { kind: 'string', help: 'Cursor that the previous page ended with.' },
+    limit: {
+      kind: 'int',
+      default: 100,
+      min: 0,
+      max: limits.listMaxLinks,
+      help: 'Maximum number of chunks; 0 lists only generations.',
+    },
+    cursor: { kind: 'string', help: 'Cursor returned by the previous page.' },
     all: { kind: 'bool', default: false, help: 'List all chunks, in pages of --limit.' },
     ...clientFlags,
   },

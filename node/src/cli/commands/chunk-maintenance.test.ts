@@ -61,7 +61,7 @@ describe('chunk gc', () => {
   });
 
   test('fails in words: another job, a failure, a restart, the end of the time', async () => {
-    const problem = { title: 'The name is taken', detail: 'this node has such a job already' };
+    const problem = { title: 'Name already in use', detail: 'this node has such a job already' };
     const busy = await apiWith({ status: 409, body: problem });
     expect(await runCli(['chunk', 'gc', '--api', busy.url])).toMatchObject({ exitCode: 4, out: '' });
     const failed = await apiWith(running, done({ state: 'failed', message: 'the store is away' }));
@@ -73,7 +73,7 @@ describe('chunk gc', () => {
     expect((await runCli(['chunk', 'gc', '--api', restarted.url])).err).toContain('restarted');
     const slow = await apiWith(running);
     const late = await runCli(['chunk', 'gc', '--timeout', '2000ms', '--api', slow.url]);
-    expect(late).toMatchObject({ exitCode: 5, err: expect.stringContaining('goes on by itself') });
+    expect(late).toMatchObject({ exitCode: 5, err: expect.stringContaining('still running') });
   });
 });
 

@@ -14,15 +14,16 @@ export const chunkScrubCommand = command({
   path: ['chunk', 'scrub'],
   summary: 'Read every chunk in the object store, and find missing, corrupt and extra objects',
   details: [
-    'One node reads every object that the shards have on record, at the rate of chunks.bytesPerSecond, and compares it with its record.',
-    'With --repair, a missing or corrupt object is replaced: a node makes a new one from its copy, and another node reads it back first. `shortlink chunk gc` deletes extra objects.',
-    'The exit code is 1 when an object is missing or corrupt and was not repaired. The node continues if the command is interrupted.',
+    'One node reads every referenced object, limited to chunks.bytesPerSecond, and verifies it against the shard’s metadata.',
+    'With --repair, a node re-uploads each missing or corrupt object from its local copy, and another node ' +
+      'verifies the upload. Use `shortlink chunk gc` to delete extra objects.',
+    'Exits with code 1 if a missing or corrupt object remains. Interrupting the command does not stop the job.',
   ],
   args: [],
   flags: {
     repair: { kind: 'bool', default: false, help: 'Replace missing and corrupt objects.' },
     ...clientFlags,
-    timeout: { ...clientFlags.timeout, default: dayMs, max: 30 * dayMs, help: 'Time for the whole command.' },
+    timeout: { ...clientFlags.timeout, default: dayMs, max: 30 * dayMs, help: 'Timeout for the whole command.' },
   },
   run: async ({ flags, io }) => {
     const { repair } = flags;

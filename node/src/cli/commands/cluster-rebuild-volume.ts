@@ -18,7 +18,7 @@ const ownFlags = {
     unit: 'URL',
     default: '',
     check: (text: string) => (text === '' ? undefined : checkObjectStoreUrl(text)),
-    help: 'The objectStore.url of the lost cluster. By default that of the node.',
+    help: 'The objectStore.url of the lost cluster. Defaults to this node’s objectStore.url.',
   },
   ...rebuildFlags,
 } as const;
@@ -31,19 +31,22 @@ const parts = ['store', 'node-id'] as const;
 /** Runs in an init container of a pod. It parses its flags itself, since they include all options of a node. */
 export const clusterRebuildVolumeCommand: Command = {
   path: ['cluster', 'rebuild-volume'],
-  summary: 'Create the volume of a first node from the object store of a lost cluster',
+  summary: 'Restore the first node’s volume from the object store of a lost cluster',
   details: [
-    'Like cluster rebuild, for a single node that has a configuration: the volume in data.dir makes the node a cluster of one, which other nodes join. The command does nothing when the node is not the only one of cluster.initialNodes, or its volume belongs to a cluster already, so it can run before each start. A volume that never was in a cluster is replaced.',
+    'Like cluster rebuild, but for one configured node: restores data.dir as a single-node cluster that other ' +
+      'nodes can join. It is safe to run before every start, because it does nothing if the volume already belongs ' +
+      'to a cluster or the node is not the only entry in cluster.initialNodes. A volume that never joined a cluster ' +
+      'is replaced.',
   ],
   args: [],
   flags: { ...ownFlags, ...options },
   invoke: async (argv, io) => {
     const { flags, config } = readNodeFlags(ownFlags, argv, io);
     const { objectStore, data } = config;
-    if (objectStore.url === '') throw new CliError('usage', 'objectStore.url is empty: the new cluster needs one');
+    if (objectStore.url === '') throw new CliError('usage', 'objectStore.url is required for the new cluster');
     const from = flags.from === '' ? objectStore.url : flags.from;
     if (flags.adopt && from !== objectStore.url)
-      throw new CliError('usage', '--adopt uses the chunks where they are: objectStore.url must be the URL of --from');
+      throw new CliError('usage', '--adopt uses the chunks in place, so objectStore.url must match --from');
     const reason = await whyNot(config);
     if (reason !== undefined) {
       io.out(`nothing to do: ${reason}`);
@@ -100,7 +103,8 @@ async function assertStillFree(config: Config, work: string): Promise<void> {
     if (reason === undefined) return;
     throw new CliError(
       'conflict',
-      `the node was started while this command ran: ${reason}, which stays as it is; to replace it, stop the node, move the volume away, and run the command again`,
+      `the node was started during the rebuild: ${reason}, which was left unchanged; to replace it, stop the ` +
+        'node, move the volume elsewhere, and run the command again',
     );
   } catch (error) {
     rmSync(work, { recursive: true, force: true });

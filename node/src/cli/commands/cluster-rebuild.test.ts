@@ -55,24 +55,24 @@ describe('cluster rebuild', () => {
     const adopt = ['--adopt', '--set', 'objectStore.url=file:///elsewhere'];
     const other = await runCli(['cluster', 'rebuild', '--from', from, '--data', data, ...adopt]);
     expect(other.exitCode).toBe(2);
-    expect(other.err).toContain('objectStore.url must be the URL of --from');
+    expect(other.err).toContain('objectStore.url must match --from');
     const setting = await runCli(['cluster', 'rebuild', '--from', from, '--data', data, '--set', 'nonsense=1']);
     expect(setting.exitCode).toBe(2);
     const unknown = await runCli(['cluster', 'rebuild', '--from', from, '--data', data, '--cluster', 'x']);
     expect(unknown).toMatchObject({ exitCode: 1 });
-    expect(unknown.err).toContain(`no manifest of cluster x; it holds ${clusterId}`);
+    expect(unknown.err).toContain(`no manifest for cluster x; it contains ${clusterId}`);
     const empty = pathToFileURL(join(data, 'nothing')).href;
-    expect((await runCli(['cluster', 'rebuild', '--from', empty, '--data', data])).err).toContain('no manifest of any');
+    expect((await runCli(['cluster', 'rebuild', '--from', empty, '--data', data])).err).toContain(
+      'no cluster manifest',
+    );
     expect(existsSync(join(data, 'node0'))).toBe(false);
   });
 
   it('is what dev asks for when the folders of the nodes are gone and the objects are there', async () => {
     const { exitCode, err } = await runCli(['dev', '--nodes', '1', '--data', folder]);
     expect(exitCode).toBe(4);
-    expect(err).toContain(`formation is refused: the object store ${from} holds cluster ${clusterId}`);
-    expect(err).toContain(
-      'on Kubernetes: delete the ShortLinkCluster, and create it again with bootstrap.fromObjectStore',
-    );
+    expect(err).toContain(`formation is refused: the object store ${from} already contains cluster ${clusterId}`);
+    expect(err).toContain('On Kubernetes, delete the ShortLinkCluster and re-create it with bootstrap.fromObjectStore');
     expect(existsSync(join(folder, 'node0'))).toBe(false);
   });
 
@@ -103,7 +103,7 @@ describe('cluster rebuild', () => {
     }
     const again = await runCli(['cluster', 'rebuild', '--from', from, '--data', folder]);
     expect(again.exitCode).toBe(4);
-    expect(again.err).toContain('holds nodes already');
+    expect(again.err).toContain('already contains nodes');
   });
 
   it('refuses a second rebuild, into another object store, and names the first one', async () => {
@@ -117,7 +117,7 @@ describe('cluster rebuild', () => {
     expect(await into('first')).toMatchObject({ exitCode: 0 });
     const second = await into('second');
     expect(second.exitCode).toBe(1);
-    expect(second.err).toContain(`in ${urlOf('first')} already`);
+    expect(second.err).toContain(`already started in ${urlOf('first')}`);
   });
 
   it('makes the volume of one node that others will join, once', async () => {
@@ -186,7 +186,7 @@ describe('cluster rebuild', () => {
     const kept = await RocksKvEngine.open({ path: join(dataDir, 'store'), mustExist: true });
     expect(readIdentity(kept)?.nodeId).toBe(volume.nodeId);
     const whileOpen = await runCli([...argv, ...self, founder]);
-    expect(whileOpen).toMatchObject({ exitCode: 4, err: expect.stringContaining('another process uses the store') });
+    expect(whileOpen).toMatchObject({ exitCode: 4, err: expect.stringContaining('locked by another process') });
     await kept.close();
   });
 
@@ -217,7 +217,7 @@ describe('cluster rebuild', () => {
     const first = ['cluster', 'rebuild', '--from', from, '--cluster', clusterId, '--data', data, '--nodes', '1'];
     const refused = await runCli(first);
     expect(refused.exitCode).toBe(1);
-    expect(refused.err).toMatch(/was rebuilt as cluster .* already/);
+    expect(refused.err).toMatch(/was already rebuilt as cluster/);
     const { exitCode, out } = await runCli([...first, '--again']);
     expect(exitCode).toBe(0);
     expect(out).toMatch(/^cluster .* was rebuilt as cluster .* of 1 nodes in /);

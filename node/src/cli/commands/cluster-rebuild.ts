@@ -25,25 +25,27 @@ const flags = {
     unit: 'URL',
     required: true,
     check: checkObjectStoreUrl,
-    help: 'The objectStore.url of the lost cluster: file:///FOLDER or s3://BUCKET/PREFIX, with options objectStore.* by --set and credentials from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.',
+    help:
+      'The objectStore.url of the lost cluster: file:///FOLDER or s3://BUCKET/PREFIX. Pass objectStore.* options ' +
+      'with --set, and credentials in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.',
   },
   data: {
     kind: 'string',
     path: true,
     required: true,
-    help: 'Folder for the new nodes, with the layout of shortlink dev.',
+    help: 'Directory for the new nodes, laid out as for shortlink dev.',
   },
-  nodes: { kind: 'int', default: 3, min: 1, max: devMaxNodes, help: 'Nodes of the new cluster.' },
+  nodes: { kind: 'int', default: 3, min: 1, max: devMaxNodes, help: 'Number of nodes in the new cluster.' },
   'base-port': {
     kind: 'int',
     default: 7400,
     min: 1024,
     max: 65_035,
-    help: 'Ports of the new nodes, as for shortlink dev.',
+    help: 'Base port for the new nodes, as for shortlink dev.',
   },
   ...rebuildFlags,
   set: settingsFlag(
-    'An option for the new nodes; may be given several times. Set objectStore.url to use another store for the new cluster.',
+    'Set an option on the new nodes. Can be repeated. Set objectStore.url to give the new cluster a different object store.',
   ),
   ...outputFlags,
 } as const;
@@ -53,17 +55,25 @@ const workFolder = '.rebuild';
 
 export const clusterRebuildCommand = command({
   path: ['cluster', 'rebuild'],
-  summary: 'Create a new cluster from the object store of a lost one',
+  summary: 'Restore a lost cluster from its object store',
   details: [
-    'Reads the manifests and checkpoints below URL, copies the chunks to the prefix of the new cluster, and creates the folders DIR/node0, DIR/node1, … of its nodes. Start them with npx shortlink dev --data DIR. The new cluster has all links and keys that were in chunks or checkpoints. Later changes were only on the lost nodes; the result shows the time of the last checkpoint of each shard.',
-    'The old cluster must be gone. If it still runs, a mark below its prefix tells it to stop exporting and deleting objects; it continues to serve. Nothing else is changed there. If the command is interrupted, run it again to continue.',
+    'Reads the manifests and checkpoints under URL, copies the chunks to the new cluster’s prefix, and creates ' +
+      'the node directories DIR/node0, DIR/node1, …. Start the nodes with npx shortlink dev --data DIR. All links ' +
+      'and keys in chunks or checkpoints are restored; later writes are lost. The output shows the time of each ' +
+      'shard’s last checkpoint.',
+    'Shut down the old cluster first. If it is still running, a marker written under its prefix stops it from ' +
+      'uploading and deleting objects, but it keeps serving. Nothing else under that prefix changes. If the command ' +
+      'is interrupted, run it again to resume.',
   ],
   args: [],
   flags,
   run: async ({ flags: values, io }) => {
     const existing = existingNodes(values.data, io);
     if (existing.length > 0)
-      throw new CliError('conflict', `${values.data} holds nodes already; choose another folder, or move them away`);
+      throw new CliError(
+        'conflict',
+        `${values.data} already contains nodes; choose another directory or move them elsewhere`,
+      );
     const settings = settingsOf(values);
     const indexes = Array.from({ length: values.nodes }, (_, i) => i);
     const planned = planNodes([], { data: values.data, indexes, basePort: values['base-port'], settings }, io);
@@ -90,7 +100,7 @@ function settingsOf({ from, data, set, adopt }: Values): GivenOptions {
   if (problems.length > 0) throw new CliError('usage', problems.map(formatProblem).join('\n'));
   const target = given.get('objectStore.url');
   if (adopt && target !== undefined && target !== from)
-    throw new CliError('usage', '--adopt uses the chunks where they are: objectStore.url must be the URL of --from');
+    throw new CliError('usage', '--adopt uses the chunks in place, so objectStore.url must match --from');
   // A folder beside those of the nodes is found by a relative path, so that all of them can be moved as one.
   return target !== undefined || sharesObjects(from, data) ? given : new Map([...given, ['objectStore.url', from]]);
 }
@@ -101,7 +111,7 @@ async function rebuild(
   { values, settings, io }: { readonly values: Values; readonly settings: GivenOptions; readonly io: Io },
 ): Promise<RebuildReport> {
   const objectStore = planned[0]?.config.objectStore;
-  if (objectStore === undefined) throw new CliError('usage', 'a cluster needs a node');
+  if (objectStore === undefined) throw new CliError('usage', 'a cluster requires at least one node');
   const request = {
     from: { ...objectStore, url: values.from },
     nodes: planned.map(({ name, config }) => ({ config, dataDir: join(work, name) })),

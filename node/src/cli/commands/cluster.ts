@@ -12,7 +12,7 @@ import type { ClusterView } from '../client/read-cluster.ts';
 import { cells } from '../output/cells.ts';
 import { printResult } from '../output/print-result.ts';
 
-const nodeArgument = { name: 'node', help: 'id or name of the node' } as const;
+const nodeArgument = { name: 'node', help: 'node ID or name' } as const;
 
 export const infoCommand = command({
   path: ['info'],
@@ -47,7 +47,7 @@ function infoText(cluster: ClusterView): string {
 
 export const pingCommand = command({
   path: ['ping'],
-  summary: 'Call every node of the cluster and show the response times',
+  summary: 'Ping every node and show the response times',
   args: [],
   flags: clientFlags,
   run: async ({ flags, io }) => {
@@ -79,8 +79,8 @@ async function pingNode(api: Api, node: Node) {
 
 export const transferCommand = command({
   path: ['transfer'],
-  summary: 'Hand the leadership of a shard to a node',
-  args: [{ name: 'shard', help: 'number of the shard; 0 is the meta group' }, nodeArgument],
+  summary: 'Transfer leadership of a shard to a node',
+  args: [{ name: 'shard', help: 'shard ID; 0 is the meta group' }, nodeArgument],
   flags: clientFlags,
   run: async ({ flags, args, io }) => {
     const api = apiOf(flags);

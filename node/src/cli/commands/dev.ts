@@ -16,33 +16,46 @@ import { settingsFlag } from '../dev/settings-flag.ts';
 import { startableNodes } from '../dev/startable-nodes.ts';
 
 const flags = {
-  nodes: { kind: 'int', default: 3, min: 1, max: devMaxNodes, help: 'Number of nodes. Missing ones are created.' },
-  data: { kind: 'string', default: '.data/dev', path: true, help: 'Folder with a folder for each node.' },
+  nodes: { kind: 'int', default: 3, min: 1, max: devMaxNodes, help: 'Number of nodes. Missing nodes are created.' },
+  data: {
+    kind: 'string',
+    default: '.data/dev',
+    path: true,
+    help: 'Data directory, with a subdirectory for each node.',
+  },
   'base-port': {
     kind: 'int',
     min: 1024,
     max: 65_035,
-    help: 'Ports of node i: redirect +i, api +100+i, grpc +200+i, peer +300+i, ops +400+i, live +500+i where it is free (default 7400, or as the existing nodes have it).',
+    help:
+      'Base port. Node i uses these offsets: redirect +i, api +100+i, grpc +200+i, peer +300+i, ops +400+i, and ' +
+      'live +500+i if free. Defaults to the existing nodes’ base port, or 7400.',
   },
-  shards: { kind: 'int', min: 1, max: 1024, help: 'Shards of the new cluster.' },
-  replicas: { kind: 'int', min: 1, max: 7, help: 'Replicas of each shard of the new cluster.' },
+  shards: { kind: 'int', min: 1, max: 1024, help: 'Number of shards in a new cluster.' },
+  replicas: { kind: 'int', min: 1, max: 7, help: 'Number of replicas per shard in a new cluster.' },
   'object-store': {
     kind: 'string',
     unit: 'URL',
     check: checkObjectStoreUrl,
-    help: 'Object store for the cold data of the new nodes: file:///FOLDER or s3://BUCKET/PREFIX, with options objectStore.* by --set and credentials from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. By default the object store of the existing nodes, or the folder DIR/objects.',
+    help:
+      'Object store for new nodes: file:///FOLDER or s3://BUCKET/PREFIX. Pass objectStore.* options with --set, and ' +
+      'credentials in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Defaults to the existing nodes’ object store, or ' +
+      'DIR/objects.',
   },
-  set: settingsFlag('An option for the new nodes; may be given several times.'),
+  set: settingsFlag('Set an option on new nodes. Can be repeated.'),
 } as const;
 
 /** @param program the program that runs a node when it is called with `node` */
 export function devCommand(program: string): Command {
   return command({
     path: ['dev'],
-    summary: 'Run a cluster of separate node processes on this machine',
+    summary: 'Run a local development cluster, one process per node',
     details: [
-      'Each node has its folder DIR/node<i> with config.yaml, pid, log and the store. Existing folders are started as they are, with the ports in their config.yaml; missing ones are created, and their nodes join the cluster if there is one. Prints ready when links can be written, and runs until Ctrl-C or SIGTERM.',
-      'A node that is killed stays down, so that you can watch what happens. Start it again with shortlink node --config DIR/node<i>/config.yaml.',
+      'Each node keeps its config.yaml, PID file, log and database in DIR/node<i>. Existing nodes start with ' +
+        'their saved configuration; missing nodes are created and join the cluster. Prints ready once the cluster ' +
+        'accepts writes, and runs until Ctrl-C or SIGTERM.',
+      'Killed nodes are not restarted, so that you can observe failover. Restart one with shortlink node --config ' +
+        'DIR/node<i>/config.yaml.',
     ],
     args: [],
     flags,
@@ -61,7 +74,7 @@ async function nodesToRun(values: Values, io: Io): Promise<readonly DevNode[]> {
   const settings = settingsOf(values);
   if (missing.length === 0 && settings.size > 0) {
     io.err(
-      `shortlink: every node in ${values.data} exists; --shards, --replicas, --object-store and --set change nothing`,
+      `shortlink: all nodes in ${values.data} already exist; ignoring --shards, --replicas, --object-store and --set`,
     );
   }
   const plan = { data: values.data, indexes: missing, basePort: values['base-port'], settings };

@@ -57,7 +57,7 @@ test('values are set, read and deleted', async () => {
 
 test('stale answers say on stderr what they may lack, also when there is no such key', async () => {
   grpc.shards.staleAgeMs = 3_600_000;
-  const note = /^shortlink: changes of the last 36\d\d s may be missing/;
+  const note = /^shortlink: changes from the last 36\d\d s may be missing/;
   await run(['set', 'colour', 'blue']);
   for (const asked of [['get', 'colour'], ['get', 'none'], ['scan'], ['scan', 'none']]) {
     expect((await run([...asked, '--consistency', 'stale'])).err).toMatch(note);
@@ -147,7 +147,7 @@ describe('a token', () => {
   test('that cannot be one is refused, and no message shows it', async () => {
     const ran = await run(['set', 'a', 'b'], address, 'geh\reim');
     expect(ran).toMatchObject({ exitCode: 2, out: '' });
-    expect(ran.err).toBe('shortlink: --token (from SHORTLINK_TOKEN): is not a value that HTTP can send: use ASCII');
+    expect(ran.err).toBe('shortlink: --token (from SHORTLINK_TOKEN): is not a valid HTTP header value: use ASCII');
   });
 
   test('that HTTP can send and gRPC cannot is refused by commands for keys', async () => {

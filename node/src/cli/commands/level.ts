@@ -11,14 +11,15 @@ import { printResult } from '../output/print-result.ts';
 
 export const levelCommand = command({
   path: ['level'],
-  summary: 'Show the feature level of the cluster, or raise it',
+  summary: 'Show or raise the cluster’s feature level',
   details: [
-    'Nodes of different releases work together at the level that all of them support. You can go back to an older release as long as it supports the level. A level that was raised stays.',
+    'Nodes running different releases interoperate at a feature level that all of them support. You can roll back ' +
+      'to any release that supports the current level. The level can never be lowered.',
   ],
   args: [],
   flags: {
     ...clientFlags,
-    raise: { kind: 'int', min: 2, max: 1_000_000, help: 'Raise the cluster to this level now. There is no way back.' },
+    raise: { kind: 'int', min: 2, max: 1_000_000, help: 'Raise the cluster to this level now. This cannot be undone.' },
   },
   run: async ({ flags, io }) => {
     const api = apiOf(flags);

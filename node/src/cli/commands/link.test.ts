@@ -54,7 +54,7 @@ describe('link create', () => {
     const hung = await apiWith('hang');
     const ran = await runCli(['link', 'get', 'a', '--api', hung.url, '--timeout', '50ms']);
     expect(ran).toMatchObject({ exitCode: 5, out: '' });
-    expect(ran.err).toBe(`shortlink: cannot reach the cluster: ${hung.url}: no answer in time`);
+    expect(ran.err).toBe(`shortlink: cannot reach the cluster: ${hung.url}: request timed out`);
   });
 
   test('carries the token of the variable, which a flag overrides', async () => {
@@ -92,13 +92,13 @@ test('a stale answer says on stderr what it may lack, also when there is no such
   const stale = ['--consistency', 'stale', '--api', api.url];
   const got = await runCli(['link', 'get', 'abc', '--output', 'json', ...stale]);
   expect(JSON.parse(got.out)).toEqual(link);
-  expect(got.err).toMatch(/^shortlink: changes of the last 36\d\d s may be missing$/);
+  expect(got.err).toMatch(/^shortlink: changes from the last 36\d\d s may be missing$/);
   expect((await runCli(['link', 'get', 'abc', ...stale])).err).toMatch(
-    /^shortlink: changes of the last \d+ s .*\nshortlink: No$/,
+    /^shortlink: changes from the last \d+ s .*\nshortlink: No$/,
   );
   // The oldest page counts.
   const listed = await runCli(['link', 'list', '--creator-id', 'me', '--all', ...stale]);
-  expect(listed.err).toMatch(/changes of the last 72\d\d s may be missing$/);
+  expect(listed.err).toMatch(/changes from the last 72\d\d s may be missing$/);
 });
 
 test('codes out of a Windows file are read without their line ends', async () => {

@@ -8,7 +8,7 @@ import { configFlag, readNodeFlags } from '../node-process/node-config.ts';
 
 const ownFlags = {
   config: configFlag,
-  check: { kind: 'bool', default: false, help: 'Only check whether the configuration is valid.' },
+  check: { kind: 'bool', default: false, help: 'Validate the configuration and exit.' },
 } as const;
 
 /** Runs one storage node in the foreground. It parses its flags itself, since they include all options of a node. */
@@ -16,7 +16,9 @@ export const nodeCommand: Command = {
   path: ['node'],
   summary: 'Run one storage node in the foreground',
   details: [
-    'Options are taken from flags, then from SHORTLINK_* variables, then from the file; docs/reference/configuration.md lists them with their defaults. On SIGTERM the node shuts down in order: it hands over its leaderships, answers open requests, and closes its store.',
+    'Flags override SHORTLINK_* environment variables, which override the configuration file. See ' +
+      'docs/reference/configuration.md for all options. On SIGTERM, the node shuts down gracefully: it transfers ' +
+      'leadership, completes pending requests and closes its database.',
   ],
   args: [],
   flags: { ...ownFlags, ...options },

@@ -19,7 +19,7 @@ test('a folder is a safe store, and nothing is left in it', async () => {
   const ran = await check(pathToFileURL(folder).href);
   expect(ran).toMatchObject({ exitCode: 0, err: '' });
   expect(ran.out).toMatch(/^one of many creates an object +needed +kept +\d+ races of 32 writers, one winner each$/m);
-  expect(ran.out.split('\n').at(-1)).toBe('safe: the store keeps every promise that is needed');
+  expect(ran.out.split('\n').at(-1)).toBe('safe: the store provides all required guarantees');
   expect(readdirSync(folder, { recursive: true })).toEqual(['.uploads']);
 });
 
@@ -50,7 +50,7 @@ test('a server that takes every write for the first one is unsafe', async () => 
   expect(ran.exitCode).toBe(1);
   expect(ran.out.split('\n').at(-1)).toMatch(/^UNSAFE: the store would lose data/);
   expect(ran.err).toMatch(/^shortlink: UNSAFE/);
-  expect(ran.out).toContain('8 of 8 were told that they had created the same object');
+  expect(ran.out).toContain('8 of 8 writers succeeded in creating the same object');
   await stub.close();
 });
 

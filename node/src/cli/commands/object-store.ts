@@ -11,16 +11,19 @@ import { outputFlags, printResult } from '../output/print-result.ts';
 
 const flags = {
   ...objectStoreFlags,
-  short: { kind: 'bool', default: false, help: 'Run only the checks that a node makes when it starts.' },
+  short: { kind: 'bool', default: false, help: 'Run only the checks that a node runs at startup.' },
   ...outputFlags,
 } as const;
 
 export const objectStoreCheckCommand = command({
   path: ['object-store', 'check'],
-  summary: 'Check whether an object store gives the guarantees that the cluster needs',
+  summary: 'Check that an object store provides the guarantees the cluster requires',
   details: [
-    'Creates objects below URL with names that begin with check-, lets many writers compete for one name, reads ranges, lists, deletes, and removes all its objects at the end. The exit code is 0 when the store is safe, 1 when data would be lost, and 5 when the store cannot be reached or fails.',
-    'A bucket needs the permissions to get, put, list and delete objects, and to abort uploads. Credentials come from --credentials-file, or from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.',
+    'Creates temporary check-* objects under URL to test concurrent conditional writes, range reads, listing and ' +
+      'deletion, then removes them. Exits with code 0 if the store is safe, 1 if it could lose data, and 5 if it is ' +
+      'unreachable or fails.',
+    'Requires permission to get, put, list and delete objects and to abort uploads. Credentials come from ' +
+      '--credentials-file, or from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.',
   ],
   args: [{ name: 'url', help: 'file:///FOLDER, s3://BUCKET or s3://BUCKET/PREFIX' }],
   flags,
@@ -31,13 +34,13 @@ export const objectStoreCheckCommand = command({
     const report = await checkObjectStoreAt(objectStoreSettings(args.url, values), {
       scope: values.short ? 'short' : 'full',
       timeoutMs: values.timeout,
-      onProgress: (done, total) => showProgress(io, 'promises checked', done, total),
+      onProgress: (done, total) => showProgress(io, 'checks completed', done, total),
     }).catch((error: unknown) => {
       throw objectStoreProblem(error);
     });
     clearProgress(io);
     printResult(io, values.output, { url: args.url, ...report }, () => reportText(report));
-    if (report.leftBehind !== undefined) io.err(`shortlink: not everything was removed: ${report.leftBehind}`);
+    if (report.leftBehind !== undefined) io.err(`shortlink: could not remove all test objects: ${report.leftBehind}`);
     if (report.verdict === 'unsafe') throw new CliError('failed', verdictLine(report));
     if (report.verdict === 'unknown') throw new CliError('unavailable', verdictLine(report));
   },

@@ -20,9 +20,10 @@ export const removeNodeCommand = command({
   path: ['remove-node'],
   summary: 'Move all replicas off a node and remove it from the cluster',
   details: [
-    'Waits until the node is no longer a member. Then stop its process, and delete its folder if you like. To interrupt the command does not stop the removal; --cancel does, while the node is still a member.',
+    'Waits until the node is no longer a member. You can then stop its process and delete its data directory. ' +
+      'Interrupting the command does not stop the removal; use --cancel while the node is still a member.',
   ],
-  args: [{ name: 'node', help: 'id or name of the node' }],
+  args: [{ name: 'node', help: 'node ID or name' }],
   flags: {
     ...clientFlags,
     timeout: { ...clientFlags.timeout, default: 600_000, help: 'How long to wait until the node is removed.' },
@@ -31,7 +32,7 @@ export const removeNodeCommand = command({
       default: true,
       help: 'Wait until the node is removed. --wait=false returns when the removal has begun.',
     },
-    cancel: { kind: 'bool', default: false, help: 'Undo the removal of a node that is still a member.' },
+    cancel: { kind: 'bool', default: false, help: 'Cancel the removal of a node that is still a member.' },
   },
   run: async ({ flags, args, io }) => {
     const api = pollingApiOf(flags);
@@ -68,7 +69,7 @@ async function waitForRemoval(removal: Removal, timeoutMs: number, io: Io): Prom
   }
   throw new CliError(
     'unavailable',
-    `${node.name} still has ${left} replicas after ${timeoutMs} ms; the removal goes on`,
+    `${node.name} still has ${left} replicas after ${timeoutMs} ms; the removal continues in the background`,
   );
 }
 

@@ -78,7 +78,7 @@ describe('ring status', () => {
     const api = await apiWithBodies({ ...cluster, ring: null });
     const ran = await runCli(['ring', 'status', '--api', api.url]);
     expect(ran).toMatchObject({ exitCode: 5 });
-    expect(ran.err).toContain('the leader of the meta group does not answer');
+    expect(ran.err).toContain('the meta group leader is not responding');
   });
 });
 

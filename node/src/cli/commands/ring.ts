@@ -12,7 +12,7 @@ import type { RingStatus } from '../client/read-ring.ts';
 import { cells } from '../output/cells.ts';
 import { printResult } from '../output/print-result.ts';
 
-const nodeArgument = { name: 'node', help: 'id or name of the node' } as const;
+const nodeArgument = { name: 'node', help: 'node ID or name' } as const;
 const shownEvents = 20;
 
 const orderFlags = {
@@ -21,15 +21,17 @@ const orderFlags = {
     kind: 'int',
     min: 0,
     max: Number.MAX_SAFE_INTEGER,
-    help: 'Epoch of the operator that sends the order. By default the current one.',
+    help: 'Operator epoch to send with the command. Defaults to the current epoch.',
   },
 } as const;
 
 export const ringStatus = command({
   path: ['ring', 'status'],
-  summary: 'Show which nodes are ALIVE, DOWN or OUT, and which replicas and chunks move',
+  summary: 'Show node liveness and the movement of replicas and chunks',
   details: [
-    'The leader of the meta group derives ALIVE, SUSPECT and DOWN from heartbeats. A node that stays DOWN becomes OUT: other nodes take over its replicas and chunks. While the brake is on, nothing moves.',
+    'The meta group leader marks nodes ALIVE, SUSPECT or DOWN based on heartbeats. A node that stays DOWN is ' +
+      'marked OUT, and other nodes take over its replicas and chunks. If too many nodes are DOWN, the brake pauses ' +
+      'all data movement.',
   ],
   args: [],
   flags: clientFlags,
@@ -41,14 +43,21 @@ export const ringStatus = command({
 
 export const ringHold = command({
   path: ['ring', 'hold'],
-  summary: 'Keep a node from becoming OUT during a planned absence',
+  summary: 'Prevent a node from being marked OUT during planned downtime',
   details: [
-    'Use it for a planned restart that may take longer than ring.outAfterMs. The hold ends after its time, or with ring release.',
+    'Use this for a restart that may take longer than ring.outAfterMs. The hold lasts until it expires or you run ' +
+      'ring release.',
   ],
   args: [nodeArgument],
   flags: {
     ...orderFlags,
-    for: { kind: 'durationMs', default: 1_800_000, min: 1, max: limits.holdMaxMs, help: 'Duration of the hold: 30m.' },
+    for: {
+      kind: 'durationMs',
+      default: 1_800_000,
+      min: 1,
+      max: limits.holdMaxMs,
+      help: 'Duration of the hold, such as 30m.',
+    },
   },
   run: async ({ flags, args, io }) => {
     const { id, operatorEpoch } = await targetOf(args.node, flags);
@@ -60,7 +69,7 @@ export const ringHold = command({
 
 export const ringRelease = command({
   path: ['ring', 'release'],
-  summary: 'End the hold of a node',
+  summary: 'Release the hold on a node',
   args: [nodeArgument],
   flags: orderFlags,
   run: async ({ flags, args, io }) => {
@@ -72,9 +81,10 @@ export const ringRelease = command({
 
 export const ringHasten = command({
   path: ['ring', 'hasten'],
-  summary: 'Mark a node as OUT at once, since it is gone for good',
+  summary: 'Mark a permanently lost node OUT immediately',
   details: [
-    'Other nodes take over its replicas and chunks. The command is refused while the node is ALIVE. The brake no longer counts the node, so that the rest of the cluster can repair itself.',
+    'Other nodes take over its replicas and chunks. The command is rejected while the node is ALIVE. The node no ' +
+      'longer counts toward ring.brakePercent, so the rest of the cluster can recover.',
   ],
   args: [nodeArgument],
   flags: orderFlags,

@@ -22,7 +22,7 @@ it('clears the mark of one shard, and only while the node is stopped', async () 
   const batch = running.batch();
   for (const shard of [1, 2]) putReplicaRecord({ ...record(shard), diverged: true }, batch);
   running.write(batch, { sync: true });
-  expect(await trust('1')).toMatchObject({ exitCode: 4, err: expect.stringContaining('another process uses') });
+  expect(await trust('1')).toMatchObject({ exitCode: 4, err: expect.stringContaining('locked by another process') });
   await running.close();
 
   expect(await trust('1')).toMatchObject({ exitCode: 0, out: expect.stringContaining('serves again') });
@@ -35,7 +35,7 @@ it('clears the mark of one shard, and only while the node is stopped', async () 
 });
 
 it('refuses a folder without a volume, and a shard that is no number', async () => {
-  expect(await trust('1')).toMatchObject({ exitCode: 3, err: expect.stringContaining('there is no volume') });
+  expect(await trust('1')).toMatchObject({ exitCode: 3, err: expect.stringContaining('no volume found') });
   expect(await trust('one')).toMatchObject({ exitCode: 2 });
   expect(readdirSync(folder)).toEqual([]);
 });

@@ -5,23 +5,26 @@ import { StoreCorruptError, StoreFailedError } from '../../ports/kv-engine.ts';
 
 export const shardTrustCommand = command({
   path: ['shard', 'trust'],
-  summary: 'Let a replica on a stopped node serve again whose state differed from that of a damaged leader',
+  summary: 'Clear a stopped replica’s diverged flag',
   details: [
-    'A replica whose state hash differs from its leader’s neither serves nor leads, also after a restart. This command clears that mark, and changes no rows. Use it only when all replicas of the shard but the leader have reported the difference, and after the node of that leader was stopped. A replica that is damaged itself could lead again, and answer from wrong rows.',
+    'A replica whose state hash differs from its leader’s is flagged as diverged and cannot serve or lead, even ' +
+      'after a restart. This command clears the flag without changing data. Use it only if the leader is the ' +
+      'corrupt replica: all other replicas must have reported the mismatch, and the leader’s node must be stopped. ' +
+      'Clearing the flag on a corrupt replica lets it become leader and serve incorrect data.',
   ],
-  args: [{ name: 'shard', help: 'number of the shard' }],
+  args: [{ name: 'shard', help: 'shard ID' }],
   flags: {
     'data-dir': { kind: 'string', path: true, required: true, help: 'The data.dir of the stopped node.' },
   },
   run: async ({ args: { shard }, flags: { 'data-dir': dataDir }, io }) => {
-    if (!/^\d{1,9}$/.test(shard)) throw new CliError('usage', `${shard} is not the number of a shard`);
+    if (!/^\d{1,9}$/.test(shard)) throw new CliError('usage', `${shard} is not a valid shard ID`);
     const { clearDivergedAt } = await import('../../offline/diverged-replica.ts');
     const outcome = await clearDivergedAt(dataDir, Number(shard)).catch((error: unknown) => {
       if (error instanceof StoreFailedError) throw new CliError('conflict', error.message, { cause: error });
       if (error instanceof StoreCorruptError) throw new CliError('failed', error.message, { cause: error });
       throw error;
     });
-    if (outcome === 'noVolume') throw new CliError('notFound', `there is no volume in ${dataDir}`);
+    if (outcome === 'noVolume') throw new CliError('notFound', `no volume found in ${dataDir}`);
     if (outcome === 'noReplica')
       throw new CliError('notFound', `the volume in ${dataDir} has no replica of shard ${shard}`);
     io.out(

@@ -43,7 +43,7 @@ describe('shard upload', () => {
   });
 
   test('fails with the reason of each shard that failed, and still shows the others', async () => {
-    const error = { title: 'The node has too much to do', detail: '16 generations already wait for the object store' };
+    const error = { title: 'Node overloaded', detail: '16 generations already wait for the object store' };
     const api = await apiWith(ok({ results: [upload(1, 7, 7), { shard: 2, error }] }));
     const ran = await runCli(['shard', 'upload', '--all', '--api', api.url]);
     expect(ran.exitCode).toBe(5);
@@ -57,10 +57,10 @@ describe('shard upload', () => {
   });
 
   test('passes on that there is no object store', async () => {
-    const detail = 'there is no object store to upload to: set objectStore.url on every node';
+    const detail = 'no object store is configured: set objectStore.url on every node';
     const api = await apiWith({
       status: 412,
-      body: { title: 'A condition of the request does not hold', detail },
+      body: { title: 'Precondition failed', detail },
     });
     const ran = await runCli(['shard', 'upload', '--all', '--wait', '--api', api.url]);
     expect(ran.exitCode).toBe(4);
@@ -98,7 +98,7 @@ describe('shard upload --wait', () => {
     const ran = await runCli(['shard', 'upload', '1', '--wait', '--timeout', '2000', '--api', api.url]);
     expect(ran.exitCode).toBe(5);
     expect(ran.err.split('\n')).toEqual([
-      'shortlink: not done after 2000 ms; the cluster goes on by itself',
+      'shortlink: timed out after 2000 ms; the upload continues in the background',
       'shortlink: generation 6 of shard 1 waits for digests from 1 more replica and its upload to the object store',
       'shortlink: generation 7 of shard 1 waits for 1 older generation',
     ]);

@@ -15,20 +15,22 @@ type Result = Uploads['results'][number];
 
 export const shardUploadCommand = command({
   path: ['shard', 'upload'],
-  summary: 'Move the rows of shards to the object store',
+  summary: 'Move a shard’s hot data to the object store',
   details: [
-    'Seals the newest rows of a shard. The cluster then uploads them as a chunk, reads it back, copies it to several nodes, and only then removes the rows from the store of the nodes. Writes continue meanwhile.',
-    'With --wait, the command ends when all rows that were written before it are in the object store. The cluster continues even if the command is interrupted or its time is over.',
+    'Seals the shard’s active generation. The cluster uploads it as a chunk, verifies it, copies it to several ' +
+      'nodes, and only then removes its rows from the hot tier. Writes continue throughout.',
+    'With --wait, the command returns once all earlier writes are in the object store. The upload continues if ' +
+      'the command is interrupted or times out.',
   ],
-  args: [{ name: 'shard', help: 'number of the shard', optional: true }],
+  args: [{ name: 'shard', help: 'shard ID', optional: true }],
   flags: {
     all: { kind: 'bool', default: false, help: 'Upload all shards.' },
     wait: { kind: 'bool', default: false, help: 'Wait until the rows are in the object store.' },
     ...clientFlags,
-    timeout: { ...clientFlags.timeout, default: 600_000, help: 'Time for the whole command, waiting included.' },
+    timeout: { ...clientFlags.timeout, default: 600_000, help: 'Timeout for the whole command, including --wait.' },
   },
   run: async ({ flags, args, io }) => {
-    if ((args.shard === undefined) !== flags.all) throw new CliError('usage', 'name one SHARD, or give --all');
+    if ((args.shard === undefined) !== flags.all) throw new CliError('usage', 'specify either SHARD or --all');
     const deadline = AbortSignal.timeout(flags.timeout);
     const api = pollingApiOf(flags);
     const results = await upload(api, args.shard);
@@ -49,8 +51,7 @@ export const shardUploadCommand = command({
 });
 
 async function upload(api: Api, shard: string | undefined): Promise<readonly Result[]> {
-  if (shard !== undefined && !/^\d{1,9}$/.test(shard))
-    throw new CliError('usage', `${shard} is not the number of a shard`);
+  if (shard !== undefined && !/^\d{1,9}$/.test(shard)) throw new CliError('usage', `${shard} is not a valid shard ID`);
   const client = clientOf(api);
   return shard === undefined
     ? (await client.uploadShards()).results

@@ -69,7 +69,7 @@ test('a file of any size is one message, and comes back as it is', async () => {
   expect(await stream('append', 'films', '--file', long)).toMatchObject({
     exitCode: 2,
     // A node knows the whole size only where it is told before the first piece.
-    err: expect.stringContaining('a message has at most 8388608 bytes (streams.maxMessageBytes), not 20971520'),
+    err: expect.stringContaining('message must be at most 8388608 bytes (streams.maxMessageBytes), got 20971520'),
   });
   expect(await stream('append', 'films', '--file', join(folder, 'none'))).toMatchObject({ exitCode: 1, out: '' });
   expect((await stream('append', 'films', '--file', folder)).err).toContain(`${folder} cannot be read`);
@@ -230,9 +230,9 @@ test('follow says what is deleted or lost, and ends when the stream is closed', 
 });
 
 test('a token that may not ask which nodes there are is told of --grpc', async () => {
-  const api = await apiWith({ status: 403, body: { title: 'The API token lacks the scope' } });
+  const api = await apiWith({ status: 403, body: { title: 'Permission denied' } });
   const ran = await runCli(['stream', 'read', 'news', '--api', api.url], {});
-  expect(ran).toMatchObject({ exitCode: 1, err: expect.stringMatching(/lacks the scope.*--grpc/) });
+  expect(ran).toMatchObject({ exitCode: 1, err: expect.stringMatching(/Permission denied.*--grpc/) });
 });
 
 test('a JSON stream accepts files with a byte order mark, and other streams keep it', async () => {

@@ -191,7 +191,7 @@ test.each([
   [['--stream', 'orders.>.paid'], 'allowed only at the end'],
   [['--stream', 'news/*'], 'whole dot-separated segment'],
   [['--stream', 'news*'], 'whole dot-separated segment'],
-  [['-token=geheim'], '-token: write it as --token'],
+  [['-token=geheim'], '-token: use --token (two dashes)'],
 ])('what cannot be followed is refused: %j', async (args, message) => {
   const env = { SHORTLINK_TOKEN: apiToken, SHORTLINK_GRPC: `127.0.0.1:${grpc.port}` };
   const ran = await runCli(['watch', ...args], env);
@@ -206,7 +206,7 @@ test('what is too large for a watch ends the command as wrong input', async () =
   const args = ['watch', '--key', 'k'.repeat(21), '--grpc', `127.0.0.1:${grpc.port}`];
   const ran = await runCli(args, { SHORTLINK_TOKEN: apiToken });
   expect(ran).toMatchObject({ exitCode: 2, out: '' });
-  expect(ran.err).toContain('the codes and keys that a stream watches have at most');
+  expect(ran.err).toContain('the codes and keys watched by one call must total at most');
 });
 
 test('a token without permission ends the command', async () => {

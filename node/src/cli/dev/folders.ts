@@ -71,8 +71,8 @@ export function inFolder<T>(folder: string, use: () => T): T {
     return use();
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
-    const advice = 'check who owns it, or choose another folder with --data';
-    throw new CliError('failed', `the folder ${folder} cannot be used: ${reason}; ${advice}`, { cause });
+    const advice = 'check its ownership, or choose another directory with --data';
+    throw new CliError('failed', `cannot use directory ${folder}: ${reason}; ${advice}`, { cause });
   }
 }
 

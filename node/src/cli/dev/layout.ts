@@ -45,7 +45,7 @@ export function parseSettings(pairs: readonly string[]): { given: GivenOptions; 
     const spec = Object.entries<OptionSpec>(options).find(([option]) => option === name)?.[1];
     const parsed =
       spec === undefined
-        ? { problem: 'is not option=value with a known option' }
+        ? { problem: 'must be option=value with a known option' }
         : parseOption(spec, pair.slice(at + 1));
     if ('value' in parsed) given.set(name, parsed.value);
     // The value of a misspelt option may be a secret.

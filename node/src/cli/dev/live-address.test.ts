@@ -46,7 +46,7 @@ it('a port that is taken is left alone, and the node starts without it', async (
   const { config, configFile } = node();
   const { config: same, warning } = await withDevLive(config, configFile);
   expect(same).toBe(config);
-  expect(warning).toMatch(/^node0 does not serve watches: .* is taken by/);
+  expect(warning).toMatch(/^node0 does not serve watches: .* is in use by/);
   other.close();
 });
 

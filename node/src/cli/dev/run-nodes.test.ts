@@ -44,9 +44,11 @@ test('the launcher goes on when a folder is gone, nodes end and its reader leave
   dev.stdout?.destroy();
   rmSync(join(data, 'node0'), { recursive: true });
   process.kill(first, 'SIGKILL');
-  await until(() => said.includes('node0 ended (SIGKILL); the others go on; its folder'));
+  await until(() => said.includes('node0 ended (SIGKILL); the other nodes are still running; its directory'));
   process.kill(second, 'SIGKILL');
-  await until(() => said.includes('node1 ended (SIGKILL); the others go on; start it again: npx shortlink node'));
+  await until(() =>
+    said.includes('node1 ended (SIGKILL); the other nodes are still running; restart it with: npx shortlink node'),
+  );
   expect(() => process.kill(pidOf(2), 0)).not.toThrow();
   const ended = once(dev, 'exit');
   dev.kill('SIGTERM');

@@ -46,7 +46,7 @@ export async function runNodes(nodes: readonly DevNode[], program: string, io: I
     clearInterval(keepAlive);
     await stopChildren(children, stop.force);
   }
-  if (!stop.signal.aborted) throw new CliError('failed', 'every node has ended');
+  if (!stop.signal.aborted) throw new CliError('failed', 'all nodes have exited');
 }
 
 /** To be called before the nodes start, since it looks which ports are free for `live`. */
@@ -70,10 +70,10 @@ function liveUrl(address: string): string {
 
 function deathNotice({ node, logFile }: Child, reason: string, all: readonly Child[]): string {
   const tail = logTail(logFile, tailLines).map((line) => `  ${line}`);
-  const rest = all.some((one) => one.end() === undefined) ? 'the others go on' : 'no other one is left';
+  const rest = all.some((one) => one.end() === undefined) ? 'the other nodes are still running' : 'no nodes are left';
   const advice = existsSync(node.configFile)
-    ? `start it again: npx shortlink node --config ${node.configFile}`
-    : `its folder ${node.folder} is gone, and is created again when shortlink dev starts the next time`;
+    ? `restart it with: npx shortlink node --config ${node.configFile}`
+    : `its directory ${node.folder} no longer exists and will be re-created the next time you run shortlink dev`;
   return [`${node.name} ended (${reason}); ${rest}; ${advice}`, ...tail].join('\n');
 }
 

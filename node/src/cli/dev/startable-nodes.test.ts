@@ -41,7 +41,7 @@ function nodesOn(...redirects: readonly string[]): DevNode[] {
 test('no node starts when another program listens on a port of one', async () => {
   const start = startableNodes(nodesOn('127.0.0.1:0', taken), io);
   await expect(start).rejects.toMatchObject({ exit: 'conflict' });
-  await expect(start).rejects.toThrow(`the address ${taken} of node1 is taken`);
+  await expect(start).rejects.toThrow(`the address ${taken} of node1 is in use`);
 });
 
 test.runIf(process.platform === 'linux')('the process that has the port is named', async () => {
@@ -57,13 +57,13 @@ test('a node of the folder that runs already is left as it is', async () => {
       io,
     ),
   ).toEqual([stopped]);
-  expect(said).toEqual([expect.stringContaining(`runs already (process ${process.pid})`)]);
+  expect(said).toEqual([expect.stringContaining(`is already running (process ${process.pid})`)]);
   await expect(
     startableNodes(
       [running].flatMap((node) => node ?? []),
       io,
     ),
-  ).rejects.toThrow('use the cluster as it is');
+  ).rejects.toThrow('use the running cluster');
 });
 
 test('dev creates no folder when it cannot start', async () => {

@@ -24,13 +24,13 @@ export async function startableNodes<N extends DevNode>(nodes: readonly N[], io:
     }
     const pid = runningPid(node.config.data.dir);
     if (pid === undefined || (taken.pid !== undefined && taken.pid !== pid)) {
-      const others = 'choose other ports: --base-port with another --data, or config.yaml of the node';
+      const others = 'choose other ports: use --base-port with a new --data directory, or edit the node’s config.yaml';
       throw new CliError('conflict', `the address ${taken.address} of ${node.name} ${taken.problem}, or ${others}`);
     }
-    running.push(`${node.name} runs already (process ${pid})`);
+    running.push(`${node.name} is already running (process ${pid})`);
   }
   const list = running.join(', ');
-  if (startable.length === 0) throw new CliError('conflict', `${list}: use the cluster as it is, or stop it first`);
-  if (running.length > 0) io.err(`shortlink: ${list}: left as it is`);
+  if (startable.length === 0) throw new CliError('conflict', `${list}: use the running cluster, or stop it first`);
+  if (running.length > 0) io.err(`shortlink: ${list}: skipped`);
   return startable;
 }

@@ -22,7 +22,7 @@ export async function firstTaken(addresses: readonly string[]): Promise<TakenAdd
     if (code !== 'EADDRINUSE') return { address, pid: undefined, problem: `cannot be used (${code})` };
     const owner = ownerOfPort(port);
     const who = owner === undefined ? 'another process' : `process ${owner.pid} (${owner.name})`;
-    return { address, pid: owner?.pid, problem: `is taken by ${who}: stop it` };
+    return { address, pid: owner?.pid, problem: `is in use by ${who}: stop it` };
   }
   return undefined;
 }

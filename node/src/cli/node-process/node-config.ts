@@ -15,7 +15,7 @@ import { options } from '../../config/options.ts';
 import type { Config } from '../../config/options.ts';
 
 /** Names the file of options, for commands that read the configuration of a node. */
-export const configFlag = { kind: 'string', path: true, help: 'YAML file of options.' } as const;
+export const configFlag = { kind: 'string', path: true, help: 'YAML configuration file.' } as const;
 
 /**
  * Parses the flags of a command that also accepts all options of a node. @throws CliError that names every problem
@@ -30,7 +30,7 @@ export function readNodeFlags<T extends OptionTable & { readonly config: typeof 
   const raw = new Map(given.filter(([name]) => Object.hasOwn(own, name)));
   const resolved = resolveOptions(own, [{ raw, source: parsed.layer.source }]);
   const problems = [...parsed.problems, ...resolved.problems].map(flagProblem);
-  problems.push(...parsed.positionals.map((text) => `${JSON.stringify(text)} is not a flag; write --name value`));
+  problems.push(...parsed.positionals.map((text) => `${JSON.stringify(text)} is not a flag; use --name value`));
   if (problems.length > 0) throw new CliError('usage', problems.join('\n'));
   const file = raw.get('config');
   const rest = given.filter(([name]) => !raw.has(name)).flatMap(([name, value]) => flagsOf(name, value));
@@ -45,7 +45,7 @@ export function configOrThrow(sources: Parameters<typeof loadConfig>[0], io: Io)
   for (const warning of loaded.warnings) io.err(`shortlink: ${warning}`);
   const { file } = sources;
   if (file?.text.includes('\uFFFD') === true)
-    io.err(`shortlink: ${file.name} has letters that are not UTF-8, and are read as \uFFFD: save the file as UTF-8`);
+    io.err(`shortlink: ${file.name} contains invalid UTF-8, which was replaced with �: save the file as UTF-8`);
   return loaded.config;
 }
 
@@ -56,7 +56,7 @@ export function readConfigFile(name: string | undefined): ConfigFile | undefined
     return { name, folder: dirname(resolve(name)), text: decodeText(readFileSync(name)) };
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new CliError('usage', `the configuration cannot be read: ${reason}`, { cause });
+    throw new CliError('usage', `cannot read the configuration: ${reason}`, { cause });
   }
 }
 

@@ -11,7 +11,13 @@ export const objectStoreFlags = {
   region: objectStoreOptions['objectStore.region'],
   'path-style': objectStoreOptions['objectStore.pathStyle'],
   'credentials-file': objectStoreOptions['objectStore.credentialsFile'],
-  timeout: { kind: 'durationMs', default: 60_000, min: 100, max: 3_600_000, help: 'Time for each call of the store.' },
+  timeout: {
+    kind: 'durationMs',
+    default: 60_000,
+    min: 100,
+    max: 3_600_000,
+    help: 'Timeout for each object store request.',
+  },
 } as const satisfies OptionTable;
 
 export function objectStoreSettings(

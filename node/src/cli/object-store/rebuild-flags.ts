@@ -4,16 +4,18 @@ import type { OptionTable } from '@shortlink/common/options.ts';
 
 /** Flags of all commands that rebuild a lost cluster. */
 export const rebuildFlags = {
-  cluster: { kind: 'string', help: 'Id of the lost cluster, where the object store holds several.' },
+  cluster: { kind: 'string', help: 'ID of the lost cluster, if the object store contains more than one.' },
   adopt: {
     kind: 'bool',
     default: false,
-    help: 'Use the chunks where they are instead of copying them. Only for an old cluster that is gone for good: the new one will delete chunks that it no longer needs.',
+    help:
+      'Use the chunks in place instead of copying them. Use this only if the old cluster is permanently gone, ' +
+      'because the new cluster deletes chunks that it no longer needs.',
   },
-  again: { kind: 'bool', default: false, help: 'Rebuild the cluster even though it was rebuilt before.' },
+  again: { kind: 'bool', default: false, help: 'Rebuild the cluster even if it has been rebuilt before.' },
   'skip-damaged': {
     kind: 'bool',
     default: false,
-    help: 'Leave out chunks and manifests that are missing or damaged, and lose their links. Without this, the command fails.',
+    help: 'Skip missing or corrupt chunks and manifests instead of failing. Their data is lost.',
   },
 } as const satisfies OptionTable;

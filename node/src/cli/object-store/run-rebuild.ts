@@ -27,5 +27,5 @@ export async function runRebuild(request: Omit<RebuildRequest, 'onProgress'>, io
 /** Prints problems and omitted chunks to standard error. */
 export function printProblems({ problems, damaged }: RebuildReport, io: Io): void {
   for (const problem of problems) io.err(`shortlink: ${problem}`);
-  for (const { name, problem } of damaged) io.err(`shortlink: left out: ${name}: ${problem}`);
+  for (const { name, problem } of damaged) io.err(`shortlink: skipped ${name}: ${problem}`);
 }

@@ -15,6 +15,6 @@ export class AnswerAge {
   tell(io: Io): void {
     if (this.#completeToMs === undefined) return;
     const seconds = Math.ceil((performance.now() - this.#completeToMs) / 1000);
-    io.err(`shortlink: changes of the last ${seconds} s may be missing`);
+    io.err(`shortlink: changes from the last ${seconds} s may be missing`);
   }
 }

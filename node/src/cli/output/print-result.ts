@@ -5,7 +5,7 @@ import type { OptionTable } from '@shortlink/common/options.ts';
 
 /** Flags of every command that prints a result. */
 export const outputFlags = {
-  output: { kind: 'enum', values: ['table', 'json'], default: 'table', help: 'Form of the result.' },
+  output: { kind: 'enum', values: ['table', 'json'], default: 'table', help: 'Output format.' },
 } as const satisfies OptionTable;
 
 /** Prints a result as JSON, or as the text that `table` returns. */

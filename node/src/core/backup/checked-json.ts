@@ -27,7 +27,7 @@ export function decodeChecked(bytes: Uint8Array, what: string, sha256Of: Sha256O
   const body = bytes.subarray(bodyOffset, bytes.length - end.length);
   const expected = bytes.subarray(checksumStart.length, checksumStart.length + checksumDigits);
   const isWhole = bytes.length > bodyOffset + end.length && toHex(sha256Of(body)) === textOrUndefined(expected);
-  if (!isWhole) throw new DecodeError(`${what} does not have the checksum that it was written with`);
+  if (!isWhole) throw new DecodeError(`checksum mismatch in ${what}`);
   return parse(body, what);
 }
 

@@ -65,7 +65,7 @@ it('is refused with any byte changed, cut off, of another kind, version or clust
   expect(() => decodeDocument(bytes, { ...expected, kind: 'checkpoint' }, sha256Of)).toThrow(
     'is shard, not checkpoint',
   );
-  expect(() => decodeDocument(bytes, { ...expected, clusterId: 'other' }, sha256Of)).toThrow('not of other');
+  expect(() => decodeDocument(bytes, { ...expected, clusterId: 'other' }, sha256Of)).toThrow('expected other');
   const later = encodeChecked({ ...manifest, version: 2 }, sha256Of);
   expect(() => decodeDocument(later, expected, sha256Of)).toThrow('version 2; this program reads version 1');
   const nothing = encodeChecked(null, sha256Of);

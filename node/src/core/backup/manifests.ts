@@ -129,7 +129,7 @@ export function decodeDocument<K extends Kind>(
     );
   }
   if (document.clusterId !== clusterId)
-    throw new DecodeError(`${name} is of cluster ${shown(document.clusterId)}, not of ${clusterId}`);
+    throw new DecodeError(`${name} belongs to cluster ${shown(document.clusterId)}, expected ${clusterId}`);
   return document as DocumentOf<K>;
 }
 

@@ -22,7 +22,9 @@ export interface ChunkSource {
 export async function readExactly(source: ChunkSource, offset: number, length: number): Promise<Uint8Array> {
   const bytes = await source.read(offset, length);
   if (bytes.length === length) return bytes;
-  throw new ChunkCorruptError(`${bytes.length} bytes at ${offset} instead of ${length}: the chunk is cut off`);
+  throw new ChunkCorruptError(
+    `read ${bytes.length} bytes at offset ${offset}, expected ${length}: the chunk is truncated`,
+  );
 }
 
 export interface OpenOptions {
@@ -52,7 +54,7 @@ export async function openTail(source: ChunkSource, options: OpenOptions): Promi
 }
 
 async function tailLength(source: ChunkSource, { codec, chunkBytes }: OpenOptions): Promise<number> {
-  if (chunkBytes < footerBytes) throw new ChunkCorruptError(`${chunkBytes} bytes are no chunk`);
+  if (chunkBytes < footerBytes) throw new ChunkCorruptError(`${chunkBytes} bytes is too short for a chunk`);
   const footer = await readExactly(source, chunkBytes - footerBytes, footerBytes);
   return decoding('the footer', () => tailBytesOf(decodeFooter(footer, codec)));
 }

@@ -58,7 +58,7 @@ class ChunkCheck {
     const summary = this.#summarize(block, namespace, rows);
     const { storedBytes, rawBytes, latestExpiryMs } = index.entry(block);
     if (summary.rawBytes !== rawBytes || summary.latestExpiryMs !== latestExpiryMs)
-      throw new DecodeError('its bytes or its latest expiry are not what the index says');
+      throw new DecodeError('its size or latest expiry does not match the index');
     const hasFilter = this.#tail.properties.namespaces.some((one) => one.namespace === namespace && one.hasFilter);
     if (this.#totals.at(-1)?.namespace !== namespace)
       this.#totals.push(new NamespaceTotals(namespace, hasFilter, first));
@@ -71,10 +71,10 @@ class ChunkCheck {
     expectEqual('sum of rows', this.#sum.value(), properties.rowSum);
     const counted = this.#totals.map((totals) => totals.properties());
     const isSame = JSON.stringify(counted) === JSON.stringify(properties.namespaces);
-    if (!isSame) throw new DecodeError('the counts of its namespaces are not what was read');
+    if (!isSame) throw new DecodeError('its namespace counts do not match its rows');
     const { first, last } = properties.revisions ?? {};
     if (this.#revisions.range?.first !== first || this.#revisions.range?.last !== last)
-      throw new DecodeError('its revisions are not those of its rows');
+      throw new DecodeError('its revision range does not match its rows');
   }
 
   #summarize(block: number, namespace: number, rows: readonly ChunkRow[]): BlockRows {
@@ -82,9 +82,9 @@ class ChunkCheck {
     for (const row of rows) {
       const { key, value } = row;
       if (this.#lastKey !== undefined && compareBytes(this.#lastKey, key) >= 0)
-        throw new DecodeError('keys do not rise');
+        throw new DecodeError('keys are out of order');
       if (key[0] !== namespace) throw new DecodeError('a key belongs to another namespace');
-      if (this.#tail.candidateBlock(key) !== block) throw new DecodeError('the filter or the index misses a key');
+      if (this.#tail.candidateBlock(key) !== block) throw new DecodeError('a key is missing from the filter or index');
       const facts = this.#describe(key, value);
       this.#digest.add(row);
       this.#sum.add(row);

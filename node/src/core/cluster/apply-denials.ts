@@ -7,7 +7,7 @@ import type { ClusterMap, DeniedTokens } from './cluster-map.ts';
 import { changed, refused, unchanged } from './meta-state.ts';
 import type { MetaState, Outcome } from './meta-state.ts';
 
-export const noDenialsYet = `signed tokens need level ${signedTokenLevel} of the cluster`;
+export const noDenialsYet = `signed tokens require feature level ${signedTokenLevel}`;
 
 export function denyTokens(
   state: MetaState,
@@ -22,7 +22,11 @@ export function denyTokens(
     .filter(({ endsAtMs }) => endsAtMs > overMs)
     .map((list) => withoutEnded(list, overMs));
   if (lists.length > denialLimits.issuers)
-    return refused(state, `tokens of ${denialLimits.issuers} issuers are denied; take the line out of the tokens file`);
+    return refused(
+      state,
+      `the limit of ${denialLimits.issuers} issuers with revoked tokens has been reached; remove the issuer from ` +
+        'the tokens file instead',
+    );
   let room: number = denialLimits.idsOfIssuer;
   while (countWithin(lists, room) > denialLimits.ids) room--;
   const deniedTokens = lists.map((list) => shortened(list, room));

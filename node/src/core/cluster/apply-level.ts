@@ -28,8 +28,7 @@ export function raiseLevel(
   { to, members, why }: { readonly to: number; readonly members: readonly NodeId[]; readonly why: string },
 ): Outcome {
   if (to <= levelOf(map)) return unchanged(state, map);
-  if (!areLevelMembers(map, members))
-    return refused(state, 'the nodes of the cluster have changed since they were asked');
+  if (!areLevelMembers(map, members)) return refused(state, 'cluster membership changed after the feature level check');
   // Last: a raise without effect must end no replica.
   assert(to <= newestLevel, `the cluster was raised to level ${to}: this node needs ${releaseFor(to)}`);
   const next: ClusterMap = { ...map, version: mapVersionAt(to), level: to };

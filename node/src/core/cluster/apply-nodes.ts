@@ -35,11 +35,11 @@ export function validateMetaCommand({ map, events }: MetaState, command: MetaCom
     // Joins and updates of release 0.1 look the same: they have neither field.
     const wasRemoved = events.some(({ kind, nodeId }) => kind === 'nodeRemoved' && nodeId === node.id);
     const isStale = isUpdate === true || (supportedLevel === undefined && wasRemoved);
-    return isStale ? `node ${node.id} is no member of the cluster any more` : undefined;
+    return isStale ? `node ${node.id} is no longer a cluster member` : undefined;
   }
   const successor = activeNamesake(map, node);
   if (successor === undefined || isSameDescription(known, node)) return undefined;
-  return `node ${successor.id} has taken the name ${node.name}: node ${node.id} cannot change its description`;
+  return `cannot update node ${node.id}: node ${successor.id} has taken its name ${node.name}`;
 }
 
 /** Adds a node, or updates its description. Whether it may join was decided before (engine/cluster/admit-node.ts). */
@@ -84,14 +84,14 @@ export function setNodeState(
   { nodeId, state: next, why }: Change & { readonly state: NodeInfo['state'] },
 ): Outcome {
   const known = map.nodes.find((n) => n.id === nodeId);
-  if (known === undefined) return refused(state, `there is no node ${nodeId}`);
+  if (known === undefined) return refused(state, `node ${nodeId} not found`);
   if (known.state === next) return unchanged(state, map);
   if (next === 'draining' && isLast(map, nodeId)) {
-    return refused(state, `node ${nodeId} is the last active one; add another node first`);
+    return refused(state, `node ${nodeId} is the last active node; add another node first`);
   }
   const successor = activeNamesake(map, known);
   if (next === 'active' && successor !== undefined)
-    return refused(state, `node ${successor.id} has taken the name ${known.name}: node ${nodeId} cannot stay`);
+    return refused(state, `cannot keep node ${nodeId}: node ${successor.id} has taken its name ${known.name}`);
   const event: NewEvent = { kind: next === 'draining' ? 'nodeDraining' : 'nodeKept', nodeId, reason: why };
   return changed(state, withNode(map, { ...known, state: next }), event);
 }
@@ -120,9 +120,9 @@ export function markOut(
 /** Marks a node as OUT for any reason. */
 export function putOut(state: MetaState, map: ClusterMap, { nodeId, why }: Change): Outcome {
   const known = map.nodes.find((n) => n.id === nodeId);
-  if (known === undefined) return refused(state, `there is no node ${nodeId}`);
+  if (known === undefined) return refused(state, `node ${nodeId} not found`);
   if (known.isOut) return unchanged(state, map);
-  if (isLast(map, nodeId)) return refused(state, `node ${nodeId} is the last one that takes data`);
+  if (isLast(map, nodeId)) return refused(state, `node ${nodeId} is the last node that can store data`);
   const event: NewEvent = { kind: 'nodeOut', nodeId, reason: why };
   return changed(withoutHold(state, nodeId), withNode(map, { ...known, isOut: true }), event);
 }

@@ -23,7 +23,7 @@ describe('orders of the operator (P-I6)', () => {
         const { result, state } = order(second.state, epoch, { type: what, nodeId: 'n1', durationMs: 1 });
         expect(result).toEqual({
           ok: false,
-          message: `operator epoch ${epoch} is not the current one, 2: another operator is in charge`,
+          message: `operator epoch ${epoch} does not match the current epoch 2: another operator has taken over`,
         });
         expect(state).toBe(second.state);
       }
@@ -76,7 +76,7 @@ describe('orders of the operator (P-I6)', () => {
     const replaced = run(state, { type: 'putNode', node: { ...nodeInfo('fresh'), name: 'n1' } });
     expect(order(replaced, 0, { type: 'keep', nodeId: 'n1' }).result).toEqual({
       ok: false,
-      message: 'node fresh has taken the name n1: node n1 cannot stay',
+      message: 'cannot keep node n1: node fresh has taken its name n1',
     });
   });
 

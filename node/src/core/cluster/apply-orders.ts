@@ -24,11 +24,13 @@ export function applyOperatorOrder(
   { operatorEpoch, order }: { readonly operatorEpoch: number; readonly order: OperatorOrder },
 ): Outcome {
   if (operatorEpoch !== state.operatorEpoch) {
-    const message = `operator epoch ${operatorEpoch} is not the current one, ${state.operatorEpoch}: another operator is in charge`;
+    const message =
+      `operator epoch ${operatorEpoch} does not match the current epoch ${state.operatorEpoch}: another operator ` +
+      'has taken over';
     return refused(state, message);
   }
   const { nodeId } = order;
-  if (!map.nodes.some((node) => node.id === nodeId)) return refused(state, `there is no node ${nodeId}`);
+  if (!map.nodes.some((node) => node.id === nodeId)) return refused(state, `node ${nodeId} not found`);
   switch (order.type) {
     case 'hold':
       return hold(state, map, order);
@@ -49,7 +51,7 @@ function hold(
   { nodeId, durationMs }: { readonly nodeId: string; readonly durationMs: number },
 ): Outcome {
   if (!Number.isInteger(durationMs) || durationMs < 1 || durationMs > limits.holdMaxMs)
-    return refused(state, `a hold lasts 1…${limits.holdMaxMs} ms, not ${durationMs}`);
+    return refused(state, `hold duration must be 1 to ${limits.holdMaxMs} ms, got ${durationMs}`);
   const others = withoutHold(state, nodeId);
   const next = { ...others, holds: [...others.holds, { nodeId, untilMs: state.timeMs + durationMs }] };
   const reason = `operator ${state.operatorEpoch}: may be away for ${durationMs} ms`;

@@ -12,10 +12,10 @@ export function addReplica(
   { shard, nodeId, why }: { readonly shard: ShardId; readonly nodeId: NodeId; readonly why: string },
 ): Outcome {
   const replicas = replicasOf(map, shard);
-  if (replicas === undefined) return refused(state, `there is no shard ${shard}`);
-  if (!map.nodes.some((n) => n.id === nodeId)) return refused(state, `there is no node ${nodeId}`);
+  if (replicas === undefined) return refused(state, `shard ${shard} not found`);
+  if (!map.nodes.some((n) => n.id === nodeId)) return refused(state, `node ${nodeId} not found`);
   if (replicas.some((r) => r.nodeId === nodeId))
-    return refused(state, `node ${nodeId} has a replica of shard ${shard}`);
+    return refused(state, `node ${nodeId} already has a replica of shard ${shard}`);
   const replicaId = state.nextReplicaId;
   const next = withReplicas(map, shard, [...replicas, { id: replicaId, nodeId, role: 'learner' }]);
   const outcome = changed({ ...state, nextReplicaId: replicaId + 1 }, next, {
@@ -41,7 +41,7 @@ export function changeReplicas(
 ): Outcome {
   const { shard, replicaId, kind, why } = target;
   const replicas = replicasOf(map, shard);
-  if (replicas === undefined) return refused(state, `there is no shard ${shard}`);
+  if (replicas === undefined) return refused(state, `shard ${shard} not found`);
   const replica = replicas.find((r) => r.id === replicaId);
   if (replica === undefined) return unchanged(state, map);
   const next = change(replicas);

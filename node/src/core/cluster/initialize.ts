@@ -43,7 +43,7 @@ export function found(
   record: FormationRecord,
   { ranges, reason }: { readonly ranges: readonly ShardRange[]; readonly reason: string },
 ): Outcome {
-  if (state.map !== undefined) return refused(state, 'the cluster is formed already');
+  if (state.map !== undefined) return refused(state, 'the cluster has already formed');
   const founders = sortedFounders(record);
   let nextReplicaId = founders.length + 1;
   const spreading = new Spreading(record);

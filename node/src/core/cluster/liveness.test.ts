@@ -44,7 +44,7 @@ describe('the brake (P-I7)', () => {
     expect(braked(nodes(3), silence(0, 0, 20_000))).toBe(false);
     expect(braked(nodes(5), silence(0, 0, 20_000))).toBe(false);
     expect(assessLiveness(nodes(5), silence(0, 20_000, 20_000), settings).brake).toBe(
-      '2 of 5 nodes are DOWN (n1, n2), more than 34 %: nothing moves until some are back or declared gone',
+      '2 of 5 nodes are DOWN (n1, n2), more than 34 %: data movement is paused until nodes recover or are marked OUT',
     );
   });
 

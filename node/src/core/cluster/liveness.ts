@@ -79,5 +79,8 @@ function brakeOf(
   const down = counted.filter((node) => judged.some(({ id, state }) => id === node.id && state === 'DOWN'));
   if (down.length * 100 <= brakePercent * counted.length) return undefined;
   const names = down.map((node) => node.name).join(', ');
-  return `${down.length} of ${counted.length} nodes are DOWN (${names}), more than ${brakePercent} %: nothing moves until some are back or declared gone`;
+  return (
+    `${down.length} of ${counted.length} nodes are DOWN (${names}), more than ${brakePercent} %: data movement is ` +
+    'paused until nodes recover or are marked OUT'
+  );
 }

@@ -31,7 +31,7 @@ export function decodeJson(bytes: Uint8Array): unknown {
     return withBytes(JSON.parse(fromUtf8(bytes)));
   } catch (cause) {
     // No UTF-8, no JSON, no hexadecimal digits, or nested too deeply for the stack.
-    throw new DecodeError('not the JSON of this project', { cause });
+    throw new DecodeError('invalid JSON encoding', { cause });
   }
 }
 
@@ -53,7 +53,7 @@ function withBytes(value: unknown): unknown {
  */
 export function decodeShape<T>(bytes: Uint8Array, isValid: Shape<T>, what: string): T {
   const value = decodeJson(bytes);
-  if (!isValid(value)) throw new DecodeError(`${what} lacks a field, or has one of another type`);
+  if (!isValid(value)) throw new DecodeError(`${what} has a missing or invalid field`);
   return value;
 }
 
@@ -94,7 +94,8 @@ export function checkLevel(map: ClusterMap | undefined): void {
   const level = levelOf(map);
   if (level > newestLevel)
     throw new LaterReleaseError(
-      `the cluster is at level ${level}, and this program supports levels up to ${newestLevel}: start ${releaseFor(level)}`,
+      `the cluster is at feature level ${level}, but this program supports only level ${newestLevel}: ` +
+        `upgrade to ${releaseFor(level)}`,
     );
 }
 
@@ -106,7 +107,7 @@ export function decodeMap(bytes: Uint8Array): ClusterMap | undefined {
   const value = decodeJson(bytes);
   if (value === null) return undefined;
   checkVersion(value, 'the cluster map');
-  if (!isClusterMap(value)) throw new DecodeError('the cluster map lacks a field, or has one of another type');
+  if (!isClusterMap(value)) throw new DecodeError('the cluster map has a missing or invalid field');
   checkLevel(value);
   return value;
 }

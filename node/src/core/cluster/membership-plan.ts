@@ -70,7 +70,7 @@ function followRaft(group: GroupView): PlannedAction | undefined {
   const { voters, learners } = observed.confState;
   for (const replica of planned) {
     if (replica.role === 'learner' && voters.includes(replica.id)) {
-      return meta({ type: 'promoteReplica', shard, replicaId: replica.id }, `replica ${replica.id} votes now`);
+      return meta({ type: 'promoteReplica', shard, replicaId: replica.id }, `replica ${replica.id} is now a voter`);
     }
     if (replica.role === 'voter' && !voters.includes(replica.id) && !learners.includes(replica.id)) {
       return meta({ type: 'removeReplica', shard, replicaId: replica.id }, `replica ${replica.id} has left the group`);
@@ -142,7 +142,7 @@ function promote(fleet: Fleet, group: GroupView, replica: ReplicaInfo): PlannedA
     leaving !== undefined &&
     fleet.keeps(leaving.nodeId) &&
     fleet.crowding(grown, leaving.nodeId) < fleet.crowding(grown, replica.nodeId);
-  const transfer = worsensSpread ? handOver(fleet, group, `replica ${replica.id} is to replace the leader`) : undefined;
+  const transfer = worsensSpread ? handOver(fleet, group, `replica ${replica.id} will replace the leader`) : undefined;
   if (transfer !== undefined) return transfer;
   const changes: ConfChangeSingle[] = [{ type: 'addNode', nodeId: replica.id }];
   if (leaving !== undefined) changes.push({ type: 'removeNode', nodeId: leaving.id });
@@ -160,7 +160,7 @@ function wantReplica(fleet: Fleet, { shard, planned }: GroupView): PlannedAction
   if (node === undefined) return undefined;
   return meta(
     { type: 'addReplica', shard, nodeId: node.id },
-    `${staying.length} of ${fleet.wantedReplicas} replicas are on nodes that stay`,
+    `${staying.length} of ${fleet.wantedReplicas} replicas are on remaining nodes`,
   );
 }
 
@@ -177,7 +177,11 @@ function dropReplica(fleet: Fleet, group: GroupView): PlannedAction | undefined 
     ({ id, nodeId }) => fleet.isAlive(nodeId) && (id === group.observed.leader || isCaughtUp(group, id)),
   );
   if (working.length * 2 <= remaining.length) return undefined;
-  return change(group, [{ type: 'removeNode', nodeId: leaving.id }], `replica ${leaving.id} is one more than wanted`);
+  return change(
+    group,
+    [{ type: 'removeNode', nodeId: leaving.id }],
+    `replica ${leaving.id} exceeds the desired replica count`,
+  );
 }
 
 function removeEmptyNodes(map: ClusterMap): readonly PlannedAction[] {
@@ -216,7 +220,7 @@ function absenceOf(fleet: Fleet, replica: ReplicaInfo): string {
   if (node?.state === 'draining') return 'is draining';
   if (node?.isOut === true) return 'is OUT';
   if (fleet.isSilent(replica.nodeId)) return 'is DOWN';
-  return fleet.isFull(replica.nodeId) ? 'has a full disk' : 'is no member';
+  return fleet.isFull(replica.nodeId) ? 'has a full disk' : 'is not a member';
 }
 
 function meta(command: MetaCommand, reason: string): PlannedAction {

@@ -22,7 +22,7 @@ export function planRing(situation: RingSituation, settings: RingSettings): Meta
   const { map, liveness, holds, nowMs } = situation;
   const back = liveness.nodes.find((node) => isBack(node, settings));
   if (back !== undefined) {
-    const reason = `its heartbeats have come for ${Math.round(back.steadyMs)} ms`;
+    const reason = `heartbeats have been steady for ${Math.round(back.steadyMs)} ms`;
     return { type: 'markBack', nodeId: back.id, reason };
   }
   if (liveness.brake !== undefined) return undefined;

@@ -80,7 +80,7 @@ export function readTexts(reader: ByteReader): string[] {
  */
 export function readList<T>(reader: ByteReader, read: () => T): T[] {
   const count = reader.varint();
-  if (count > listMax) throw new DecodeError(`list of ${count}`);
+  if (count > listMax) throw new DecodeError(`invalid list length ${count}`);
   const items: T[] = [];
   for (let i = 0; i < count; i++) items.push(read());
   return items;

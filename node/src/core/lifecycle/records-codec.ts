@@ -35,7 +35,7 @@ function writeMaybe<T>(writer: ByteWriter, value: T | undefined, write: (value: 
 
 function readMaybe<T>(reader: ByteReader, read: () => T): T | undefined {
   const flag = reader.uint8();
-  if (flag > 1) throw new DecodeError(`flag is ${flag}`);
+  if (flag > 1) throw new DecodeError(`invalid flag value ${flag}`);
   return flag === 1 ? read() : undefined;
 }
 

@@ -19,7 +19,7 @@ import { compact } from './engine-server.ts';
 const stepMs = 250;
 /** Time after the deadline in which a busy engine may still answer. */
 const graceMs = 1000;
-const hangMessage = 'the engine of this node does not answer';
+const hangMessage = 'the node’s storage engine is not responding';
 
 /**
  * Sends the requests of another thread to the engine's thread, and hands back the answers. The engine answers every request

@@ -123,7 +123,7 @@ export class ShardsClient implements Shards {
       if (this.#options.clock.monotonicMs() + firstBackoffMs >= deadlineMs)
         throw new ServiceError(
           mayBeDone ? 'timeout' : 'unavailable',
-          'the chunks of the shard kept changing; try again with the same idempotency key',
+          'the shard’s chunks changed repeatedly during the request; retry with the same idempotency key',
         );
       await this.#backoff(attempt);
     }
@@ -146,7 +146,7 @@ export class ShardsClient implements Shards {
           operations.some((operation) => this.#mayShowChange(shard, operation)) &&
           !(await this.#released(shard, deadlineMs))
         )
-          throw new ServiceError('unavailable', 'a change of the link was not confirmed in time');
+          throw new ServiceError('unavailable', 'timed out waiting for a change to the link to be confirmed');
         return local;
       }
     }
@@ -186,7 +186,7 @@ export class ShardsClient implements Shards {
   async admin(request: AdminRequest, options: CallOptions): Promise<AdminResponse> {
     const { promise, resolve, reject } = Promise.withResolvers<AdminResponse>();
     const cancel = this.#options.timers.after(options.timeoutMs, () =>
-      reject(new ServiceError('timeout', 'the node did not answer in time')),
+      reject(new ServiceError('timeout', 'the node did not respond in time')),
     );
     this.#options.engine.admin(request, resolve);
     return promise.finally(cancel);
@@ -273,9 +273,7 @@ export class ShardsClient implements Shards {
         retryAfterMs !== undefined ||
         this.#options.clock.monotonicMs() + firstBackoffMs >= deadlineMs
       ) {
-        const hint = isUnknown
-          ? '; an earlier attempt may have succeeded: ask again with the same idempotency key'
-          : '';
+        const hint = isUnknown ? '; an earlier attempt may have succeeded: retry with the same idempotency key' : '';
         throw new ServiceError(isUnknown ? 'timeout' : kindOf(reply.status), `${message}${hint}`, {
           lacksMajority,
           retryAfterMs,

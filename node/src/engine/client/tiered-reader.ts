@@ -48,6 +48,6 @@ export class TieredReader {
       if (answer.kind === 'unavailable') throw new ServiceError('unavailable', answer.message);
       cold?.add(read.needs, answer.found);
     }
-    throw new ServiceError('unavailable', 'the read needs more rows of chunks than one request may read');
+    throw new ServiceError('unavailable', 'the read exceeds the per-request limit on cold rows');
   }
 }

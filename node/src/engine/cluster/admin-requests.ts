@@ -34,7 +34,7 @@ export interface AdminParts {
   readonly room: Pick<DiskSpaceGuard, 'of'>;
 }
 
-const byAdministrator = { reason: 'an administrator asked for it' } as const;
+const byAdministrator = { reason: 'requested by an administrator' } as const;
 
 const noLeader: AdminResponse = {
   type: 'unavailable',
@@ -42,7 +42,7 @@ const noLeader: AdminResponse = {
 };
 const notRaised: AdminResponse = {
   type: 'unavailable',
-  message: 'the level was not raised, because the nodes or the leader of the meta group are changing; try again',
+  message: 'cannot raise the feature level during a membership or leader change; try again',
 };
 /** Short, so that a leader that hangs does not delay a status for long. */
 const ringTimeoutMs = 1_000;
@@ -152,10 +152,10 @@ export class Admin {
   async #transfer(shard: number, toNodeId: string): Promise<AdminResponse> {
     const map = this.#parts.volume.map;
     const replicas = map === undefined ? undefined : replicasOf(map, shard);
-    if (replicas === undefined) return { type: 'refused', message: `there is no shard ${shard}` };
+    if (replicas === undefined) return { type: 'refused', message: `shard ${shard} not found` };
     const target = replicas.find((replica) => replica.nodeId === toNodeId);
     if (target?.role !== 'voter')
-      return { type: 'refused', message: `node ${toNodeId} holds no voter of shard ${shard}` };
+      return { type: 'refused', message: `node ${toNodeId} has no voting replica of shard ${shard}` };
     const answer = await this.#parts.router.call({
       kind: 'control',
       shard,
@@ -197,7 +197,7 @@ function whyNotRaised(to: number, { newest, behind }: LevelReport, map: ClusterM
   const isOneTooOld = behind.some(({ level }) => level !== undefined && level < to);
   return {
     type: isOneTooOld ? 'refused' : 'unavailable',
-    message: `level ${to} needs ${releaseFor(to)} on every node that is not OUT; still missing: ${nodesBelow(to, behind, names)}`,
+    message: `level ${to} requires ${releaseFor(to)} on every node that is not OUT; waiting for: ${nodesBelow(to, behind, names)}`,
   };
 }
 

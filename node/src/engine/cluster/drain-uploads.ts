@@ -69,9 +69,7 @@ export class DrainUploads {
   #begin({ shard, generations }: GroupObservation, nowMs: number, news: string[]): DrainUpload {
     const upload = { generation: generations[0]?.id ?? 0, sinceMs: nowMs, isOver: false };
     this.#uploads.set(shard, upload);
-    news.push(
-      `replicas of shard ${shard} stay until its rows are in the object store, for at most ${this.#limitMs} ms`,
-    );
+    news.push(`waiting up to ${this.#limitMs} ms for shard ${shard} to upload before moving its replicas`);
     return upload;
   }
 
@@ -85,8 +83,8 @@ export class DrainUploads {
     if (!upload.isOver) return false;
     news.push(
       left === 0
-        ? `the rows of shard ${shard} are in the object store; its replicas move now`
-        : `${left} generations of shard ${shard} were not in the object store in time; its replicas move now and copy them`,
+        ? `shard ${shard} has finished uploading; moving its replicas`
+        : `timed out uploading ${left} generations of shard ${shard}; moving them with its replicas`,
     );
     return true;
   }

@@ -21,7 +21,8 @@ describe('where another cluster has left its manifests', () => {
     const cluster = new TestCluster(3);
     cluster.refusal = new Promise(() => {});
     await cluster.run(100);
-    for (const engine of cluster.engines) expect(engine.health().waitingFor).toMatch('the answer of the object store');
+    for (const engine of cluster.engines)
+      expect(engine.health().waitingFor).toMatch('confirmation that the object store');
   });
 
   it('one forms as soon as there is room', async () => {

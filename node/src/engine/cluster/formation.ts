@@ -100,13 +100,13 @@ export class Formation {
         return this.#whoAmI();
       case 'join':
         if (volume.clusterId === undefined)
-          return { kind: 'refused', message: `node ${this.#options.self().name} is no member yet` };
+          return { kind: 'refused', message: `node ${this.#options.self().name} is not a member yet` };
         return this.#options.admit(
           withMachine(question.node, question.machine, this.#options.volume.map),
           question.supportedLevel ?? firstLevel,
         );
       default:
-        return { kind: 'refused', message: 'this node does not know the question; the nodes run different versions' };
+        return { kind: 'refused', message: 'unknown formation request; the nodes run different versions' };
     }
   }
 
@@ -159,7 +159,7 @@ export class Formation {
   async #formWith(others: readonly InitialNode[], answers: readonly (FormationAnswer | undefined)[]): Promise<void> {
     const missing = others.filter((_, i) => answers[i] === undefined || answers[i]?.kind === 'refused');
     if (missing.length > 0) {
-      this.#waitingFor = `initial nodes that do not answer: ${missing.map((node) => `${node.name} (${node.address})`).join(', ')}`;
+      this.#waitingFor = `unreachable initial nodes: ${missing.map((node) => `${node.name} (${node.address})`).join(', ')}`;
       return;
     }
     const refusal = await this.#refusal();
@@ -169,7 +169,7 @@ export class Formation {
     }
     const { initialNodes, self } = this.#options;
     const coordinator = initialNodes.map((node) => node.name).sort()[0];
-    this.#waitingFor = `node ${coordinator}, which coordinates the formation`;
+    this.#waitingFor = `node ${coordinator}, which coordinates cluster formation`;
     if (coordinator === self().name) await this.#coordinate(others, answers);
   }
 
@@ -181,7 +181,7 @@ export class Formation {
     if (guard === undefined || this.#isGuardPassed) return undefined;
     if (this.#refused !== undefined && this.#attempts++ % guardEveryAttempts !== 0) return this.#refused;
     const before = this.#refused;
-    this.#waitingFor = before ?? 'the answer of the object store, which must not hold another cluster';
+    this.#waitingFor = before ?? 'confirmation that the object store does not contain another cluster';
     this.#refused = await guard.refusal();
     this.#isGuardPassed = this.#refused === undefined;
     if (this.#refused !== undefined && this.#refused !== before) observer.log('error', this.#refused);
@@ -201,7 +201,7 @@ export class Formation {
       .filter(({ supportedLevel = firstLevel }) => supportedLevel < needed)
       .map(({ node }) => node.name);
     if (old.length > 0) {
-      this.#waitingFor = `${releaseFor(needed)} on ${old.join(', ')}, which shards.streams needs`;
+      this.#waitingFor = `${releaseFor(needed)} on ${old.join(', ')}, which shards.streams requires`;
       return;
     }
     volume.promiseTo(record);
@@ -241,7 +241,7 @@ export class Formation {
     const { volume, self, onJoined, observer, supportedLevel } = this.#options;
     const node = self();
     const others = addresses.filter((address) => address !== node.addresses.peer);
-    this.#waitingFor = `a member that lets this node join: ${others.join(', ')}`;
+    this.#waitingFor = `a member to accept this node’s join request: ${others.join(', ')}`;
     for (const address of others) {
       const answer = await this.#ask(address, { kind: 'join', node, supportedLevel, machine: this.#options.machine });
       if (answer?.kind === 'refused') this.#waitingFor = answer.message;

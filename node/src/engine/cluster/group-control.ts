@@ -69,20 +69,20 @@ export class GroupControl {
       case 'confChange': {
         // Raft takes no change while another one is not applied, so this configuration is the one that would change (P-I11).
         if (order.observed !== undefined && !equivalentConfStates(order.observed, replica.fullStatus().confState)) {
-          return answer('refused', explain('the group has changed since the order was planned'));
+          return answer('refused', explain('the group has changed since the command was planned'));
         }
         const outcome = replica.raw.proposeConfChange(confChangeV2(order.changes));
         this.#replicas.activate(replica);
         return outcome === 'ok'
           ? answer('ok', new Uint8Array(0))
-          : answer('unavailable', explain('the change was dropped; another one is under way'));
+          : answer('unavailable', explain('another membership change is in progress'));
       }
       case 'transfer':
         replica.raw.transferLeader(order.to);
         this.#replicas.activate(replica);
         return answer('ok', new Uint8Array(0));
       default:
-        return answer('refused', explain('this node does not know the order; the nodes run different versions'));
+        return answer('refused', explain('unknown admin command; the nodes run different versions'));
     }
   }
 

@@ -102,22 +102,22 @@ export class Heartbeats {
 
   #diagnose(nowMs: number): string | undefined {
     const { disk, replicas } = this.#options;
-    if (nowMs - this.#stoodStillAtMs < this.#everyMs) return 'the engine’s thread was stuck';
+    if (nowMs - this.#stoodStillAtMs < this.#everyMs) return 'the engine thread stalled';
     if (!disk.isFresh(this.#freshMs)) {
       disk.askForProbe();
       replicas.wake();
       return 'waiting for the disk';
     }
-    return disk.tookMs > this.#sickAfterMs ? `the disk took ${disk.tookMs} ms for a write` : undefined;
+    return disk.tookMs > this.#sickAfterMs ? `a disk write took ${disk.tookMs} ms` : undefined;
   }
 
   /** Logs problems only when a heartbeat is overdue: an idle node often waits one tick for a probe of the disk. */
   #report(sickness: string | undefined): void {
     const { observer, clock, suspectAfterMs } = this.#options;
     const isLate = clock.monotonicMs() - this.#beatAtMs >= suspectAfterMs;
-    if (sickness === undefined && this.#sickness !== undefined) observer.log('info', 'heartbeats leave again');
+    if (sickness === undefined && this.#sickness !== undefined) observer.log('info', 'heartbeats resumed');
     if (sickness !== undefined && this.#sickness === undefined && isLate)
-      observer.log('warn', 'heartbeats are withheld: this node will be taken for dead', { reason: sickness });
+      observer.log('warn', 'withholding heartbeats: this node will be marked DOWN', { reason: sickness });
     if (sickness === undefined || isLate) this.#sickness = sickness;
   }
 

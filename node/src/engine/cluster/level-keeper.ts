@@ -42,7 +42,7 @@ export class LevelKeeper {
     try {
       const to = isNew ? atOnce : level.possible;
       const result = await driver.propose({ type: 'raiseLevel', to, members: levelMembers(view.map), reason });
-      if (result?.ok === true) observer.log('info', 'the level of the cluster was raised', { to, reason });
+      if (result?.ok === true) observer.log('info', 'cluster feature level raised', { to, reason });
     } finally {
       this.#isBusy = false;
     }

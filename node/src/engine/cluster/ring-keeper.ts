@@ -32,7 +32,7 @@ export class RingKeeper {
     if (command === undefined) return;
     this.#isBusy = true;
     try {
-      observer.log('warn', 'the ring changes', { command });
+      observer.log('warn', 'updating the ring', { command });
       await driver.propose(command);
     } finally {
       this.#isBusy = false;

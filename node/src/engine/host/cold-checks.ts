@@ -88,14 +88,14 @@ export class ColdChecks {
       const answer = await this.#coldTier.query(query, this.#leftMs(read.deadlineMs));
       if (answer.kind === 'unavailable') return failed(answer.message);
       if (answer.kind === 'found') known.overlay.add(query.needs, answer.found);
-      if (!replica.healthy) return failed('the replica stopped serving: its state differs from its leader’s');
+      if (!replica.healthy) return failed('the replica stopped serving because its state diverged from the leader’s');
       // The state may be newer by now, which is allowed: it includes everything that the read waited for.
       const outcome = replica.machine.read(read.payload, read.nowMs(), known);
       if (outcome.kind === 'answer') return { kind: 'complete', payload: outcome.payload };
       if (outcome.kind === 'refused') return { kind: 'failed', status: 'refused', message: outcome.message };
       ({ known, query } = outcome);
     }
-    return failed('the read needs more rows of chunks than one request may read');
+    return failed('the read exceeds the per-request limit on cold rows');
   }
 
   #leftMs(deadlineMs: number): number {
@@ -103,12 +103,12 @@ export class ColdChecks {
   }
 }
 
-const stale = 'the chunks of the shard changed during the request';
+const stale = 'the shard’s chunks changed during the request';
 
 const tooMany = {
   kind: 'failed',
   status: 'overloaded',
-  message: 'too many requests wait for the object store; slow down and try again',
+  message: 'too many requests are waiting for the object store; retry with backoff',
 } as const;
 
 function failed(message: string): CheckOutcome {

@@ -36,7 +36,7 @@ export class Forwarder {
 
   forward(node: NodeId, request: Omit<ForwardRequest, 'id'>, answer: Answer): void {
     if (this.#waitingById.size >= maxWaiting) {
-      answer('overloaded', explain('too many requests wait for other nodes; slow down and try again'));
+      answer('overloaded', explain('too many requests are waiting for other nodes; retry with backoff'));
       return;
     }
     const id = this.#nextId++;
@@ -53,12 +53,12 @@ export class Forwarder {
 
   /** Fails the requests to a node whose stream broke: their answers will not come. */
   onDisconnect(node: NodeId): void {
-    this.#fail((waiting) => waiting.node === node, 'the node that had the request is away');
+    this.#fail((waiting) => waiting.node === node, 'the node handling the request became unavailable');
   }
 
   tick(): void {
     const nowMs = this.#clock.monotonicMs();
-    this.#fail((waiting) => waiting.deadlineMs <= nowMs, 'another node did not answer in time');
+    this.#fail((waiting) => waiting.deadlineMs <= nowMs, 'the forwarded request timed out');
   }
 
   #fail(which: (waiting: Waiting) => boolean, message: string): void {

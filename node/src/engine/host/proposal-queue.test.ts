@@ -130,7 +130,7 @@ describe('the proposal queue', () => {
   it('turns away what it has no room for', () => {
     const { queue, answers, add } = queued(4 * 1024 * 1024);
     for (let i = 0; i < 9; i++) add(`r${i}`);
-    expect(answers).toEqual(['r8 overloaded too many writes wait for this shard; slow down and try again']);
+    expect(answers).toEqual(['r8 overloaded too many writes are queued for this shard; retry with backoff']);
     expect(queue.waitingCount).toBe(8);
   });
 });

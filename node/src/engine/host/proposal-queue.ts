@@ -34,7 +34,7 @@ export class ProposalQueue {
 
   add(request: WriteRequest): void {
     if (this.#waiting.length >= maxWaitingRequests || this.#waitingBytes >= maxWaitingBytes) {
-      request.answer('overloaded', explain('too many writes wait for this shard; slow down and try again'));
+      request.answer('overloaded', explain('too many writes are queued for this shard; retry with backoff'));
       return;
     }
     this.#waiting.push(request);
@@ -111,14 +111,15 @@ export class ProposalQueue {
     for (const [index, { proposed }] of this.#pendingByIndex) {
       if (proposed.some(({ request }) => request.deadlineMs > nowMs)) continue;
       this.#pendingByIndex.delete(index);
-      for (const { request } of proposed) request.answer('timeout', explain('no quorum confirmed the write in time'));
+      for (const { request } of proposed)
+        request.answer('timeout', explain('timed out waiting for a quorum to confirm the write'));
     }
     if (this.#waiting.every((request) => request.deadlineMs > nowMs)) return;
     const late = this.#waiting.filter((request) => request.deadlineMs <= nowMs);
     this.#waiting = this.#waiting.filter((request) => request.deadlineMs > nowMs);
     for (const request of late) {
       this.#waitingBytes -= request.payload.length;
-      request.answer('unavailable', explain('the shard had no leader in time'));
+      request.answer('unavailable', explain('timed out waiting for the shard to elect a leader'));
     }
   }
 
@@ -140,5 +141,5 @@ export class ProposalQueue {
 }
 
 function timeout(request: WriteRequest): (message: string) => void {
-  return (message) => request.answer('timeout', explain(`${message}; ask again with the same idempotency key`));
+  return (message) => request.answer('timeout', explain(`${message}; retry with the same idempotency key`));
 }

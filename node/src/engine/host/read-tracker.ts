@@ -130,7 +130,7 @@ export class ReadTracker {
 function keepLive(reads: readonly WaitingRead[], nowMs: number): WaitingRead[] {
   return reads.filter((read) => {
     if (read.deadlineMs > nowMs) return true;
-    read.failed('no leader confirmed the read in time');
+    read.failed('timed out waiting for the leader to confirm the read');
     return false;
   });
 }

@@ -23,7 +23,8 @@ export class ReleaseQueue {
 
   add(index: LogIndex, answer: WaitsForRelease): void {
     const { released, failed, deadlineMs } = answer;
-    if (this.#waiting.length >= maxWaiting) return failed('too many answers wait for a replica to confirm a change');
+    if (this.#waiting.length >= maxWaiting)
+      return failed('too many responses are waiting for a lease holder to confirm a change');
     this.#waiting.push({ index, released, failed, deadlineMs });
     this.#lowest = Math.min(this.#lowest, index);
   }
@@ -36,7 +37,7 @@ export class ReleaseQueue {
 
   expire(nowMs: number): void {
     const late = this.#take(({ deadlineMs }) => deadlineMs <= nowMs);
-    for (const { failed } of late) failed('a replica that may still answer readers did not confirm the change in time');
+    for (const { failed } of late) failed('timed out waiting for a lease holder to confirm the change');
   }
 
   failAll(message: string): void {

@@ -118,7 +118,7 @@ export class ReplicaLifecycle {
     putReplicaRecord(record, batch);
     kv.write(batch, { sync: true });
     this.#recordsByShard.set(shard, record);
-    observer.log('info', founding === undefined ? 'replica added, empty' : 'replica founded', { shard, replicaId });
+    observer.log('info', founding === undefined ? 'empty replica added' : 'replica bootstrapped', { shard, replicaId });
     const replica = this.#open(shard, replicaId, slot);
     if (founding?.voters[0] === replicaId) replica.campaignSoon();
   }

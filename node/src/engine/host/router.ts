@@ -149,7 +149,7 @@ export class Router {
   /** Sends a request to one particular node, whether it leads the shard or not. Does not wait for one that is DOWN. */
   askNode(node: NodeId, request: RoutedRequest, answer: Answer): void {
     if (!this.#options.peers.isConnected(node) || this.#options.ring.isSilent(node))
-      return answer('unavailable', explain(`node ${node} cannot be reached from here`));
+      return answer('unavailable', explain(`node ${node} is unreachable from this node`));
     const { kind, shard, payload, timeoutMs, hops } = request;
     this.#options.forwarder.forward(node, { kind, shard, payload, timeoutMs, hops }, answer);
     this.#options.replicas.wake();
@@ -163,10 +163,10 @@ export class Router {
 
   #readCopy(payload: Uint8Array, answer: Answer): void {
     const range = rangeOf(payload);
-    if (range === undefined) return answer('refused', explain('the request for a copy of a chunk cannot be read'));
+    if (range === undefined) return answer('refused', explain('malformed chunk copy request'));
     const { name, offset, length } = range;
     void this.#options.chunkCopies.read(name, offset, length).then((bytes) => {
-      if (bytes === undefined) answer('unavailable', explain(`there is no copy of ${name} here`));
+      if (bytes === undefined) answer('unavailable', explain(`this node has no copy of ${name}`));
       else answer('ok', bytes);
     });
   }
@@ -208,7 +208,7 @@ export class Router {
     replica.reads.add({
       ready: () => {
         if (replica.healthy) execute(whenReleased);
-        else answer('unavailable', explain('the replica stopped serving: its state differs from its leader’s'));
+        else answer('unavailable', explain('the replica stopped serving because its state diverged from the leader’s'));
       },
       failed: (message) => answer('unavailable', explain(message)),
       deadlineMs,
@@ -250,7 +250,7 @@ export class Router {
     const node = this.#replicaFor(request, []);
     if (node !== undefined) return this.#ask(node, request, answer);
     const what = request.shard === metaShardId ? 'the meta group' : `shard ${request.shard}`;
-    this.#refuse(request, `no replica of ${what} can be reached from here`, answer);
+    this.#refuse(request, `no replica of ${what} is reachable from this node`, answer);
   }
 
   /**
@@ -287,29 +287,27 @@ export class Router {
   #refuse({ shard }: RoutedRequest, message: string, answer: Answer): void {
     if (!this.#options.lostMajorities.has(shard)) return answer('unavailable', explain(message));
     const what = shard === metaShardId ? 'the meta group' : `shard ${shard}`;
-    answer(
-      'unavailable',
-      explain(`this node reaches no majority of the replicas of ${what}: only stale reads are possible here`),
-      {
-        lacksMajority: true,
-      },
-    );
+    answer('unavailable', explain(`this node cannot reach a quorum of ${what}: only stale reads are available`), {
+      lacksMajority: true,
+    });
   }
 
   /** Returns why a request must not be sent to a node; undefined when it may. */
   #obstacle(node: NodeId, { kind, payload }: RoutedRequest): string | undefined {
     const { peers } = this.#options;
     // A request to a disconnected node would be lost, and the client would wait until the deadline.
-    if (!peers.isConnected(node)) return `node ${node} leads the shard and cannot be reached from here`;
+    if (!peers.isConnected(node)) return `the shard’s leader, node ${node}, is unreachable from this node`;
     const supported = peers.supportedLevelOf(node) ?? firstLevel;
     if (kind !== 'read' || supported >= newestLevel) return undefined;
     const needed = levelOfRead(payload);
-    return needed > supported ? `node ${node} has the shard, and needs ${releaseFor(needed)} for this read` : undefined;
+    return needed > supported
+      ? `this read requires ${releaseFor(needed)} on node ${node}, which hosts the shard`
+      : undefined;
   }
 
   #forward(node: NodeId, request: RoutedRequest, answer: Answer): void {
     if (request.hops >= limits.forwardMaxHops)
-      return this.#refuse(request, 'the request was handed on too often; the leader is changing', answer);
+      return this.#refuse(request, 'the request was forwarded too many times during a leader change', answer);
     const obstacle = this.#obstacle(node, request);
     if (obstacle !== undefined) {
       this.#leaderByShard.delete(request.shard);

@@ -6,7 +6,7 @@ import type { Replica } from './replica.ts';
 
 /** An entry that does not fit into a message would stop its shard: no other replica could ever get it. */
 const maxEntryBytes = limits.peerFrameMaxBytes - 64 * 1024;
-const overloadedText = 'the shard takes no more writes at the moment; try again';
+const overloadedText = 'the shard is temporarily rejecting writes; try again';
 
 export interface StepContext {
   /** The trusted wall clock, for new entries; undefined when this node must not propose. */
@@ -44,7 +44,7 @@ function propose(replica: Replica, context: StepContext): void {
   if (proposals.waitingCount === 0) return;
   if (!replica.isLeader) return proposals.failWaiting('this replica does not lead the shard');
   if (context.stampMs === undefined)
-    return proposals.failWaiting('the clock of the leader differs from the majority; it may not lead');
+    return proposals.failWaiting('the leader must step down because its clock differs from the majority’s');
   const dueInMs = replica.pace.dueInMs(context.nowMs, proposals.waitingBytes);
   if (dueInMs > 0) return context.later(replica, dueInMs);
   let writes = 0;
@@ -69,7 +69,7 @@ function propose(replica: Replica, context: StepContext): void {
         else
           request.answer(
             'refused',
-            explain(`the log entry would have ${built.data.length} bytes; ask for less at once`),
+            explain(`the log entry would be too large (${built.data.length} bytes); split the request`),
           );
       continue;
     }

@@ -22,30 +22,36 @@ export interface Fullness {
 const shareOfStreams = 3 / 4;
 /** How long nobody needs to ask again: it takes a while until there is room. */
 export const fullRetryMs = 10_000;
-const whenToRetry = `try again in ${fullRetryMs / 1000} seconds or later`;
+const whenToRetry = `retry after ${fullRetryMs / 1000} seconds`;
 
 /** Returns why there is no room for what a write adds; undefined when there is. */
 export function fullnessFor(adds: Addition, { generations, maxHotBytes, shortage }: Capacity): Fullness | undefined {
   if (maxHotBytes !== undefined && isHotTierFull(generations, maxHotBytes))
     return {
       full: 'hotTier',
-      message: `takes no more writes: ${waitingGenerationsMax} generations and more than chunks.maxHotBytes (${maxHotBytes}) wait for the object store; see that it can be reached and takes writes`,
+      message:
+        `is rejecting writes: ${waitingGenerationsMax} generations and more than chunks.maxHotBytes ` +
+        `(${maxHotBytes}) are waiting to be uploaded; check that the object store is reachable and writable`,
     };
   if (shortage === 'rows')
     return {
       full: 'disk',
-      message: `takes no more writes: the disks of its nodes are full (data.minFreeBytes); delete what is not needed, or give them more room, and ${whenToRetry}`,
+      message: `is rejecting writes: its nodes’ disks are full (data.minFreeBytes); delete data or add disk space, and ${whenToRetry}`,
     };
   if (adds === 'rows') return undefined;
   if (shortage === 'streams')
     return {
       full: 'disk',
-      message: `takes no more messages of streams: the disk of one of its nodes is nearly full (streams.minFreeBytes), and the rest is for links and keys; ${whenToRetry}`,
+      message:
+        'is rejecting stream appends: a node’s disk is nearly full (streams.minFreeBytes), and the remaining space ' +
+        `is reserved for links and keys; ${whenToRetry}`,
     };
   if (maxHotBytes !== undefined && isHotTierFull(generations, maxHotBytes, shareOfStreams))
     return {
       full: 'hotTier',
-      message: `takes no more messages of streams: more than three quarters of chunks.maxHotBytes (${maxHotBytes}) wait for the object store, and the rest is for links and keys; ${whenToRetry}`,
+      message:
+        `is rejecting stream appends: more than 75% of chunks.maxHotBytes (${maxHotBytes}) is waiting to be ` +
+        `uploaded, and the remainder is reserved for links and keys; ${whenToRetry}`,
     };
   return undefined;
 }

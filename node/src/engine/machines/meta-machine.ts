@@ -99,7 +99,7 @@ export class MetaMachine implements Machine {
     const asked = requests.map((request, i) => {
       // A malformed command in the log would end every replica.
       const commands = readShape(request, isMetaCommands);
-      if (commands === undefined) refuseOne(i, 'refused', 'the leader of the meta group cannot read the request');
+      if (commands === undefined) refuseOne(i, 'refused', 'the meta group leader cannot decode the request');
       return commands ?? [];
     });
     // An entry that raises the level ends replicas of older programs, even if it has no effect. So nothing may come
@@ -108,9 +108,9 @@ export class MetaMachine implements Machine {
     const candidates = asked.map((list, i) => {
       const raise = list.find((command) => command.type === 'raiseLevel');
       if (raise === undefined) return list;
-      if (raise.to > newestLevel) refuseOne(i, 'refused', `level ${raise.to} needs ${releaseFor(raise.to)}`);
+      if (raise.to > newestLevel) refuseOne(i, 'refused', `level ${raise.to} requires ${releaseFor(raise.to)}`);
       else if (!isAlone || map === undefined || !areLevelMembers(map, raise.members))
-        refuseOne(i, 'unavailable', 'the nodes of the cluster have changed since they were asked, or are changing');
+        refuseOne(i, 'unavailable', 'cluster membership is changing, or changed after the feature level check');
       else return list;
       return [];
     });

@@ -64,7 +64,10 @@ export function machineOpener(options: MachineOptions): OpenMachine {
       onFull: (adds, { full }) => observer.count(fullEvents[adds][full]),
       onStateHashMismatch: (index) => {
         observer.count('stateHashMismatch');
-        observer.log('error', 'the state differs from the leader’s; this replica stops serving', { shard, index });
+        observer.log('error', 'replica state diverged from the leader’s; this replica has stopped serving', {
+          shard,
+          index,
+        });
         soon(() => options.onDiverged(shard));
       },
     });

@@ -163,7 +163,7 @@ export class ShardMachine implements Machine {
   buildEntry(requests: readonly Uint8Array[], { nowMs }: EntryContext, refuse: Refuse): BuiltEntry | undefined {
     const context = this.#prepareContext();
     if (context === undefined) {
-      requests.forEach((_, i) => refuse(i, 'unavailable', 'the range of the shard is not known here yet'));
+      requests.forEach((_, i) => refuse(i, 'unavailable', 'this node does not know the shard’s key range yet'));
       return undefined;
     }
     const asked = requests.map((request, i) => {
@@ -344,7 +344,7 @@ function decodeRequest<T>(payload: Uint8Array, decode: (bytes: Uint8Array) => T)
   try {
     return decodeList(payload, decode);
   } catch (error) {
-    if (error instanceof DecodeError) return `the request cannot be read: ${error.message}`;
+    if (error instanceof DecodeError) return `cannot decode the request: ${error.message}`;
     throw error;
   }
 }
@@ -380,8 +380,8 @@ function prepareRequests(
     }
     if (prepared.kind === 'invalid') refuse(i, 'refused', `command ${prepared.command}: ${prepared.problem}`);
     else if (prepared.kind === 'wrongShard')
-      refuse(i, 'unavailable', 'another shard owns the key; the map has changed');
-    else refuse(i, 'refused', 'all codes of this length are taken here; ask for longer ones');
+      refuse(i, 'unavailable', 'the cluster map changed, and another shard now owns the key');
+    else refuse(i, 'refused', 'no free code of this length is left in the shard; request a longer code');
     return 0;
   });
   return { commands, counts };

@@ -72,15 +72,15 @@ export function decodePart(bytes: Uint8Array): SnapshotPart {
   const reader = new ByteReader(bytes);
   const expected = reader.uint32();
   const actual = crc32c(bytes.subarray(4)) >>> 0;
-  if (expected !== actual) throw new DecodeError(`part of a snapshot: checksum ${actual} instead of ${expected}`);
+  if (expected !== actual) throw new DecodeError(`snapshot part has checksum ${actual}, expected ${expected}`);
   const kind = reader.uint8();
   const count = reader.varint();
   if (kind === kindEnd) {
     reader.end();
     return { kind: 'end', rowCount: count };
   }
-  if (kind !== kindRows) throw new DecodeError(`part of a snapshot of unknown kind ${kind}`);
-  if (count > partMaxRows) throw new DecodeError(`part of a snapshot with ${count} rows`);
+  if (kind !== kindRows) throw new DecodeError(`unknown snapshot part kind ${kind}`);
+  if (count > partMaxRows) throw new DecodeError(`snapshot part has an invalid row count: ${count}`);
   const rows: Row[] = [];
   for (let i = 0; i < count; i++) rows.push({ key: reader.bytes(), value: reader.bytes() });
   reader.end();

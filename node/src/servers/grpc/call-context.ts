@@ -36,7 +36,7 @@ export function timeLeftMs({ clock, timeoutMs }: GrpcContext, call: Deadline): n
   // Most calls have no deadline, and then the clock need not be read.
   if (deadline === Number.POSITIVE_INFINITY) return timeoutMs;
   const leftMs = Number(deadline) - clock.nowMs();
-  if (leftMs <= 0) throw new ServiceError('timeout', 'the deadline passed before anything was done');
+  if (leftMs <= 0) throw new ServiceError('timeout', 'deadline exceeded before the request started');
   return Math.min(timeoutMs, leftMs);
 }
 

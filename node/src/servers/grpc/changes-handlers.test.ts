@@ -71,13 +71,17 @@ it('does nothing when a part is refused, and names it', async () => {
   const put: Asked = { case: 'putKey', value: { key, value: utf8('half') } };
   await change(append('a', { create: {} }));
   const cases: readonly (readonly [Asked, number, string])[] = [
-    [append('b', { fence: 'other' }), status.FAILED_PRECONDITION, 'part 1: the stream has another fence'],
+    [append('b', { fence: 'other' }), status.FAILED_PRECONDITION, 'part 1: fence mismatch'],
     [{ case: 'deleteLink', value: { code: 'team' } }, status.NOT_FOUND, 'part 1: the link was deleted'],
-    [{ case: 'deleteKey', value: { key: utf8('x') } }, status.INVALID_ARGUMENT, 'part 1: does not lie with part 0'],
+    [
+      { case: 'deleteKey', value: { key: utf8('x') } },
+      status.INVALID_ARGUMENT,
+      'part 1: must have the same routing key as part 0',
+    ],
     [
       { case: 'deleteKey', value: { key, idempotencyKey: 'k' } },
       status.INVALID_ARGUMENT,
-      'the whole change has one idempotency key',
+      'set idempotency_key on the transaction',
     ],
     [{ case: undefined }, status.INVALID_ARGUMENT, 'parts[1].part is missing'],
   ];

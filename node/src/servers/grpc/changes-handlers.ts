@@ -45,7 +45,7 @@ export function changesHandlers(context: GrpcContext, changes: ChangeService): R
 function changeOf({ part }: Part, place: number): Change {
   if (part.value !== undefined && 'idempotencyKey' in part.value && part.value.idempotencyKey !== '') {
     const field = `parts[${place}].idempotency_key`;
-    throw new ServiceError('invalid', 'the whole change has one idempotency key, and its parts have none', { field });
+    throw new ServiceError('invalid', 'set idempotency_key on the transaction, not on its parts', { field });
   }
   switch (part.case) {
     case 'createLink':

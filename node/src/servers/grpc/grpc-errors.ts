@@ -21,7 +21,7 @@ const detailsMaxLength = 512;
 export function asPublicError(error: unknown): ServiceError {
   return error instanceof ServiceError
     ? error
-    : new ServiceError('internal', 'see the log of the node', { cause: error });
+    : new ServiceError('internal', 'see the node’s log for details', { cause: error });
 }
 
 export interface CallStatus {

@@ -139,7 +139,7 @@ describe('links', () => {
     expect((await failureOf(links().createLink(link({ url, code: 'a' }), asApp))).code).toBe(status.UNAVAILABLE);
     services.shards.write = async () => Promise.reject(new TypeError('secret'));
     const defect = await failureOf(links().createLink(link({ url, code: 'a' }), asApp));
-    expect([defect.code, defect.details]).toEqual([status.INTERNAL, 'see the log of the node']);
+    expect([defect.code, defect.details]).toEqual([status.INTERNAL, 'see the node’s log for details']);
     expect(errors).toHaveLength(1);
   });
 

@@ -39,7 +39,7 @@ export function healthHandlers(
       try {
         const { service } = decodeMessage(HealthCheckRequestSchema, call.request);
         if (known.has(service)) done(null, encodeStatus(watchers.statusOf(service)));
-        else done({ code: status.NOT_FOUND, details: 'there is no such service' });
+        else done({ code: status.NOT_FOUND, details: 'unknown service' });
       } catch (error) {
         done(statusOf(publicError(context, error)));
       }
@@ -47,7 +47,7 @@ export function healthHandlers(
     watch: (call) => {
       try {
         if (watchers.count >= context.limits.maxWatchers) {
-          throw new ServiceError('overloaded', 'too many clients watch the health of this node');
+          throw new ServiceError('overloaded', 'too many health watches on this node');
         }
         watchers.add(call, decodeMessage(HealthCheckRequestSchema, call.request).service, context.openStreams);
       } catch (error) {

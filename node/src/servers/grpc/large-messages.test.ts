@@ -74,11 +74,11 @@ it('a message of any size comes and goes in pieces', async () => {
   const rest = await client.read(create(ReadRequestSchema, { stream: 's', fromNumber: page.nextNumber }), asApp);
   expect(rest.messages[0]).toMatchObject({ number: 2n, value: values[1] });
   for (const [i, value] of values.entries()) expect((await valueOf(BigInt(i + 1))).equals(value)).toBe(true);
-  await expect(valueOf(3n)).rejects.toThrow('there is no such message');
+  await expect(valueOf(3n)).rejects.toThrow('message not found');
 });
 
 it('refuses what is too large, and what begins with a value', async () => {
-  await expect(appendAll(Buffer.alloc(9 * mib))).rejects.toThrow('a message has at most');
+  await expect(appendAll(Buffer.alloc(9 * mib))).rejects.toThrow('message must be at most');
   const { call, response } = client.appendLarge(asApp);
   call.write(create(AppendLargeRequestSchema, { part: { case: 'piece', value: new Uint8Array(1) } }));
   call.end();
@@ -86,7 +86,7 @@ it('refuses what is too large, and what begins with a value', async () => {
 });
 
 it('refuses before the first piece what is expected to be too large', async () => {
-  await expect(open(newStream, BigInt(8 * mib + 1)).response).rejects.toThrow('a message has at most');
+  await expect(open(newStream, BigInt(8 * mib + 1)).response).rejects.toThrow('message must be at most');
   const { response, send, end } = open(newStream, BigInt(8 * mib));
   send(Buffer.alloc(1));
   end(1);
@@ -97,12 +97,12 @@ it.each([2 * mib, 10])('refuses a value of %s bytes that is not all there', asyn
   const sent = open(newStream);
   sent.send(Buffer.alloc(size));
   sent.end(size + 1);
-  await expect(sent.response).rejects.toThrow(`the value has ${size} bytes and not ${size + 1}`);
+  await expect(sent.response).rejects.toThrow(`received ${size} bytes, but the declared size is ${size + 1}`);
   const broken = open(newStream);
   broken.send(Buffer.alloc(size));
   broken.call.end();
-  await expect(broken.response).rejects.toThrow('the message ended early');
-  await expect(valueOf(1n)).rejects.toThrow('there is no such stream');
+  await expect(broken.response).rejects.toThrow('the upload ended before the message was complete');
+  await expect(valueOf(1n)).rejects.toThrow('stream not found');
 });
 
 it('a call that is cancelled in the middle leaves nothing', async () => {
@@ -112,7 +112,7 @@ it('a call that is cancelled in the middle leaves nothing', async () => {
   await expect.poll(() => fixture.shards.storedBytes, patiently).toBeGreaterThan(2 * mib);
   call.cancel();
   await expect.poll(() => fixture.shards.storedBytes, patiently).toBeLessThan(20_000);
-  await expect(valueOf(1n)).rejects.toThrow('there is no such stream');
+  await expect(valueOf(1n)).rejects.toThrow('stream not found');
   expect(fixture.errors).toEqual([]);
 });
 
@@ -128,5 +128,5 @@ it.each([
   client = serviceClient(StreamService, fixture.client);
   let failure = '';
   begin().response.catch((error: unknown) => (failure = String(error)));
-  await expect.poll(async () => time.pass(20_000).then(() => failure), patiently).toContain('comes too slowly');
+  await expect.poll(async () => time.pass(20_000).then(() => failure), patiently).toContain('too slow');
 });

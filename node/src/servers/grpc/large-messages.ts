@@ -76,7 +76,11 @@ async function appendFrom(
   const { messages, ...append } = appendOf(request);
   const [message] = messages;
   if (message === undefined || messages.length > 1 || message.value.length > 0)
-    throw new ServiceError('invalid', 'append has one message, whose value comes after it', { field: 'append' });
+    throw new ServiceError(
+      'invalid',
+      'append must contain exactly one message without a value; send the value in pieces',
+      { field: 'append' },
+    );
   const { expectedSize } = first.value;
   if (expectedSize > largeMessages.maxBytes) throw tooLarge(largeMessages.maxBytes, expectedSize);
   const options = { timeoutMs, actor: actorOf(call), idempotencyKey: textOf(request.idempotencyKey) };
@@ -107,7 +111,7 @@ async function* requestsOf(call: ServerReadableStream<Buffer, Buffer>) {
 }
 
 function endedEarly(): ServiceError {
-  return new ServiceError('malformed', 'the message ended early');
+  return new ServiceError('malformed', 'the upload ended before the message was complete');
 }
 
 async function* piecesOf(requests: ReturnType<typeof requestsOf>): Pieces {
@@ -119,7 +123,9 @@ async function* piecesOf(requests: ReturnType<typeof requestsOf>): Pieces {
     } else {
       if (part.case !== 'size') throw nothingAsked('piece');
       if (part.value === BigInt(length)) return;
-      throw new ServiceError('invalid', `the value has ${length} bytes and not ${part.value}`, { field: 'size' });
+      throw new ServiceError('invalid', `received ${length} bytes, but the declared size is ${part.value}`, {
+        field: 'size',
+      });
     }
   }
   // grpc-js ends the requests of a call that was cancelled as if they were complete.
@@ -136,7 +142,7 @@ export function readValue(
     const page = await streams.read(request.stream, number, { ...options, maxBytes: 1 });
     if (page === undefined) throw notFoundStream();
     const message = page.messages.find((one) => one.number === number);
-    if (message === undefined) throw new ServiceError('notFound', 'there is no such message', { field: 'number' });
+    if (message === undefined) throw new ServiceError('notFound', 'message not found', { field: 'number' });
     for await (const piece of largeMessages.valueOf(request.stream, message, options))
       yield create(ReadValueResponseSchema, { piece });
   });

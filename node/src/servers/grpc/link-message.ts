@@ -13,7 +13,7 @@ import { millisecondsOf, numberOf, textOf, timestampOf } from './values.ts';
 
 /** @throws ServiceError invalid */
 export function newLinkOf(message: NewLinkMessage | undefined, field: string): NewLink {
-  if (message === undefined) throw new ServiceError('invalid', `${field} is missing`, { field });
+  if (message === undefined) throw new ServiceError('invalid', `${field} is required`, { field });
   return {
     url: message.url,
     code: textOf(message.code),
@@ -29,7 +29,7 @@ export function changesOf(request: UpdateLinkRequest): LinkChanges {
   const { url, expireTime, clearExpireTime, disabled, ifRevision } = request;
   const expiresAtMs = millisecondsOf(expireTime, 'expire_time');
   if (clearExpireTime && expiresAtMs !== undefined) {
-    throw new ServiceError('invalid', 'expire_time and clear_expire_time exclude each other', {
+    throw new ServiceError('invalid', 'expire_time cannot be combined with clear_expire_time', {
       field: 'clear_expire_time',
     });
   }

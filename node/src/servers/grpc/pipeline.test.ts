@@ -184,7 +184,9 @@ describe('the end of a message', () => {
     links.end(createLink(1, 'a'));
     for (const { replies, ended } of heard) {
       expect(await ended).toBeUndefined();
-      expect(replies).toMatchObject([{ outcome: { value: { kind: 'internal', message: 'see the log of the node' } } }]);
+      expect(replies).toMatchObject([
+        { outcome: { value: { kind: 'internal', message: 'see the node’s log for details' } } },
+      ]);
     }
     expect(server.errors).toHaveLength(2);
   });

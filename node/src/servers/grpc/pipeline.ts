@@ -172,7 +172,7 @@ class PipelineStream<Request extends { readonly requestId: bigint }, Outcome> im
       this.#call.end();
     } else if (isIdle && this.#draining) {
       const message =
-        'the node is shutting down; send unanswered requests to another node, with the same idempotency keys';
+        'the node is shutting down; retry pending requests on another node with the same idempotency keys';
       this.#abort(new ServiceError('unavailable', message));
     } else if (this.#paused && !this.#draining && !this.#isFull(resumeShare)) {
       this.#paused = false;
@@ -184,7 +184,7 @@ class PipelineStream<Request extends { readonly requestId: bigint }, Outcome> im
     const nowMs = this.#context.clock.monotonicMs();
     for (const exchange of this.#open) {
       if (exchange.startedMs + exchange.timeoutMs + overdueGraceMs > nowMs) continue;
-      exchange.fail(new ServiceError('timeout', 'the deadline passed; the outcome is unknown'));
+      exchange.fail(new ServiceError('timeout', 'deadline exceeded; the outcome is unknown'));
     }
     if (this.#open.size === 0) this.#stopSweeping();
   }

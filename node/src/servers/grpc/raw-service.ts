@@ -57,7 +57,7 @@ export function decodeMessage<D extends DescMessage>(schema: D, bytes: Uint8Arra
   try {
     return fromBinary(schema, bytes);
   } catch (error) {
-    throw new ServiceError('malformed', `the message is not a ${schema.typeName}`, { cause: error });
+    throw new ServiceError('malformed', `the message is not a valid ${schema.typeName}`, { cause: error });
   }
 }
 

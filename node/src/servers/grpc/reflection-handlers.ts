@@ -69,16 +69,16 @@ function newAnswers(services: readonly DescService[]) {
         return filesAnswer(filesBySymbol.get(question.value), question.value);
       case 'fileContainingExtension':
       case 'allExtensionNumbersOfType':
-        return errorAnswer(status.NOT_FOUND, 'the contracts have no extensions');
+        return errorAnswer(status.NOT_FOUND, 'this server defines no protobuf extensions');
       default:
-        return errorAnswer(status.INVALID_ARGUMENT, 'the request is empty or unknown to this version');
+        return errorAnswer(status.INVALID_ARGUMENT, 'the request is empty or not supported by this version');
     }
   };
 }
 
 /** Returns the file with all files that it imports, so that clients need not ask for these. */
 function filesAnswer(file: DescFile | undefined, name: string): Answer {
-  if (file === undefined) return errorAnswer(status.NOT_FOUND, `there is no ${name}`);
+  if (file === undefined) return errorAnswer(status.NOT_FOUND, `${name} not found`);
   const files = new Map<string, DescFile>();
   addFile(files, file);
   const fileDescriptorProto = [...files.values()].map(({ proto }) => toBinary(FileDescriptorProtoSchema, proto));

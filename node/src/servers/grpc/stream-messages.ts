@@ -95,5 +95,5 @@ function messageOf({ number, timeMs, value, headers, parts }: NumberedMessage): 
 }
 
 export function notFoundStream(): ServiceError {
-  return new ServiceError('notFound', 'there is no such stream', { field: 'stream' });
+  return new ServiceError('notFound', 'stream not found', { field: 'stream' });
 }

@@ -69,7 +69,7 @@ describe('a subject that several clients follow', () => {
     // set(subject, seq, message): the number is free, or somebody was quicker.
     expect(await append('b', { expectedNumber: 2n })).toMatchObject({ firstNumber: 2n, nextNumber: 3n });
     await expect(append('c', { expectedNumber: 2n })).rejects.toMatchObject({
-      details: 'the next message gets the number 3',
+      details: 'expected number mismatch: the next message number is 3',
     });
     await append('c');
     await allAreTold('3 c');
@@ -92,7 +92,7 @@ describe('a subject that several clients follow', () => {
     ]);
     await client.deleteStream(create(DeleteStreamRequestSchema, { stream }), asApp);
     expect(await Promise.all(others.map(async ({ ended }) => ended))).toEqual(Array(3).fill('the stream was deleted'));
-    await expect(read()).rejects.toMatchObject({ details: 'there is no such stream' });
+    await expect(read()).rejects.toMatchObject({ details: 'stream not found' });
   });
 
   it('tells a client that was away which messages are gone', async () => {
@@ -135,7 +135,7 @@ describe('a client that comes back with its position', () => {
     await client.deleteStream(create(DeleteStreamRequestSchema, { stream }), asApp);
     await append('b');
     expect(await follow({ position }).ended).toBe('the stream was deleted');
-    expect(await follow({ position: 'there' }).ended).toBe('position is not that of an earlier answer');
+    expect(await follow({ position: 'there' }).ended).toBe('invalid position; use one from an earlier response');
   });
 
   it('is rewound when the stream was lost and made anew', async () => {
@@ -181,7 +181,7 @@ it('many appends at once, each once, and none after another writer has taken ove
     [1, [3n, false]],
     [2, [4n, false]],
     [3, [4n, true]],
-    [4, 'the producer has left out a batch: the next sequence is 2'],
+    [4, 'producer sequence gap: expected sequence 2'],
   ]);
   await client.setFence(create(SetFenceRequestSchema, { stream, fence: 'new leader' }), asApp);
   await expect(append('late', { fence: 'old leader' })).rejects.toMatchObject({

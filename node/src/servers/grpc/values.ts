@@ -10,7 +10,8 @@ import { readWithAge } from '../shared/read-with-age.ts';
 /** Converts a uint64 to a number. @throws ServiceError invalid beyond 2^53 */
 export function numberOf(value: bigint | undefined, field: string): number | undefined {
   if (value === undefined) return undefined;
-  if (value > BigInt(Number.MAX_SAFE_INTEGER)) throw new ServiceError('invalid', `${field} is beyond 2^53`, { field });
+  if (value > BigInt(Number.MAX_SAFE_INTEGER))
+    throw new ServiceError('invalid', `${field} must be less than 2^53`, { field });
   return Number(value);
 }
 
@@ -19,7 +20,7 @@ export function millisecondsOf(value: Timestamp | undefined, field: string): num
   if (value === undefined) return undefined;
   const ms = Number(value.seconds) * 1000 + Math.floor(value.nanos / 1_000_000);
   const isValid = Number.isSafeInteger(ms) && value.nanos >= 0 && value.nanos < 1_000_000_000;
-  if (!isValid) throw new ServiceError('invalid', `${field} is not a timestamp`, { field });
+  if (!isValid) throw new ServiceError('invalid', `${field} is not a valid timestamp`, { field });
   return ms;
 }
 
@@ -36,7 +37,7 @@ export function consistencyOf(value: ConsistencyMessage): Consistency {
   if (value === ConsistencyMessage.UNSPECIFIED || value === ConsistencyMessage.LINEARIZABLE) return 'linearizable';
   if (value === ConsistencyMessage.LEASE) return 'lease';
   if (value === ConsistencyMessage.STALE) return 'stale';
-  throw new ServiceError('invalid', 'this consistency is unknown', { field: 'consistency' });
+  throw new ServiceError('invalid', 'unknown consistency level', { field: 'consistency' });
 }
 
 /** Reads with the consistency that a client asks for. Returns also the field with the age of a stale answer. */
@@ -59,5 +60,5 @@ export function ageFieldOf(ageMs: number | undefined): AgeField {
 
 /** Makes the error for a oneof in which the client has set no case. */
 export function nothingAsked(field: string): ServiceError {
-  return new ServiceError('invalid', `${field} is missing, or unknown to this version`, { field });
+  return new ServiceError('invalid', `${field} is missing or not supported by this version`, { field });
 }

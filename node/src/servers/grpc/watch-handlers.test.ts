@@ -157,7 +157,7 @@ describe('an error', () => {
       .poll(() => linesOf(replies, 4))
       .toEqual([expect.stringContaining('error invalid: request is missing')]);
     expect(linesOf(replies, 2)).toEqual(['error invalid: "no code!" is not a link code']);
-    expect(linesOf(replies, 3)).toEqual([expect.stringContaining('error invalid: name what is to be watched')]);
+    expect(linesOf(replies, 3)).toEqual([expect.stringContaining('error invalid: specify at least one')]);
     await put('a', '1');
     await expect.poll(() => linesOf(replies, 1)).toContain('a 1');
     call.cancel();
@@ -171,7 +171,7 @@ describe('an error', () => {
     add(call, 1, { keys: ['b'] });
     call.end();
     expect(await ended).toBeUndefined();
-    expect(linesOf(replies, 1).at(-1)).toBe('error conflict: there were two watches 1, and both have ended');
+    expect(linesOf(replies, 1).at(-1)).toBe('error conflict: duplicate watch ID 1; both watches were closed');
     expect(watches.count).toBe(0);
   });
 
@@ -200,7 +200,7 @@ describe('an error', () => {
   });
 
   test.each([
-    ['of a stream', { watchesPerStreamMax: 1 }, 'error tooLarge: a stream has at most 1 watches; open another one'],
+    ['of a stream', { watchesPerStreamMax: 1 }, 'error tooLarge: a call can have at most 1 watches; open another call'],
     ['of the node', { maxWatches: 1 }, 'error overloaded: this node has too many watches'],
     ['in bytes', { watchedMaxBytes: 20 }, expect.stringContaining('error tooLarge: the codes and keys')],
   ])('refuses a watch beyond the limit %s', async (_name, limits, error) => {
@@ -310,7 +310,7 @@ describe('a client that takes nothing', () => {
     await expect.poll(countLater).toBe(1);
     expect(await hear(stuck).ended).toMatchObject({
       code: status.UNAVAILABLE,
-      details: expect.stringContaining('taken nothing'),
+      details: expect.stringContaining('not read any data'),
     });
     await put('a', '1');
     await expect.poll(() => linesOf(replies, 1)).toContain('a 1');

@@ -100,16 +100,16 @@ class WatchStream implements OpenStream {
     if (this.#open.has(watchId)) {
       // The client could not tell the events of the two apart.
       this.#remove(watchId);
-      throw new ServiceError('conflict', `there were two watches ${watchId}, and both have ended`, {
+      throw new ServiceError('conflict', `duplicate watch ID ${watchId}; both watches were closed`, {
         field: 'watch_id',
       });
     }
     if (this.#open.size >= watchesPerStreamMax)
-      throw new ServiceError('tooLarge', `a stream has at most ${watchesPerStreamMax} watches; open another one`);
+      throw new ServiceError('tooLarge', `a call can have at most ${watchesPerStreamMax} watches; open another call`);
     if (this.#watchedBytes + bytes > watchedMaxBytes)
       throw new ServiceError(
         'tooLarge',
-        'the codes and keys that a stream watches have at most 4 MiB; open another one',
+        'the codes and keys watched by one call must total at most 4 MiB; open another call',
       );
     if (this.#watches.count >= maxWatches) {
       this.#context.metrics.add('shortlink_node_watches_dropped_total', 1, { transport, result: 'tooMany' });
@@ -131,7 +131,9 @@ class WatchStream implements OpenStream {
   #refusalOf(request: AddWatch): ServiceError | undefined {
     const { kind } = this.#context.authenticator.authorize(this.#credentials, rightsForWatch(request));
     if (kind === 'granted') return undefined;
-    return kind === 'forbidden' ? new ServiceError('forbidden', 'the token is not for this') : noToken();
+    return kind === 'forbidden'
+      ? new ServiceError('forbidden', 'the token does not have permission for this watch')
+      : noToken();
   }
 
   /** Ends the watches whose rights were lost; the others go on. */
@@ -148,7 +150,7 @@ class WatchStream implements OpenStream {
     if (this.#unsent > 0) this.#stuckMs += recheckMs;
     if (this.#stuckMs < stuckAfterMs) return;
     this.#context.metrics.add('shortlink_node_watches_dropped_total', this.#open.size, { transport, result: 'stuck' });
-    this.#abort('the client has taken nothing for ten minutes');
+    this.#abort('the client has not read any data for ten minutes');
   }
 
   #remove(watchId: bigint): void {
@@ -214,7 +216,7 @@ class WatchStream implements OpenStream {
   }
 
   #abort(reason: string): void {
-    this.#end(new ServiceError('unavailable', `${reason}; add the watches at another node, with their last tokens`));
+    this.#end(new ServiceError('unavailable', `${reason}; resume the watches on another node with their last tokens`));
   }
 
   #end(error: ServiceError): void {
@@ -236,6 +238,6 @@ class WatchStream implements OpenStream {
 function unconfirmed({ message }: ServiceError): ServiceError {
   return new ServiceError(
     'unavailable',
-    `this node cannot confirm the state: ${message}; add the watch at another node, with its last token`,
+    `this node cannot confirm that it is up to date: ${message}; resume the watch on another node with its last token`,
   );
 }

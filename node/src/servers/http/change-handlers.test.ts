@@ -73,7 +73,7 @@ it('changes a link, a key and streams, all or none of them', async () => {
     status: 412,
     body: {
       field: 'parts[1].ifRevision',
-      detail: `part 1: the revision is ${revision + 1} now; nothing was done`,
+      detail: `part 1: revision mismatch: the current revision is ${revision + 1}; no changes were applied`,
     },
   });
   expect(await messagesOf('{team}.log')).toHaveLength(2);

@@ -179,7 +179,7 @@ test('servers share an address where they are told to, and nowhere else', async 
   await first.server.close();
   expect(await second.ask(last('a'))).toContain('HTTP/1.1 302 Found');
   const alone = await start();
-  await expect(start({}, alone.port)).rejects.toThrow('another process listens there');
+  await expect(start({}, alone.port)).rejects.toThrow('already in use');
 });
 
 describe('connections', () => {

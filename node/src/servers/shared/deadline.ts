@@ -8,7 +8,7 @@ const graceMs = 1000;
 export async function withDeadline<T>(work: Promise<T>, timeoutMs: number): Promise<T> {
   const { promise, reject } = Promise.withResolvers<never>();
   const timer = setTimeout(() => {
-    reject(new ServiceError('timeout', 'the deadline passed; the outcome is unknown'));
+    reject(new ServiceError('timeout', 'deadline exceeded; the outcome is unknown'));
   }, timeoutMs + graceMs);
   try {
     return await Promise.race([work, promise]);

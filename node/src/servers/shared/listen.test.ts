@@ -12,20 +12,20 @@ it('says that another process listens there, and what to do', async () => {
   const address = boundAddress(first);
   const second = listen(createServer(), address);
   await expect(second).rejects.toThrow(ListenError);
-  await expect(second).rejects.toThrow(`cannot listen on 127.0.0.1:${address.port}: another process listens there`);
+  await expect(second).rejects.toThrow(`cannot listen on 127.0.0.1:${address.port}: the address is already in use`);
   first.close();
 });
 
 it('says that an address is not of this machine', async () => {
   const far = listen(createServer(), { host: '192.0.2.1', port: 80 });
-  await expect(far).rejects.toThrow(/^cannot listen on 192\.0\.2\.1:80: .*choose an address of this machine/);
+  await expect(far).rejects.toThrow(/^cannot listen on 192\.0\.2\.1:80: .*choose a local address/);
 });
 
 it('an address that the threads of another process share is not free', async () => {
   const other = createServer();
   await listen(other, { host: '127.0.0.1', port: 0 }, true);
   const address = boundAddress(other);
-  await expect(checkFree(address)).rejects.toThrow(`cannot listen on 127.0.0.1:${address.port}: another process`);
+  await expect(checkFree(address)).rejects.toThrow(`cannot listen on 127.0.0.1:${address.port}: the address`);
   await new Promise((resolve) => other.close(resolve));
   await checkFree(address);
   await listen(other, address);

@@ -55,8 +55,8 @@ export function openConnections(server: Server): ReadonlySet<Socket> {
 function listenError(address: HostPort, cause: NodeJS.ErrnoException): ListenError {
   const advice =
     cause.code === 'EADDRINUSE'
-      ? 'another process listens there: stop it if it is this node, started twice, or choose another address'
-      : `${cause.message}: choose an address of this machine on which this user may listen`;
+      ? 'the address is already in use: check whether this node is already running, or choose another address'
+      : `${cause.message}: choose a local address that this user is allowed to bind`;
   return new ListenError(`cannot listen on ${formatHostPort(address)}: ${advice}`, { cause });
 }
 

@@ -23,7 +23,9 @@ export function encodeChunkCursor({ shard, after }: ChunkPosition): string {
 export function decodeChunkCursor(cursor: string): ChunkPosition {
   const position = readPosition(fromBase64Url(cursor) ?? new Uint8Array(0));
   if (position !== undefined) return position;
-  throw new ServiceError('invalid', 'the cursor does not come from a page of this list', { field: 'cursor' });
+  throw new ServiceError('invalid', 'invalid cursor; use one returned by a previous page of this list', {
+    field: 'cursor',
+  });
 }
 
 function readPosition(bytes: Uint8Array): ChunkPosition | undefined {

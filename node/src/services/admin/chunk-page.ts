@@ -53,7 +53,7 @@ const pageShardsMax = 64;
 export async function chunkPage(shards: Shards, query: ChunkQuery, options: CallOptions): Promise<ChunkPage> {
   const { limit, cursor } = query;
   if (!Number.isInteger(limit) || limit < 0 || limit > limits.listMaxLinks)
-    throw new ServiceError('invalid', `limit is 0 to ${limits.listMaxLinks}`, { field: 'limit' });
+    throw new ServiceError('invalid', `limit must be 0 to ${limits.listMaxLinks}`, { field: 'limit' });
   const start = cursor === undefined ? undefined : decodeChunkCursor(cursor);
   const ids = shardsFrom(shards, query.shard, start);
   const page: ShardChunks[] = [];

@@ -92,7 +92,7 @@ describe('upload', () => {
     const without = newChunkService(shards, { hasObjectStore: false });
     expect(await kindOf(without.upload(1, options))).toMatch(/^preconditionFailed: .*set objectStore.url/);
     expect(await kindOf(without.uploadAll(options))).toMatch(/^preconditionFailed: .*set objectStore.url/);
-    expect(await kindOf(chunks.upload(9, options))).toMatch(/^notFound: there is no shard 9/);
+    expect(await kindOf(chunks.upload(9, options))).toMatch(/^notFound: data shard 9 not found/);
     expect(await kindOf(chunks.upload(0, options))).toMatch(/^notFound: /);
     shards.formed = false;
     expect(await kindOf(chunks.uploadAll(options))).toMatch(/^unavailable: /);
@@ -179,7 +179,7 @@ describe('list', () => {
     expect(await kindOf(chunks.list({ limit: 1001 }, options))).toMatch(/^invalid: limit/);
     expect(await kindOf(chunks.list({ limit: -1 }, options))).toMatch(/^invalid: limit/);
     for (const cursor of ['', '!', 'AAAA', 'AQ'])
-      expect(await kindOf(chunks.list({ limit: 1, cursor }, options))).toMatch(/^invalid: the cursor/);
+      expect(await kindOf(chunks.list({ limit: 1, cursor }, options))).toMatch(/^invalid: invalid cursor/);
     const other = encodeChunkCursor({ shard: 2, after: '' });
     expect(await kindOf(chunks.list({ shard: 1, limit: 1, cursor: other }, options))).toMatch(/^invalid: the cursor/);
     expect(await kindOf(chunks.list({ shard: 7, limit: 1 }, options))).toMatch(/^notFound: /);

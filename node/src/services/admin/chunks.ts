@@ -89,7 +89,9 @@ async function seal(shards: Shards, shard: ShardId, options: WriteOptions): Prom
     case 'empty':
       return { kind: 'empty', shard, waitFor: newestSealed?.id };
     case 'tooMany': {
-      const message = `${waitingGenerationsMax} generations of shard ${shard} already wait for the object store: check that it can be reached and accepts writes, then try again`;
+      const message =
+        `${waitingGenerationsMax} generations of shard ${shard} are already waiting to be uploaded: check that the ` +
+        'object store is reachable and writable, then try again';
       throw new ServiceError('overloaded', message);
     }
     default:

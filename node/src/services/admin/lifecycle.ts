@@ -11,7 +11,7 @@ import { currentMap } from '../shared/find-shard.ts';
  */
 export async function readLifecycle(shards: Shards, shard: ShardId, options: CallOptions): Promise<LifecycleView> {
   if (!currentMap(shards).shards.some(({ id }) => id === shard))
-    throw new ServiceError('notFound', `there is no shard ${shard} that holds links and keys`, { field: 'shard' });
+    throw new ServiceError('notFound', `data shard ${shard} not found`, { field: 'shard' });
   const operation = { type: 'lifecycle', knownVersion: 0 } as const;
   const [result] = await shards.read(shard, [operation], { ...options, consistency: 'linearizable' });
   // A snapshot replaced the replica's rows during the read.

@@ -21,12 +21,15 @@ export function newMaintenanceService(maintenance: ChunkMaintenance | undefined)
     start: async (request) => {
       const job = await configured().start(request);
       if (job !== undefined) return job;
-      throw new ServiceError('conflict', 'this node already runs such a job; wait for its end, or ask another node');
+      throw new ServiceError(
+        'conflict',
+        'a maintenance job is already running on this node; wait for it to finish, or use another node',
+      );
     },
     job: async () => {
       const job = await configured().job();
       if (job !== undefined) return job;
-      throw new ServiceError('notFound', 'no such job has run on this node since it started');
+      throw new ServiceError('notFound', 'no maintenance job has run on this node since it started');
     },
   };
 }

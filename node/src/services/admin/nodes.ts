@@ -61,7 +61,7 @@ export function newAdminService(shards: Shards): AdminService {
     },
     raiseLevel: async (to, options) => {
       if (levels[to] === undefined)
-        throw new ServiceError('invalid', `this node knows the levels 1 to ${newestLevel}, not ${to}`, {
+        throw new ServiceError('invalid', `feature level must be 1 to ${newestLevel} on this node, got ${to}`, {
           field: 'level',
         });
       await order({ type: 'raiseLevel', to }, options);
@@ -80,5 +80,5 @@ export function newAdminService(shards: Shards): AdminService {
 
 function checkNodeId(nodeId: string): NodeId {
   if (/^[0-9a-f]{16}$/.test(nodeId)) return nodeId;
-  throw new ServiceError('invalid', 'a node id is 16 hexadecimal digits', { field: 'nodeId' });
+  throw new ServiceError('invalid', 'node ID must be 16 hexadecimal digits', { field: 'nodeId' });
 }

@@ -79,7 +79,9 @@ export function newChangeService(dependencies: ServiceDependencies, policy: Link
 function commandOf(context: CreateContext, asked: readonly Change[], keyed: Keyed & OwnerRestriction): AtomicChange {
   const max = limits.changeMaxParts;
   if (asked.length === 0 || asked.length > max)
-    throw new ServiceError('invalid', `a change has 1 to ${max} parts, not ${asked.length}`, { field: 'parts' });
+    throw new ServiceError('invalid', `a transaction must have 1 to ${max} parts, got ${asked.length}`, {
+      field: 'parts',
+    });
   const canonical = new ByteWriter().text('change');
   const parts: ChangePart[] = [];
   for (const [place, one] of asked.entries()) {
@@ -90,7 +92,8 @@ function commandOf(context: CreateContext, asked: readonly Change[], keyed: Keye
       if (!sharesShardWithFirst(part, { parts }))
         throw new ServiceError(
           'invalid',
-          'does not lie with part 0: link NAME, key NAME and streams with {NAME} in their names lie together',
+          'must have the same routing key as part 0: a transaction can combine link NAME, key NAME and streams ' +
+            'with {NAME} in their names',
         );
     } catch (error) {
       throw error instanceof ServiceError ? errorOfPart(place, error) : error;
@@ -99,7 +102,7 @@ function commandOf(context: CreateContext, asked: readonly Change[], keyed: Keye
   const dedup = requestDedup(context, keyed, canonical.finish());
   const command = { type: 'atomicChange', dedup, parts } as const;
   if (encodeCommand(command).length > limits.proposalMaxBytes / 2)
-    throw new ServiceError('tooLarge', `a change has at most ${limits.proposalMaxBytes / 2} bytes`);
+    throw new ServiceError('tooLarge', `a transaction must be at most ${limits.proposalMaxBytes / 2} bytes`);
   return command;
 }
 
@@ -108,7 +111,7 @@ function partOf(context: CreateContext, asked: Change, { ifCreator }: OwnerRestr
   switch (asked.type) {
     case 'createLink':
       if (asked.link.code === undefined)
-        throw new ServiceError('invalid', 'a link that is created together with other things needs a code', {
+        throw new ServiceError('invalid', 'a link created in a transaction must specify a code', {
           field: 'code',
         });
       return createLinkCommand(context, checkNewLink(context, asked.link), requestKey(undefined, context.random), 0);
@@ -141,13 +144,13 @@ function fingerprinted<Part extends ChangePart>(context: CreateContext, part: Pa
 
 function failureOfPart(reason: SingleResult): ServiceError {
   if (reason.kind !== 'stream') return failureOf(reason);
-  const repeated = 'the producer has sent this batch before, by itself or with this change';
+  const repeated = 'the producer has already sent this batch, either alone or in this transaction';
   return refusalOf(reason) ?? new ServiceError('conflict', repeated, { field: 'producer' });
 }
 
 function errorOfPart(place: number, { kind, message, field }: ServiceError): ServiceError {
   const path = `parts[${place}]`;
-  return new ServiceError(kind, `part ${place}: ${message}; nothing was done`, {
+  return new ServiceError(kind, `part ${place}: ${message}; no changes were applied`, {
     field: field === undefined ? path : `${path}.${field}`,
   });
 }

@@ -27,7 +27,7 @@ export function dedupOf(
 export function checkOperation({ key, value, ifRevision }: KvOperation, path: string): void {
   checkKey(key, `${path}key`);
   if (value !== undefined && value.length > limits.kvValueMaxBytes) {
-    throw new ServiceError('tooLarge', `a value has at most ${limits.kvValueMaxBytes} bytes`, {
+    throw new ServiceError('tooLarge', `value must be at most ${limits.kvValueMaxBytes} bytes`, {
       field: `${path}value`,
     });
   }
@@ -37,5 +37,5 @@ export function checkOperation({ key, value, ifRevision }: KvOperation, path: st
 /** @throws ServiceError */
 export function checkKey(key: Uint8Array, field: string): void {
   if (key.length > 0 && key.length <= limits.kvKeyMaxBytes) return;
-  throw new ServiceError('invalid', `a key has 1 to ${limits.kvKeyMaxBytes} bytes`, { field });
+  throw new ServiceError('invalid', `key must be 1 to ${limits.kvKeyMaxBytes} bytes`, { field });
 }

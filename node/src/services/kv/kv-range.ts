@@ -107,7 +107,9 @@ function afterCursor(query: KvPageQuery): KvRange {
   if (query.cursor === undefined) return query;
   const bytes = fromBase64Url(query.cursor);
   if (bytes === undefined || bytes[0] !== (query.reverse ? reverseMark : forwardMark)) {
-    throw new ServiceError('invalid', 'the cursor does not come from a page of this range', { field: 'cursor' });
+    throw new ServiceError('invalid', 'invalid cursor; use one returned by a previous page of this range', {
+      field: 'cursor',
+    });
   }
   const last = bytes.subarray(1);
   return query.reverse
@@ -121,10 +123,10 @@ function cursorAfter(key: Uint8Array, reverse: boolean): string {
 
 function checkQuery({ gte, lt, limit }: KvPageQuery): void {
   if (!Number.isInteger(limit) || limit < 1 || limit > limits.rangePageMaxRows) {
-    throw new ServiceError('invalid', `limit is 1 to ${limits.rangePageMaxRows}`, { field: 'limit' });
+    throw new ServiceError('invalid', `limit must be 1 to ${limits.rangePageMaxRows}`, { field: 'limit' });
   }
   if (gte !== undefined && lt !== undefined && compareBytes(gte, lt) > 0) {
-    throw new ServiceError('invalid', 'the range ends before it starts', { field: 'lt' });
+    throw new ServiceError('invalid', 'range end must not be before its start', { field: 'lt' });
   }
 }
 

@@ -135,7 +135,7 @@ describe('batch', () => {
 
   test('keys in different shards are refused, and the message names the shards', async () => {
     const batch = kv.batch([operation('a', '1'), operation('b', '1'), operation('z', '1')], options);
-    await expect(batch).rejects.toThrow(/operations 0 and 2 lie in different shards \(1 and 3\)/);
+    await expect(batch).rejects.toThrow(/operations 0 and 2 have keys in different shards \(1 and 3\)/);
     expect(await kindOf(batch)).toBe('invalid operations[2].key');
   });
 

@@ -85,7 +85,7 @@ async function writeOne(writeMany: KvWriteMany, request: KvWriteRequest, timeout
 
 function checkBatch({ shards }: ServiceDependencies, operations: readonly KvOperation[]): void {
   if (operations.length === 0 || operations.length > limits.kvBatchMaxOperations) {
-    const message = `a batch has 1 to ${limits.kvBatchMaxOperations} operations, not ${operations.length}`;
+    const message = `a batch must have 1 to ${limits.kvBatchMaxOperations} operations, got ${operations.length}`;
     throw new ServiceError('invalid', message, { field: 'operations' });
   }
   const map = currentMap(shards);
@@ -97,11 +97,14 @@ function checkBatch({ shards }: ServiceDependencies, operations: readonly KvOper
     const owner = shardOfKey(map, operation.key);
     shard ??= owner;
     if (owner !== shard) {
-      const message = `the keys of operations 0 and ${i} lie in different shards (${shard} and ${owner}); a batch is atomic within one shard only`;
+      const message = `operations 0 and ${i} have keys in different shards (${shard} and ${owner}); all keys in a batch must be in one shard`;
       throw new ServiceError('invalid', message, { field: `operations[${i}].key` });
     }
   }
   if (bytes > limits.proposalMaxBytes / 2) {
-    throw new ServiceError('tooLarge', `a batch may have ${limits.proposalMaxBytes / 2} bytes of keys and values`);
+    throw new ServiceError(
+      'tooLarge',
+      `the keys and values in a batch must total at most ${limits.proposalMaxBytes / 2} bytes`,
+    );
   }
 }

@@ -142,7 +142,7 @@ describe('idempotency', () => {
     const write = shards.write.bind(shards);
     shards.write = async (shard, commands, callOptions) => {
       if (commands.some((command) => command.type === 'createLink' && command.codeLength === 4))
-        throw new ServiceError('invalid', 'all codes of this length are taken here; ask for longer ones');
+        throw new ServiceError('invalid', 'no free code of this length is left in the shard; request a longer code');
       return write(shard, commands, callOptions);
     };
     const rows = [...Array.from({ length: 12 }, () => ({ url })), { url, codeLength: 4 }, { url, code: 'mine' }];

@@ -276,7 +276,7 @@ it('a store is safe that ends uploads which lost against another writer', async 
 
 it('a store that replaces objects is refused with the reason, and Google Cloud Storage by its name', async () => {
   const report = await check(overwrites(sound()), 'short');
-  expect(verdictLine(report)).toMatch(/What was found: .* told that they had created .* Google Cloud Storage, cannot/);
+  expect(verdictLine(report)).toMatch(/Details: .* succeeded in creating .* Google Cloud Storage, cannot/);
 });
 
 describe('a store that fails', () => {
@@ -296,7 +296,7 @@ describe('a store that fails', () => {
       detail: 'it is away',
     });
     expect(ranges.promises.find(({ id }) => id === 'create-once')).toMatchObject({ verdict: 'kept' });
-    expect(verdictLine(ranges)).toContain('a range is exactly that range. What was found: it is away');
+    expect(verdictLine(ranges)).toContain('a range is exactly that range. Details: it is away');
     expect((await check(changed(sound().store, { abortUploads: away }))).verdict).toBe('safe');
   });
 

@@ -137,13 +137,13 @@ export async function checkObjectStore(
 export function verdictLine({ verdict, promises: reports }: StoreReport): string {
   const named = (wanted: PromiseReport['verdict']): string => {
     const found = reports.filter((report) => report.isNeeded && report.verdict === wanted);
-    return `${found.map((report) => report.title).join('; ')}. What was found: ${found[0]?.detail}`;
+    return `${found.map((report) => report.title).join('; ')}. Details: ${found[0]?.detail}`;
   };
   switch (verdict) {
     case 'safe':
-      return 'safe: the store keeps every promise that is needed';
+      return 'safe: the store provides all required guarantees';
     case 'unsafe':
-      return `UNSAFE: the store would lose data. It does not keep: ${named('broken')}`;
+      return `UNSAFE: the store would lose data. Failed checks: ${named('broken')}`;
     case 'unknown':
       return `unknown: the store failed before it could be checked: ${named('unknown')}`;
   }

@@ -46,13 +46,13 @@ export async function checkOverwrite(bench: Bench): Promise<Finding> {
   const name = bench.newName();
   const first = bench.newBody(smallBytes);
   if ((await bench.store.put(name, first, bench.call)) !== 'created')
-    return broken('the store said that a new object had existed before');
+    return broken('the store reported that a new object already existed');
   for (const length of [smallBytes, 1, largeBytes]) {
     const outcome = await bench.store.put(name, bench.newBody(length), bench.call);
     if (!(await bench.holds(name, first))) return broken(`a second put replaced the object; ${unusable}`);
-    if (outcome !== 'exists') return broken('a second put was told that it had created the object');
+    if (outcome !== 'exists') return broken('a second put also reported creating the object');
   }
-  return kept('three more puts were refused, the object stayed as it was');
+  return kept('three more puts were rejected and the object was unchanged');
 }
 
 export async function checkUploadOverwrite(bench: Bench): Promise<Finding> {
@@ -61,9 +61,10 @@ export async function checkUploadOverwrite(bench: Bench): Promise<Finding> {
   const upload = await bench.upload(name, [bench.newBody(smallBytes)]);
   await bench.store.put(name, first, bench.call);
   const outcome = await upload.complete(bench.call);
-  if (!(await bench.holds(name, first))) return broken(`the completion of an upload replaced the object; ${unusable}`);
-  if (outcome === 'created') return broken('the completion of an upload was told that it had created the object');
-  return kept('an upload that came too late was refused, the object stayed as it was');
+  if (!(await bench.holds(name, first)))
+    return broken(`completing a multipart upload replaced the object; ${unusable}`);
+  if (outcome === 'created') return broken('a multipart upload reported creating an object that already existed');
+  return kept('a late upload was rejected and the object was unchanged');
 }
 
 function putter(bench: Bench, name: string, length: number): Contender {
@@ -83,13 +84,11 @@ async function raceProblem(bench: Bench, name: string, contenders: readonly Cont
   const outcomes = settled.map((one) => (one.status === 'fulfilled' ? one.value : undefined));
   const winners = contenders.filter((_, i) => outcomes[i] === 'created');
   if (winners.length > 1)
-    return `${winners.length} of ${contenders.length} were told that they had created the same object; ${unusable}`;
+    return `${winners.length} of ${contenders.length} writers succeeded in creating the same object; ${unusable}`;
   // A call that failed may have created the object: this neither breaks the promise nor proves it.
   for (const one of settled) if (one.status === 'rejected') throw one.reason;
   const [winner] = winners;
-  if (winner === undefined) return 'no writer was told that it had created the object';
+  if (winner === undefined) return 'no writer succeeded in creating the object';
   const isWinners = await bench.holds(name, winner.body);
-  return isWinners
-    ? undefined
-    : 'the object does not have the bytes of the writer that was told that it had created it';
+  return isWinners ? undefined : 'the object does not contain the successful writer’s data';
 }

@@ -16,13 +16,13 @@ export async function checkChecksums(bench: Bench): Promise<Finding> {
   const wrong = { ...bench.call, crc32: wrongCrc32 >>> 0 };
   if (!(await isRefused(bench.store.put(name, body, wrong))))
     return broken('a body with a wrong checksum was accepted');
-  if ((await bench.store.head(name, bench.call)) !== undefined) return broken('a body that was refused was stored');
+  if ((await bench.store.head(name, bench.call)) !== undefined) return broken('a rejected body was stored');
   const right = { ...bench.call, crc32: rightCrc32 };
   if ((await bench.store.put(name, body, right)) !== 'created')
-    return broken('a body with the right checksum was refused');
+    return broken('a body with a correct checksum was rejected');
   const upload = await bench.upload(bench.newName(), []);
   if (!(await isRefused(upload.writePart(1, body, wrong)))) return broken('a part with a wrong checksum was accepted');
-  return kept('a whole object and a part with a wrong CRC-32 were refused');
+  return kept('an object and a part with a wrong CRC-32 were both rejected');
 }
 
 /** An upload that was aborted leaves nothing behind. */
@@ -32,7 +32,7 @@ export async function checkAbort(bench: Bench): Promise<Finding> {
   await upload.abort(bench.call);
   if ((await upload.complete(bench.call)) !== 'gone') return broken('an aborted upload could be completed');
   const names = await bench.list(folder);
-  return names.length === 0 ? kept('no object, no part') : broken(`${names.join(' ')} is left of an aborted upload`);
+  return names.length === 0 ? kept('no object, no part') : broken(`an aborted upload left ${names.join(' ')} behind`);
 }
 
 /** Uploads that were neither completed nor aborted can be found and removed. */
@@ -43,6 +43,6 @@ export async function checkStaleUploads(bench: Bench): Promise<Finding> {
   const found = await bench.store.abortUploads({ prefix: `${folder}/`, startedBeforeMs: anyTimeMs }, bench.call);
   if (found.includes(name)) return kept('found by its prefix');
   const exactly = await bench.store.abortUploads({ prefix: name, startedBeforeMs: anyTimeMs }, bench.call);
-  const how = exactly.includes(name) ? 'only under its whole name' : 'not at all';
-  return broken(`an upload is found ${how}: make sure that the store removes old ones by itself`);
+  const how = exactly.includes(name) ? 'can be listed only by full name' : 'cannot be listed';
+  return broken(`incomplete uploads ${how}: configure the store to expire them automatically`);
 }

@@ -12,13 +12,14 @@ export async function checkLists(bench: Bench): Promise<Finding> {
   const names = Array.from({ length: bench.effort.rounds * 2 }, (_, i) => String(i).padStart(4, '0'));
   for (const [i, name] of names.entries()) {
     await bench.store.put(`${folder}/${name}`, body, bench.call);
-    if (!isEqual(await bench.list(folder), names.slice(0, i + 1))) return broken('a new object was missing in a list');
+    if (!isEqual(await bench.list(folder), names.slice(0, i + 1)))
+      return broken('a new object was missing from a listing');
   }
   for (const [i, name] of names.entries()) {
     await bench.store.delete(`${folder}/${name}`, bench.call);
-    if (!isEqual(await bench.list(folder), names.slice(i + 1))) return broken('a deleted object was still in a list');
+    if (!isEqual(await bench.list(folder), names.slice(i + 1))) return broken('a deleted object was still listed');
   }
-  return kept(`${names.length} objects listed right after their creation and their end`);
+  return kept(`${names.length} objects listed immediately after creation and deletion`);
 }
 
 /** Pages have every name once, in the order of bytes. */
@@ -29,7 +30,7 @@ export async function checkPages(bench: Bench): Promise<Finding> {
   for (const size of [1, 3, names.length]) {
     const found = await bench.list(folder, size);
     if (!isEqual(found, names)) {
-      return broken(`in pages of ${size} the names ${names.join(' ')} came as ${found.join(' ')}`);
+      return broken(`with page size ${size}, expected ${names.join(' ')} but got ${found.join(' ')}`);
     }
   }
   return kept(`${names.length} names in pages of 1, 3 and ${names.length}`);
@@ -41,12 +42,12 @@ export async function checkNames(bench: Bench): Promise<Finding> {
   const names = ['A-Z_a-z=0.9', 'a-z_a-z=0.9', 'x'.repeat(limits.objectSegmentMaxBytes)];
   for (const name of names) {
     const outcome = await bench.store.put(`${folder}/${name}`, body, bench.call);
-    if (outcome !== 'created') return broken('two names that differ in capital letters were taken for one');
+    if (outcome !== 'created') return broken('object names are not case-sensitive');
   }
   const found = await bench.list(folder);
   return isEqual(found, names)
-    ? kept('letters of all kinds, a segment of 255 bytes')
-    : broken(`came as ${found.join(' ')}`);
+    ? kept('all allowed characters and a 255-byte segment')
+    : broken(`listed as ${found.join(' ')}`);
 }
 
 function isEqual(a: readonly string[], b: readonly string[]): boolean {

@@ -25,7 +25,7 @@ export async function checkRanges(bench: Bench): Promise<Finding> {
   for (const [offset, length] of ranges) {
     const found = await bench.store.getRange(name, { offset, length }, bench.call);
     if (found === undefined || !equalBytes(found, body.subarray(offset, offset + length))) {
-      return broken(`the ${length} bytes from ${offset} came back with other content`);
+      return broken(`reading ${length} bytes at offset ${offset} returned incorrect data`);
     }
   }
   return kept(`${ranges.length} ranges of an object of ${objectBytes} bytes`);
@@ -38,16 +38,16 @@ export async function checkReadAfterWrite(bench: Bench): Promise<Finding> {
     const name = bench.newName();
     const body = bench.newBody(smallBytes);
     // A cache between here and the store must not remember this answer.
-    if ((await bench.get(name, smallBytes)) !== undefined) return broken('an object was there before it was created');
+    if ((await bench.get(name, smallBytes)) !== undefined) return broken('an object was visible before it was created');
     await bench.store.put(name, body, bench.call);
-    if (!(await bench.holds(name, body))) return broken('a new object could not be read at once');
+    if (!(await bench.holds(name, body))) return broken('a new object was not immediately readable');
     const head = await bench.store.head(name, bench.call);
-    if (head?.size !== smallBytes) return broken('the head of a new object did not have its size');
+    if (head?.size !== smallBytes) return broken('HEAD returned the wrong size for a new object');
     await bench.store.delete(name, bench.call);
     if ((await bench.get(name, smallBytes)) !== undefined) return broken('a deleted object could still be read');
-    if ((await bench.store.head(name, bench.call)) !== undefined) return broken('a deleted object still had a head');
+    if ((await bench.store.head(name, bench.call)) !== undefined) return broken('HEAD still found a deleted object');
   }
-  return kept(`${count} objects read right after their creation and their end`);
+  return kept(`${count} objects read immediately after creation and deletion`);
 }
 
 /** An upload cannot be seen before its completion; afterwards all its parts are there, in order. */
@@ -57,17 +57,19 @@ export async function checkUploads(bench: Bench): Promise<Finding> {
   const parts = [firstBytes, smallBytes].filter((length) => length > 0).map((length) => bench.newBody(length));
   const upload = await bench.upload(name, parts);
   if ((await bench.store.head(name, bench.call)) !== undefined)
-    return broken('an upload could be seen before its completion');
+    return broken('an upload was visible before it completed');
   if ((await upload.complete(bench.call)) !== 'created')
-    return broken('the store said that a new object had existed before');
+    return broken('the store reported that a new object already existed');
   const whole = concatBytes(...parts);
-  if (!(await bench.holds(name, whole))) return broken('an upload came back with other content');
+  if (!(await bench.holds(name, whole))) return broken('reading an uploaded object returned incorrect data');
   const offset = Math.max(0, firstBytes - 50);
   const across = await bench.store.getRange(name, { offset, length: smallBytes }, bench.call);
   if (across === undefined || !equalBytes(across, whole.subarray(offset, offset + smallBytes))) {
-    return broken('a range of an upload came back with other content');
+    return broken('a range read of an uploaded object returned incorrect data');
   }
   return kept(
-    parts.length === 1 ? 'one of one part' : `one of two parts, ${whole.length} bytes, and a range across both`,
+    parts.length === 1
+      ? 'a single-part upload'
+      : `a two-part upload of ${whole.length} bytes, and a range across both parts`,
   );
 }

@@ -34,7 +34,7 @@ export function requestKey(keyed: Keyed | undefined, random: Random): RequestKey
 export function clientKey(idempotencyKey: string, keySpace?: string): RequestKey {
   const bytes = utf8(idempotencyKey);
   if (bytes.length === 0 || bytes.length > limits.idempotencyKeyMaxBytes) {
-    const message = `an idempotency key has 1 to ${limits.idempotencyKeyMaxBytes} bytes`;
+    const message = `idempotency key must be 1 to ${limits.idempotencyKeyMaxBytes} bytes`;
     throw new ServiceError('invalid', message, { field: 'idempotencyKey' });
   }
   const writer = new ByteWriter();

@@ -11,7 +11,7 @@ export function failureOf(result: CommandResult): ServiceError {
     case 'taken':
       return new ServiceError('conflict', takenMessage(result.dead), { field: 'code' });
     case 'redraw':
-      return new ServiceError('unavailable', 'no free code was found; try again, or ask for a longer code');
+      return new ServiceError('unavailable', 'could not generate an unused code; try again, or request a longer code');
     case 'notFound':
       return notFound();
     case 'versionNotFound':
@@ -21,13 +21,15 @@ export function failureOf(result: CommandResult): ServiceError {
     case 'gone':
       return gone(result.reason);
     case 'revisionMismatch':
-      return new ServiceError('preconditionFailed', `the revision is ${result.actual} now`, { field: 'ifRevision' });
+      return new ServiceError('preconditionFailed', `revision mismatch: the current revision is ${result.actual}`, {
+        field: 'ifRevision',
+      });
     case 'kvBatchMismatch': {
-      const message = `operation ${result.operation}: the revision of the key is ${result.actual} now; nothing was done`;
+      const message = `operation ${result.operation}: revision mismatch: the current revision is ${result.actual}; no changes were applied`;
       return new ServiceError('preconditionFailed', message, { field: `operations[${result.operation}]` });
     }
     case 'idempotencyMismatch':
-      return new ServiceError('idempotencyMismatch', 'the idempotency key was used with another request', {
+      return new ServiceError('idempotencyMismatch', 'the idempotency key was already used for a different request', {
         field: 'idempotencyKey',
       });
     default:
@@ -36,7 +38,7 @@ export function failureOf(result: CommandResult): ServiceError {
 }
 
 export function notFound(): ServiceError {
-  return new ServiceError('notFound', 'there is no link with this code');
+  return new ServiceError('notFound', 'link not found');
 }
 
 export function gone(reason: DeadReason): ServiceError {
@@ -44,9 +46,7 @@ export function gone(reason: DeadReason): ServiceError {
 }
 
 function takenMessage(dead: boolean): string {
-  return dead
-    ? 'the code belonged to a link that was deleted or has expired, and codes are not reused'
-    : 'the code is taken';
+  return dead ? 'the code belonged to a deleted or expired link and cannot be reused' : 'the code is already in use';
 }
 
 /** Returns a thrown ServiceError; throws anything else again, because it is a defect. */

@@ -6,29 +6,29 @@ import type { StreamResult, StreamVerdict } from '../../core/statemachine/result
 type Refusal = Exclude<StreamVerdict, 'done' | 'exists' | 'repeated'>;
 
 const errors: Readonly<Record<Refusal, (result: StreamResult) => ServiceError>> = {
-  notFound: () => new ServiceError('notFound', 'there is no such stream or message'),
-  differs: () => new ServiceError('conflict', 'the stream exists with other settings'),
+  notFound: () => new ServiceError('notFound', 'stream or message not found'),
+  differs: () => new ServiceError('conflict', 'the stream already exists with different settings'),
   closed: () => new ServiceError('preconditionFailed', 'the stream is closed'),
-  contentType: () => new ServiceError('conflict', 'the stream has another content type'),
-  order: () => new ServiceError('preconditionFailed', 'the order is not greater than that of the last append'),
-  expected: ({ next }) => new ServiceError('preconditionFailed', `the next message gets the number ${next}`),
-  fence: () => new ServiceError('preconditionFailed', 'the stream has another fence: another writer has taken over'),
+  contentType: () => new ServiceError('conflict', 'the content type does not match the stream’s'),
+  order: () =>
+    new ServiceError(
+      'preconditionFailed',
+      'the sequence value (Stream-Seq) must be greater than that of the previous append',
+    ),
+  expected: ({ next }) =>
+    new ServiceError('preconditionFailed', `expected number mismatch: the next message number is ${next}`),
+  fence: () => new ServiceError('preconditionFailed', 'fence mismatch: another writer has taken over the stream'),
   staleEpoch: ({ epoch }) =>
-    new ServiceError('preconditionFailed', `a producer with this id has taken over, with epoch ${epoch}`),
-  gap: ({ sequence }) =>
-    new ServiceError('preconditionFailed', `the producer has left out a batch: the next sequence is ${sequence}`),
-  partsGone: () => new ServiceError('unavailable', 'the message took too long and was given up: send it again'),
+    new ServiceError('preconditionFailed', `stale producer epoch: the current epoch is ${epoch}`),
+  gap: ({ sequence }) => new ServiceError('preconditionFailed', `producer sequence gap: expected sequence ${sequence}`),
+  partsGone: () => new ServiceError('unavailable', 'the upload expired before it completed; send the message again'),
   notJson: () =>
-    new ServiceError('invalid', 'the messages of this stream are JSON values, in UTF-8 without a byte order mark', {
+    new ServiceError('invalid', 'messages in this stream must be valid JSON, in UTF-8 without a byte order mark', {
       field: 'messages',
     }),
-  full: () =>
-    new ServiceError(
-      'tooLarge',
-      'the stream would hold more than streams.maxBytes: cut off its beginning, or let it keep less',
-    ),
-  noNumbers: () => new ServiceError('conflict', 'the numbers of this stream are used up: go on under another name'),
-  newEpoch: () => new ServiceError('invalid', 'the first batch of an epoch has the sequence 0'),
+  full: () => new ServiceError('tooLarge', 'the stream would exceed streams.maxBytes; trim it or reduce its retention'),
+  noNumbers: () => new ServiceError('conflict', 'the stream has run out of message numbers; use a new stream name'),
+  newEpoch: () => new ServiceError('invalid', 'the first batch of a producer epoch must have sequence 0'),
 };
 
 /** Returns why the stream has refused a write; undefined for one that has taken effect, now or earlier. */

@@ -46,5 +46,5 @@ export function parsePosition(text: string): StreamPosition | undefined {
 export function positionOf(text: string): StreamPosition {
   const position = parsePosition(text);
   if (position !== undefined) return position;
-  throw new ServiceError('invalid', 'position is not that of an earlier answer', { field: 'position' });
+  throw new ServiceError('invalid', 'invalid position; use one from an earlier response', { field: 'position' });
 }

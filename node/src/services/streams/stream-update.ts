@@ -50,7 +50,7 @@ export async function readUpdate(
   const asked = isNumber ? options : ({ ...options, consistency: 'linearizable' } as const);
   const read = async (from: number) => streams.read(name, from, asked);
   const page = await read(numberAt(start));
-  if (page === undefined) throw notFound('there is no such stream');
+  if (page === undefined) throw notFound('stream not found');
   return searched(newsOf(page, isNumber ? Math.min(start, page.head.next) : start), read);
 }
 
@@ -67,7 +67,7 @@ export async function* followUpdates(
   do {
     const from = last?.position ?? start;
     const page = await followed.read(numberAt(from));
-    if (page === undefined) throw notFound(last === undefined ? 'there is no such stream' : 'the stream was deleted');
+    if (page === undefined) throw notFound(last === undefined ? 'stream not found' : 'the stream was deleted');
     // Readers share pages, so one may be from before a change that this reader knows of, and the others will in a moment.
     if (last === undefined || !isOlder(page.head, last.page.head)) {
       last = await searched(newsOf(page, from), async (number) => earlierPage(followed, number, page.head));

@@ -81,7 +81,7 @@ it('a stream that drops its oldest messages takes new ones for ever, up to the m
   const keep = async (bytes: number) =>
     streams.change('log', { action: 'keep', retention: { messages: undefined, seconds: undefined, bytes } }, options);
   await append(1);
-  await expect(keep(1001)).rejects.toThrow(/^a stream holds at most 1000 bytes \(streams\.maxBytes\)/);
+  await expect(keep(1001)).rejects.toThrow(/^retention must be at most 1000 bytes \(streams\.maxBytes\)/);
   await keep(1000);
   for (let i = 0; i < 50; i++) expect(await append(90)).toBe('done');
   expect(await append(2000)).toBe('full');

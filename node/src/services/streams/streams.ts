@@ -200,13 +200,9 @@ export function changeCommand(
 ): ChangeStream {
   checkName(name);
   if (change.action === 'keep' && (change.retention.bytes ?? 0) > maxBytes)
-    throw new ServiceError(
-      'invalid',
-      `a stream holds at most ${maxBytes} bytes (streams.maxBytes), so it keeps no more`,
-      {
-        field: 'retention.bytes',
-      },
-    );
+    throw new ServiceError('invalid', `retention must be at most ${maxBytes} bytes (streams.maxBytes)`, {
+      field: 'retention.bytes',
+    });
   checkTexts({ fence: change.action === 'fence' ? change.text : undefined });
   const fields = { number: 0, batch: 0, text: undefined, retention: keepAll, ...change };
   return { type: 'changeStream', dedup: noDedup, name, ...fields };
@@ -235,9 +231,9 @@ function checkTexts(
 function checkMessages(messages: readonly NewMessage[]): void {
   for (const { headers, value } of messages) {
     if (value.length > limits.streamMessageMaxBytes)
-      throw new ServiceError('tooLarge', `a message has at most ${limits.streamMessageMaxBytes} bytes`);
+      throw new ServiceError('tooLarge', `message must be at most ${limits.streamMessageMaxBytes} bytes`);
     const headerLength = headers.reduce((sum, [name, text]) => sum + name.length + text.length, 0);
     if (headerLength > headerMaxBytes)
-      throw new ServiceError('tooLarge', `the headers of a message have at most ${headerMaxBytes} characters`);
+      throw new ServiceError('tooLarge', `message headers must total at most ${headerMaxBytes} characters`);
   }
 }

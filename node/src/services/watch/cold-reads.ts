@@ -51,7 +51,9 @@ export class ColdReads {
       if (this.#running.has(id)) continue;
       this.#waiting.delete(id);
       if (this.#clock.monotonicMs() - read.sinceMs > waitMaxMs)
-        read.outcome.reject(new ServiceError('overloaded', 'too many watches wait for the object store'));
+        read.outcome.reject(
+          new ServiceError('overloaded', 'too many watches are waiting for the object store; try again'),
+        );
       else void this.#run(id, read);
     }
   }

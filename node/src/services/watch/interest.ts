@@ -55,14 +55,11 @@ export const interestMaxItems = 1000;
 export function checkInterest({ codes, keys, ranges, creators = [], streams = [] }: Interest): void {
   const count = codes.length + keys.length + ranges.length + creators.length + streams.length;
   if (count === 0)
-    throw new ServiceError(
-      'invalid',
-      'name what is to be watched: a code, a key, a prefix of keys, a creator or a stream',
-    );
+    throw new ServiceError('invalid', 'specify at least one code, key, key prefix, creator or stream to watch');
   if (count > interestMaxItems)
     throw new ServiceError(
       'invalid',
-      `a watch has at most ${interestMaxItems} codes, keys, ranges, creators and streams, not ${count}`,
+      `a watch can have at most ${interestMaxItems} codes, keys, ranges, creators and streams, got ${count}`,
     );
   for (const code of codes)
     if (!isLinkCode(code))
@@ -80,9 +77,9 @@ function checkRange({ gte, lt }: KeyBounds): void {
   // The place behind a key has one byte more than the key.
   const maxBytes = limits.kvKeyMaxBytes + 1;
   if (Math.max(gte.length, lt?.length ?? 0) > maxBytes)
-    throw new ServiceError('invalid', `a prefix, or an end of a range, has at most ${maxBytes} bytes`);
+    throw new ServiceError('invalid', `a prefix or range bound must be at most ${maxBytes} bytes`);
   if (lt !== undefined && compareBytes(gte, lt) >= 0)
-    throw new ServiceError('invalid', 'a range ends before it starts', { field: 'lt' });
+    throw new ServiceError('invalid', 'range end must not be before its start', { field: 'lt' });
 }
 
 /** Returns the same interest however it was named: a place in its listing counts its items. */

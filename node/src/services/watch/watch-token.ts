@@ -155,7 +155,7 @@ function readPacked(reader: ByteReader, shards: readonly ShardId[]): Positions {
     const packed = Number(bits & ((1n << BigInt(packedBits)) - 1n));
     bits >>= BigInt(packedBits);
     const index = Math.floor(packed / 64) * 2 ** (packed % 64);
-    if (!Number.isSafeInteger(index)) throw new DecodeError('no log has such an index');
+    if (!Number.isSafeInteger(index)) throw new DecodeError('log index out of range');
     positions.set(shard, { index, listing: undefined });
   }
   return positions;

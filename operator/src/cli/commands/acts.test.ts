@@ -51,7 +51,10 @@ describe('fence and drain', () => {
       exitCode: 3,
       err: expect.stringContaining('has no node links-7; its nodes are links-'),
     });
-    expect(await rig.run('drain')).toMatchObject({ exitCode: 2, err: expect.stringContaining('NODE is missing') });
+    expect(await rig.run('drain')).toMatchObject({
+      exitCode: 2,
+      err: expect.stringContaining('missing argument NODE'),
+    });
   });
 
   it('keep changes that another client makes at the same moment', async () => {

@@ -7,7 +7,7 @@ import { condition } from '../../../world/tested-cluster.ts';
 import { clusterName } from '../../../world/world.ts';
 
 const goneMs = 120_000;
-const advice = /delete the ShortLinkCluster, and create it again with bootstrap\.fromObjectStore: \{\} in its spec/;
+const advice = /delete the ShortLinkCluster and re-create it with bootstrap\.fromObjectStore: \{\} in its spec/;
 
 scenario(
   'a cluster that is applied again after all its volumes are lost says how its links come back, and they do',

@@ -123,7 +123,7 @@ class IndexBlockDecoder {
       this.#run++;
       this.#left = this.#runRows[this.#run] ?? 0;
       this.#number = this.#firstNumbers[this.#run] ?? 0;
-      if (this.#left === 0) throw new DecodeError('a run of index rows has none');
+      if (this.#left === 0) throw new DecodeError('empty run of index rows');
     } else {
       this.#number += this.#differences[this.#nextDifference++] ?? 0;
       if (!Number.isSafeInteger(this.#number)) throw new DecodeError('a number of an index row is beyond 2^53');

@@ -33,7 +33,7 @@ export class RowBlock implements Block {
     for (const [i, length] of lengths.entries()) {
       this.#starts[i] = at;
       at += length;
-      if (at > payload.length) throw new DecodeError('a group of rows passes the end of its block');
+      if (at > payload.length) throw new DecodeError('a row group extends past the end of its block');
     }
     if (at !== payload.length) throw new DecodeError('the groups of a block do not fill it');
     this.#starts[groups] = at;
@@ -90,7 +90,7 @@ export class RowBlock implements Block {
 
 function restKey(reader: ByteReader, previous: Uint8Array): Uint8Array {
   const shared = reader.varint();
-  if (shared > previous.length) throw new DecodeError('a key shares more than the key before it has');
+  if (shared > previous.length) throw new DecodeError('a key’s shared prefix is longer than the previous key');
   const rest = reader.bytes();
   if (shared + rest.length > chunkLimits.keyMaxBytes) throw new DecodeError('a key is too long');
   return concatBytes(previous.subarray(0, shared), rest);

@@ -95,7 +95,8 @@ function readTimeline(reader: ByteReader): Timeline {
   for (let i = 0; i < count; i++) {
     revision += (revisions[i] ?? 0) + 1;
     timeMs += unzigzag(times[i] ?? 0);
-    if (!Number.isSafeInteger(revision) || !Number.isSafeInteger(timeMs)) throw new DecodeError('a knot beyond 2^53');
+    if (!Number.isSafeInteger(revision) || !Number.isSafeInteger(timeMs))
+      throw new DecodeError('a timeline point exceeds 2^53');
     knots.push({ revision, timeMs });
   }
   return new Timeline(knots);

@@ -134,7 +134,7 @@ export class LinkBlock implements Block {
     const expiresAtMs =
       (kind & linkKinds.hasExpiry) === 0 ? undefined : timeOf(createdAtMs, columns.valueOf('expiresAt', row));
     if (revision > Number.MAX_SAFE_INTEGER || updatedAtMs < createdAtMs)
-      throw new DecodeError('a link before its birth');
+      throw new DecodeError('a link has an invalid revision or update time');
     const url = this.#texts().urlOf(columns.placeOf('createRevision', row));
     const creator = this.#creatorOf(row);
     return joinLinkValue({

@@ -32,7 +32,7 @@ export function describeStateRow(key: Uint8Array, value: Uint8Array): RowFacts {
       return { revision: row.revision, expiresAtMs: undefined, tombstone: row.value === undefined };
     }
     default:
-      throw new DecodeError(`rows of namespace ${key[0]} do not belong into a chunk`);
+      throw new DecodeError(`rows of namespace ${key[0]} are not allowed in a chunk`);
   }
 }
 

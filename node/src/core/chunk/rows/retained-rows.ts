@@ -68,7 +68,7 @@ function recordAt(timeMs: number, row: ChunkRow): ChunkRow {
   return { key: row.key, value: recordTombstone(record.revision) };
 }
 
-/** Returns a batch with holes for the messages before `first`; undefined when it has no others. */
+/** Replaces messages before `first` with holes. Returns undefined if no message remains. */
 function messagesFrom(first: number, row: ChunkRow): ChunkRow | undefined {
   const pair = decodeKvValue(row.value);
   const { timeMs, messages } = decodeBatch(pair.value ?? emptyBytes);

@@ -90,7 +90,8 @@ export class BlockIndex {
     const reader = new ByteReader(bytes);
     const count = reader.varint();
     // A block needs at least ten bytes in the index, so a wrong count is detected before large arrays are allocated.
-    if (count > chunkLimits.blocksMax || count * 10 > bytes.length) throw new DecodeError(`index of ${count} blocks`);
+    if (count > chunkLimits.blocksMax || count * 10 > bytes.length)
+      throw new DecodeError(`invalid index block count ${count}`);
     this.blockCount = count;
     this.#starts = new Uint32Array(count + 1);
     this.#offsets = new Float64Array(count + 1);
@@ -143,12 +144,12 @@ export class BlockIndex {
       const shared = reader.varint();
       const rest = reader.bytes();
       if (shared > previous.length || shared + rest.length > chunkLimits.keyMaxBytes)
-        throw new DecodeError(`separator of block ${block}`);
+        throw new DecodeError(`invalid separator for block ${block}`);
       const separator = new Uint8Array(shared + rest.length);
       separator.set(previous.subarray(0, shared));
       separator.set(rest, shared);
       if (block > 0 && compareBytes(previous, separator) >= 0)
-        throw new DecodeError(`the separator of block ${block} does not follow the one before`);
+        throw new DecodeError(`the separator of block ${block} is out of order`);
       separators.raw(separator);
       if (separators.length > chunkLimits.separatorsMaxBytes) throw new DecodeError('the separators are too long');
       this.#starts[block + 1] = separators.length;
@@ -164,7 +165,7 @@ export class BlockIndex {
     const rowCount = reader.varint();
     const rawBytes = reader.varint();
     const hasExpiry = reader.uint8();
-    if (hasExpiry > 1) throw new DecodeError(`expiry of block ${block}`);
+    if (hasExpiry > 1) throw new DecodeError(`invalid expiry for block ${block}`);
     this.#expiries[block] = hasExpiry === 1 ? reader.varint() : Infinity;
     const isPossible =
       storedBytes > 0 &&
@@ -172,7 +173,8 @@ export class BlockIndex {
       rowCount > 0 &&
       rowCount <= chunkLimits.blockMaxRows &&
       rawBytes <= chunkLimits.blockMaxRawBytes;
-    if (!isPossible) throw new DecodeError(`block ${block} of ${storedBytes} bytes and ${rowCount} rows`);
+    if (!isPossible)
+      throw new DecodeError(`block ${block} has an invalid size: ${storedBytes} bytes, ${rowCount} rows`);
     this.#offsets[block + 1] = (this.#offsets[block] ?? 0) + storedBytes;
     this.#rowCounts[block] = rowCount;
     this.#rawBytes[block] = rawBytes;
@@ -183,7 +185,7 @@ function readFilters(reader: ByteReader): FilterEntry[] {
   const policy = reader.uint8();
   if (policy !== filterPolicy) throw new DecodeError(`filter of unknown policy ${policy}`);
   const count = reader.varint();
-  if (count > chunkLimits.blocksMax) throw new DecodeError(`filter of ${count} parts`);
+  if (count > chunkLimits.blocksMax) throw new DecodeError(`invalid filter part count ${count}`);
   const filters: FilterEntry[] = [];
   let offset = 0;
   for (let i = 0; i < count; i++) {
@@ -191,10 +193,10 @@ function readFilters(reader: ByteReader): FilterEntry[] {
     const crc = reader.uint32();
     const blockCount = reader.varint();
     const keyCount = reader.varint();
-    if (blockCount === 0 || blockCount > chunkLimits.blocksMax) throw new DecodeError(`filter part ${i}`);
+    if (blockCount === 0 || blockCount > chunkLimits.blocksMax) throw new DecodeError(`invalid filter part ${i}`);
     filters.push({ offset, storedBytes, crc, blockCount, keyCount });
     offset += storedBytes;
-    if (!Number.isSafeInteger(offset)) throw new DecodeError(`filter of ${offset} bytes`);
+    if (!Number.isSafeInteger(offset)) throw new DecodeError(`invalid filter size: ${offset} bytes`);
   }
   return filters;
 }

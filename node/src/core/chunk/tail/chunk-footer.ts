@@ -55,13 +55,13 @@ export function decodeFooter(bytes: Uint8Array, codec: ChunkCodec): ChunkFooter 
   if (bytes.length !== footerBytes) throw new DecodeError(`footer of ${bytes.length} bytes instead of ${footerBytes}`);
   const checked = footerBytes - magic.length - 4;
   if (!equalBytes(bytes.subarray(footerBytes - magic.length), magic))
-    throw new DecodeError('this is no chunk, or its end is missing');
+    throw new DecodeError('the file is not a chunk, or is truncated');
   const reader = new ByteReader(bytes);
   const [model = 0, filterBytes = 0, index = 0, properties = 0] = Array.from({ length: 4 }, () => reader.uint32());
   const [modelCrc = 0, indexCrc = 0, propertiesCrc = 0] = Array.from({ length: 3 }, () => reader.uint32());
   const chunkBytes = reader.uint64();
   const version = reader.uint32();
-  if (reader.uint32() !== codec.crc32(bytes.subarray(0, checked))) throw new DecodeError('checksum of the footer');
+  if (reader.uint32() !== codec.crc32(bytes.subarray(0, checked))) throw new DecodeError('footer checksum mismatch');
   if (version !== chunkFormatVersion) throw new DecodeError(`chunk of unknown version ${version}`);
   return {
     model: { bytes: model, crc: modelCrc },

@@ -109,7 +109,7 @@ export function decodeChunkProperties(bytes: Uint8Array): ChunkProperties {
   const namespaces = readList(reader, () => readNamespace(reader));
   reader.end();
   for (const [i, one] of namespaces.entries()) {
-    if (one.namespace <= (namespaces[i - 1]?.namespace ?? -1)) throw new DecodeError('namespaces do not rise');
+    if (one.namespace <= (namespaces[i - 1]?.namespace ?? -1)) throw new DecodeError('namespaces are out of order');
   }
   return { origin, parameters, contentDigest, rowSum, revisions, namespaces };
 }
@@ -143,7 +143,7 @@ function readNamespace(reader: ByteReader): NamespaceProperties {
 
 function readList<T>(reader: ByteReader, read: () => T): T[] {
   const count = reader.varint();
-  if (count > chunkLimits.listMaxItems) throw new DecodeError(`list of ${count} items`);
+  if (count > chunkLimits.listMaxItems) throw new DecodeError(`invalid list length ${count}`);
   const items: T[] = [];
   for (let i = 0; i < count; i++) items.push(read());
   return items;
@@ -151,6 +151,6 @@ function readList<T>(reader: ByteReader, read: () => T): T[] {
 
 function readBit(reader: ByteReader): boolean {
   const bit = reader.uint8();
-  if (bit > 1) throw new DecodeError(`flag is ${bit}`);
+  if (bit > 1) throw new DecodeError(`invalid flag value ${bit}`);
   return bit === 1;
 }

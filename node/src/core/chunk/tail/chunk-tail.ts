@@ -127,7 +127,7 @@ function checkLengths(footer: ChunkFooter): number {
     footer.index.bytes <= chunkLimits.indexMaxBytes &&
     footer.properties.bytes <= chunkLimits.propertiesMaxBytes;
   const tailBytes = tailBytesOf(footer);
-  if (!isPossible || tailBytes > footer.chunkBytes) throw new DecodeError('lengths in the footer');
+  if (!isPossible || tailBytes > footer.chunkBytes) throw new DecodeError('invalid lengths in the footer');
   return tailBytes;
 }
 

@@ -80,7 +80,8 @@ export class FuseFilter {
     const segmentBits = reader.uint8();
     const segments = reader.varint();
     const seed = reader.uint8();
-    if (segmentBits > segmentBitsMax || segments < 1 || seed >= attemptsMax) throw new DecodeError('shape of a filter');
+    if (segmentBits > segmentBitsMax || segments < 1 || seed >= attemptsMax)
+      throw new DecodeError('invalid filter dimensions');
     const slots = reader.raw(reader.remaining);
     const expected = slotCount({ segmentBits, segments });
     if (slots.length !== expected) throw new DecodeError(`filter of ${slots.length} slots instead of ${expected}`);

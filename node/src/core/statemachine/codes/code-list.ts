@@ -32,7 +32,7 @@ export function codesProblem(codes: Uint8Array, length: number, count: number): 
     const isDrawn = codes[start] !== 0;
     for (let i = start; i < start + length; i++) {
       if (isDrawn ? !isDigit(codes[i]) : codes[i] !== 0)
-        return `the code of link ${place} has a character that is no digit of generated codes`;
+        return `the generated code of link ${place} contains an invalid character`;
     }
   }
   return undefined;

@@ -101,7 +101,7 @@ describe.each([
   it.each<[string, ChangePart, object]>([
     ['the link has another revision', updateLink('hello', { disabled: true, ifRevision: 9 }), { actual: 1 }],
     ['the link to delete has another revision', deleteLink('hello', { ifRevision: 9 }), { actual: 1 }],
-    ['the code is taken', createLink('hello'), { kind: 'taken' }],
+    ['the code is already in use', createLink('hello'), { kind: 'taken' }],
     ['the key exists', kvPut('hello', 'x', { ifRevision: 0 }), { actual: 2 }],
     ['the key to delete has another revision', kvDelete('hello', { ifRevision: 1 }), { actual: 2 }],
     [
@@ -112,7 +112,7 @@ describe.each([
     ['the stream has another fence', appendStream(log, ['x'], { fence: 'other' }), { verdict: 'fence' }],
     ['the producer has left out a batch', sent(3), { verdict: 'gap', sequence: 1 }],
     ['the producer has sent the batch before', sent(0), { verdict: 'repeated' }],
-    ['there is no such stream', changeStream('{hello}.other', 'delete'), { verdict: 'notFound' }],
+    ['stream not found', changeStream('{hello}.other', 'delete'), { verdict: 'notFound' }],
   ])('does nothing at all when %s', (_why, refused, reason) => {
     const shard = filled(isCold);
     const before = rowsOf(shard);
@@ -158,11 +158,11 @@ it('leaves the streams of a deleted link, unless it deletes them as well', () =>
 it('takes only what has one routing key, and a code that the client has chosen', () => {
   const problemOf = (...parts: readonly ChangePart[]) => commandProblem(change(...parts));
   expect(problemOf(createLink('a/b'), kvPut('a/b', ''), appendStream('x{a/b}', []))).toBeUndefined();
-  expect(problemOf(kvPut('a', ''), kvPut('b', ''))).toBe('part 1: it does not lie with part 0');
-  expect(problemOf(deleteLink('a'), appendStream('a', []))).toBe('part 1: it does not lie with part 0');
-  expect(problemOf(createLink('a', { generated: true }))).toBe('part 0: the link has no code of its own');
+  expect(problemOf(kvPut('a', ''), kvPut('b', ''))).toBe('part 1: it must have the same routing key as part 0');
+  expect(problemOf(deleteLink('a'), appendStream('a', []))).toBe('part 1: it must have the same routing key as part 0');
+  expect(problemOf(createLink('a', { generated: true }))).toBe('part 0: the link must have an explicit code');
   expect(problemOf(kvPut('a', ''), deleteLink(''))).toBe('part 1: code is not a link code');
-  expect(problemOf()).toBe('a change of 0 parts; it must have 1 to 100');
+  expect(problemOf()).toBe('a transaction must have 1 to 100 parts, got 0');
 });
 
 it('is told to those who keep redirects in memory and to those who watch the links of a creator', () => {

@@ -79,7 +79,7 @@ function readParts(reader: ByteReader): ChangePart[] {
   for (let left = reader.varint(); left > 0; left--) {
     const number = reader.uint8();
     const spec = Object.values(parts).find((one) => one.number === typeNumberOf(number));
-    if (spec === undefined) throw new DecodeError(`command ${number} is no part of a change`);
+    if (spec === undefined) throw new DecodeError(`command ${number} is not allowed in a transaction`);
     read.push(readNumbered<ChangePart>(reader, spec, number));
   }
   return read;
@@ -87,7 +87,7 @@ function readParts(reader: ByteReader): ChangePart[] {
 
 function countProblem({ parts: { length } }: AtomicChange): string | undefined {
   const max = limits.changeMaxParts;
-  return length >= 1 && length <= max ? undefined : `a change of ${length} parts; it must have 1 to ${max}`;
+  return length >= 1 && length <= max ? undefined : `a transaction must have 1 to ${max} parts, got ${length}`;
 }
 
 function firstProblem(
@@ -104,9 +104,10 @@ function firstProblem(
 function partProblem(part: ChangePart, command: AtomicChange): string | undefined {
   // Another code may lie in another shard.
   if (part.type === 'createLink' && (part.code === undefined || part.generated))
-    return 'the link has no code of its own';
+    return 'the link must have an explicit code';
   return (
-    specOfPart(part).problem(part) ?? (sharesShardWithFirst(part, command) ? undefined : 'it does not lie with part 0')
+    specOfPart(part).problem(part) ??
+    (sharesShardWithFirst(part, command) ? undefined : 'it must have the same routing key as part 0')
   );
 }
 

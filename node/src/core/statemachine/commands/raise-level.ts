@@ -16,7 +16,7 @@ export const raiseLevel: CommandSpec<RaiseLevel> = {
   number: 22,
   write: (writer, { to }) => void writer.varint(to),
   read: (reader) => ({ type: 'raiseLevel', to: reader.varint() }),
-  problem: ({ to }) => (to > firstLevel ? undefined : `nothing is raised to level ${to}`),
+  problem: ({ to }) => (to > firstLevel ? undefined : `cannot raise the feature level to ${to}`),
   rows: () => [],
   routingKeys: () => [],
   coldCheck: undefined,

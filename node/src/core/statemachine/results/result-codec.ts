@@ -148,7 +148,7 @@ export function readResult(reader: ByteReader): CommandResult {
 function readSingleResult(reader: ByteReader): SingleResult {
   const number = reader.uint8();
   const isSingle = number !== codecs.atomicChange.number && number !== codecs.atomicChangeRefused.number;
-  if (!isSingle) throw new DecodeError('a change is a part of another one');
+  if (!isSingle) throw new DecodeError('transactions cannot be nested');
   return readNumbered(reader, number) as SingleResult;
 }
 

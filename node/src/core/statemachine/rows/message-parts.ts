@@ -32,7 +32,7 @@ export function isPartsName(name: string): boolean {
 export function storedNameProblem(name: string): string | undefined {
   if (!isPartsName(name)) return streamNameProblem(name);
   const [, tag] = /^\$parts\.[0-9a-f]{32}\{([^{}]+)\}$/.exec(name) ?? [];
-  return tag === undefined ? 'this is no name of a hidden stream' : undefined;
+  return tag === undefined ? 'invalid hidden stream name' : undefined;
 }
 
 export function writeParts(writer: ByteWriter, { id, bytes, sha256 }: MessageParts): void {

@@ -61,7 +61,7 @@ export class NewLinkReader {
 export function linkCountProblem(count: number): string | undefined {
   return Number.isInteger(count) && count >= 1 && count <= limits.batchMaxLinks
     ? undefined
-    : `${count} links; there must be 1 to ${limits.batchMaxLinks}`;
+    : `a batch must have 1 to ${limits.batchMaxLinks} links, got ${count}`;
 }
 
 /** Returns why rows that should be `count` new links are refused, or undefined. */
@@ -85,6 +85,6 @@ export function newLinkRowsProblem(rows: Uint8Array, count: number): string | un
 }
 
 function textProblem(field: string, text: Uint8Array, maxBytes: number): string | undefined {
-  if (text.length === 0 || text.length > maxBytes) return `${field} must have 1 to ${maxBytes} bytes`;
+  if (text.length === 0 || text.length > maxBytes) return `${field} must be 1 to ${maxBytes} bytes`;
   return isUtf8(text) ? undefined : `${field} is not UTF-8`;
 }

@@ -212,7 +212,7 @@ export function readMark(reader: ByteReader): StreamMark {
   const length = reader.varint();
   const end = reader.offset + length;
   const mark = { number: reader.varint(), timeMs: reader.varint(), bytes: reader.varint() };
-  if (reader.offset > end) throw new DecodeError('a mark of a stream is longer than its field');
+  if (reader.offset > end) throw new DecodeError('a retention sample is longer than its field');
   reader.skip(end - reader.offset);
   return mark;
 }

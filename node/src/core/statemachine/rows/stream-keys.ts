@@ -15,11 +15,11 @@ const numberBytes = 8;
 export function streamNameProblem(name: string): string | undefined {
   const bytes = utf8(name).length;
   if (bytes === 0 || bytes > limits.streamNameMaxBytes)
-    return `the name of a stream has 1 to ${limits.streamNameMaxBytes} bytes, not ${bytes}`;
-  if (!name.isWellFormed() || /\p{Cc}/u.test(name)) return 'the name of a stream has no control characters';
-  if (name.startsWith('$')) return 'names that begin with $ are reserved';
+    return `stream name must be 1 to ${limits.streamNameMaxBytes} bytes, got ${bytes}`;
+  if (!name.isWellFormed() || /\p{Cc}/u.test(name)) return 'stream name must not contain control characters';
+  if (name.startsWith('$')) return 'stream names that begin with $ are reserved';
   return /[{}]/.test(name) && tagOf(name) === undefined
-    ? 'a name has at most one {…}, which names what the stream lies with, and nothing else with { or }'
+    ? 'stream name may contain at most one {routing key} and no other braces'
     : undefined;
 }
 

@@ -12,7 +12,7 @@ export function writeFlag(writer: ByteWriter, flag: boolean): void {
 /** @throws DecodeError when the byte is neither 0 nor 1. */
 export function readFlag(reader: ByteReader): boolean {
   const flag = reader.uint8();
-  if (flag > 1) throw new DecodeError(`flag is ${flag}`);
+  if (flag > 1) throw new DecodeError(`invalid flag value ${flag}`);
   return flag === 1;
 }
 
@@ -38,7 +38,7 @@ export function readOptionalNumber(reader: ByteReader): number | undefined {
 export function readName<T>(reader: ByteReader, names: readonly T[]): T {
   const place = reader.uint8();
   const name = names[place];
-  if (name === undefined) throw new DecodeError(`no name at place ${place}`);
+  if (name === undefined) throw new DecodeError(`unknown enum value ${place}`);
   return name;
 }
 

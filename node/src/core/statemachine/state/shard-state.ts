@@ -138,7 +138,9 @@ export function decodeShardState(bytes: Uint8Array): ShardState {
 function readLevel(reader: ByteReader): number {
   const level = reader.varint();
   if (level > newestLevel)
-    throw new DecodeError(`the shard is at level ${level}, and this program supports levels up to ${newestLevel}`);
+    throw new DecodeError(
+      `the shard is at feature level ${level}, but this program supports only level ${newestLevel}`,
+    );
   return level;
 }
 

@@ -136,10 +136,12 @@ it('does not go on from what a copy of the cluster has written, and says so', as
   const copy = await ChunkCluster.start({ nodes: 3, bucket: chunks.bucket });
   await load(copy, 'b', 30);
   await copy.until('the complaint', () =>
-    copy.nodes.some(({ failures }) => failures.some((text) => text.includes('published by a copy of this cluster'))),
+    copy.nodes.some(({ failures }) =>
+      failures.some((text) => text.includes('published by an independent copy of this cluster')),
+    ),
   );
   const failures = copy.nodes.flatMap((node) => node.failures).join();
-  expect(failures).toContain('is ahead of the entries that are applied here');
+  expect(failures).toContain('is ahead of this replica’s applied index');
   expect(copy.objects('/checkpoints/')).toEqual(names);
 });
 

@@ -89,7 +89,7 @@ export class BackupSchedule {
       if (nowMs >= (this.#dueAtMs.get(shard) ?? 0))
         this.#start(shard, `the checkpoint of shard ${shard}`, async () => this.#checkpoint(shard, backup));
       if (backup.orphans.isDue)
-        this.#start(shard, `looking for orphans of checkpoints of shard ${shard}`, async () => backup.orphans.search());
+        this.#start(shard, `scanning for orphaned checkpoints of shard ${shard}`, async () => backup.orphans.search());
       if (backup.checks.isDue)
         this.#checks.start(`checking the checkpoint of shard ${shard}`, async () => backup.checks.checkNext());
     }

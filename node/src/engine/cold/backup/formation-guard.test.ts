@@ -30,7 +30,7 @@ it('lets a cluster form in an empty store, and refuses it beside another one', a
   const { bucket, guard } = newGuard();
   expect(await guard.refusal()).toBeUndefined();
   bucket.put(clusterManifestName(clusterId, 1), new Uint8Array(1), 0);
-  expect(await guard.refusal()).toContain(`the object store s3://links holds cluster ${clusterId}`);
+  expect(await guard.refusal()).toContain(`the object store s3://links already contains cluster ${clusterId}`);
 });
 
 it('asks for everything at once, so that the time-outs of lost answers do not add up', async () => {

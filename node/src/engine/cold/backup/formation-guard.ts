@@ -22,7 +22,7 @@ export function newFormationGuard(url: string, open: () => Promise<ObjectStore>)
         return occupant === undefined ? undefined : refusalText(url, occupant);
       } catch (error) {
         if (!(error instanceof ObjectStoreError)) throw error;
-        return `the object store ${url}, which may hold another cluster: ${error.message}`;
+        return `the object store ${url}, which may contain another cluster: ${error.message}`;
       }
     },
   };
@@ -39,6 +39,12 @@ async function clusterAt(open: () => Promise<ObjectStore>): Promise<string | und
   }
 }
 
+/** Released operators match the prefix "formation is refused", so it must not change. */
 function refusalText(url: string, cluster: string): string {
-  return `formation is refused: the object store ${url} holds cluster ${cluster}. To bring that one back: npx shortlink cluster rebuild --from ${url} --data DIR; on Kubernetes: delete the ShortLinkCluster, and create it again with bootstrap.fromObjectStore: {} in its spec. For a new cluster beside it: give objectStore.url another prefix`;
+  return (
+    `formation is refused: the object store ${url} already contains cluster ${cluster}. To restore it, run: npx ` +
+    `shortlink cluster rebuild --from ${url} --data DIR. On Kubernetes, delete the ShortLinkCluster and re-create ` +
+    'it with bootstrap.fromObjectStore: {} in its spec. To create a separate cluster, use another prefix in ' +
+    'objectStore.url'
+  );
 }

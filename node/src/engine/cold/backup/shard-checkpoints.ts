@@ -91,7 +91,7 @@ export class ShardCheckpoints {
     const before = this.newest;
     const { appliedIndex } = snapshot.state;
     if (before !== undefined && before.manifest.index > appliedIndex) {
-      throw new Error(`${before.name} is ahead of the entries that are applied here; waiting for them`);
+      throw new Error(`${before.name} is ahead of this replica’s applied index; waiting to catch up`);
     }
     const takenAtMs = this.#context.clock.nowMs();
     const kept = neededParts(before?.manifest.parts ?? [], snapshot.state);

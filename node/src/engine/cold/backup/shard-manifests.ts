@@ -130,7 +130,8 @@ export class ShardManifests {
       await this.#replace(manifest, name);
     } else if (setOf(there) !== setOf(manifest)) {
       throw new Error(
-        `${name} names other chunks than this cluster has: it was published by a copy of this cluster that went on by itself; shut one of the two down`,
+        `${name} does not match this cluster’s chunks: it was published by an independent copy of this cluster; ` +
+          'shut one of the two down',
       );
     }
   }
@@ -159,7 +160,7 @@ export class ShardManifests {
     if (secondBytes === undefined) return undefined;
     const second = decode(secondBytes);
     if (!(second instanceof DecodeError) || equalBytes(firstBytes, secondBytes)) return second;
-    throw new ObjectStoreError('corrupt', `two reads of ${name} have returned different bytes`);
+    throw new ObjectStoreError('corrupt', `two reads of ${name} returned different data`);
   }
 
   /** A version has one name only, and an idle shard gets no other version, so the damaged object must make room. */
@@ -169,7 +170,7 @@ export class ShardManifests {
       await this.#context.objects.delete(name, { timeoutMs: deleteTimeoutMs });
       if (await this.#create(manifest, name)) return;
     }
-    throw new Error(`${name} was not replaced: another node has led the shard meanwhile`);
+    throw new Error(`${name} was not replaced because the shard’s leader changed`);
   }
 
   async #create(manifest: ShardManifest, name: string): Promise<boolean> {

@@ -21,7 +21,7 @@ export async function fetchChunk(context: ChunkContext, held: HeldObject): Promi
   try {
     const roomBytes = context.files.roomBytes();
     if (!freesRows && object.sizeBytes > roomBytes)
-      throw new ChunkDiskFullError(`it has ${object.sizeBytes} bytes, and the disk has room for ${roomBytes}`);
+      throw new ChunkDiskFullError(`it needs ${object.sizeBytes} bytes, but only ${roomBytes} are available on disk`);
     // A holder may have a damaged copy without knowing it. The object in the store was read back before it counted.
     const isCopied =
       (await tryFetch(context, { object, holders })) || (await tryFetch(context, { object, holders: [] }));

@@ -16,8 +16,7 @@ import { collectShard } from './collect-shard.ts';
 import type { GarbageCollector } from './garbage-collector.ts';
 import { scrubShard } from './scrub-shard.ts';
 
-const uncheckedStore =
-  'this node has not been able to check yet whether the object store is safe, and changes nothing there until then; its log says why';
+const uncheckedStore = 'this node will not modify the object store until its safety check passes; see the node’s log';
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 

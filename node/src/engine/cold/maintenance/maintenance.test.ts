@@ -80,7 +80,7 @@ it('changes nothing in a store that was not checked yet, and says so', async () 
     const job = await nodeOf(chunks).maintenance.job();
     expect(job?.state).toMatchObject({
       kind: 'failed',
-      message: expect.stringContaining('has not been able to check yet'),
+      message: expect.stringContaining('until its safety check passes'),
     });
   }
   expect(await run(chunks, { kind: 'gc', dryRun: true })).toMatchObject({ kind: 'gc', dryRun: true });

@@ -42,7 +42,7 @@ export async function scrubShard(context: ChunkContext, job: ScrubJob): Promise<
     findings.push({ name: referenced.object.name, ...flaw, repair });
   }
   const extra = orphans.due.map(({ name, size }): ScrubFinding => {
-    return { name, problem: 'extra', detail: `${size} bytes that nothing can refer to any more`, repair: undefined };
+    return { name, problem: 'extra', detail: `${size} bytes, unreferenced`, repair: undefined };
   });
   return {
     shard,

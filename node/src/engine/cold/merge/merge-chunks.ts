@@ -35,7 +35,7 @@ export async function mergeChunks(context: ChunkContext, job: MergeJob): Promise
     const verdict = await verdictOn(context, job.shard, merged);
     if (verdict === 'done' || (verdict === 'late' && (await isOnRecord(context, job.shard, merged))))
       return context.observer.count('merged', sizeOf(merged.outputs));
-    throw new MergeStoppedError('the shard refused the outputs');
+    throw new MergeStoppedError('the shard rejected the merge outputs');
   } catch (error) {
     await abandon(context, job, written.writer);
     if (!(error instanceof MergeStoppedError)) throw error;
@@ -66,9 +66,7 @@ async function buildOutputs(
   // Apply would refuse this, too, but the message here names the cause: a defect, or an input that differs from its
   // record.
   if (!isBalanced(inputs, outputs, rows.dropped))
-    throw new Error(
-      `the outputs of merge ${record.id} of shard ${shard} do not have the rows of its inputs; the inputs stay`,
-    );
+    throw new Error(`the outputs of merge ${record.id} of shard ${shard} do not match its inputs; keeping the inputs`);
   return { type: 'merged', merge: record.id, outputs, dropped: rows.dropped };
 }
 

@@ -41,7 +41,7 @@ export class MergedRows {
   constructor(context: ChunkContext, sources: MergeSources) {
     const names = new Set(sources.record.inputs);
     this.inputs = sources.chunks.filter(({ object }) => names.has(object.name));
-    if (this.inputs.length < names.size) throw new MergeStoppedError('an input has left the chunk set');
+    if (this.inputs.length < names.size) throw new MergeStoppedError('a merge input is no longer in the chunk set');
     this.#context = context;
     this.#sources = sources;
     this.#sum = new RowSum(context.codec);
@@ -64,7 +64,7 @@ export class MergedRows {
     };
     for await (const rows of mergeRows(sources, options)) {
       await this.#context.yieldThread();
-      if (!isWanted()) throw new MergeStoppedError('the merge is over');
+      if (!isWanted()) throw new MergeStoppedError('the merge is no longer active');
       yield rows;
     }
   }

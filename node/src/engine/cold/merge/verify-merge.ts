@@ -67,7 +67,7 @@ class ExpectedRows {
     if (this.#flaw !== undefined) return;
     const output = this.#outputs[this.#place];
     if (output === undefined) {
-      this.#flaw = 'the outputs lack rows of the inputs';
+      this.#flaw = 'input rows are missing from the outputs';
       return;
     }
     if (compareBytes(row.key, output.lastKey) <= 0) {

@@ -78,7 +78,7 @@ export class ObjectSink {
    */
   #check(outcome: 'created' | 'exists' | 'gone'): void {
     if (outcome === 'created') return;
-    const message = `${this.#name} ${outcome === 'gone' ? 'does not exist' : 'is another object'} after its upload; uploading again`;
+    const message = `${this.#name} ${outcome === 'gone' ? 'does not exist' : 'has different content'} after its upload; uploading again`;
     throw new ObjectStoreError('conflict', message);
   }
 

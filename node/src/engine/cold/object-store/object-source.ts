@@ -23,7 +23,8 @@ export function isDamage(error: unknown): error is ChunkCorruptError | ObjectMis
 export function objectSource(store: ObjectStore, name: string, sizeBytes: number): ChunkSource {
   return {
     read: async (offset, length) => {
-      if (offset + length > sizeBytes) throw new ChunkCorruptError(`${name} has no ${length} bytes at ${offset}`);
+      if (offset + length > sizeBytes)
+        throw new ChunkCorruptError(`cannot read ${length} bytes at offset ${offset} of ${name}`);
       try {
         const bytes = await store.getRange(name, { offset, length }, { timeoutMs });
         if (bytes === undefined) throw new ObjectMissingError(`${name} is not in the object store`);

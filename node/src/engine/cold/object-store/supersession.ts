@@ -68,7 +68,9 @@ export class Supersession {
     if (this.#message === undefined) {
       const by = await supersededBy(this.#objects, clusterId, this.#sha256Of);
       if (by === undefined) return;
-      this.#message = `cluster ${clusterId} was superseded by cluster ${by}, which was rebuilt from its objects; this cluster still serves its data and uploads nothing any more: shut it down`;
+      this.#message =
+        `cluster ${clusterId} was superseded by cluster ${by}, which was rebuilt from its backup; this cluster ` +
+        'still serves requests but no longer uploads: shut it down';
       this.#onSuperseded(this.#message);
     }
     throw new SupersededError(this.#message);

@@ -33,7 +33,7 @@ export async function verifyObject(
   const tail = await openTail(paced, { codec, chunkBytes, tailBytes });
   await verifyChunk(new ChunkReader({ tail, source: paced, codec }), { codec, describe });
   if (!isSameObject(objectOf(name, tail), object))
-    throw new ChunkCorruptError(`${name} is an undamaged chunk, but not the recorded one`);
+    throw new ChunkCorruptError(`${name} is a valid chunk but does not match its recorded metadata`);
 }
 
 /** Returns whether a chunk is undamaged, by the same checks. */

@@ -183,8 +183,8 @@ describe('the cache on disk', () => {
     const other = newLibrary({ tailCacheBytes: 0 });
     other.bucket.delete(name);
     other.bucket.put(name, wrong, 0);
-    await expect(other.lookUp(rowOf(7).key)).rejects.toThrow('cannot be read');
-    await expect(other.lookUp(rowOf(7).key)).rejects.toThrow('cannot be read');
+    await expect(other.lookUp(rowOf(7).key)).rejects.toThrow('cannot read a chunk');
+    await expect(other.lookUp(rowOf(7).key)).rejects.toThrow('cannot read a chunk');
     other.bucket.delete(name);
     other.bucket.put(name, bucket.get(name) ?? expect.fail('no object'), 0);
     expect(await other.lookUp(rowOf(7).key)).toMatchObject({ value: rowOf(7).value, tiers: ['store', 'store'] });

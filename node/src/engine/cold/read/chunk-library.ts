@@ -148,6 +148,6 @@ export class ChunkLibrary {
 function unavailable(error: unknown): unknown {
   if (error instanceof ObjectMissingError) return error;
   if (error instanceof ObjectStoreError || error instanceof ChunkCorruptError)
-    return new ServiceError('unavailable', `a chunk cannot be read: ${error.message}`, { cause: error });
+    return new ServiceError('unavailable', `cannot read a chunk: ${error.message}`, { cause: error });
   return error;
 }

@@ -48,7 +48,7 @@ export class ColdService implements ColdTier {
 
   async query(query: ColdQuery, timeoutMs: number): Promise<ColdAnswer> {
     const { promise, resolve } = Promise.withResolvers<ColdAnswer>();
-    const late = { kind: 'unavailable', message: 'the chunks did not answer in time; try again' } as const;
+    const late = { kind: 'unavailable', message: 'timed out reading cold data; try again' } as const;
     const cancel = this.#options.timers.after(timeoutMs, () => resolve(late));
     void this.#answer(query)
       .catch((error: unknown) => this.#failure(query, error))

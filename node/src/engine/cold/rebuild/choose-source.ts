@@ -36,7 +36,9 @@ export async function chooseCluster(
 ): Promise<ChosenCluster> {
   if (wanted !== undefined) {
     if (await hasManifest(objects, wanted)) return { clusterId: wanted, others: [] };
-    throw new RebuildError(`the object store holds no manifest of cluster ${wanted}; ${await whatIsThere(objects)}`);
+    throw new RebuildError(
+      `the object store contains no manifest for cluster ${wanted}; ${await whatIsThere(objects)}`,
+    );
   }
   const all: Candidate[] = [];
   for await (const clusterId of clustersIn(objects)) {
@@ -57,15 +59,15 @@ export async function chooseCluster(
     return { clusterId: only.clusterId, others };
   }
   const ids = meant.map(({ clusterId }) => clusterId).join(', ');
-  throw new RebuildError(`the object store holds several clusters: ${ids}; choose one with --cluster`);
+  throw new RebuildError(`the object store contains multiple clusters: ${ids}; choose one with --cluster`);
 }
 
 async function whatIsThere(objects: ObjectStore): Promise<string> {
   const ids: ClusterId[] = [];
   for await (const id of clustersIn(objects)) ids.push(id);
   return ids.length === 0
-    ? 'the object store holds no manifest of any cluster; is the URL the same as objectStore.url?'
-    : `it holds ${ids.join(', ')}`;
+    ? 'the object store contains no cluster manifest; check that the URL matches objectStore.url'
+    : `it contains ${ids.join(', ')}`;
 }
 
 /**
@@ -92,17 +94,20 @@ export async function supersedeCluster(
   if (options.again) return by;
   if (elsewhere !== undefined) {
     throw new RebuildError(
-      `cluster ${clusterId} was rebuilt as cluster ${earlier} in ${elsewhere} already, or that was begun: go on there, or rebuild ${clusterId} once more with --cluster ${clusterId} --again`,
+      `a rebuild of cluster ${clusterId} as cluster ${earlier} was already started in ${elsewhere}: continue ` +
+        `there, or rebuild ${clusterId} again with --cluster ${clusterId} --again`,
     );
   }
   if (earlier !== 'unknown' && !(await hasUploads(to.objects, earlier))) {
     if (options.resumes && (await wasFoundedFor(options.nodes, to, earlier))) return by;
     throw new RebuildError(
-      `cluster ${clusterId} was rebuilt as cluster ${earlier} already, whose nodes have uploaded nothing yet: start them, or rebuild ${clusterId} once more with --cluster ${clusterId} --again`,
+      `cluster ${clusterId} was already rebuilt as cluster ${earlier}, whose nodes have not uploaded anything ` +
+        `yet: start them, or rebuild ${clusterId} again with --cluster ${clusterId} --again`,
     );
   }
   throw new RebuildError(
-    `cluster ${clusterId} was rebuilt as cluster ${earlier} already; rebuild that one with --cluster ${earlier}, or rebuild ${clusterId} once more with --again`,
+    `cluster ${clusterId} was already rebuilt as cluster ${earlier}; rebuild that cluster with --cluster ` +
+      `${earlier}, or rebuild ${clusterId} again with --again`,
   );
 }
 
@@ -115,7 +120,7 @@ async function otherTarget(
   const mark = await getDocument(from, { kind: 'superseded', clusterId, name: supersededName(clusterId) });
   const target = mark?.target ?? ((await hasManifest(from.objects, earlier)) ? '' : toUrl);
   if (target === toUrl) return undefined;
-  return target === '' ? 'the object store of --from' : target;
+  return target === '' ? 'the --from object store' : target;
 }
 
 /** Returns whether the cluster has had no other nodes than these. */

@@ -52,7 +52,7 @@ async function copyOne(context: RebuildContext, { object, to }: ChunkCopy): Prom
   if (problem === undefined || to === object.name) return problem;
   const ofSource = await damageIn(async () => verify(context, context.from, object));
   if (ofSource !== undefined) return ofSource;
-  throw new RebuildError(`${object.name} is whole, but its copy is not (${problem}): delete ${to}, and try again`);
+  throw new RebuildError(`${object.name} is intact, but its copy is corrupt (${problem}): delete ${to} and try again`);
 }
 
 async function damageIn(work: () => Promise<void>): Promise<string | undefined> {

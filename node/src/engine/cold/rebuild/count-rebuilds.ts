@@ -43,9 +43,7 @@ export async function countRebuilds(
   }
   const problems = [...unread]
     .slice(0, guessesMax)
-    .map(
-      ([what, why]) => `${what} cannot be read, and counts as one earlier rebuild for the numbers of streams: ${why}`,
-    );
+    .map(([what, why]) => `cannot read ${what}; assuming one earlier rebuild when numbering stream messages: ${why}`);
   return { rebuilt: { origin, count: highest + problems.length + 1 }, problems };
 }
 
@@ -60,7 +58,7 @@ async function countOf(
   try {
     const map = await readMap(context, id);
     const other = isClusterMap(map) ? rebuiltOf(map) : undefined;
-    if (other === undefined || other.count > countMax) return { count, problem: 'it has no manifest that can be used' };
+    if (other === undefined || other.count > countMax) return { count, problem: 'it has no usable manifest' };
     if (other.origin !== origin) return { count };
     count = other.count;
     // The cluster that has replaced it may lie in an object store that this rebuild does not see.

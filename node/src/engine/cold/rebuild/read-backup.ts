@@ -43,10 +43,10 @@ export async function readBackup(context: RebuildContext, clusterId: ClusterId):
   const manifest = await reader.newest('cluster', clusterManifestPrefix(clusterId));
   if (manifest === undefined) {
     const damage = reader.problems.map((problem) => `\n${problem}`).join('');
-    throw new RebuildError(`the object store holds no undamaged manifest of cluster ${clusterId}${damage}`);
+    throw new RebuildError(`the object store contains no intact manifest for cluster ${clusterId}${damage}`);
   }
   const tooNew = levelRefusal(levelOf(manifest.map), newestLevel);
-  if (tooNew !== undefined) throw new RebuildError(`this backup needs a newer program: ${tooNew}`);
+  if (tooNew !== undefined) throw new RebuildError(`this backup requires a newer release: ${tooNew}`);
   const shards: StoredShard[] = [];
   for (const info of manifest.map.shards) {
     context.onProgress('shards read', shards.length, manifest.map.shards.length);
@@ -85,9 +85,10 @@ class BackupReader {
       }
       return this.#isWhole(id, one);
     });
-    if (manifest === undefined) this.problems.push(`shard ${id} has no manifest: nothing of it is in the object store`);
+    if (manifest === undefined)
+      this.problems.push(`shard ${id} has no manifest: none of its data is in the object store`);
     if (manifest !== undefined && checkpoint === undefined)
-      this.problems.push(`shard ${id} has no checkpoint that can be used: rows that were in no chunk are lost`);
+      this.problems.push(`shard ${id} has no usable checkpoint: rows that were not yet in a chunk are lost`);
     return { info, manifest, checkpoint };
   }
 
@@ -110,7 +111,9 @@ class BackupReader {
     const manifest = this.lostManifests.has(name) ? undefined : await this.#read('shard', name);
     if (manifest !== undefined || this.lostManifests.has(name)) return manifest;
     this.lostManifests.add(name);
-    this.problems.push(`${name} is missing, and the checkpoint at ${index} needs it; older ones are used`);
+    this.problems.push(
+      `${name}, required by the checkpoint at ${index}, is missing; falling back to an older checkpoint`,
+    );
     return undefined;
   }
 
@@ -119,7 +122,7 @@ class BackupReader {
       return await getDocument(this.#context.from, { kind, clusterId: this.#clusterId, name });
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
-      this.problems.push(`${error.message}; an older one is used`);
+      this.problems.push(`${error.message}; falling back to an older one`);
       if (kind === 'shard') this.lostManifests.add(name);
       return undefined;
     }

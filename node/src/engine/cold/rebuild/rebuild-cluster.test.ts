@@ -172,7 +172,7 @@ describe('a rebuild', () => {
     const old = await oldCluster();
     const { report } = await rebuild(old);
     const cluster = report.from;
-    await expect(rebuild(old, { cluster })).rejects.toThrow(`was rebuilt as cluster ${report.clusterId} already`);
+    await expect(rebuild(old, { cluster })).rejects.toThrow(`was already rebuilt as cluster ${report.clusterId}`);
     const again = await rebuild(old, { cluster, again: true });
     expect([report.clusterId, report.from]).not.toContain(again.report.clusterId);
     await expectAll(await started(old, again));
@@ -189,8 +189,8 @@ describe('a rebuild', () => {
     const broken = into(first, { openVolumes: async () => Promise.reject(new Error('the disk is full')) });
     await expect(broken).rejects.toThrow('the disk is full');
     const { clusterId } = (await into(first)).report;
-    await expect(rebuild(old)).rejects.toThrow(`as cluster ${clusterId} in s3://first`);
-    await expect(into(second)).rejects.toThrow(`as cluster ${clusterId} in s3://first`);
+    await expect(rebuild(old)).rejects.toThrow(`as cluster ${clusterId} was already started in s3://first`);
+    await expect(into(second)).rejects.toThrow(`as cluster ${clusterId} was already started in s3://first`);
     expect((await into(second, { again: true })).report.clusterId).not.toBe(clusterId);
   });
 
@@ -199,7 +199,9 @@ describe('a rebuild', () => {
     const { clusterId } = (await rebuild(old)).report;
     const other = { to: rebuildContext(new MemoryBucket(), 0).to, toUrl: 's3://other' };
     const context = { ...rebuildContext(old.bucket, old.cluster.nowMs, dedup++), ...other };
-    await expect(rebuildInMemory(context, 1)).rejects.toThrow(`as cluster ${clusterId} in the object store of --from`);
+    await expect(rebuildInMemory(context, 1)).rejects.toThrow(
+      `as cluster ${clusterId} was already started in the --from object store`,
+    );
   });
 
   it('does not take a cluster that was rebuilt and never ran for the lost one', async () => {
@@ -207,10 +209,12 @@ describe('a rebuild', () => {
     const { report } = await rebuild(old);
     const { from, clusterId } = report;
     await expect(rebuild(old)).rejects.toThrow(
-      `cluster ${from} was rebuilt as cluster ${clusterId} already, whose nodes have uploaded nothing yet: start them, or rebuild ${from} once more with --cluster ${from} --again`,
+      `cluster ${from} was already rebuilt as cluster ${clusterId}, whose nodes have not uploaded anything yet: start them, or rebuild ${from} again with --cluster ${from} --again`,
     );
     const again = await rebuild(old, { cluster: from, again: true });
-    await expect(rebuild(old), 'nor the one that was rebuilt again').rejects.toThrow(`cluster ${from} was rebuilt as`);
+    await expect(rebuild(old), 'nor the one that was rebuilt again').rejects.toThrow(
+      `cluster ${from} was already rebuilt as`,
+    );
     await expectAll(await started(old, again));
   });
 
@@ -218,7 +222,7 @@ describe('a rebuild', () => {
     const old = await oldCluster();
     const { report } = await rebuild(old);
     await expect(rebuild(old, { resumes: true, nodes: [] }), 'another node may have it').rejects.toThrow(
-      'was rebuilt as cluster',
+      'was already rebuilt as cluster',
     );
     const second = await rebuild(old, { resumes: true });
     const third = await rebuild(old, { resumes: true });
@@ -238,24 +242,22 @@ describe('a rebuild', () => {
     await checkpointed(fresh);
     for (const name of old.objects(`${clusterId}/checkpoints/`)) old.bucket.delete(name);
     await expect(rebuild(old)).rejects.toThrow(
-      `cluster ${clusterId} has no checkpoint of shard 1 that can be used, and the object store also holds ${from}: choose one with --cluster`,
+      `cluster ${clusterId} has no usable checkpoint for shard 1, and the object store also contains ${from}: choose one with --cluster`,
     );
     const { report } = await rebuild(old, { cluster: clusterId });
-    expect(report.problems).toEqual([
-      'shard 1 has no checkpoint that can be used: rows that were in no chunk are lost',
-    ]);
+    expect(report.problems).toEqual(['shard 1 has no usable checkpoint: rows that were not yet in a chunk are lost']);
   });
 
   it('wants to be told which one, when there are several, and says when there is none', async () => {
     const old = await oldCluster();
     const other = await ChunkCluster.start({ nodes: 1, bucket: old.bucket, seed: 77 });
     await checkpointed(other);
-    await expect(rebuild(old)).rejects.toThrow(/several clusters: .*choose one with --cluster/);
+    await expect(rebuild(old)).rejects.toThrow(/multiple clusters: .*choose one with --cluster/);
     const cluster = old.cluster.engines[0]?.volume.clusterId;
     expect((await rebuild(old, { cluster })).report.from).toBe(cluster);
     const empty = await ChunkCluster.start({ nodes: 1 });
-    await expect(rebuild(empty)).rejects.toThrow('holds no manifest of any cluster');
-    await expect(rebuild(old, { cluster: 'none' })).rejects.toThrow('no manifest of cluster none; it holds');
+    await expect(rebuild(empty)).rejects.toThrow('contains no cluster manifest');
+    await expect(rebuild(old, { cluster: 'none' })).rejects.toThrow('no manifest for cluster none; it contains');
   });
 
   it('refuses to lose a damaged chunk silently, and leaves it out where it is told to', async () => {
@@ -264,7 +266,7 @@ describe('a rebuild', () => {
     old.bucket.corrupt(chunk, 100);
     const failed = await rebuild(old).catch((error: unknown) => error);
     expect(failed).toBeInstanceOf(RebuildError);
-    expect(String(failed)).toContain(`1 of ${old.objects('/chunks/').length / 2} chunks are missing or damaged`);
+    expect(String(failed)).toContain(`1 of ${old.objects('/chunks/').length / 2} chunks are missing or corrupt`);
     const made = await rebuild(old, { skipDamaged: true });
     expect(made.report.damaged).toMatchObject([{ name: chunk }]);
     const fresh = await started(old, made);
@@ -282,7 +284,9 @@ describe('a rebuild', () => {
       known.add(name);
       return getRange(name, range, options);
     };
-    await expect(rebuildInMemory(context, 1, { skipDamaged: true })).rejects.toThrow(/is whole, but its copy is not/);
+    await expect(rebuildInMemory(context, 1, { skipDamaged: true })).rejects.toThrow(
+      /is intact, but its copy is corrupt/,
+    );
   });
 
   it('falls back to an older checkpoint when the newest one is damaged, and says so', async () => {
@@ -291,7 +295,7 @@ describe('a rebuild', () => {
     await checkpointed(old);
     old.bucket.corrupt(old.objects('/checkpoints/').at(-1) ?? '', 200);
     const made = await rebuild(old);
-    expect(made.report.problems.join()).toContain('does not have the checksum');
+    expect(made.report.problems.join()).toContain('checksum mismatch');
     await expectAll(await started(old, made));
     const other = await oldCluster();
     await load(other, 'e', 2);

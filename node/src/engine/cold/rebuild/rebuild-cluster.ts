@@ -130,7 +130,8 @@ function assertWhole({ shards }: StoredCluster, clusterId: ClusterId, others: re
   const incomplete = shards.find(({ manifest, checkpoint }) => manifest === undefined || checkpoint === undefined);
   if (incomplete === undefined || others.length === 0) return;
   throw new RebuildError(
-    `cluster ${clusterId} has no checkpoint of shard ${incomplete.info.id} that can be used, and the object store also holds ${others.join(', ')}: choose one with --cluster, and add --again for one that was rebuilt before`,
+    `cluster ${clusterId} has no usable checkpoint for shard ${incomplete.info.id}, and the object store also ` +
+      `contains ${others.join(', ')}: choose one with --cluster, and add --again if it was rebuilt before`,
   );
 }
 
@@ -138,7 +139,8 @@ function assertWhole({ shards }: StoredCluster, clusterId: ClusterId, others: re
 function assertManifests({ lostManifests }: StoredCluster, { skipDamaged }: RebuildOptions): void {
   if (lostManifests.length === 0 || skipDamaged) return;
   throw new RebuildError(
-    `manifests of shards are missing or damaged; restore them from a copy of the bucket, or use older ones with --skip-damaged; what was written since is lost then, and what was deleted since comes back\n${lostManifests.join('\n')}`,
+    'shard manifests are missing or corrupt; restore them from a copy of the bucket, or pass --skip-damaged to ' +
+      `use older ones, which loses later writes and undoes later deletes\n${lostManifests.join('\n')}`,
   );
 }
 
@@ -161,7 +163,8 @@ async function bringChunks(
   if (damaged.size === 0 || skipDamaged) return damaged;
   const list = [...damaged].map(([name, problem]) => `\n${name}: ${problem}`).join('');
   throw new RebuildError(
-    `${damaged.size} of ${objects.length} chunks are missing or damaged; restore them from a copy of the bucket, or leave them out with --skip-damaged; their links are lost then, and deleted codes may be given out again${list}`,
+    `${damaged.size} of ${objects.length} chunks are missing or corrupt; restore them from a copy of the bucket, ` +
+      `or pass --skip-damaged, which loses their links and may allow deleted codes to be reused${list}`,
   );
 }
 

@@ -29,7 +29,7 @@ async function digestOfObject(context: ChunkContext, object: ChunkObject): Promi
     return object.contentDigest;
   } catch (error) {
     if (isDamage(error)) {
-      context.observer.failed(`reading ${object.name} again`, error);
+      context.observer.failed(`verifying ${object.name}`, error);
       return undefined;
     }
     throw error;

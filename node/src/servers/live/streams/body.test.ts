@@ -17,5 +17,5 @@ it('a writer who sends a byte now and then is given up, however small the body s
     await time.pass(2000);
     return answer;
   };
-  await expect.poll(drip, { interval: 1, timeout: 20_000 }).toContain('comes too slowly');
+  await expect.poll(drip, { interval: 1, timeout: 20_000 }).toContain('too slow');
 });

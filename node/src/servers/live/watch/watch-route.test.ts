@@ -136,9 +136,9 @@ describe('the id of an event', () => {
 
 describe('what a client cannot mend by waiting', () => {
   it.each([
-    ['', 422, /name what is to be watched/],
+    ['', 422, /specify at least one/],
     ['code=a%20b', 422, /not a link code/],
-    ['key=', 422, /a key has 1 to/],
+    ['key=', 422, /key must be 1 to/],
     ['stream=', 422, /stream/],
     ['keys=a', 422, /unknown query parameter "keys"/],
     ['key=%f', 400, /invalid percent escape/],

@@ -150,7 +150,7 @@ it('JSON streams take none, since nobody could check it before its end', async (
   await streams.append('json', { create: { ...create, contentType: 'application/json' }, messages: [] }, options);
   await expect(appendTo('json', pieces(2 * mib))).rejects.toMatchObject({
     kind: 'tooLarge',
-    message: expect.stringContaining('of a JSON stream'),
+    message: expect.stringContaining('in a JSON stream'),
   });
 });
 

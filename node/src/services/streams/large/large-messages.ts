@@ -53,7 +53,10 @@ export function newLargeMessages(tools: PartsTools, streams: StreamService): Lar
     receive: async (pieces, wholeBytes) => wholeOrPieces(withMinimumRate(pieces, tools), wholeBytes),
     append: async (stream, append, message, options) => {
       if (underWay >= appendsMax)
-        throw new ServiceError('overloaded', `this node takes ${appendsMax} large messages at a time`);
+        throw new ServiceError(
+          'overloaded',
+          `this node accepts at most ${appendsMax} concurrent large messages; try again`,
+        );
       underWay++;
       try {
         return await appendLarge(tools, streams, { stream, append, message }, options);
@@ -89,7 +92,10 @@ async function appendLarge(
   // Always named: somebody else may create the stream meanwhile, for JSON.
   const contentType = append.contentType ?? head?.settings.contentType ?? append.create?.contentType ?? '';
   if (isJson(contentType))
-    throw new ServiceError('tooLarge', `a message of a JSON stream has at most ${limits.streamMessageMaxBytes} bytes`);
+    throw new ServiceError(
+      'tooLarge',
+      `a message in a JSON stream must be at most ${limits.streamMessageMaxBytes} bytes`,
+    );
   const id = newPartsId(tools);
   const free = (): void => void freeHidden(tools, partsName(stream, id), actor).catch(() => undefined);
   let parts: MessageParts;

@@ -45,5 +45,5 @@ export async function withIdleTimeout<T>(work: Promise<T>, timers: Timers, limit
 }
 
 function tooSlow(): ServiceError {
-  return new ServiceError('timeout', 'the message comes too slowly, and was given up');
+  return new ServiceError('timeout', 'the message upload was too slow and was aborted');
 }

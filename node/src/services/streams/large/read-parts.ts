@@ -30,5 +30,5 @@ export async function* readParts(
 }
 
 function gone(): ServiceError {
-  return new ServiceError('gone', 'the message was deleted while it was read');
+  return new ServiceError('gone', 'the message was deleted while being read');
 }

@@ -54,8 +54,8 @@ export function newPartsId({ random }: ServiceDependencies): string {
 }
 
 export function tooLarge(maxBytes: number, bytes?: bigint): ServiceError {
-  const limit = `a message has at most ${maxBytes} bytes (streams.maxMessageBytes)`;
-  return new ServiceError('tooLarge', bytes === undefined ? limit : `${limit}, not ${bytes}`);
+  const limit = `message must be at most ${maxBytes} bytes (streams.maxMessageBytes)`;
+  return new ServiceError('tooLarge', bytes === undefined ? limit : `${limit}, got ${bytes}`);
 }
 
 class PartsOnTheirWay {
@@ -103,6 +103,6 @@ class PartsOnTheirWay {
       ({ verdict, next } = await appendPart(this.#tools, this.#name, { number, value }, this.#actor));
     }
     if (verdict !== 'done')
-      throw new ServiceError('unavailable', 'the parts of the message were given up: send it again');
+      throw new ServiceError('unavailable', 'the upload expired before it completed; send the message again');
   }
 }

@@ -48,7 +48,7 @@ export type GetStatusResponse = Message<"shortlink.admin.v1.GetStatusResponse"> 
   name: string;
 
   /**
-   * A sentence that says what the node waits for; empty when it serves.
+   * Human-readable description of what the node is waiting for; empty once it is serving.
    *
    * @generated from field: string waiting_for = 3;
    */
@@ -74,7 +74,7 @@ export type GetStatusResponse = Message<"shortlink.admin.v1.GetStatusResponse"> 
   leaders: Leader[];
 
   /**
-   * The state of the nodes as the leader of the meta group sees it. Unset while that leader cannot be asked.
+   * Node liveness as seen by the meta group leader. Unset if that leader is unreachable.
    *
    * @generated from field: shortlink.admin.v1.Ring ring = 7;
    */
@@ -115,7 +115,7 @@ export type Ring = Message<"shortlink.admin.v1.Ring"> & {
   operatorEpoch: bigint;
 
   /**
-   * A sentence that says why no data is moved; empty when data may be moved.
+   * Human-readable reason why data movement is paused; empty if it is not paused.
    *
    * @generated from field: string brake = 4;
    */
@@ -132,7 +132,7 @@ export type Ring = Message<"shortlink.admin.v1.Ring"> & {
   chunks?: ChunkCounts | undefined;
 
   /**
-   * The effect of the last change of the ring; unset when there was none.
+   * The effect of the last ring change; unset if the ring has never changed.
    *
    * @generated from field: shortlink.admin.v1.RingChange last_change = 7;
    */
@@ -182,14 +182,14 @@ export type RingNode = Message<"shortlink.admin.v1.RingNode"> & {
   silentMs: bigint;
 
   /**
-   * Until this time the node may be away without going OUT. Unset when it is not held.
+   * The node is not marked OUT before this time. Unset if the node is not held.
    *
    * @generated from field: optional uint64 held_until_ms = 4;
    */
   heldUntilMs?: bigint | undefined;
 
   /**
-   * As reported by the last heartbeat; unset when that is old.
+   * As reported by the last heartbeat; unset if that heartbeat is stale.
    *
    * @generated from field: optional uint64 chunks_held = 5;
    */
@@ -206,14 +206,14 @@ export type RingNode = Message<"shortlink.admin.v1.RingNode"> & {
   diskFreeBytes?: bigint | undefined;
 
   /**
-   * A sentence that says why the node holds fewer chunks than it should; empty when there is no problem.
+   * Human-readable reason why the node holds fewer chunks than assigned; empty if there is no problem.
    *
    * @generated from field: string chunk_problem = 8;
    */
   chunkProblem: string;
 
   /**
-   * A sentence that describes the current problem with the object store; empty when there is none.
+   * Human-readable description of the current object store problem; empty if there is none.
    *
    * @generated from field: string store_problem = 9;
    */
@@ -228,7 +228,7 @@ export const RingNodeSchema: GenMessage<RingNode> = /*@__PURE__*/
   messageDesc(file_shortlink_admin_v1_admin, 3);
 
 /**
- * The feature level of the cluster, and how it could be raised.
+ * The cluster's feature level and whether it can be raised.
  *
  * @generated from message shortlink.admin.v1.Level
  */
@@ -246,7 +246,7 @@ export type Level = Message<"shortlink.admin.v1.Level"> & {
   possible: number;
 
   /**
-   * For how long it has been possible, as far as the leader of the meta group knows.
+   * How long all members have supported that level, as observed by the meta group leader.
    *
    * @generated from field: uint64 possible_for_ms = 3;
    */
@@ -284,7 +284,7 @@ export type NodeLevel = Message<"shortlink.admin.v1.NodeLevel"> & {
   nodeId: string;
 
   /**
-   * Unset while the node is not heard.
+   * Unset while the node sends no heartbeats.
    *
    * @generated from field: optional uint32 level = 2;
    */
@@ -490,7 +490,7 @@ export type ClusterMap = Message<"shortlink.admin.v1.ClusterMap"> & {
   meta: Replica[];
 
   /**
-   * Sorted by their ranges of keys.
+   * Sorted by key range.
    *
    * @generated from field: repeated shortlink.admin.v1.Shard shards = 7;
    */
@@ -565,7 +565,7 @@ export type Node = Message<"shortlink.admin.v1.Node"> & {
   weight: number;
 
   /**
-   * True when the node was away for so long that others replace it.
+   * True if the node has been unavailable long enough to be replaced.
    *
    * @generated from field: bool is_out = 10;
    */
@@ -623,7 +623,7 @@ export type Shard = Message<"shortlink.admin.v1.Shard"> & {
   start: Uint8Array;
 
   /**
-   * Unset when the range has no upper end.
+   * Unset if the range has no upper bound.
    *
    * @generated from field: optional bytes end = 3;
    */
@@ -719,7 +719,7 @@ export type ReplicaStatus = Message<"shortlink.admin.v1.ReplicaStatus"> & {
   stateHash: string;
 
   /**
-   * False once a state hash differed from the leader's. The replica answers no requests then.
+   * False once the state hash has diverged from the leader's. The replica then serves no requests.
    *
    * @generated from field: bool healthy = 15;
    */
@@ -743,7 +743,7 @@ export type RemoveNodeRequest = Message<"shortlink.admin.v1.RemoveNodeRequest"> 
   nodeId: string;
 
   /**
-   * Set in orders of the operator. They are refused unless this is the epoch that was taken last.
+   * Set by the operator. The request is rejected unless this is the latest epoch.
    *
    * @generated from field: optional uint64 operator_epoch = 2;
    */
@@ -849,7 +849,7 @@ export const TransferLeadershipResponseSchema: GenMessage<TransferLeadershipResp
  */
 export type UploadRequest = Message<"shortlink.admin.v1.UploadRequest"> & {
   /**
-   * Unset: all shards, each of which succeeds or fails on its own.
+   * If unset, all shards are uploaded, and each succeeds or fails independently.
    *
    * @generated from field: optional uint32 shard_id = 1;
    */
@@ -897,14 +897,15 @@ export type UploadResponse_Result = Message<"shortlink.admin.v1.UploadResponse.R
   sealedGeneration?: bigint | undefined;
 
   /**
-   * When this generation is retired, all rows acknowledged before the call are in chunks. Unset: they already are.
+   * Once this generation is retired, all writes acknowledged before the call are in chunks. Unset if they
+   * already are.
    *
    * @generated from field: optional uint64 wait_for_generation = 3;
    */
   waitForGeneration?: bigint | undefined;
 
   /**
-   * The error of this shard. Used only when all shards were asked.
+   * The error for this shard. Used only when the request covers all shards.
    *
    * @generated from field: shortlink.types.v1.Error error = 4;
    */
@@ -923,14 +924,14 @@ export const UploadResponse_ResultSchema: GenMessage<UploadResponse_Result> = /*
  */
 export type GetChunksRequest = Message<"shortlink.admin.v1.GetChunksRequest"> & {
   /**
-   * Unset: all shards.
+   * If unset, all shards are listed.
    *
    * @generated from field: optional uint32 shard_id = 1;
    */
   shardId?: number | undefined;
 
   /**
-   * Maximum number of chunks, up to 1,000. Unset: 100; 0: only generations.
+   * Maximum number of chunks, up to 1,000. Defaults to 100. With 0, only generations are returned.
    *
    * @generated from field: optional uint32 page_size = 2;
    */
@@ -956,7 +957,7 @@ export const GetChunksRequestSchema: GenMessage<GetChunksRequest> = /*@__PURE__*
  */
 export type GetChunksResponse = Message<"shortlink.admin.v1.GetChunksResponse"> & {
   /**
-   * Sorted by their ranges of keys. A shard whose chunks do not fit is continued on the next page.
+   * Sorted by key range. A shard whose chunks do not fit continues on the next page.
    *
    * @generated from field: repeated shortlink.admin.v1.ShardChunks shards = 1;
    */
@@ -1093,7 +1094,7 @@ export type Generation = Message<"shortlink.admin.v1.Generation"> & {
   object?: ChunkObject | undefined;
 
   /**
-   * Whether the object was read again and has the right rows.
+   * Whether the uploaded object has been read back and verified.
    *
    * @generated from field: bool read_back = 9;
    */
@@ -1107,7 +1108,7 @@ export type Generation = Message<"shortlink.admin.v1.Generation"> & {
   holderNodeIds: string[];
 
   /**
-   * The steps that are missing before its rows can leave the nodes; empty while it is active.
+   * The steps remaining before the generation can be retired; empty while it is active.
    *
    * @generated from field: repeated shortlink.admin.v1.GenerationWait waits_for = 11;
    */
@@ -1174,7 +1175,7 @@ export const GenerationWaitSchema: GenMessage<GenerationWait> = /*@__PURE__*/
  */
 export type ChunkObject = Message<"shortlink.admin.v1.ChunkObject"> & {
   /**
-   * Name of the object, below the prefix of the cluster.
+   * Object name, relative to the cluster's prefix.
    *
    * @generated from field: string name = 1;
    */
@@ -1569,49 +1570,49 @@ export const WaitStep = {
   UNSPECIFIED: 0,
 
   /**
-   * Waits for equal digests from a quorum of the replicas.
+   * Waiting for matching digests from a quorum of replicas.
    *
    * @generated from enum value: WAIT_STEP_VOTES = 1;
    */
   VOTES: 1,
 
   /**
-   * Waits for the upload of its object.
+   * Waiting for the object to be uploaded.
    *
    * @generated from enum value: WAIT_STEP_EXPORT = 2;
    */
   EXPORT: 2,
 
   /**
-   * Waits until a node has read the object again.
+   * Waiting for a node to read back and verify the object.
    *
    * @generated from enum value: WAIT_STEP_READBACK = 3;
    */
   READBACK: 3,
 
   /**
-   * Waits for the choice of the nodes that hold copies.
+   * Waiting for copies to be assigned to nodes.
    *
    * @generated from enum value: WAIT_STEP_PLACEMENT = 4;
    */
   PLACEMENT: 4,
 
   /**
-   * Waits for copies on nodes.
+   * Waiting for nodes to store their copies.
    *
    * @generated from enum value: WAIT_STEP_HOLDERS = 5;
    */
   HOLDERS: 5,
 
   /**
-   * Waits until older generations are retired.
+   * Waiting for older generations to be retired.
    *
    * @generated from enum value: WAIT_STEP_OLDER = 6;
    */
   OLDER: 6,
 
   /**
-   * Waits for nothing else: its rows leave the nodes next.
+   * Ready to be retired, which removes its rows from the hot tier.
    *
    * @generated from enum value: WAIT_STEP_RETIRE = 7;
    */
@@ -1630,13 +1631,13 @@ export const WaitStepSchema: GenEnum<WaitStep> = /*@__PURE__*/
   enumDesc(file_shortlink_admin_v1_admin, 4);
 
 /**
- * The calls of operators and of people at a terminal. Each call needs a token of scope admin or a client certificate.
+ * Cluster administration. Every call requires a token with the admin scope or a client certificate.
  *
  * @generated from service shortlink.admin.v1.AdminService
  */
 export const AdminService: GenService<{
   /**
-   * Returns the state of the node that answers, and the cluster as that node knows it.
+   * Returns the responding node's status and its view of the cluster.
    *
    * @generated from rpc shortlink.admin.v1.AdminService.GetStatus
    */
@@ -1646,7 +1647,8 @@ export const AdminService: GenService<{
     output: typeof GetStatusResponseSchema;
   },
   /**
-   * Moves the node's replicas to other nodes, then removes it from the cluster. Returns at once; poll GetStatus.
+   * Moves the node's replicas to other nodes, then removes it from the cluster. Returns immediately; poll
+   * GetStatus for progress.
    *
    * @generated from rpc shortlink.admin.v1.AdminService.RemoveNode
    */
@@ -1674,8 +1676,8 @@ export const AdminService: GenService<{
     output: typeof TransferLeadershipResponseSchema;
   },
   /**
-   * Seals the active generations of shards. Returns at once; the cluster uploads them to the object store in the
-   * background: poll GetChunks. Fails with FAILED_PRECONDITION when the node has no object store.
+   * Seals the shards' active generations and uploads them in the background. Returns immediately; poll
+   * GetChunks for progress. Fails with FAILED_PRECONDITION if no object store is configured.
    *
    * @generated from rpc shortlink.admin.v1.AdminService.Upload
    */
@@ -1685,7 +1687,7 @@ export const AdminService: GenService<{
     output: typeof UploadResponseSchema;
   },
   /**
-   * Returns the chunks, and the generations that are on their way to the object store.
+   * Lists chunks and the generations that have not been retired yet.
    *
    * @generated from rpc shortlink.admin.v1.AdminService.GetChunks
    */
@@ -1695,7 +1697,7 @@ export const AdminService: GenService<{
     output: typeof GetChunksResponseSchema;
   },
   /**
-   * Puts the caller in charge: orders with earlier epochs are refused from then on.
+   * Acquires a new operator epoch (a fencing token). Commands with an earlier epoch are then rejected.
    *
    * @generated from rpc shortlink.admin.v1.AdminService.TakeOperatorEpoch
    */
@@ -1705,7 +1707,8 @@ export const AdminService: GenService<{
     output: typeof TakeOperatorEpochResponseSchema;
   },
   /**
-   * Raises the feature level of the cluster, for good. FAILED_PRECONDITION while a node does not support it.
+   * Permanently raises the cluster's feature level. Fails with FAILED_PRECONDITION if any node does not support
+   * it.
    *
    * @generated from rpc shortlink.admin.v1.AdminService.RaiseLevel
    */
@@ -1715,8 +1718,10 @@ export const AdminService: GenService<{
     output: typeof RaiseLevelResponseSchema;
   },
   /**
-   * Orders of the operator. They fail with FAILED_PRECONDITION unless they have the epoch that was taken last.
-   * Announces that the node will be away for a while, as in a planned restart. It does not go OUT during that time.
+   * Prevents the node from being marked OUT during planned downtime, such as a restart.
+   *
+   * HoldNode, ReleaseNode and HastenNode fail with FAILED_PRECONDITION unless they carry the latest operator
+   * epoch.
    *
    * @generated from rpc shortlink.admin.v1.AdminService.HoldNode
    */
@@ -1726,7 +1731,7 @@ export const AdminService: GenService<{
     output: typeof HoldNodeResponseSchema;
   },
   /**
-   * Ends a hold.
+   * Releases a hold.
    *
    * @generated from rpc shortlink.admin.v1.AdminService.ReleaseNode
    */
@@ -1736,7 +1741,8 @@ export const AdminService: GenService<{
     output: typeof ReleaseNodeResponseSchema;
   },
   /**
-   * Declares that the node is lost for good: it is OUT at once, and others replace it. Refused while it is alive.
+   * Marks a permanently lost node OUT immediately, so that other nodes replace it. Rejected while the node is
+   * alive.
    *
    * @generated from rpc shortlink.admin.v1.AdminService.HastenNode
    */

@@ -25,14 +25,15 @@ export const file_shortlink_changes_v1_changes: GenFile = /*@__PURE__*/
  */
 export type ChangeRequest = Message<"shortlink.changes.v1.ChangeRequest"> & {
   /**
-   * 1 to 100. They take effect in their order. When one is refused, nothing is done, and the error names it.
+   * 1 to 100 parts, applied in order. If one is rejected, none is applied and the error identifies that part.
    *
    * @generated from field: repeated shortlink.changes.v1.Part parts = 1;
    */
   parts: Part[];
 
   /**
-   * A repeated key with the same request gets the first answer again; with another request it is refused.
+   * Retrying a request with the same key returns the original response. Reusing the key for a different request
+   * is an error.
    *
    * @generated from field: string idempotency_key = 2;
    */
@@ -47,7 +48,7 @@ export const ChangeRequestSchema: GenMessage<ChangeRequest> = /*@__PURE__*/
   messageDesc(file_shortlink_changes_v1_changes, 0);
 
 /**
- * A request that exists by itself, with its conditions. Its idempotency_key stays empty.
+ * One operation, expressed as the corresponding standalone request. Its idempotency_key must be empty.
  *
  * @generated from message shortlink.changes.v1.Part
  */
@@ -57,7 +58,7 @@ export type Part = Message<"shortlink.changes.v1.Part"> & {
    */
   part: {
     /**
-     * With a code.
+     * Must specify a code.
      *
      * @generated from field: shortlink.links.v1.CreateLinkRequest create_link = 1;
      */
@@ -126,7 +127,7 @@ export const PartSchema: GenMessage<Part> = /*@__PURE__*/
  */
 export type ChangeResponse = Message<"shortlink.changes.v1.ChangeResponse"> & {
   /**
-   * Revision of everything that was changed.
+   * The new revision of every changed item.
    *
    * @generated from field: uint64 revision = 1;
    */
@@ -219,8 +220,8 @@ export const PartResultSchema: GenMessage<PartResult> = /*@__PURE__*/
   messageDesc(file_shortlink_changes_v1_changes, 3);
 
 /**
- * Changes a link, a key and streams together, all or nothing. Link hello, key hello and the streams with {hello} in their
- * names lie together; nothing else does.
+ * Atomic transactions over a link, a key and streams that share a routing key: for example, the link hello, the
+ * key hello, and any stream whose name contains {hello}.
  *
  * @generated from service shortlink.changes.v1.ChangeService
  */

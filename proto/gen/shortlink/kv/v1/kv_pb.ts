@@ -38,7 +38,7 @@ export type Row = Message<"shortlink.kv.v1.Row"> & {
   createRevision: bigint;
 
   /**
-   * Increased by each mutation in the shard of the key.
+   * Increases with each mutation in the key's shard.
    *
    * @generated from field: uint64 revision = 4;
    */
@@ -98,7 +98,7 @@ export type GetResponse = Message<"shortlink.kv.v1.GetResponse"> & {
   shardRevision: bigint;
 
   /**
-   * Set for CONSISTENCY_STALE: writes that are younger than this may be missing.
+   * Staleness bound for CONSISTENCY_STALE: more recent writes may be missing.
    *
    * @generated from field: google.protobuf.Duration age = 3;
    */
@@ -127,14 +127,15 @@ export type PutRequest = Message<"shortlink.kv.v1.PutRequest"> & {
   value: Uint8Array;
 
   /**
-   * The revision that the key must have. 0: the key must not exist; unset: no condition.
+   * The expected revision, or 0 if the key must not exist. If unset, the write is unconditional.
    *
    * @generated from field: optional uint64 if_revision = 3;
    */
   ifRevision?: bigint | undefined;
 
   /**
-   * A repeated key with the same request gets the first answer again; with another request it is refused.
+   * Retrying a request with the same key returns the original response. Reusing the key for a different request
+   * is an error.
    *
    * @generated from field: string idempotency_key = 4;
    */
@@ -255,7 +256,7 @@ export type BatchRequest_Operation = Message<"shortlink.kv.v1.BatchRequest.Opera
   key: Uint8Array;
 
   /**
-   * Unset when the key is deleted.
+   * Leave unset to delete the key.
    *
    * @generated from field: optional bytes value = 2;
    */
@@ -296,14 +297,14 @@ export const BatchResponseSchema: GenMessage<BatchResponse> = /*@__PURE__*/
  */
 export type RangeRequest = Message<"shortlink.kv.v1.RangeRequest"> & {
   /**
-   * Inclusive; empty: from the first key.
+   * Inclusive lower bound; unbounded if empty.
    *
    * @generated from field: bytes gte = 1;
    */
   gte: Uint8Array;
 
   /**
-   * Exclusive; empty: to the last key.
+   * Exclusive upper bound; unbounded if empty.
    *
    * @generated from field: bytes lt = 2;
    */
@@ -320,14 +321,14 @@ export type RangeRequest = Message<"shortlink.kv.v1.RangeRequest"> & {
   keysOnly: boolean;
 
   /**
-   * Maximum number of rows; 0: 1,000. A page also ends after 1 MiB.
+   * Maximum number of rows; defaults to 1,000. A page also ends after 1 MiB.
    *
    * @generated from field: uint32 page_size = 5;
    */
   pageSize: number;
 
   /**
-   * The opaque token of the previous page, for otherwise the same request; empty for the first page.
+   * The opaque token from the previous page; empty for the first page. The other fields must not change.
    *
    * @generated from field: string page_token = 6;
    */
@@ -402,7 +403,7 @@ export type StreamRangeRequest = Message<"shortlink.kv.v1.StreamRangeRequest"> &
   keysOnly: boolean;
 
   /**
-   * Maximum number of rows in the whole stream; 0: no limit.
+   * Maximum total number of rows; 0 means unlimited.
    *
    * @generated from field: uint64 limit = 5;
    */
@@ -433,7 +434,7 @@ export type StreamRangeResponse = Message<"shortlink.kv.v1.StreamRangeResponse">
   rows: Row[];
 
   /**
-   * Set for CONSISTENCY_STALE: writes that were younger than this when the message was sent may be missing in its part of the range.
+   * Staleness bound for CONSISTENCY_STALE: more recent writes may be missing from this part of the range.
    *
    * @generated from field: google.protobuf.Duration age = 2;
    */
@@ -452,7 +453,7 @@ export const StreamRangeResponseSchema: GenMessage<StreamRangeResponse> = /*@__P
  */
 export type MutateRequest = Message<"shortlink.kv.v1.MutateRequest"> & {
   /**
-   * Chosen by the client; the answer has the same id.
+   * Chosen by the client and echoed in the response.
    *
    * @generated from field: uint64 request_id = 1;
    */
@@ -624,7 +625,7 @@ export const KvService: GenService<{
     output: typeof GetResponseSchema;
   },
   /**
-   * With if_revision, this is a compare-and-set. It fails with FAILED_PRECONDITION when the key has another revision.
+   * With if_revision, this is a compare-and-set that fails with FAILED_PRECONDITION if the revision differs.
    *
    * @generated from rpc shortlink.kv.v1.KvService.Put
    */
@@ -652,7 +653,7 @@ export const KvService: GenService<{
     output: typeof BatchResponseSchema;
   },
   /**
-   * Returns one page of a range, sorted by the bytes of the keys, across shards. The rows of each shard are a snapshot.
+   * Returns one page of a range in bytewise key order, across shards. Each shard's rows come from one snapshot.
    *
    * @generated from rpc shortlink.kv.v1.KvService.Range
    */
@@ -672,8 +673,8 @@ export const KvService: GenService<{
     output: typeof StreamRangeResponseSchema;
   },
   /**
-   * Pipelines mutations: answers come in any order and have the id of their request. A failed request does not end
-   * the stream.
+   * Pipelines mutations. Responses arrive in any order and carry the request ID. A failed request does not
+   * close the stream.
    *
    * @generated from rpc shortlink.kv.v1.KvService.Mutate
    */

@@ -4,8 +4,8 @@
 // @generated from file shortlink/peer/v1/peer.proto (package shortlink.peer.v1, syntax proto3)
 /* eslint-disable */
 
-// The protocol between the nodes of one cluster. It is no public API: only two neighbouring versions have to understand
-// each other, during a rolling upgrade.
+// The internal protocol between nodes. It is not a public API: only consecutive releases must interoperate,
+// during a rolling upgrade.
 
 import type { GenEnum, GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { enumDesc, fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -18,7 +18,7 @@ export const file_shortlink_peer_v1_peer: GenFile = /*@__PURE__*/
   fileDesc("ChxzaG9ydGxpbmsvcGVlci92MS9wZWVyLnByb3RvEhFzaG9ydGxpbmsucGVlci52MSLkAwoJUGVlckZyYW1lEicKBWhlbGxvGAEgASgLMhguc2hvcnRsaW5rLnBlZXIudjEuSGVsbG8SMAoIbWVzc2FnZXMYAiADKAsyHi5zaG9ydGxpbmsucGVlci52MS5SYWZ0TWVzc2FnZRIsCghyZXF1ZXN0cxgDIAMoCzIaLnNob3J0bGluay5wZWVyLnYxLkZvcndhcmQSMAoHcmVwbGllcxgEIAMoCzIfLnNob3J0bGluay5wZWVyLnYxLkZvcndhcmRSZXBseRIwCgpoZWFydGJlYXRzGAUgAygLMhwuc2hvcnRsaW5rLnBlZXIudjEuSGVhcnRiZWF0EjkKE2hlYXJ0YmVhdF9yZXNwb25zZXMYBiADKAsyHC5zaG9ydGxpbmsucGVlci52MS5IZWFydGJlYXQSEAoIY2xvY2tfbXMYByABKAQSEQoJbWFwX2Vwb2NoGAggASgEEjMKCWhlYXJ0YmVhdBgJIAEoCzIgLnNob3J0bGluay5wZWVyLnYxLk5vZGVIZWFydGJlYXQSKwoHc2lsZW5jZRgKIAEoCzIaLnNob3J0bGluay5wZWVyLnYxLlNpbGVuY2USKAoGbGVhc2VzGAsgAygLMhguc2hvcnRsaW5rLnBlZXIudjEuTGVhc2UiwQEKBUxlYXNlEg0KBWdyb3VwGAEgASgNEioKBGtpbmQYAiABKA4yHC5zaG9ydGxpbmsucGVlci52MS5MZWFzZUtpbmQSCgoCdG8YAyABKA0SDAoEZnJvbRgEIAEoDRIMCgR0ZXJtGAUgASgEEgsKA2FzaxgGIAEoBBINCgVyb3VuZBgHIAEoBBITCgtkdXJhdGlvbl9tcxgIIAEoDRISCgpsYXN0X2luZGV4GAkgASgEEhAKCHJlbGVhc2VkGAogASgEIhsKB1NpbGVuY2USEAoIbm9kZV9pZHMYASADKAki4QEKDU5vZGVIZWFydGJlYXQSEwoLY2h1bmtzX2hlbGQYASABKA0SEwoLY2h1bmtfYnl0ZXMYAiABKAQSHAoPZGlza19mcmVlX2J5dGVzGAMgASgESACIAQESFQoNY2h1bmtfcHJvYmxlbRgEIAEoCRIVCg1zdG9yZV9wcm9ibGVtGAUgASgJEhcKD3N1cHBvcnRlZF9sZXZlbBgGIAEoDRItCghzaG9ydGFnZRgHIAEoDjIbLnNob3J0bGluay5wZWVyLnYxLlNob3J0YWdlQhIKEF9kaXNrX2ZyZWVfYnl0ZXMijwEKBUhlbGxvEhIKCmNsdXN0ZXJfaWQYASABKAkSFAoMZnJvbV9ub2RlX2lkGAIgASgJEhIKCnRvX25vZGVfaWQYAyABKAkSGAoQcHJvdG9jb2xfdmVyc2lvbhgEIAEoDRIXCg9zdXBwb3J0ZWRfbGV2ZWwYBSABKA0SFQoNY2x1c3Rlcl9sZXZlbBgGIAEoDSLSAgoLUmFmdE1lc3NhZ2USDQoFZ3JvdXAYASABKA0SLAoEdHlwZRgCIAEoDjIeLnNob3J0bGluay5wZWVyLnYxLk1lc3NhZ2VUeXBlEgoKAnRvGAMgASgNEgwKBGZyb20YBCABKA0SDAoEdGVybRgFIAEoBBIQCghsb2dfdGVybRgGIAEoBBINCgVpbmRleBgHIAEoBBIpCgdlbnRyaWVzGAggAygLMhguc2hvcnRsaW5rLnBlZXIudjEuRW50cnkSDgoGY29tbWl0GAkgASgEEgwKBHZvdGUYCiABKA0SDgoGcmVqZWN0GAsgASgIEhMKC3JlamVjdF9oaW50GAwgASgEEhQKB2NvbnRleHQYDSABKAxIAIgBARItCghzbmFwc2hvdBgOIAEoCzIbLnNob3J0bGluay5wZWVyLnYxLlNuYXBzaG90QgoKCF9jb250ZXh0Il4KBUVudHJ5EgwKBHRlcm0YASABKAQSDQoFaW5kZXgYAiABKAQSKgoEdHlwZRgDIAEoDjIcLnNob3J0bGluay5wZWVyLnYxLkVudHJ5VHlwZRIMCgRkYXRhGAQgASgMImcKCFNuYXBzaG90EjAKCmNvbmZfc3RhdGUYASABKAsyHC5zaG9ydGxpbmsucGVlci52MS5Db25mU3RhdGUSDQoFaW5kZXgYAiABKAQSDAoEdGVybRgDIAEoBBIMCgRkYXRhGAQgASgMInEKCUNvbmZTdGF0ZRIOCgZ2b3RlcnMYASADKA0SEAoIbGVhcm5lcnMYAiADKA0SFwoPdm90ZXJzX291dGdvaW5nGAMgAygNEhUKDWxlYXJuZXJzX25leHQYBCADKA0SEgoKYXV0b19sZWF2ZRgFIAEoCCJ0CglIZWFydGJlYXQSDQoFZ3JvdXAYASABKA0SDAoEZnJvbRgCIAEoDRIKCgJ0bxgDIAEoDRIMCgR0ZXJtGAQgASgEEg4KBmNvbW1pdBgFIAEoBBIUCgdjb250ZXh0GAYgASgMSACIAQFCCgoIX2NvbnRleHQihQEKB0ZvcndhcmQSCgoCaWQYASABKAQSDAoEaG9wcxgCIAEoDRINCgVzaGFyZBgDIAEoDRISCgp0aW1lb3V0X21zGAQgASgNEiwKBGtpbmQYBSABKA4yHi5zaG9ydGxpbmsucGVlci52MS5Gb3J3YXJkS2luZBIPCgdwYXlsb2FkGAYgASgMIq0BCgxGb3J3YXJkUmVwbHkSCgoCaWQYASABKAQSMAoGc3RhdHVzGAIgASgOMiAuc2hvcnRsaW5rLnBlZXIudjEuRm9yd2FyZFN0YXR1cxIPCgdwYXlsb2FkGAMgASgMEhMKBmFnZV9tcxgEIAEoBEgAiAEBEhYKDmxhY2tzX21ham9yaXR5GAUgASgIEhYKDnJldHJ5X2FmdGVyX21zGAYgASgEQgkKB19hZ2VfbXMifwoNU25hcHNob3RDaHVuaxIxCgZoZWFkZXIYASABKAsyIS5zaG9ydGxpbmsucGVlci52MS5TbmFwc2hvdEhlYWRlchIQCghzZXF1ZW5jZRgCIAEoDRIMCgRkYXRhGAMgASgMEg0KBWNyYzMyGAQgASgHEgwKBGxhc3QYBSABKAgiXgoOU25hcHNob3RIZWFkZXISEgoKY2x1c3Rlcl9pZBgBIAEoCRIUCgxmcm9tX25vZGVfaWQYAiABKAkSEgoKdG9fbm9kZV9pZBgDIAEoCRIOCgZoZWFkZXIYBCABKAwiMQoMU25hcHNob3REb25lEhAKCGFjY2VwdGVkGAEgASgIEg8KB21lc3NhZ2UYAiABKAkiMQoQRm9ybWF0aW9uUmVxdWVzdBIMCgRraW5kGAEgASgJEg8KB3BheWxvYWQYAiABKAwiMgoRRm9ybWF0aW9uUmVzcG9uc2USDAoEa2luZBgBIAEoCRIPCgdwYXlsb2FkGAIgASgMKoEBCglMZWFzZUtpbmQSGgoWTEVBU0VfS0lORF9VTlNQRUNJRklFRBAAEhIKDkxFQVNFX0tJTkRfQVNLEAESFAoQTEVBU0VfS0lORF9HUkFOVBACEhcKE0xFQVNFX0tJTkRfUkVMRUFTRUQQAxIVChFMRUFTRV9LSU5EX1JFVFVSThAEKk0KCFNob3J0YWdlEhgKFFNIT1JUQUdFX1VOU1BFQ0lGSUVEEAASFAoQU0hPUlRBR0VfU1RSRUFNUxABEhEKDVNIT1JUQUdFX1JPV1MQAirIBgoLTWVzc2FnZVR5cGUSHAoYTUVTU0FHRV9UWVBFX1VOU1BFQ0lGSUVEEAASGAoUTUVTU0FHRV9UWVBFX01TR19IVVAQARIZChVNRVNTQUdFX1RZUEVfTVNHX0JFQVQQAhIZChVNRVNTQUdFX1RZUEVfTVNHX1BST1AQAxIYChRNRVNTQUdFX1RZUEVfTVNHX0FQUBAEEh0KGU1FU1NBR0VfVFlQRV9NU0dfQVBQX1JFU1AQBRIZChVNRVNTQUdFX1RZUEVfTVNHX1ZPVEUQBhIeChpNRVNTQUdFX1RZUEVfTVNHX1ZPVEVfUkVTUBAHEhkKFU1FU1NBR0VfVFlQRV9NU0dfU05BUBAIEh4KGk1FU1NBR0VfVFlQRV9NU0dfSEVBUlRCRUFUEAkSIwofTUVTU0FHRV9UWVBFX01TR19IRUFSVEJFQVRfUkVTUBAKEiAKHE1FU1NBR0VfVFlQRV9NU0dfVU5SRUFDSEFCTEUQCxIgChxNRVNTQUdFX1RZUEVfTVNHX1NOQVBfU1RBVFVTEAwSIQodTUVTU0FHRV9UWVBFX01TR19DSEVDS19RVU9SVU0QDRIkCiBNRVNTQUdFX1RZUEVfTVNHX1RSQU5TRkVSX0xFQURFUhAOEiAKHE1FU1NBR0VfVFlQRV9NU0dfVElNRU9VVF9OT1cQDxIfChtNRVNTQUdFX1RZUEVfTVNHX1JFQURfSU5ERVgQEBIkCiBNRVNTQUdFX1RZUEVfTVNHX1JFQURfSU5ERVhfUkVTUBAREh0KGU1FU1NBR0VfVFlQRV9NU0dfUFJFX1ZPVEUQEhIiCh5NRVNTQUdFX1RZUEVfTVNHX1BSRV9WT1RFX1JFU1AQExIjCh9NRVNTQUdFX1RZUEVfTVNHX1NUT1JBR0VfQVBQRU5EEBQSKAokTUVTU0FHRV9UWVBFX01TR19TVE9SQUdFX0FQUEVORF9SRVNQEBUSIgoeTUVTU0FHRV9UWVBFX01TR19TVE9SQUdFX0FQUExZEBYSJwojTUVTU0FHRV9UWVBFX01TR19TVE9SQUdFX0FQUExZX1JFU1AQFxIiCh5NRVNTQUdFX1RZUEVfTVNHX0ZPUkdFVF9MRUFERVIQGCp5CglFbnRyeVR5cGUSGgoWRU5UUllfVFlQRV9VTlNQRUNJRklFRBAAEhUKEUVOVFJZX1RZUEVfTk9STUFMEAESGgoWRU5UUllfVFlQRV9DT05GX0NIQU5HRRACEh0KGUVOVFJZX1RZUEVfQ09ORl9DSEFOR0VfVjIQAyq6AQoLRm9yd2FyZEtpbmQSHAoYRk9SV0FSRF9LSU5EX1VOU1BFQ0lGSUVEEAASFgoSRk9SV0FSRF9LSU5EX1dSSVRFEAESFQoRRk9SV0FSRF9LSU5EX1JFQUQQAhIUChBGT1JXQVJEX0tJTkRfTUFQEAMSGAoURk9SV0FSRF9LSU5EX0NPTlRST0wQBBIVChFGT1JXQVJEX0tJTkRfQ09QWRAFEhcKE0ZPUldBUkRfS0lORF9TRUFSQ0gQBiq9AQoNRm9yd2FyZFN0YXR1cxIeChpGT1JXQVJEX1NUQVRVU19VTlNQRUNJRklFRBAAEhUKEUZPUldBUkRfU1RBVFVTX09LEAESHgoaRk9SV0FSRF9TVEFUVVNfVU5BVkFJTEFCTEUQAhIdChlGT1JXQVJEX1NUQVRVU19PVkVSTE9BREVEEAMSGgoWRk9SV0FSRF9TVEFUVVNfVElNRU9VVBAEEhoKFkZPUldBUkRfU1RBVFVTX1JFRlVTRUQQBTL/AQoEUGVlchJKCghFeGNoYW5nZRIcLnNob3J0bGluay5wZWVyLnYxLlBlZXJGcmFtZRocLnNob3J0bGluay5wZWVyLnYxLlBlZXJGcmFtZSgBMAESUwoMU2VuZFNuYXBzaG90EiAuc2hvcnRsaW5rLnBlZXIudjEuU25hcHNob3RDaHVuaxofLnNob3J0bGluay5wZWVyLnYxLlNuYXBzaG90RG9uZSgBElYKCUZvcm1hdGlvbhIjLnNob3J0bGluay5wZWVyLnYxLkZvcm1hdGlvblJlcXVlc3QaJC5zaG9ydGxpbmsucGVlci52MS5Gb3JtYXRpb25SZXNwb25zZWIGcHJvdG8z");
 
 /**
- * All messages of one turn of the engine for another node, so that a turn needs one write.
+ * All messages for one peer from one engine turn, batched into a single write.
  *
  * @generated from message shortlink.peer.v1.PeerFrame
  */
@@ -56,7 +56,7 @@ export type PeerFrame = Message<"shortlink.peer.v1.PeerFrame"> & {
   heartbeatResponses: Heartbeat[];
 
   /**
-   * The sender's wall clock. It shows a node whose clock differs from those of the majority.
+   * The sender's wall clock, used to detect clock skew.
    *
    * @generated from field: uint64 clock_ms = 7;
    */
@@ -77,14 +77,14 @@ export type PeerFrame = Message<"shortlink.peer.v1.PeerFrame"> & {
   heartbeat?: NodeHeartbeat | undefined;
 
   /**
-   * Sent by the leader of the meta group in answer to a heartbeat.
+   * Sent by the meta group leader in response to a heartbeat.
    *
    * @generated from field: shortlink.peer.v1.Silence silence = 10;
    */
   silence?: Silence | undefined;
 
   /**
-   * From feature level 2 on.
+   * Requires feature level 2.
    *
    * @generated from field: repeated shortlink.peer.v1.Lease leases = 11;
    */
@@ -99,7 +99,7 @@ export const PeerFrameSchema: GenMessage<PeerFrame> = /*@__PURE__*/
   messageDesc(file_shortlink_peer_v1_peer, 0);
 
 /**
- * A message between the read leases of two replicas of a group.
+ * A read lease protocol message between two replicas of a group.
  *
  * @generated from message shortlink.peer.v1.Lease
  */
@@ -132,21 +132,21 @@ export type Lease = Message<"shortlink.peer.v1.Lease"> & {
   term: bigint;
 
   /**
-   * Of an ask, and of the answers to it. 0: the replica wants no lease, and only to know what is released.
+   * The request number, echoed in responses. With 0, the replica requests only the released index and no lease.
    *
    * @generated from field: uint64 ask = 6;
    */
   ask: bigint;
 
   /**
-   * In an ask the newest round of this leader that has arrived, in a grant that of this message.
+   * In a request, the latest round received from this leader. In a grant, the round of this message.
    *
    * @generated from field: uint64 round = 7;
    */
   round: bigint;
 
   /**
-   * Of a grant, counted from the moment of the ask; 0 when the replica gets no lease.
+   * In a grant, the lease duration measured from when the request was sent; 0 if no lease is granted.
    *
    * @generated from field: uint32 duration_ms = 8;
    */
@@ -173,7 +173,7 @@ export const LeaseSchema: GenMessage<Lease> = /*@__PURE__*/
   messageDesc(file_shortlink_peer_v1_peer, 1);
 
 /**
- * The nodes that the leader of the meta group has not heard from for so long that traffic should go elsewhere.
+ * Nodes that have missed heartbeats for long enough that traffic should avoid them.
  *
  * @generated from message shortlink.peer.v1.Silence
  */
@@ -192,7 +192,7 @@ export const SilenceSchema: GenMessage<Silence> = /*@__PURE__*/
   messageDesc(file_shortlink_peer_v1_peer, 2);
 
 /**
- * Says that the sender is alive, and reports its chunks and its disk.
+ * Reports the sender's liveness, chunks and disk space.
  *
  * @generated from message shortlink.peer.v1.NodeHeartbeat
  */
@@ -215,14 +215,14 @@ export type NodeHeartbeat = Message<"shortlink.peer.v1.NodeHeartbeat"> & {
   diskFreeBytes?: bigint | undefined;
 
   /**
-   * A sentence that says why the node holds fewer chunks than it should; empty when there is no problem.
+   * Human-readable reason why the node holds fewer chunks than assigned; empty if there is no problem.
    *
    * @generated from field: string chunk_problem = 4;
    */
   chunkProblem: string;
 
   /**
-   * A sentence that describes the current problem with the object store; empty when there is none.
+   * Human-readable description of the current object store problem; empty if there is none.
    *
    * @generated from field: string store_problem = 5;
    */
@@ -526,20 +526,20 @@ export const HeartbeatSchema: GenMessage<Heartbeat> = /*@__PURE__*/
   messageDesc(file_shortlink_peer_v1_peer, 9);
 
 /**
- * A request that is forwarded to a node that can answer it.
+ * A request forwarded to a node that can serve it.
  *
  * @generated from message shortlink.peer.v1.Forward
  */
 export type Forward = Message<"shortlink.peer.v1.Forward"> & {
   /**
-   * Chosen by the sender; below 2^53, and not used again after a restart, which a reply may outlast.
+   * Chosen by the sender; below 2^53. Never reused after a restart, because an old reply may still arrive.
    *
    * @generated from field: uint64 id = 1;
    */
   id: bigint;
 
   /**
-   * How often the request has been forwarded.
+   * The number of times the request has been forwarded.
    *
    * @generated from field: uint32 hops = 2;
    */
@@ -551,7 +551,7 @@ export type Forward = Message<"shortlink.peer.v1.Forward"> & {
   shard: number;
 
   /**
-   * The time left for the request when the frame is sent. A deadline would need equal clocks.
+   * Time remaining when the frame is sent. An absolute deadline would require synchronized clocks.
    *
    * @generated from field: uint32 timeout_ms = 4;
    */
@@ -592,14 +592,14 @@ export type ForwardReply = Message<"shortlink.peer.v1.ForwardReply"> & {
   status: ForwardStatus;
 
   /**
-   * The answer when the status is OK; otherwise an error message in UTF-8.
+   * The response if the status is OK; otherwise a UTF-8 error message.
    *
    * @generated from field: bytes payload = 3;
    */
   payload: Uint8Array;
 
   /**
-   * Of a stale read: writes that are younger than this may be missing.
+   * Staleness bound of a stale read: more recent writes may be missing.
    *
    * @generated from field: optional uint64 age_ms = 4;
    */
@@ -613,7 +613,7 @@ export type ForwardReply = Message<"shortlink.peer.v1.ForwardReply"> & {
   lacksMajority: boolean;
 
   /**
-   * With OVERLOADED: for so long there will be no room for the request; 0 when that is not known.
+   * With OVERLOADED, how long to wait before retrying; 0 if unknown.
    *
    * @generated from field: uint64 retry_after_ms = 6;
    */
@@ -637,7 +637,7 @@ export type SnapshotChunk = Message<"shortlink.peer.v1.SnapshotChunk"> & {
   header?: SnapshotHeader | undefined;
 
   /**
-   * Counts from 0 without a gap.
+   * Consecutive, starting at 0.
    *
    * @generated from field: uint32 sequence = 2;
    */
@@ -656,7 +656,7 @@ export type SnapshotChunk = Message<"shortlink.peer.v1.SnapshotChunk"> & {
   crc32: number;
 
   /**
-   * Marks the last part. A stream that ends without it is no complete snapshot.
+   * Marks the last part. Without it, the snapshot is incomplete.
    *
    * @generated from field: bool last = 5;
    */
@@ -733,7 +733,7 @@ export const SnapshotDoneSchema: GenMessage<SnapshotDone> = /*@__PURE__*/
  */
 export type FormationRequest = Message<"shortlink.peer.v1.FormationRequest"> & {
   /**
-   * The kind of the question; empty when the payload says it.
+   * The request kind; empty if the payload specifies it.
    *
    * @generated from field: string kind = 1;
    */
@@ -786,7 +786,7 @@ export const LeaseKind = {
   UNSPECIFIED: 0,
 
   /**
-   * A replica asks its leader for a read lease.
+   * A replica requests a read lease from its leader.
    *
    * @generated from enum value: LEASE_KIND_ASK = 1;
    */
@@ -798,14 +798,14 @@ export const LeaseKind = {
   GRANT: 2,
 
   /**
-   * The leader says up to which index all changes are released.
+   * The leader announces the index up to which all changes are released.
    *
    * @generated from enum value: LEASE_KIND_RELEASED = 3;
    */
   RELEASED: 3,
 
   /**
-   * A replica that stops gives its lease back.
+   * A replica returns its lease on shutdown.
    *
    * @generated from enum value: LEASE_KIND_RETURN = 4;
    */
@@ -824,27 +824,27 @@ export const LeaseKindSchema: GenEnum<LeaseKind> = /*@__PURE__*/
   enumDesc(file_shortlink_peer_v1_peer, 0);
 
 /**
- * What a node has no room for on its disk.
+ * The kinds of writes for which a node lacks disk space.
  *
  * @generated from enum shortlink.peer.v1.Shortage
  */
 export const Shortage = {
   /**
-   * There is enough room.
+   * There is enough disk space.
    *
    * @generated from enum value: SHORTAGE_UNSPECIFIED = 0;
    */
   UNSPECIFIED: 0,
 
   /**
-   * Messages of streams.
+   * Stream messages.
    *
    * @generated from enum value: SHORTAGE_STREAMS = 1;
    */
   STREAMS: 1,
 
   /**
-   * Links and keys, and messages even less.
+   * Links and keys, as well as stream messages.
    *
    * @generated from enum value: SHORTAGE_ROWS = 2;
    */
@@ -852,7 +852,7 @@ export const Shortage = {
 } as const;
 
 /**
- * What a node has no room for on its disk.
+ * The kinds of writes for which a node lacks disk space.
  *
  * @generated from enum shortlink.peer.v1.Shortage
  */
@@ -865,7 +865,7 @@ export const ShortageSchema: GenEnum<Shortage> = /*@__PURE__*/
   enumDesc(file_shortlink_peer_v1_peer, 1);
 
 /**
- * The names are those of etcd, so that traces of both can be compared.
+ * The names match etcd's, so that traces can be compared.
  *
  * @generated from enum shortlink.peer.v1.MessageType
  */
@@ -997,7 +997,7 @@ export const MessageType = {
 } as const;
 
 /**
- * The names are those of etcd, so that traces of both can be compared.
+ * The names match etcd's, so that traces can be compared.
  *
  * @generated from enum shortlink.peer.v1.MessageType
  */
@@ -1119,14 +1119,14 @@ export const ForwardStatus = {
   OK: 1,
 
   /**
-   * Nothing was done. Another node may answer, or this one later.
+   * The request had no effect. Retry later or on another node.
    *
    * @generated from enum value: FORWARD_STATUS_UNAVAILABLE = 2;
    */
   UNAVAILABLE: 2,
 
   /**
-   * The node is overloaded; nothing was done.
+   * The node is overloaded. The request had no effect.
    *
    * @generated from enum value: FORWARD_STATUS_OVERLOADED = 3;
    */
@@ -1140,7 +1140,7 @@ export const ForwardStatus = {
   TIMEOUT: 4,
 
   /**
-   * The request cannot be done, and a retry will not help.
+   * The request was rejected and is not retryable.
    *
    * @generated from enum value: FORWARD_STATUS_REFUSED = 5;
    */
@@ -1163,8 +1163,8 @@ export const ForwardStatusSchema: GenEnum<ForwardStatus> = /*@__PURE__*/
  */
 export const Peer: GenService<{
   /**
-   * A long-lived stream; each pair of nodes has one per direction of dialling. Both sides send frames at any time.
-   * The first frame of each side has `hello`, and a side that refuses it ends the stream.
+   * A long-lived stream, one per dialling direction between each pair of nodes. Either side can send at any
+   * time. Each side's first frame carries `hello`; a node that rejects it closes the stream.
    *
    * @generated from rpc shortlink.peer.v1.Peer.Exchange
    */

@@ -67,7 +67,7 @@ export type Message = Message$1<"shortlink.streams.v1.Message"> & {
   time?: Timestamp | undefined;
 
   /**
-   * Set by the server for a message that was appended as a large one: its value is not here, and ReadValue returns it.
+   * Set by the server, instead of the value, for a large message. Use ReadValue to download it.
    *
    * @generated from field: shortlink.streams.v1.LargeValue large = 5;
    */
@@ -104,20 +104,20 @@ export const LargeValueSchema: GenMessage<LargeValue> = /*@__PURE__*/
   messageDesc(file_shortlink_streams_v1_streams, 2);
 
 /**
- * What a stream is created with.
+ * Settings for a new stream.
  *
  * @generated from message shortlink.streams.v1.Settings
  */
 export type Settings = Message$1<"shortlink.streams.v1.Settings"> & {
   /**
-   * "application/octet-stream" where it is empty.
+   * Defaults to "application/octet-stream".
    *
    * @generated from field: string content_type = 1;
    */
   contentType: string;
 
   /**
-   * The stream ends when nobody has used it for this long; 0: it does not.
+   * The stream expires after this long without a read or write; 0 disables the TTL.
    *
    * @generated from field: uint64 ttl_seconds = 2;
    */
@@ -132,7 +132,7 @@ export const SettingsSchema: GenMessage<Settings> = /*@__PURE__*/
   messageDesc(file_shortlink_streams_v1_streams, 3);
 
 /**
- * Lets the stream recognize batches that it has already: with it, a repeated append writes nothing.
+ * Identifies an idempotent producer, so that the stream can deduplicate retried appends.
  *
  * @generated from message shortlink.streams.v1.Producer
  */
@@ -143,14 +143,14 @@ export type Producer = Message$1<"shortlink.streams.v1.Producer"> & {
   id: string;
 
   /**
-   * A higher epoch locks out the lower ones.
+   * A higher epoch fences out lower ones.
    *
    * @generated from field: uint64 epoch = 2;
    */
   epoch: bigint;
 
   /**
-   * Counts the batches of an epoch from 0.
+   * The batch number within the epoch, starting at 0.
    *
    * @generated from field: uint64 sequence = 3;
    */
@@ -174,21 +174,21 @@ export type AppendRequest = Message$1<"shortlink.streams.v1.AppendRequest"> & {
   stream: string;
 
   /**
-   * Up to 1 MiB each, and 2 MiB together.
+   * Up to 1 MiB each and 2 MiB in total.
    *
    * @generated from field: repeated shortlink.streams.v1.Message messages = 2;
    */
   messages: Message[];
 
   /**
-   * Creates the stream if there is none.
+   * Creates the stream if it does not exist.
    *
    * @generated from field: shortlink.streams.v1.Settings create = 3;
    */
   create?: Settings | undefined;
 
   /**
-   * The number that the first message must get; 0: any.
+   * The number that the first message must receive; 0 disables the check.
    *
    * @generated from field: uint64 expected_number = 4;
    */
@@ -200,21 +200,22 @@ export type AppendRequest = Message$1<"shortlink.streams.v1.AppendRequest"> & {
   producer?: Producer | undefined;
 
   /**
-   * The fence that the stream must have; empty: any.
+   * The expected fencing token; empty disables the check.
    *
    * @generated from field: string fence = 6;
    */
   fence: string;
 
   /**
-   * Takes no messages after these.
+   * Closes the stream after these messages.
    *
    * @generated from field: bool close = 7;
    */
   close: boolean;
 
   /**
-   * A repeated key with the same request gets the first answer again; with another request it is refused.
+   * Retrying a request with the same key returns the original response. Reusing the key for a different request
+   * is an error.
    *
    * @generated from field: string idempotency_key = 8;
    */
@@ -233,8 +234,8 @@ export const AppendRequestSchema: GenMessage<AppendRequest> = /*@__PURE__*/
  */
 export type AppendResponse = Message$1<"shortlink.streams.v1.AppendResponse"> & {
   /**
-   * Number of the first message, and of the one that comes after the last. Both are 0 for a repeated batch that is older than
-   * the last 8 of its producer: it was written, and its numbers are not known any more.
+   * The numbers of the first appended message and of the next message. Both are 0 for a duplicate older than
+   * the producer's last 8 batches: it was written, but its numbers are no longer known.
    *
    * @generated from field: uint64 first_number = 1;
    */
@@ -246,7 +247,7 @@ export type AppendResponse = Message$1<"shortlink.streams.v1.AppendResponse"> & 
   nextNumber: bigint;
 
   /**
-   * The producer has sent this batch before, and nothing was written now.
+   * True if the batch was a duplicate and nothing was written.
    *
    * @generated from field: bool repeated = 3;
    */
@@ -269,7 +270,7 @@ export type AppendLargeRequest = Message$1<"shortlink.streams.v1.AppendLargeRequ
    */
   part: {
     /**
-     * Comes first. Its one message has the headers, and no value.
+     * Sent first. Must contain exactly one message, with headers but no value.
      *
      * @generated from field: shortlink.streams.v1.AppendRequest append = 1;
      */
@@ -277,7 +278,7 @@ export type AppendLargeRequest = Message$1<"shortlink.streams.v1.AppendLargeRequ
     case: "append";
   } | {
     /**
-     * Of 256 KiB at best, since a node keeps up to 16 of them in memory.
+     * A piece of the value. 256 KiB is recommended, because a node buffers up to 16 pieces.
      *
      * @generated from field: bytes piece = 2;
      */
@@ -285,7 +286,8 @@ export type AppendLargeRequest = Message$1<"shortlink.streams.v1.AppendLargeRequ
     case: "piece";
   } | {
     /**
-     * Comes last: the length of the value. Without it nothing is appended, because a call that breaks may look like one that has ended.
+     * Sent last: the total size of the value. Nothing is appended without it, because an interrupted call can
+     * look like a completed one.
      *
      * @generated from field: uint64 size = 3;
      */
@@ -294,7 +296,7 @@ export type AppendLargeRequest = Message$1<"shortlink.streams.v1.AppendLargeRequ
   } | { case: undefined; value?: undefined };
 
   /**
-   * Beside `append`: the length of the value, where it is known by then. A value that is too large is refused before it is sent.
+   * Optionally sent with `append`, so that an oversized value is rejected before it is uploaded.
    *
    * @generated from field: uint64 expected_size = 4;
    */
@@ -309,7 +311,7 @@ export const AppendLargeRequestSchema: GenMessage<AppendLargeRequest> = /*@__PUR
   messageDesc(file_shortlink_streams_v1_streams, 7);
 
 /**
- * As AppendResponse has them.
+ * See AppendResponse for the fields.
  *
  * @generated from message shortlink.streams.v1.AppendLargeResponse
  */
@@ -403,14 +405,14 @@ export type ReadRequest = Message$1<"shortlink.streams.v1.ReadRequest"> & {
   stream: string;
 
   /**
-   * 0: from the first message.
+   * With 0, reading starts at the first message.
    *
    * @generated from field: uint64 from_number = 2;
    */
   fromNumber: bigint;
 
   /**
-   * A page ends after the batch that passes this; 0: 1 MiB. It ends earlier when it has 25,000 messages and headers.
+   * The page ends after the batch that exceeds this size (default 1 MiB), or at 25,000 messages and headers.
    *
    * @generated from field: uint32 max_bytes = 3;
    */
@@ -422,7 +424,7 @@ export type ReadRequest = Message$1<"shortlink.streams.v1.ReadRequest"> & {
   consistency: Consistency;
 
   /**
-   * Of an earlier answer: goes on there, and not at from_number. Such a read is linearizable.
+   * Resumes from a position in an earlier response, overriding from_number. The read is then linearizable.
    *
    * @generated from field: string position = 5;
    */
@@ -437,34 +439,35 @@ export const ReadRequestSchema: GenMessage<ReadRequest> = /*@__PURE__*/
   messageDesc(file_shortlink_streams_v1_streams, 11);
 
 /**
- * What has become of the messages before those of an answer, since the position of the reader.
+ * Messages removed since the reader's position.
  *
  * @generated from message shortlink.streams.v1.Gone
  */
 export type Gone = Message$1<"shortlink.streams.v1.Gone"> & {
   /**
-   * All messages before this number were cut off; 0: no more than the reader knows.
+   * All messages before this number were trimmed; 0 if there is no new trim to report.
    *
    * @generated from field: uint64 deleted_before = 1;
    */
   deletedBefore: bigint;
 
   /**
-   * Some of those were cut off before the reader got them.
+   * True if some messages were trimmed before the reader received them.
    *
    * @generated from field: bool are_some_missed = 2;
    */
   areSomeMissed: boolean;
 
   /**
-   * Numbers of messages that were deleted one by one. Some may have been told before.
+   * Numbers of individually deleted messages. A number may be reported more than once.
    *
    * @generated from field: repeated uint64 deleted = 3;
    */
   deleted: bigint[];
 
   /**
-   * What the reader has from this number on was lost with its cluster, and it goes on there; 0: nothing was.
+   * Messages from this number onward were lost in a restore from backup. The reader must discard them and
+   * continue from this number. 0 if nothing was lost.
    *
    * @generated from field: uint64 rewound_to = 5;
    */
@@ -483,7 +486,7 @@ export const GoneSchema: GenMessage<Gone> = /*@__PURE__*/
  */
 export type ReadResponse = Message$1<"shortlink.streams.v1.ReadResponse"> & {
   /**
-   * Numbers in between were deleted.
+   * Gaps in the numbering are deleted messages.
    *
    * @generated from field: repeated shortlink.streams.v1.Message messages = 1;
    */
@@ -497,7 +500,7 @@ export type ReadResponse = Message$1<"shortlink.streams.v1.ReadResponse"> & {
   nextNumber: bigint;
 
   /**
-   * These were all messages that there are, and all deletions were told.
+   * True if the reader has caught up with all messages and deletions.
    *
    * @generated from field: bool is_at_end = 3;
    */
@@ -509,7 +512,7 @@ export type ReadResponse = Message$1<"shortlink.streams.v1.ReadResponse"> & {
   isClosed: boolean;
 
   /**
-   * Where to go on after these; opaque.
+   * An opaque position from which to resume.
    *
    * @generated from field: string position = 5;
    */
@@ -577,21 +580,21 @@ export type FollowRequest = Message$1<"shortlink.streams.v1.FollowRequest"> & {
   stream: string;
 
   /**
-   * 0: from the first message.
+   * With 0, reading starts at the first message.
    *
    * @generated from field: uint64 from_number = 2;
    */
   fromNumber: bigint;
 
   /**
-   * Begins after the last message that there is now, and not at from_number.
+   * Starts after the current last message, overriding from_number.
    *
    * @generated from field: bool only_new = 3;
    */
   onlyNew: boolean;
 
   /**
-   * Of an earlier answer: goes on there, whatever from_number and only_new say.
+   * Resumes from a position in an earlier response, overriding from_number and only_new.
    *
    * @generated from field: string position = 4;
    */
@@ -615,7 +618,7 @@ export type FollowResponse = Message$1<"shortlink.streams.v1.FollowResponse"> & 
   messages: Message[];
 
   /**
-   * Number of the message after these.
+   * The number of the next message.
    *
    * @generated from field: uint64 next_number = 2;
    */
@@ -627,14 +630,14 @@ export type FollowResponse = Message$1<"shortlink.streams.v1.FollowResponse"> & 
   gone?: Gone | undefined;
 
   /**
-   * Where to go on after these; opaque.
+   * An opaque position from which to resume.
    *
    * @generated from field: string position = 4;
    */
   position: string;
 
   /**
-   * The stream is closed, and this is the last answer.
+   * True if the stream is closed and this is the last response.
    *
    * @generated from field: bool is_closed = 5;
    */
@@ -666,7 +669,7 @@ export const GetStreamRequestSchema: GenMessage<GetStreamRequest> = /*@__PURE__*
   messageDesc(file_shortlink_streams_v1_streams, 18);
 
 /**
- * How much of a stream is kept. 0: without a limit. Messages beyond a limit of time or bytes go when a sixteenth of it has passed, too.
+ * Retention limits; 0 means unlimited. Time and size limits can be exceeded by 1/16 before messages are trimmed.
  *
  * @generated from message shortlink.streams.v1.Retention
  */
@@ -682,7 +685,7 @@ export type Retention = Message$1<"shortlink.streams.v1.Retention"> & {
   seconds?: bigint | undefined;
 
   /**
-   * Of the messages as they are stored.
+   * Measured as the stored size of the messages.
    *
    * @generated from field: optional uint64 bytes = 3;
    */
@@ -706,7 +709,7 @@ export type GetStreamResponse = Message$1<"shortlink.streams.v1.GetStreamRespons
   settings?: Settings | undefined;
 
   /**
-   * Number of the first message that is kept, and of the next one.
+   * The numbers of the first retained message and of the next message.
    *
    * @generated from field: uint64 first_number = 2;
    */
@@ -815,7 +818,7 @@ export type TrimRequest = Message$1<"shortlink.streams.v1.TrimRequest"> & {
   stream: string;
 
   /**
-   * The first message that stays.
+   * The first message to keep.
    *
    * @generated from field: uint64 first_number = 2;
    */
@@ -856,7 +859,7 @@ export type SetFenceRequest = Message$1<"shortlink.streams.v1.SetFenceRequest"> 
   stream: string;
 
   /**
-   * Empty: none.
+   * An empty value clears the fence.
    *
    * @generated from field: string fence = 2;
    */
@@ -893,7 +896,8 @@ export type SetRetentionRequest = Message$1<"shortlink.streams.v1.SetRetentionRe
   stream: string;
 
   /**
-   * Fields that are missing leave their limit as it is. What is there when a first limit of time or bytes is set counts as appended then.
+   * Unset fields are left unchanged. When a time or size limit is first set, existing messages count as
+   * appended at that moment.
    *
    * @generated from field: shortlink.streams.v1.Retention retention = 2;
    */
@@ -912,7 +916,7 @@ export const SetRetentionRequestSchema: GenMessage<SetRetentionRequest> = /*@__P
  */
 export type SetRetentionResponse = Message$1<"shortlink.streams.v1.SetRetentionResponse"> & {
   /**
-   * Number of the first message that is kept.
+   * The number of the first retained message.
    *
    * @generated from field: uint64 first_number = 1;
    */
@@ -975,13 +979,13 @@ export const ListStreamsResponseSchema: GenMessage<ListStreamsResponse> = /*@__P
   messageDesc(file_shortlink_streams_v1_streams, 32);
 
 /**
- * Keeps messages in the order in which they were appended, under the numbers 1, 2, 3 and so on. No number is given twice.
+ * Append-only message streams. Messages are numbered in order, starting at 1, and numbers are never reused.
  *
  * @generated from service shortlink.streams.v1.StreamService
  */
 export const StreamService: GenService<{
   /**
-   * Appends messages, all or none of them. With create, the stream need not exist.
+   * Appends messages atomically. If `create` is set, a missing stream is created.
    *
    * @generated from rpc shortlink.streams.v1.StreamService.Append
    */
@@ -991,7 +995,7 @@ export const StreamService: GenService<{
     output: typeof AppendResponseSchema;
   },
   /**
-   * Appends one message of any size up to the limit of the node (streams.maxMessageBytes), all or nothing. Its value comes in pieces.
+   * Atomically appends one message of up to streams.maxMessageBytes, uploaded in pieces.
    *
    * @generated from rpc shortlink.streams.v1.StreamService.AppendLarge
    */
@@ -1001,8 +1005,8 @@ export const StreamService: GenService<{
     output: typeof AppendLargeResponseSchema;
   },
   /**
-   * Pipelines appends: answers come in any order and have the id of their request. A failed request does not end the
-   * stream. Appends to one stream of messages take effect in their order if they have a producer, or expect their number.
+   * Pipelines appends. Responses arrive in any order and carry the request ID. A failed request does not close
+   * the call. Appends to the same stream are applied in order if they set `producer` or `expected_number`.
    *
    * @generated from rpc shortlink.streams.v1.StreamService.Produce
    */
@@ -1022,7 +1026,7 @@ export const StreamService: GenService<{
     output: typeof ReadResponseSchema;
   },
   /**
-   * Returns the value of one message in pieces, whatever its size.
+   * Streams the value of one message of any size.
    *
    * @generated from rpc shortlink.streams.v1.StreamService.ReadValue
    */
@@ -1032,10 +1036,11 @@ export const StreamService: GenService<{
     output: typeof ReadValueResponseSchema;
   },
   /**
-   * Returns all messages from a number on, then each new one as it comes, and which are gone. The first answer comes at
-   * once. The call ends when the stream is closed. It fails with NOT_FOUND when the stream was deleted, also if there is
-   * a new one of its name, and with UNAVAILABLE when the node shuts down or cannot tell whether there is something new:
-   * go on at another node, with the last position.
+   * Streams existing messages from a given number, then new messages and deletions as they occur. The first
+   * response is sent immediately. The call completes when the stream is closed.
+   *
+   * Fails with NOT_FOUND if the stream is deleted, even if it has been re-created. Fails with UNAVAILABLE if
+   * the node shuts down or cannot confirm that it is up to date; resume on another node from the last position.
    *
    * @generated from rpc shortlink.streams.v1.StreamService.Follow
    */
@@ -1053,7 +1058,7 @@ export const StreamService: GenService<{
     output: typeof GetStreamResponseSchema;
   },
   /**
-   * Deletes the stream. A later stream of the same name goes on counting.
+   * Deletes the stream. A new stream with the same name continues its numbering.
    *
    * @generated from rpc shortlink.streams.v1.StreamService.DeleteStream
    */
@@ -1063,7 +1068,7 @@ export const StreamService: GenService<{
     output: typeof DeleteStreamResponseSchema;
   },
   /**
-   * Deletes one message. Its number stays.
+   * Deletes one message. Its number is not reused.
    *
    * @generated from rpc shortlink.streams.v1.StreamService.DeleteMessage
    */
@@ -1083,7 +1088,7 @@ export const StreamService: GenService<{
     output: typeof TrimResponseSchema;
   },
   /**
-   * From now on, appends that name a fence must name this one.
+   * Sets the fencing token. Later appends that specify a fence must match it.
    *
    * @generated from rpc shortlink.streams.v1.StreamService.SetFence
    */
@@ -1093,7 +1098,7 @@ export const StreamService: GenService<{
     output: typeof SetFenceResponseSchema;
   },
   /**
-   * Sets how much of a stream is kept.
+   * Sets the stream's retention limits.
    *
    * @generated from rpc shortlink.streams.v1.StreamService.SetRetention
    */
@@ -1103,7 +1108,7 @@ export const StreamService: GenService<{
     output: typeof SetRetentionResponseSchema;
   },
   /**
-   * Lists streams by their names.
+   * Lists streams in name order.
    *
    * @generated from rpc shortlink.streams.v1.StreamService.ListStreams
    */

@@ -19,7 +19,8 @@ export const file_shortlink_types_v1_types: GenFile = /*@__PURE__*/
   fileDesc("Ch5zaG9ydGxpbmsvdHlwZXMvdjEvdHlwZXMucHJvdG8SEnNob3J0bGluay50eXBlcy52MSJ+CgVFcnJvchIMCgRraW5kGAEgASgJEgwKBGNvZGUYAiABKA0SDwoHbWVzc2FnZRgDIAEoCRINCgVmaWVsZBgEIAEoCRIRCglyZXRyeWFibGUYBSABKAgSJgoDYWdlGAYgASgLMhkuZ29vZ2xlLnByb3RvYnVmLkR1cmF0aW9uKnYKC0NvbnNpc3RlbmN5EhsKF0NPTlNJU1RFTkNZX1VOU1BFQ0lGSUVEEAASHAoYQ09OU0lTVEVOQ1lfTElORUFSSVpBQkxFEAESFQoRQ09OU0lTVEVOQ1lfU1RBTEUQAhIVChFDT05TSVNURU5DWV9MRUFTRRADYgZwcm90bzM", [file_google_protobuf_duration]);
 
 /**
- * The error of one message on a stream or of one row of a batch. A call that fails as a whole has a gRPC status.
+ * An error for one message on a stream or one row in a batch. Failure of the whole call is reported as a gRPC
+ * status.
  *
  * @generated from message shortlink.types.v1.Error
  */
@@ -33,35 +34,36 @@ export type Error = Message<"shortlink.types.v1.Error"> & {
   kind: string;
 
   /**
-   * The google.rpc.Code that a unary call would end with.
+   * The google.rpc.Code that a unary call would return.
    *
    * @generated from field: uint32 code = 2;
    */
   code: number;
 
   /**
-   * A message for people.
+   * A human-readable message.
    *
    * @generated from field: string message = 3;
    */
   message: string;
 
   /**
-   * The field of the request that is wrong, mostly by its name in the HTTP API; empty when no single field is.
+   * The invalid request field, usually by its HTTP API name; empty if the error is not specific to one field.
    *
    * @generated from field: string field = 4;
    */
   field: string;
 
   /**
-   * Whether the same request may succeed later without a change.
+   * Whether retrying the same request may succeed.
    *
    * @generated from field: bool retryable = 5;
    */
   retryable: boolean;
 
   /**
-   * Set when a read with CONSISTENCY_STALE finds nothing, for example: writes that are younger than this may be missing.
+   * Staleness bound, set for example when a CONSISTENCY_STALE read finds nothing: more recent writes may be
+   * missing.
    *
    * @generated from field: google.protobuf.Duration age = 6;
    */
@@ -80,7 +82,7 @@ export const ErrorSchema: GenMessage<Error> = /*@__PURE__*/
  */
 export const Consistency = {
   /**
-   * The default of the call, which is linearizable.
+   * Defaults to linearizable.
    *
    * @generated from enum value: CONSISTENCY_UNSPECIFIED = 0;
    */
@@ -94,15 +96,14 @@ export const Consistency = {
   LINEARIZABLE: 1,
 
   /**
-   * Reads the rows of the node that is asked, which may be behind.
+   * Reads the receiving node's local data, which may be stale.
    *
    * @generated from enum value: CONSISTENCY_STALE = 2;
    */
   STALE: 2,
 
   /**
-   * The same guarantee as CONSISTENCY_LINEARIZABLE. A link is read on the node that is asked, without asking others, while
-   * that node has a read lease.
+   * Also linearizable, but a node that holds a read lease serves link reads without contacting other nodes.
    *
    * @generated from enum value: CONSISTENCY_LEASE = 3;
    */

@@ -27,8 +27,8 @@ export const file_shortlink_watch_v1_watch: GenFile = /*@__PURE__*/
  */
 export type WatchRequest = Message<"shortlink.watch.v1.WatchRequest"> & {
   /**
-   * Chosen by the client; the responses have the same id. Responses that were sent before a watch was removed may still
-   * arrive, so give each watch a new id.
+   * Chosen by the client and echoed in responses. Use a new ID for each watch, because responses can still
+   * arrive after a watch is removed.
    *
    * @generated from field: uint64 watch_id = 1;
    */
@@ -60,13 +60,13 @@ export const WatchRequestSchema: GenMessage<WatchRequest> = /*@__PURE__*/
   messageDesc(file_shortlink_watch_v1_watch, 0);
 
 /**
- * What is watched: at most 1,000 codes, keys, prefixes, ranges, creators and streams.
+ * The items to watch: at most 1,000 codes, keys, prefixes, ranges, creators and streams.
  *
  * @generated from message shortlink.watch.v1.AddWatch
  */
 export type AddWatch = Message<"shortlink.watch.v1.AddWatch"> & {
   /**
-   * Codes of links.
+   * Link codes.
    *
    * @generated from field: repeated string codes = 1;
    */
@@ -97,15 +97,17 @@ export type AddWatch = Message<"shortlink.watch.v1.AddWatch"> & {
   creators: string[];
 
   /**
-   * Names of streams, or patterns: * is one segment between dots, > at the end is all that follow.
+   * Stream names or patterns: * matches one dot-separated segment, and a trailing > matches all remaining
+   * segments.
    *
    * @generated from field: repeated string streams = 7;
    */
   streams: string[];
 
   /**
-   * The last token of a watch of the same things, to go on from there; empty: from the beginning; "now": only what changes.
-   * With any other text the watch begins with a reset: for a client that has been told something, but has no token yet.
+   * The last resume token from a watch of the same items. Leave empty to start with the current state, or use
+   * "now" for changes only. Any other value starts with a reset, which suits a client that has received data
+   * but no token yet.
    *
    * @generated from field: string token = 5;
    */
@@ -124,14 +126,14 @@ export const AddWatchSchema: GenMessage<AddWatch> = /*@__PURE__*/
  */
 export type KeyRange = Message<"shortlink.watch.v1.KeyRange"> & {
   /**
-   * Inclusive; empty: from the first key.
+   * Inclusive lower bound; unbounded if empty.
    *
    * @generated from field: bytes gte = 1;
    */
   gte: Uint8Array;
 
   /**
-   * Exclusive; empty: to the last key.
+   * Exclusive upper bound; unbounded if empty.
    *
    * @generated from field: bytes lt = 2;
    */
@@ -190,7 +192,7 @@ export type WatchResponse = Message<"shortlink.watch.v1.WatchResponse"> & {
     case: "reset";
   } | {
     /**
-     * The watch has ended; the others go on.
+     * This watch has failed. Other watches on the call continue.
      *
      * @generated from field: shortlink.types.v1.Error error = 5;
      */
@@ -211,14 +213,14 @@ export const WatchResponseSchema: GenMessage<WatchResponse> = /*@__PURE__*/
  */
 export type Changes = Message<"shortlink.watch.v1.Changes"> & {
   /**
-   * None when only the token is new.
+   * Empty if only the token has changed.
    *
    * @generated from field: repeated shortlink.watch.v1.Change changes = 1;
    */
   changes: Change[];
 
   /**
-   * Where to go on once these changes have arrived; empty when more of them follow.
+   * The resume token to use after these changes; empty if more changes follow.
    *
    * @generated from field: string token = 2;
    */
@@ -233,7 +235,7 @@ export const ChangesSchema: GenMessage<Changes> = /*@__PURE__*/
   messageDesc(file_shortlink_watch_v1_watch, 5);
 
 /**
- * A link, key or stream as it is now.
+ * The current state of a link, key or stream.
  *
  * @generated from message shortlink.watch.v1.Change
  */
@@ -255,7 +257,7 @@ export type Change = Message<"shortlink.watch.v1.Change"> & {
     case: "row";
   } | {
     /**
-     * The code of a link that does not exist, or no longer.
+     * The code of a link that was deleted or never existed.
      *
      * @generated from field: string deleted_code = 3;
      */
@@ -263,7 +265,7 @@ export type Change = Message<"shortlink.watch.v1.Change"> & {
     case: "deletedCode";
   } | {
     /**
-     * A key that does not exist, or no longer.
+     * A key that was deleted or never existed.
      *
      * @generated from field: bytes deleted_key = 4;
      */
@@ -277,7 +279,7 @@ export type Change = Message<"shortlink.watch.v1.Change"> & {
     case: "stream";
   } | {
     /**
-     * The name of a stream that does not exist, or no longer.
+     * The name of a stream that was deleted or never existed.
      *
      * @generated from field: string deleted_stream = 7;
      */
@@ -286,7 +288,7 @@ export type Change = Message<"shortlink.watch.v1.Change"> & {
   } | { case: undefined; value?: undefined };
 
   /**
-   * Of the link or key; of its shard when it was deleted.
+   * The item's revision, or the shard's revision for a deletion.
    *
    * @generated from field: uint64 revision = 5;
    */
@@ -301,7 +303,7 @@ export const ChangeSchema: GenMessage<Change> = /*@__PURE__*/
   messageDesc(file_shortlink_watch_v1_watch, 6);
 
 /**
- * How far a stream has come. The call Follow of streams.v1 gives its messages.
+ * A stream's metadata. Use StreamService.Follow to receive its messages.
  *
  * @generated from message shortlink.watch.v1.StreamState
  */
@@ -312,7 +314,7 @@ export type StreamState = Message<"shortlink.watch.v1.StreamState"> & {
   name: string;
 
   /**
-   * Number of the first message that is kept, and of the next one.
+   * The numbers of the first retained message and of the next message.
    *
    * @generated from field: uint64 first_number = 2;
    */
@@ -329,7 +331,8 @@ export type StreamState = Message<"shortlink.watch.v1.StreamState"> & {
   isClosed: boolean;
 
   /**
-   * When the stream ends, unless a use prolongs it; absent: never. It is told as deleted only some minutes later.
+   * When the stream expires unless its TTL is refreshed; unset if it never expires. The deletion is reported a
+   * few minutes after expiry.
    *
    * @generated from field: google.protobuf.Timestamp expire_time = 5;
    */
@@ -344,13 +347,13 @@ export const StreamStateSchema: GenMessage<StreamState> = /*@__PURE__*/
   messageDesc(file_shortlink_watch_v1_watch, 7);
 
 /**
- * Everything is exactly as it was told. Comes after changes, and every 5 s without any.
+ * A bookmark: the client's state is exact at this point. Sent after changes, and every 5 s when idle.
  *
  * @generated from message shortlink.watch.v1.Mark
  */
 export type Mark = Message<"shortlink.watch.v1.Mark"> & {
   /**
-   * Where to go on.
+   * The resume token.
    *
    * @generated from field: string token = 1;
    */
@@ -365,7 +368,7 @@ export const MarkSchema: GenMessage<Mark> = /*@__PURE__*/
   messageDesc(file_shortlink_watch_v1_watch, 8);
 
 /**
- * The client must forget all that it knows of this watch: it is told anew.
+ * The client must discard its state for this watch. The current state is then sent again.
  *
  * @generated from message shortlink.watch.v1.Reset
  */
@@ -380,16 +383,18 @@ export const ResetSchema: GenMessage<Reset> = /*@__PURE__*/
   messageDesc(file_shortlink_watch_v1_watch, 9);
 
 /**
- * Tells clients how links and keys are, and tells them again when they change.
+ * Sends clients the current state of links, keys and streams, and notifies them of changes.
  *
  * @generated from service shortlink.watch.v1.WatchService
  */
 export const WatchService: GenService<{
   /**
-   * Follows any number of watches, which the client adds and removes at any time. A watch begins with all that is there.
-   * States in between may be left out, and a state may come twice, but no link or key is left out. A client that reads
-   * slowly gets fewer states. The call fails with UNAVAILABLE when the node shuts down, and a watch ends with that
-   * error when the node cannot confirm its state: then add the watches again at another node, with their last tokens.
+   * Multiplexes watches, which the client can add and remove at any time. Each watch starts with the current
+   * state. Intermediate states may be skipped, especially for slow clients, and a state may be repeated, but no
+   * item is missed.
+   *
+   * The call fails with UNAVAILABLE when the node shuts down. A single watch fails with that error when the
+   * node cannot confirm that it is up to date. In both cases, resume on another node with the last tokens.
    *
    * @generated from rpc shortlink.watch.v1.WatchService.Watch
    */

@@ -58,8 +58,8 @@ export function readActors(reader: ByteReader): Acted['actors'] {
     const actor = { name: reader.text(), from: reader.varint() };
     const before = actors.at(-1);
     if (before === undefined ? actor.from !== 0 : actor.from <= before.from)
-      throw new DecodeError('the places of actors do not rise from 0');
-    if (!fitsUtf8(actor.name, limits.tokenNameMaxBytes)) throw new DecodeError('the name of an actor is too long');
+      throw new DecodeError('actor positions must ascend from 0');
+    if (!fitsUtf8(actor.name, limits.tokenNameMaxBytes)) throw new DecodeError('actor name is too long');
     actors.push(actor);
   }
   return count === 0 ? undefined : actors;

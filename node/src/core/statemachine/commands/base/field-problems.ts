@@ -12,15 +12,15 @@ export function codeProblem(code: string): string | undefined {
 export function codeLengthProblem(codeLength: number): string | undefined {
   const { generatedCodeMinLength: min, generatedCodeMaxLength: max } = limits;
   if (Number.isInteger(codeLength) && codeLength >= min && codeLength <= max) return undefined;
-  return `codeLength is ${codeLength} and must be from ${min} to ${max}`;
+  return `codeLength must be ${min} to ${max}, got ${codeLength}`;
 }
 
 export function textProblem(field: string, text: string, maxBytes: number): string | undefined {
-  return text.length > 0 && fitsUtf8(text, maxBytes) ? undefined : `${field} must have 1 to ${maxBytes} bytes`;
+  return text.length > 0 && fitsUtf8(text, maxBytes) ? undefined : `${field} must be 1 to ${maxBytes} bytes`;
 }
 
 /** Checks a whole number from `min` on; undefined is fine. */
 export function numberProblem(field: string, value: number | undefined, min = 0): string | undefined {
   if (value === undefined || (Number.isSafeInteger(value) && value >= min)) return undefined;
-  return `${field} is ${value} and must be a whole number from ${min} on`;
+  return `${field} must be an integer of at least ${min}, got ${value}`;
 }

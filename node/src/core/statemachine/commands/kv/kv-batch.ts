@@ -73,7 +73,7 @@ function readOperations(reader: ByteReader): KvOperation[] {
 function operationsProblem(operations: readonly KvOperation[]): string | undefined {
   const max = limits.kvBatchMaxOperations;
   if (operations.length === 0 || operations.length > max)
-    return `a batch of ${operations.length} operations; it must have 1 to ${max}`;
+    return `a batch must have 1 to ${max} operations, got ${operations.length}`;
   for (const operation of operations) {
     const problem = pairProblem(operation);
     if (problem !== undefined) return problem;

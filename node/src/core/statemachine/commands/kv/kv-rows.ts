@@ -60,8 +60,8 @@ interface PairFields {
 export function pairProblem({ key, value, ifRevision }: PairFields): string | undefined {
   const { kvKeyMaxBytes, kvValueMaxBytes } = limits;
   if (key.length === 0 || key.length > kvKeyMaxBytes)
-    return `key has ${key.length} bytes and must have 1 to ${kvKeyMaxBytes}`;
+    return `key must be 1 to ${kvKeyMaxBytes} bytes, got ${key.length}`;
   if (value !== undefined && value.length > kvValueMaxBytes)
-    return `value has ${value.length} bytes and may have ${kvValueMaxBytes}`;
+    return `value must be at most ${kvValueMaxBytes} bytes, got ${value.length}`;
   return numberProblem('ifRevision', ifRevision);
 }

@@ -27,11 +27,11 @@ export function checksumProblem(checksum: string): string | undefined {
 export function nameProblem(name: string): string | undefined {
   const bytes = utf8(name).length;
   if (bytes > 0 && bytes <= objectNameMaxBytes) return undefined;
-  return `an object name has ${bytes} bytes and must have 1 to ${objectNameMaxBytes}`;
+  return `object name must be 1 to ${objectNameMaxBytes} bytes, got ${bytes}`;
 }
 
 export function namesProblem(names: readonly string[]): string | undefined {
-  if (names.length > namesMax) return `${names.length} object names; there may be ${namesMax}`;
+  if (names.length > namesMax) return `at most ${namesMax} object names are allowed, got ${names.length}`;
   for (const name of names) {
     const problem = nameProblem(name);
     if (problem !== undefined) return problem;
@@ -40,7 +40,7 @@ export function namesProblem(names: readonly string[]): string | undefined {
 }
 
 export function distinctNamesProblem(names: readonly string[]): string | undefined {
-  return new Set(names).size === names.length ? namesProblem(names) : 'an object is named twice';
+  return new Set(names).size === names.length ? namesProblem(names) : 'duplicate object name';
 }
 
 export function nodeProblem(node: string): string | undefined {

@@ -132,7 +132,7 @@ export const createLink: CommandSpec<CreateLink> = {
 
 function createdCodeProblem({ code, generated, codeLength }: CreateLink): string | undefined {
   if (code !== undefined) return codeProblem(code);
-  return generated ? codeLengthProblem(codeLength) : 'code is missing, and none is to be generated';
+  return generated ? codeLengthProblem(codeLength) : 'code is required unless it is generated';
 }
 
 function apply(context: ApplyContext, command: CreateLink): CommandResult {

@@ -55,7 +55,7 @@ export const appendStream: CommandSpec<AppendStream> = {
     streamTextProblem('order', order) ??
     streamTextProblem('fence', fence) ??
     (messages.length > limits.streamBatchMaxBytes
-      ? `the messages have ${messages.length} bytes and may have ${limits.streamBatchMaxBytes}`
+      ? `messages must total at most ${limits.streamBatchMaxBytes} bytes, got ${messages.length}`
       : undefined),
   expensiveProblem: partsProblem,
   rows: ({ name, producer, parts }) => [

@@ -45,7 +45,7 @@ export const freeParts: CommandSpec<FreeParts> = {
   problem: ({ name, from, count }) =>
     (isPartsName(name) ? storedNameProblem(name) : 'only hidden streams have parts') ??
     numberProblem('from', from + count) ??
-    (count <= freedPartsMax ? undefined : `${count} parts; there may be ${freedPartsMax}`),
+    (count <= freedPartsMax ? undefined : `at most ${freedPartsMax} parts are allowed, got ${count}`),
   rows: (command) => keysOf(command).map(streamPointRow),
   routingKeys: ({ name }) => [streamPoint(name)],
   coldCheck: undefined,

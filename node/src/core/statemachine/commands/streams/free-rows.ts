@@ -36,8 +36,8 @@ export const freeRows: CommandSpec<FreeRows> = {
   },
   problem: ({ revision, keys }) =>
     numberProblem('revision', revision) ??
-    (keys.length <= freedRowsMax ? undefined : `${keys.length} rows; there may be ${freedRowsMax}`) ??
-    (keys.every(mayGo) ? undefined : 'only batches and producers are freed'),
+    (keys.length <= freedRowsMax ? undefined : `at most ${freedRowsMax} rows are allowed, got ${keys.length}`) ??
+    (keys.every(mayGo) ? undefined : 'only batch and producer rows can be freed'),
   rows: ({ keys }) => keys.map(streamPointRow),
   isHeavy: () => true,
   routingKeys: () => [],

@@ -12,9 +12,9 @@ export function partsProblem({ messages, parts }: AppendStream): string | undefi
   const all = decodeMessages(messages);
   const large = all.flatMap((message) => message?.parts ?? []);
   const [only] = large;
-  if (parts === undefined) return only === undefined ? undefined : 'the parts of a message are not named';
+  if (parts === undefined) return only === undefined ? undefined : 'a large message must reference its parts';
   const isThis = all.length === 1 && only?.id === parts.id && only.bytes === parts.bytes;
-  return isThis ? undefined : 'a large message is appended by itself, with its parts';
+  return isThis ? undefined : 'a large message must be appended alone, with its parts';
 }
 
 /** Appends the message, and binds its parts to it: they stay for as long as the message does. */

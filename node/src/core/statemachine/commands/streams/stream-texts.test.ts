@@ -20,6 +20,6 @@ it.each<[string, (text: string) => Command]>([
   expect(commandProblem(commandWith(''))).toBeUndefined();
   expect(commandProblem(commandWith(longest))).toBeUndefined();
   const tooLong = commandWith(`${longest}x`);
-  expect(commandProblem(tooLong)).toBe(`${field} has at most 1024 bytes`);
+  expect(commandProblem(tooLong)).toBe(`${field} must be at most 1024 bytes`);
   expect(() => decodeCommand(encodeCommand(tooLong))).toThrow(DecodeError);
 });

@@ -5,5 +5,5 @@ import { limits } from '@shortlink/common/limits.ts';
 /** Checks the length of a text that is kept with a stream, such as the id of a producer. Undefined when it fits or is absent. */
 export function streamTextProblem(field: string, text: string | undefined): string | undefined {
   const max = limits.streamTextMaxBytes;
-  return text === undefined || fitsUtf8(text, max) ? undefined : `${field} has at most ${max} bytes`;
+  return text === undefined || fitsUtf8(text, max) ? undefined : `${field} must be at most ${max} bytes`;
 }
