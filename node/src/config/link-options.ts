@@ -30,7 +30,9 @@ export const linkOptions = {
   'links.reuseDeadCodes': {
     kind: 'bool',
     default: false,
-    help: 'Allow the code of a deleted or expired link to be reused. Read only when the cluster is created, then stored ' + 'in the cluster policy.',
+    help:
+      'Allow the code of a deleted or expired link to be reused. Read only when the cluster is created, then stored ' +
+      'in the cluster policy.',
   },
   'links.historyDays': {
     kind: 'int',

@@ -22,7 +22,9 @@ export const liveOptions = {
     kind: 'string',
     unit: 'host:port',
     check: checkOptionalAddress,
-    help: 'Listen address for watches and streams (the live port). Disabled if unset, except that shortlink dev uses ' + 'the port of api.address plus 400 if it is free.',
+    help:
+      'Listen address for watches and streams (the live port). Disabled if unset, except that shortlink dev uses ' +
+      'the port of api.address plus 400 if it is free.',
   },
   'live.tlsAddress': {
     kind: 'string',

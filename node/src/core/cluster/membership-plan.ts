@@ -1,4 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+// Membership changes are a reconciliation loop. The planner compares the cluster map with each group's actual Raft
+// configuration, which is authoritative, and returns the next step. A new replica joins as a learner. Once it has
+// caught up, one joint consensus change promotes it and removes the voter that it replaces. Otherwise, a voter is
+// removed only if the group has too many, and a leader transfers leadership first. While too many nodes are DOWN (the
+// brake), the planner only updates the map and moves leadership off unresponsive nodes (P-I7).
 import type { ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { ConfChangeSingle } from '../raft/model/conf-change.ts';
@@ -30,12 +35,7 @@ export interface PlannedAction {
   readonly reason: string;
 }
 
-/**
- * Decides the next change of each shard's replicas when nodes join, leave or fail, at most one for each group. A new
- * replica starts as a learner. A voter is removed only in the joint change that promotes its successor, or if the group
- * has more voters than wanted. While the brake is on, the map only follows the groups, and leaderships leave silent
- * nodes (P-I7).
- */
+/** Returns at most one action per group. */
 export function planMembership(
   map: ClusterMap,
   observations: readonly GroupObservation[],

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { LogIndex } from '../raft/model/types.ts';
 
-/** An entry of the log that changes links which exist already. */
+/** A log entry that modifies existing links. */
 export interface Change {
   readonly index: LogIndex;
-  /** The places of the link codes in `LinkVersions`. */
+  /** The indexes of the link codes in `LinkVersions`. */
   readonly places: ReadonlySet<number>;
 }
 
-/** Remembers the changes in the log of a replica that are not settled: not applied here, or not known as released. */
+/** Tracks a replica's unsettled changes: those not yet applied locally or not yet known to be released. */
 export class ChangeLog {
   /** Ascending by index. */
   #changes: Change[] = [];
@@ -21,7 +21,7 @@ export class ChangeLog {
     this.#changes.push(change);
   }
 
-  /** Drops and returns the changes from an index on: another leader has replaced the end of the log. */
+  /** Removes and returns the changes at or after `index`, when a new leader overwrites the log's tail. */
   cutFrom(index: LogIndex): readonly Change[] {
     let keep = this.#changes.length;
     while (keep > 0 && (this.#changes[keep - 1]?.index ?? 0) >= index) keep--;
@@ -40,7 +40,7 @@ export class ChangeLog {
     return this.#changes.find((change) => change.index > index)?.index;
   }
 
-  /** Returns whether the entry at an index changes the link at a place. */
+  /** Returns whether the entry at `index` changes the link with this `LinkVersions` index. */
   names(index: LogIndex, place: number): boolean {
     return this.#changes.some((change) => change.index === index && change.places.has(place));
   }

@@ -5,26 +5,29 @@ import { leaseLengthMs } from './lease-times.ts';
 
 interface Holder {
   readonly ask: number;
-  /** From then on the leader does not wait for this replica any more. */
+  /** After this time, the leader no longer waits for the replica. */
   readonly untilMs: number;
 }
 
-/** What the leader's Raft group knows of its members. */
+/** The leader's view of replication progress. */
 export interface GroupKnowledge {
-  /** The last index that a member has acknowledged; undefined when it is no member. */
+  /** The last index that a replica acknowledged; undefined if it is not a member. */
   ackedIndex(replica: ReplicaId): number | undefined;
   /** The largest value that a quorum (of both halves, in a joint configuration) has reached. */
   quorumValue(valueOf: (voter: ReplicaId) => number): number;
 }
 
-/** Rounds that a follower may still confirm. */
+/** The number of recent rounds that a follower can still confirm. */
 const rememberedRounds = 256;
 
-/** The side of a leader that grants read leases, and knows which replicas a change must wait for. One for each term that it leads. */
+/**
+ * The leader's side of the lease protocol: grants leases and tracks which replicas a change must wait for. One instance
+ * per term.
+ */
 export class LeaseGrantor {
   readonly #self: ReplicaId;
   readonly #group: GroupKnowledge;
-  /** When the last round was sent that each member has confirmed. */
+  /** For each member, the send time of the latest round it confirmed. */
   readonly #confirmedMs = new Map<ReplicaId, number>();
   readonly #roundsMs = new Map<number, number>();
   #round = 0;
@@ -35,13 +38,13 @@ export class LeaseGrantor {
     this.#group = group;
   }
 
-  /** Takes note of an ask, which proves that its sender followed this leader after the round that it names. */
+  /** Records a request, which proves that its sender still followed this leader after the given round was sent. */
   asked({ from, round }: LeaseRequest): void {
     const sentMs = this.#roundsMs.get(round);
     if (sentMs !== undefined) this.#confirmedMs.set(from, Math.max(sentMs, this.#confirmedMs.get(from) ?? sentMs));
   }
 
-  /** Begins a round, with which an answer is sent now. */
+  /** Starts a round for a response that is about to be sent. */
   newRound(nowMs: number): number {
     this.#roundsMs.set(++this.#round, nowMs);
     this.#roundsMs.delete(this.#round - rememberedRounds);
@@ -49,8 +52,8 @@ export class LeaseGrantor {
   }
 
   /**
-   * Until when this leader may say that it leads: no other one releases anything before. A leader of a later term was
-   * elected after the newest round that a quorum has confirmed, and then waits for a whole lease.
+   * The time before which no other leader can release a change. Any successor is elected after the latest
+   * quorum-confirmed round and then waits a full lease duration.
    */
   authorityEndMs(nowMs: number): number {
     const since = this.#group.quorumValue((voter) =>
@@ -59,7 +62,7 @@ export class LeaseGrantor {
     return Math.min(since, nowMs) + leaseLengthMs;
   }
 
-  /** Grants a lease, and returns how long it lasts from now on; 0 when there is none. */
+  /** Grants a lease and returns its duration, or 0 if none can be granted. */
   grant({ from, ask }: LeaseRequest, nowMs: number): number {
     const durationMs = Math.floor(this.authorityEndMs(nowMs) - nowMs);
     if (!(durationMs > 0)) return 0;
@@ -68,12 +71,12 @@ export class LeaseGrantor {
     return durationMs;
   }
 
-  /** Forgets a lease that was given back, unless a newer one was granted since. */
+  /** Drops a returned lease, unless a newer one has been granted since. */
   returned(from: ReplicaId, ask: number): void {
     if (this.#holders.get(from)?.ask === ask) this.#holders.delete(from);
   }
 
-  /** The last index that every replica with a lease has acknowledged; Infinity when there is none. */
+  /** The highest index acknowledged by every lease holder; Infinity if there are no holders. */
   ackedByHolders(nowMs: number): number {
     let index = Number.POSITIVE_INFINITY;
     for (const [replica, { untilMs }] of this.#holders) {

@@ -2,11 +2,11 @@
 import type { LeaseGrant } from './lease-message.ts';
 import { renewIntervalMs, earlyMs } from './lease-times.ts';
 
-/** A lease that counts. */
+/** An active lease. */
 export interface Lease {
-  /** Another number means that there was a time without a lease in between. */
+  /** Changes after every gap in lease coverage. */
   readonly number: number;
-  /** On the monotonic clock of this node. */
+  /** Expiry time on this node's monotonic clock. */
   readonly endMs: number;
 }
 
@@ -16,34 +16,34 @@ interface Pending {
   readonly ask: number;
 }
 
-/** Asks that may still be answered, and grants that wait for their index. Older ones are dropped. */
+/** Limit on outstanding requests and on grants waiting for their index. The oldest are dropped. */
 const remembered = 8;
 
-/** The side of a replica that asks its leader for read leases, and knows when it has one. */
+/** The replica's side of the lease protocol: requests leases and tracks whether one is active. */
 export class LeaseHolder {
   #nextAsk: number;
   #askedMs = Number.NEGATIVE_INFINITY;
   readonly #asks = new Map<number, number>();
   #term = 0;
-  /** The newest round of the leader of `#term`. */
+  /** The latest round received from the leader of `#term`. */
   #round = 0;
   #pending: Pending[] = [];
   #number = 0;
   #endMs = Number.NEGATIVE_INFINITY;
-  /** The ask of the latest grant; 0 when the leader knows of none. */
+  /** The request number of the latest grant; 0 if the leader has none on record. */
   #lastGranted = 0;
 
-  /** @param salt makes the numbers of asks differ from those before a restart. */
+  /** @param salt keeps request numbers distinct across restarts. */
   constructor(salt: number) {
     this.#nextAsk = salt * 0x10_0000 + 1;
   }
 
-  /** True when it is time to ask again, at once after a change of leader. */
+  /** Returns whether a renewal is due. It is due immediately after a leader change. */
   isDue(term: number, nowMs: number): boolean {
     return term !== this.#term || nowMs - this.#askedMs >= renewIntervalMs;
   }
 
-  /** Takes note of an ask, and returns its number and the round that it confirms. */
+  /** Records a new request, and returns its number and the round that it confirms. */
   ask(term: number, nowMs: number): { readonly ask: number; readonly round: number } {
     if (term !== this.#term) {
       this.#term = term;
@@ -59,7 +59,7 @@ export class LeaseHolder {
     return { ask, round: this.#round };
   }
 
-  /** Takes the leader's answer. Returns true when the leader needs another ask to know that it still leads. */
+  /** Handles a grant. Returns true if the leader needs another request to confirm its leadership. */
   granted({ term, ask, round, durationMs, lastIndex }: LeaseGrant): boolean {
     if (term !== this.#term) return false;
     const isFirst = this.#round === 0;
@@ -74,14 +74,14 @@ export class LeaseHolder {
     return false;
   }
 
-  /** A leader takes the lease that its quorum allows. */
+  /** Takes the leader's own lease, for as long as its quorum allows. */
   takeOwn(endMs: number, lastIndex: number): void {
     if (this.#pending.at(-1)?.lastIndex === lastIndex) this.#pending.pop();
     this.#pending.push({ lastIndex, ask: 0, endMs });
     if (this.#pending.length > remembered) this.#pending.shift();
   }
 
-  /** Lets the grants count whose index is applied here and released. */
+  /** Activates the grants whose index is now applied and released. */
   settled(index: number, nowMs: number): void {
     let endMs = this.#endMs;
     const waiting = this.#pending.filter((grant) => {
@@ -95,12 +95,14 @@ export class LeaseHolder {
     this.#endMs = endMs;
   }
 
-  /** Returns the lease that counts now; undefined when there is none. */
+  /** Returns the active lease, if any. */
   lease(nowMs: number): Lease | undefined {
     return nowMs < this.#endMs ? { number: this.#number, endMs: this.#endMs } : undefined;
   }
 
-  /** Ends the lease. Returns the ask of the latest grant, which the leader may forget; 0 when there is none. */
+  /**
+   * Gives up the lease. Returns the latest granted request number so that the leader can drop it, or 0 if there is none.
+   */
   end(): number {
     const ask = this.#lastGranted;
     this.#lastGranted = 0;

@@ -8,24 +8,24 @@ interface BetweenReplicas {
   readonly term: number;
 }
 
-/** A replica asks its leader for a lease, or for a longer one. */
+/** Asks the leader to grant or renew a lease. */
 export interface LeaseRequest extends BetweenReplicas {
   readonly kind: 'ask';
-  /** Chosen by the asker; it remembers when it asked. 0: it wants no lease, and only to know what is released. */
+  /** The request number, which the sender maps to its send time. With 0, it requests only the released index. */
   readonly ask: number;
-  /** The newest round of this leader that has arrived here; 0 before the first one. */
+  /** The latest round received from this leader; 0 before the first. */
   readonly round: number;
 }
 
-/** The leader's answer. */
+/** The leader's response to a `LeaseRequest`. */
 export interface LeaseGrant extends BetweenReplicas {
   readonly kind: 'grant';
   readonly ask: number;
-  /** Numbers the leader's answers; it remembers when it sent each. */
+  /** The response number, which the leader maps to its send time. */
   readonly round: number;
-  /** How long the lease lasts, counted from the moment of the ask; 0 when there is none. */
+  /** The lease duration, measured from when the request was sent; 0 if no lease is granted. */
   readonly durationMs: number;
-  /** The last index of the leader's log: the lease counts once the asker has applied it and knows it as released. */
+  /** The leader's last log index. The lease becomes active once this index is settled on the requester. */
   readonly lastIndex: number;
   readonly released: number;
 }
@@ -36,11 +36,11 @@ export interface ReleasedNotice extends BetweenReplicas {
   readonly released: number;
 }
 
-/** A replica that stops gives the lease back that it got for this ask. */
+/** Returns the lease granted for this request when a replica shuts down. */
 export interface LeaseReturn extends BetweenReplicas {
   readonly kind: 'return';
   readonly ask: number;
 }
 
-/** What the replicas of a shard tell each other about read leases. */
+/** The messages of the read lease protocol. */
 export type LeaseMessage = LeaseRequest | LeaseGrant | ReleasedNotice | LeaseReturn;

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-// The times of read leases, which all nodes of a cluster must have in common.
+// Read lease timing. These values must be identical on all nodes.
 
-/** How long a lease lasts at most. A new leader releases no change before this time has passed. */
+/** The maximum lease duration, and therefore the longest that a new leader waits for its predecessors' leases. */
 export const leaseLengthMs = 2_000;
 
 /**
- * Holders end their leases so much earlier, because clocks do not run at the same speed: one that NTP corrects may run 8.3 %
- * faster or slower (chrony's `maxslewrate`), so two of them differ by 18 %.
+ * Holders expire their leases this much early to allow for clock drift. NTP can slew a clock by 8.3% in either
+ * direction (chrony's `maxslewrate`), so two clocks can differ in rate by 18%.
  */
 export const earlyMs = leaseLengthMs * 0.2;
 
-/** How often a replica asks for a longer lease. */
+/** How often a replica renews its lease. */
 export const renewIntervalMs = 400;
 
-/** A replica that has kept a change waiting for this long gets no longer lease until it has caught up. */
+/** A replica that delays a change for this long cannot renew its lease until it catches up. */
 export const patienceMs = 200;

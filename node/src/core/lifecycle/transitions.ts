@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides whether a generation advances on its way to a chunk (sealed, exported, placed, retired), or why a step has no
-// effect.
+// The chunk lifecycle moves rows from RocksDB to the object store. Writes go to a shard's active generation, which is
+// then sealed (made immutable), exported (uploaded as a chunk), placed (assigned to nodes that keep copies) and retired
+// (deleted from RocksDB). Retirement requires matching digests from a quorum, a verified read-back of the upload, and
+// enough copies (CL-I4). Each step is a log entry, so a new leader can resume at any point. The rules below ignore late
+// and duplicate entries. See docs/spec/chunk-lifecycle.md.
 import type { ReplicaId } from '@shortlink/common/ids.ts';
 import type { Exported, GenerationEvent, Place } from './generation-events.ts';
 import type { ChunkObject, GenerationRecord, GenerationState } from './types.ts';

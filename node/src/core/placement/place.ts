@@ -1,4 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+// Chunk copies are placed by multi-probe consistent hashing. A chunk hashes to eight points on the ring, and nodes are
+// ranked by how closely one of their virtual nodes follows any of those points. The best node of every zone is chosen
+// before the second best of any zone, which spreads copies across zones. Adding a node moves at most one copy of each
+// chunk, and only to the new node (P-I2).
 import { defined } from '@shortlink/common/assert.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
 import { overlap } from './failure-domains.ts';
@@ -11,13 +15,7 @@ import type { Ring } from './ring.ts';
  */
 const probes = 8;
 
-/**
- * Decides which nodes keep a copy of a chunk, the preferred one first. There are fewer than `copies` when the ring has
- * fewer nodes. The chunk has eight points on the ring, and nodes are visited in the order in which their virtual nodes
- * follow any of these points. Each copy goes to the first node in this order among those whose zone, and then whose
- * machine, has the fewest copies so far. A new node takes over at most one copy of a chunk, and no other node gets one
- * (P-I2).
- */
+/** Returns up to `copies` distinct nodes for a chunk, in order of preference. */
 export function place(ring: Ring, chunkId: string, copies: number): readonly NodeId[] {
   const { members } = ring;
   const walk = new Walk(ring, chunkId);

@@ -1,4 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+// Raft replicates a log: an elected leader appends entries, and an entry is committed once a quorum has stored it. This
+// implementation is a deterministic state machine with no clock, promises or I/O. The host calls `tick` to advance time
+// and `step` to deliver messages, then calls `ready` to collect the entries to persist, the messages to send and the
+// committed entries to apply. Message handlers are grouped by role in leader/, follower/ and candidate/.
 
 import { assert } from '@shortlink/common/assert.ts';
 import type { ReplicaId } from '@shortlink/common/ids.ts';
@@ -20,10 +24,7 @@ import type { BasicStatus, Status } from './status.ts';
 import { step } from './step.ts';
 import { tick } from './tick.ts';
 
-/**
- * Runs one replica of a Raft group, as a deterministic state machine without clock, randomness, promises or I/O. The
- * driver calls `tick` regularly, passes messages to `step`, and does the work that `ready` returns.
- */
+/** One replica of a Raft group. */
 export class RawNode {
   readonly #raft: Raft;
   readonly #readyState: ReadyState;

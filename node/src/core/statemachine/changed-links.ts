@@ -8,15 +8,15 @@ import { decodeEntryAhead } from './entry-codec.ts';
 import type { CommandResult } from './results/command-result.ts';
 
 /**
- * Returns the codes of the links that a log entry may change although visitors follow them already. A link with a code
- * that never existed is none of them: no cache leads anywhere for it.
+ * Returns the codes of existing links that a log entry may change. Codes that never existed are excluded, because no
+ * cache can hold a redirect for them.
  */
 export function changedLinks(data: Uint8Array): readonly string[] {
   if (data.length === 0) return [];
   try {
     return decodeEntryAhead(data).commands.flatMap(codesChangedBy);
   } catch (error) {
-    // Applying the entry will stop the replica, and says why.
+    // Applying the entry will stop the replica and report the error.
     if (error instanceof DecodeError) return [];
     throw error;
   }
@@ -38,8 +38,9 @@ function codesChangedBy(command: Command): readonly string[] {
 }
 
 /**
- * Returns the codes of the links of whose changes the answers to commands may tell: keys and streams are changed together with the link of
- * their name. A chosen code is refused with the word that its link is dead; one that is drawn says nothing.
+ * Returns the codes of links whose changes the commands' responses could reveal. Keys and streams can be changed in one
+ * transaction with the link of the same name. Rejecting a custom code reveals that its link is dead, whereas a
+ * generated code reveals nothing.
  */
 export function linksBeside(commands: readonly Command[]): readonly string[] {
   return singleCommands(commands).flatMap((command) => {
@@ -51,8 +52,9 @@ export function linksBeside(commands: readonly Command[]): readonly string[] {
 }
 
 /**
- * Returns whether an answer may tell of a change that is not released yet: that of a change itself, also when the
- * request is a repetition, and refusals. `isChanged` says whether the command's own entry changes a link.
+ * Returns whether a result could reveal an unreleased change. That applies to the change's own result, including
+ * replays, and to rejections.
+ * @param isChanged whether the command's own entry changes a link.
  */
 export function reportsChange(result: CommandResult, isChanged: (code: string) => boolean): boolean {
   switch (result.kind) {

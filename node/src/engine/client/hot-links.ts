@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads links from the rows of this node, for redirects by read lease.
+// Reads links from the local hot tier for redirects served under a read lease.
 import { resolutionOf } from '../../core/statemachine/reads/resolution.ts';
 import type { LinkResolution } from '../../core/statemachine/reads/resolution.ts';
 import { generationKey, linkSuffix, namespaces } from '../../core/statemachine/rows/keys.ts';
@@ -9,8 +9,8 @@ import type { KvReader } from '../../ports/kv-engine.ts';
 import { ShardStates } from './shard-states.ts';
 
 /**
- * Reads links from the rows of this node on a serving thread, with one call of RocksDB for each: the link is read from the
- * generations that the shard had last, together with the row that tells whether they are still the same.
+ * Reads a link on a serving thread with one RocksDB call. The call fetches the link from the shard's last known
+ * generations, together with the shard state row that confirms those generations are still current.
  */
 export class HotLinks {
   readonly #reader: KvReader;
@@ -21,11 +21,11 @@ export class HotLinks {
     this.#states = new ShardStates(reader);
   }
 
-  /** Returns where a link leads that exists and is not disabled, expired or not; undefined when no row here says so. */
+  /** Returns the target of an enabled link, even if it has expired; undefined if the hot tier has no such link. */
   find(scope: ShardScope, code: string): LinkResolution | undefined {
     const suffix = linkSuffix(code);
     let known = this.#states.last(scope);
-    // A generation is sealed once in many thousand writes, so the second round finds what the first one has learned.
+    // Seals are thousands of writes apart, so one retry with the refreshed state is enough.
     for (let round = 0; known !== undefined && round < 2; round++) {
       const { generations } = known.state;
       const keys = generations.map(({ id }) => generationKey(namespaces.link, scope, id, suffix));

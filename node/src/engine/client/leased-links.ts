@@ -15,11 +15,13 @@ export interface LeasedLinksOptions {
   readonly versions: LinkVersions;
   readonly cache: LinkCache;
   readonly clock: Clock;
-  /** The rows of this node. */
+  /** The local database. */
   readonly reader: KvReader;
 }
 
-/** Answers redirects from the memory of a serving thread, or from the rows of this node, as long as this node has a read lease for the shard. */
+/**
+ * Resolves redirects from a serving thread's cache or the local database while this node holds the shard's read lease.
+ */
 export class LeasedLinks {
   readonly #options: LeasedLinksOptions;
   readonly #rows: HotLinks;
@@ -30,9 +32,9 @@ export class LeasedLinks {
   }
 
   /**
-   * Returns where a code leads, or that the link has expired, if that is certain at this moment; undefined when the shard
-   * must be asked. The order of the steps matters (L-I5): the lease is noted first and looked at again after everything
-   * else, and a change that is not settled is looked for before the cache is read.
+   * Returns the link's target or expiry if the lease guarantees that it is current; otherwise undefined, and the caller
+   * must query the shard. Order matters (L-I5): read the lease, check for unsettled changes, read the cache, then
+   * re-check the lease.
    */
   find(shard: ShardId, code: string): LinkResolution | undefined {
     const { leases, versions, cache, clock } = this.#options;
@@ -45,7 +47,7 @@ export class LeasedLinks {
     return resolutionAt(resolution, expiryClockMs(lease, nowMs));
   }
 
-  /** Reads a link that the cache does not know. What is not released yet is not shown (L-I6). */
+  /** Reads a link on a cache miss, without exposing unreleased changes (L-I6). */
   #read(shard: ShardId, code: string, slot: number): LinkResolution | undefined {
     const { versions, cache } = this.#options;
     const stamp = cache.stamp(shard, code);

@@ -18,7 +18,7 @@ export interface LeasedReaderOptions {
   readonly tiers: TieredReader;
 }
 
-/** Reads whole links from the rows of this node, without asking anybody, as long as it has a read lease for the shard. */
+/** Reads complete links from the local database, with no network round trip, while this node holds the read lease. */
 export class LeasedReader {
   readonly #options: LeasedReaderOptions;
   readonly #states: ShardStates;
@@ -29,9 +29,9 @@ export class LeasedReader {
   }
 
   /**
-   * Returns a link if it is certain at this moment; undefined when the shard must be asked, as for every link that does not
-   * exist. The order of the steps matters (L-I6): changes are looked for before the row is read, so that it is no older, and
-   * afterwards, so that it shows none that is not released; lease and clock come last.
+   * Returns the link if the lease guarantees that it is current. Otherwise, or if the link is missing, returns
+   * undefined, and the caller must query the shard. Order matters (L-I6): checking for changes before the read rules
+   * out a stale row, and checking after it rules out an unreleased one. The lease and clock are checked last.
    */
   async find(shard: ShardId, code: string, deadlineMs: number): Promise<ReadResult | undefined> {
     const { leases, versions, clock, tiers } = this.#options;
@@ -45,7 +45,7 @@ export class LeasedReader {
     return leases.holds(lease, shard, clock.monotonicMs()) ? link : undefined;
   }
 
-  /** The state of the shard in the rows of this node. */
+  /** Returns the local view of the shard's state. */
   #view(shard: ShardId, lease: SharedLease): ReadView | undefined {
     const { slot } = lease;
     const known = this.#states.read({ shard, slot });

@@ -12,10 +12,10 @@ interface Known {
   readonly atMs: number;
 }
 
-/** A replica is removed, replaced by a snapshot or found damaged without a pulse. */
+/** Cached results expire, because a replica can be removed, replaced or found corrupt without a signal. */
 const knownForMs = 1000;
 
-/** Tells what has changed on the replicas of this node. It asks nobody, and reads next to nothing while nothing is applied. */
+/** Reports changes on local replicas. It uses no network, and almost no reads while a shard is idle. */
 export class LocalChanges {
   readonly #reader: KvReader;
   readonly #pulse: ShardSignal;

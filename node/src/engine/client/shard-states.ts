@@ -7,7 +7,7 @@ import { decodeShardState } from '../../core/statemachine/state/shard-state.ts';
 import type { ShardState } from '../../core/statemachine/state/shard-state.ts';
 import type { KvReader } from '../../ports/kv-engine.ts';
 
-/** The state of a shard in the rows of this node, with the row that it was read from. */
+/** A shard's local state and the row that it was decoded from. */
 export interface KnownState {
   readonly scope: ShardScope;
   readonly key: Uint8Array;
@@ -16,8 +16,8 @@ export interface KnownState {
 }
 
 /**
- * Reads the state of shards in the rows of this node, which names the generations of their links. Remembers the last one, so that
- * a reader knows where to look before it has read the state again.
+ * Reads and caches each shard's local state, which lists its generations. The cached copy lets a reader choose
+ * generations before it re-reads the state.
  */
 export class ShardStates {
   readonly #reader: KvReader;
@@ -27,12 +27,12 @@ export class ShardStates {
     this.#reader = reader;
   }
 
-  /** Returns the state that was read last, which may be out of date; undefined when there is none here. */
+  /** Returns the cached state, which may be stale; undefined if the shard has no local state. */
   last(scope: ShardScope): KnownState | undefined {
     return this.#knownOf(scope) ?? this.read(scope);
   }
 
-  /** Returns the state as it is now: everything that is applied here. */
+  /** Reads the current state, including all locally applied entries. */
   read(scope: ShardScope): KnownState | undefined {
     const known = this.#knownOf(scope);
     const key = known?.key ?? shardStateKey(scope);
@@ -41,7 +41,7 @@ export class ShardStates {
     return known ? this.renewed(known, row) : this.#remember({ scope, key, row, state: decodeShardState(row) });
   }
 
-  /** Returns the state in a row that was read together with others. */
+  /** Updates the cache from a state row fetched in a multi-key read. */
   renewed(known: KnownState, row: Uint8Array): KnownState {
     return equalBytes(row, known.row) ? known : this.#remember({ ...known, row, state: decodeShardState(row) });
   }

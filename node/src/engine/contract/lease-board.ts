@@ -1,33 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId } from '@shortlink/common/ids.ts';
 
-/** What a serving thread needs of a lease in order to answer from its cache. */
+/** The lease state that a serving thread needs in order to use its cache. */
 export interface SharedLease {
-  /** Another number means that there was a time without a lease in between. */
+  /** Changes after every gap in lease coverage. */
   readonly number: number;
   readonly endMs: number;
-  /** The copy of the shard here; a link that was read from another one does not count. */
+  /** The storage slot of the local replica. Links cached from another slot are invalid. */
   readonly slot: number;
-  /** The time by which links expired when the lease was shown, at `shownMs` of the monotonic clock. */
+  /** The link expiry clock at `shownMs`, the monotonic time at which the lease was published. */
   readonly timeMs: number;
   readonly shownMs: number;
 }
 
-/** Shards with a lease on one node, a power of two. Where two share a place, one of them is answered without a lease. */
+/** The table size, a power of two. If two shards collide, one is served without a lease. */
 const places = 2 ** 11;
 const wordsPerPlace = 8;
-/** Offsets of the words of a place. */
+/** Word offsets within a table entry. */
 const [sequence, owner, number, end, slot, timeHigh, timeLow, shown] = [0, 1, 2, 3, 4, 5, 6, 7] as const;
 const half = 2 ** 31;
 
 /**
- * Tells the serving threads of the process which shards this node has read leases for, in shared memory. Times are on
- * the monotonic clock, which all threads of the process share.
+ * Publishes this node's read leases to the serving threads through shared memory. Times use the monotonic clock, which
+ * all threads share.
  */
 export class LeaseBoard {
   /** The shared memory; it can be posted to other threads. */
   readonly words: Int32Array<SharedArrayBuffer>;
-  /** What this thread has read last. While the sequence is the same, one atomic load does the work of eight. */
+  /** This thread's last read. While the sequence is unchanged, one atomic load replaces eight. */
   readonly #lastRead = new Map<ShardId, { readonly sequence: number; readonly lease: SharedLease }>();
 
   constructor(
@@ -36,7 +36,7 @@ export class LeaseBoard {
     this.words = words;
   }
 
-  /** Shows a lease. Only the engine calls this. */
+  /** Publishes a lease. Only the engine calls this. */
   show(shard: ShardId, lease: SharedLease): void {
     const at = placeOf(shard);
     Atomics.add(this.words, at + sequence, 1);
@@ -50,7 +50,7 @@ export class LeaseBoard {
     Atomics.add(this.words, at + sequence, 1);
   }
 
-  /** Ends a lease before its time. Only the engine calls this. */
+  /** Revokes a lease before it expires. Only the engine calls this. */
   withdraw(shard: ShardId): void {
     const at = placeOf(shard);
     if (Atomics.load(this.words, at + owner) !== shard) return;
@@ -59,7 +59,7 @@ export class LeaseBoard {
     Atomics.add(this.words, at + sequence, 1);
   }
 
-  /** Returns the lease of a shard; undefined when there is none, or when the engine changes it at this moment. */
+  /** Returns a shard's lease; undefined if there is none or the engine is updating it. */
   read(shard: ShardId): SharedLease | undefined {
     const at = placeOf(shard);
     const before = this.#word(at + sequence);
@@ -78,13 +78,13 @@ export class LeaseBoard {
     return lease;
   }
 
-  /** Returns whether a lease that was read earlier has held without a break, up to `nowMs`. */
+  /** Returns whether a previously read lease has been held continuously until `nowMs`. */
   holds(lease: SharedLease, shard: ShardId, nowMs: number): boolean {
     const present = this.read(shard);
     return present?.number === lease.number && leftMs(present.endMs, nowMs) > 0;
   }
 
-  /** Returns how long this node has had no lease for a shard; undefined when it has one, or never had one. */
+  /** Returns the time since the shard's lease lapsed; undefined if it is active or was never held. */
   lapsedMs(shard: ShardId, nowMs: number): number | undefined {
     const at = placeOf(shard);
     const left = leftMs(this.#word(at + end), nowMs);
@@ -96,12 +96,12 @@ export class LeaseBoard {
   }
 }
 
-/** Returns the time by which links expire at `nowMs` of the monotonic clock. */
+/** Converts the monotonic time `nowMs` to the clock used for link expiry. */
 export function expiryClockMs({ timeMs, shownMs }: SharedLease, nowMs: number): number {
   return timeMs + Math.max(0, ((Math.floor(nowMs) | 0) - shownMs) | 0);
 }
 
-/** The clock outgrows 32 bits, but the difference of two times that are close does not. */
+/** The clock overflows 32 bits, but the difference between two nearby times does not. */
 function leftMs(endMs: number, nowMs: number): number {
   return (endMs - (Math.ceil(nowMs) | 0)) | 0;
 }

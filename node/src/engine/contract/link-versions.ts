@@ -2,17 +2,16 @@
 import { defined } from '@shortlink/common/assert.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 
-/** Number of places, a power of two. Codes that share one only cause unnecessary reads of each other's rows. */
+/** The table size, a power of two. Collisions only cause extra cache misses. */
 const places = 2 ** 18;
 
 /**
- * Invalidates cached links on all threads of the process when they change, by versions of link codes in shared memory.
- * The versions keep the link caches coherent (H-I12): the engine raises a code's version after it has written the row,
- * and before any client can learn of the write. A cache notes the version before it reads the rows, and uses an entry
- * only while the version is the same.
+ * Keeps the link caches of all threads coherent through per-code versions in shared memory (H-I12). The engine
+ * increments a code's version after writing the row and before any client can observe the write. A cache records the
+ * version before reading the row, and uses the entry only while the version is unchanged.
  *
- * Beside each version stands the number of changes that are not settled: from the moment when this replica has one in its
- * log, until it has applied it and knows it as released. A redirect reads both, so they share a line of the processor's cache.
+ * Next to each version is a count of unsettled changes: those in this replica's log that are not yet both applied and
+ * released. Redirects read both values, so they share a CPU cache line.
  */
 export class LinkVersions {
   /** The shared memory; it can be posted to other threads. */
@@ -29,29 +28,29 @@ export class LinkVersions {
     Atomics.add(this.words, 2 * placeIn(hash), 1);
   }
 
-  /** Takes note of a change of the link at a place that is not settled yet. Only the engine calls this. */
+  /** Records an unsettled change to the link at this index. Only the engine calls this. */
   changing(place: number): void {
     Atomics.add(this.words, 2 * place + 1, 1);
   }
 
-  /** The change is settled, or will never be. Only the engine calls this. */
+  /** Records that a change was settled or discarded. Only the engine calls this. */
   changed(place: number): void {
     Atomics.sub(this.words, 2 * place + 1, 1);
   }
 
-  /** Returns whether the link at a place has a change that is not settled. */
+  /** Returns whether the link at this index has an unsettled change. */
   isChanging(place: number): boolean {
     return Atomics.load(this.words, 2 * place + 1) !== 0;
   }
 
-  /** Returns the place of a code's version, which never changes. */
+  /** Returns a code's fixed index in the table. */
   placeOf(shard: ShardId, code: string): number {
     let hash = seedOf(shard);
     for (let i = 0; i < code.length; i++) hash = mix(hash, code.charCodeAt(i));
     return placeIn(hash);
   }
 
-  /** Returns the version at a place. It includes every change that the engine has told this thread about. */
+  /** Returns the version at this index. It reflects every change that the engine has reported to this thread. */
   at(place: number): number {
     return defined(Atomics.load(this.words, 2 * place), 'version');
   }

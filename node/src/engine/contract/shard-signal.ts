@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId } from '@shortlink/common/ids.ts';
 
-/** Number of counters, a power of two. Shards that share one only cause unnecessary looks at each other's log. */
+/** The number of counters, a power of two. Collisions only cause extra log reads. */
 const places = 2 ** 12;
 
 /**
- * Tells the other threads of the process, in shared memory, that a replica on this node has applied entries. So they need not read
- * the store again and again to notice.
+ * Signals through shared memory that a local replica has applied entries, so other threads need not poll the database.
  */
 export class ShardSignal {
   /** The shared memory; it can be posted to other threads. */
@@ -21,7 +20,7 @@ export class ShardSignal {
     Atomics.add(this.words, shard & (places - 1), 1);
   }
 
-  /** Returns a number that differs from the one before when entries were applied in between. */
+  /** Returns a counter that changes whenever entries are applied. */
   at(shard: ShardId): number {
     return Atomics.load(this.words, shard & (places - 1));
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { LogIndex } from '../../core/raft/model/types.ts';
 
-/** An answer that tells of a change, and must not leave before the change is released. */
+/** A response that reveals a change and must be held until the change is released. */
 export interface WaitsForRelease {
   readonly released: () => void;
   readonly failed: (message: string) => void;
@@ -12,13 +12,13 @@ interface Waiting extends WaitsForRelease {
   readonly index: LogIndex;
 }
 
-/** Limit for waiting answers, as for writes that wait to be proposed. */
+/** The limit on held responses, matching the limit on queued proposals. */
 const maxWaiting = 20_000;
 
-/** Holds the answers that wait for the release of changes. */
+/** Holds responses until the changes that they reveal are released. */
 export class ReleaseQueue {
   #waiting: Waiting[] = [];
-  /** No answer waits for a lower index. */
+  /** A lower bound on the indexes being waited for. */
   #lowest = Number.POSITIVE_INFINITY;
 
   add(index: LogIndex, answer: WaitsForRelease): void {
@@ -29,7 +29,7 @@ export class ReleaseQueue {
     this.#lowest = Math.min(this.#lowest, index);
   }
 
-  /** Lets the answers leave that wait for an index up to `index`. */
+  /** Sends the responses waiting for `index` or lower. */
   release(index: LogIndex): void {
     if (index < this.#lowest) return;
     for (const { released } of this.#take((waiting) => waiting.index <= index)) released();

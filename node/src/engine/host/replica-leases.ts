@@ -1,4 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+// A read lease lets any replica serve linearizable redirects without a network round trip. Replicas keep renewing short
+// leases from the leader. In return, a change to an existing link stays hidden from all clients until it is *released*:
+// committed, and acknowledged by every replica with an unexpired lease. Before acknowledging, a replica stops serving
+// that link from memory. It resumes once the change is *settled*: applied locally and known to be released. A failed
+// replica therefore delays changes by at most one lease. See docs/spec/read-leases.md.
 import type { ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import { ChangeLog } from '../../core/lease/change-log.ts';
 import { EarlierLeases } from '../../core/lease/earlier-leases.ts';
@@ -17,17 +22,17 @@ import type { GroupLog, KnownChanges } from '../storage/group-log.ts';
 import { ReleaseQueue } from './release-queue.ts';
 import type { WaitsForRelease } from './release-queue.ts';
 
-/** Half of what 32 bits of milliseconds can tell apart, and more than links are followed without a majority. */
+/** Half the range of a signed 32-bit millisecond difference, and longer than stale redirects are ever served. */
 const longAgoMs = 2 ** 30;
 
-/** What the leases of all replicas of a node share. */
+/** Dependencies shared by all replicas on a node. */
 export interface LeaseTools {
   readonly clock: Clock;
   readonly linkVersions: LinkVersions;
   readonly leaseBoard: LeaseBoard;
-  /** False on a node that neither takes nor grants leases. It respects those of others all the same. */
+  /** False if this node neither requests nor grants leases. It still honours other nodes' leases. */
   readonly hasLeases: boolean;
-  /** The clock by which reads judge expiry, 0 while it is not trusted. */
+  /** The clock that reads use for expiry; 0 while it is not trusted. */
   readonly readNowMs: () => number;
   readonly sendLease: (shard: ShardId, message: LeaseMessage) => void;
 }
@@ -42,10 +47,7 @@ export interface LeasedReplica {
   readonly healthy: boolean;
 }
 
-/**
- * Keeps the read leases of one replica: decides when a change is released, and when serving threads may answer from
- * memory (docs/spec/read-leases.md).
- */
+/** Runs the lease protocol for one replica, as a holder and, while it leads, as the grantor. */
 export class ReplicaLeases {
   readonly #replica: LeasedReplica;
   readonly #tools: LeaseTools;
@@ -55,28 +57,28 @@ export class ReplicaLeases {
   /** Undefined unless this replica leads. */
   #grantor: LeaseGrantor | undefined;
   #ledTerm = 0;
-  /** Until then leases of earlier leaders may last. */
+  /** Leases granted by earlier leaders may be active until this time. */
   #quietUntilMs = 0;
   readonly #earlier: EarlierLeases;
   #waitingSinceMs = 0;
-  /** What replicas that were behind have to acknowledge before they get a lease. */
+  /** The index that each lagging replica must acknowledge before it gets a lease. */
   readonly #targets = new Map<ReplicaId, LogIndex>();
   /** No change up to this index waits for any lease. */
   #released: LogIndex;
-  /** What was released at the last two ticks. Under load, a replica outside the quorum always lacks the newest entries. */
+  /** The released index at the last two ticks. Under load, a replica outside the quorum always lags slightly. */
   #releasedAtTick = { last: 0, before: 0 };
   /** Up to this index it is not known which entries are changes. */
   #unknownUpTo: LogIndex = 0;
   /** Everything up to this index is applied here and known as released. */
   #settled: LogIndex = 0;
-  /** What the disk has of `#released`. */
+  /** The persisted value of `#released`. */
   #saved: LogIndex;
   #isLeaving = false;
   #shownEndMs = 0;
   /** Why the replica is closed; undefined while it is not. */
   #closedBecause: string | undefined;
 
-  /** @param salt makes the numbers of asks differ from those before a restart. */
+  /** @param salt keeps request numbers distinct across restarts. */
   constructor(replica: LeasedReplica, tools: LeaseTools, known: KnownChanges, salt: number) {
     this.#replica = replica;
     this.#tools = tools;
@@ -88,34 +90,34 @@ export class ReplicaLeases {
     this.appended(known.entries);
   }
 
-  /** True while rows here may show changes that are not released. */
+  /** True while local rows may contain unreleased changes. */
   get isWaiting(): boolean {
     return this.#settled < this.#replica.machine.appliedIndex;
   }
 
-  /** True while serving threads may answer from memory. */
+  /** True while serving threads may use their caches. */
   get isHeld(): boolean {
     return this.#holder.lease(this.#tools.clock.monotonicMs()) !== undefined;
   }
 
-  /** The age of the rows here: writes that are younger may be missing (L-I7). */
+  /** The staleness bound of local rows: more recent writes may be missing (L-I7). */
   get ageMs(): number {
     const { clock } = this.#tools;
     const hadLease = this.#shownEndMs > 0;
-    // The leader led at this time for certain, and everything of before is applied here.
+    // Leadership was confirmed at that time, and all earlier writes are applied locally.
     if (hadLease) return Math.max(0, clock.monotonicMs() - this.#shownEndMs + leaseLengthMs - earlyMs);
-    // All that is left are the wall clocks of two nodes.
+    // Fall back to comparing the wall clocks of two nodes.
     return Math.max(0, clock.nowMs() - this.#replica.machine.status().timeMs);
   }
 
-  /** Returns the last index that is known as released, if it has grown since the last call. */
+  /** Returns the released index if it has advanced since the last call. */
   takeReleased(): LogIndex | undefined {
     if (this.#released === this.#saved || !this.#replica.machine.hasLeases) return undefined;
     this.#saved = this.#released;
     return this.#saved;
   }
 
-  /** Notes which links new entries change. Called before their acknowledgement leaves (L-I2). */
+  /** Records the links that new entries change. Must run before the entries are acknowledged (L-I2). */
   appended(entries: readonly Entry[]): void {
     const { linkVersions } = this.#tools;
     const first = entries[0];
@@ -142,7 +144,7 @@ export class ReplicaLeases {
     return !this.#changes.isEmpty || this.#settled < this.#unknownUpTo;
   }
 
-  /** Returns whether the link with this code may have one. */
+  /** Returns whether this link may have an unsettled change. */
   isChanging(code: string): boolean {
     const { linkVersions } = this.#tools;
     return (
@@ -150,14 +152,14 @@ export class ReplicaLeases {
     );
   }
 
-  /** Calls back once everything up to `index` is released, at once if it is already. */
+  /** Calls back once everything up to `index` is released, or immediately if it already is. */
   whenReleased(index: LogIndex, waiting: WaitsForRelease): void {
     if (this.#closedBecause !== undefined) waiting.failed(this.#closedBecause);
     else if (index <= this.#settled) waiting.released();
     else this.#waiting.add(index, waiting);
   }
 
-  /** Calls back once no row here can come from a change of which it is unknown whether it is released. */
+  /** Calls back once the release status of every local row is known. */
   whenKnown(waiting: WaitsForRelease): void {
     this.whenReleased(Math.min(this.#unknownUpTo, this.#replica.machine.appliedIndex), waiting);
   }
@@ -200,7 +202,7 @@ export class ReplicaLeases {
     }
   }
 
-  /** Decides what is released and settled now, and calls back whoever waits for it. */
+  /** Advances the released and settled indexes, and notifies waiters. */
   advance(): void {
     const nowMs = this.#tools.clock.monotonicMs();
     const { machine, raw } = this.#replica;
@@ -220,12 +222,12 @@ export class ReplicaLeases {
     this.#waiting.release(this.#settled);
   }
 
-  /** The configuration of the group has changed. */
+  /** Call when the group's configuration changes. */
   reconfigured(): void {
     this.#earlier.reconfigured(this.#tools.clock.monotonicMs());
   }
 
-  /** An installed snapshot has replaced all rows: nothing is known of the changes in it. */
+  /** Call after installing a snapshot, whose individual changes are unknown. */
   replaced(): void {
     this.end();
     this.#earlier.replaced(this.#tools.clock.monotonicMs());
@@ -234,13 +236,13 @@ export class ReplicaLeases {
     this.advance();
   }
 
-  /** Ends the lease of this replica at once. */
+  /** Gives up this replica's lease immediately. */
   end(): number {
     this.#tools.leaseBoard.withdraw(this.#replica.shard);
     return this.#holder.end();
   }
 
-  /** Gives the lease back, and takes no other one. Where the leader is not known yet, the next ask tells it. */
+  /** Returns the lease and stops requesting new ones. If the leader is unknown, the next request notifies it. */
   leave(): void {
     this.#isLeaving = true;
     const ask = this.end();
@@ -249,7 +251,7 @@ export class ReplicaLeases {
     this.#send(lead, { kind: 'return', ask, term: hardState.term });
   }
 
-  /** The replica is destroyed or its node stops. */
+  /** Call when the replica is destroyed or the node shuts down. */
   close(message: string): void {
     this.leave();
     this.#closedBecause = message;
@@ -261,14 +263,14 @@ export class ReplicaLeases {
     return this.#tools.hasLeases && !this.#isLeaving && this.#replica.machine.hasLeases;
   }
 
-  /** This replica leads: replicas may still have leases of earlier leaders, of which it knows nothing. */
+  /** Becomes the grantor. Replicas may still hold unknown leases from earlier leaders. */
   #lead(term: number, nowMs: number): void {
     const { raw, replicaId } = this.#replica;
     this.#ledTerm = term;
     this.#targets.clear();
     this.#earlier.lead();
     this.#grantor = new LeaseGrantor(replicaId, raw);
-    // Without an entry of another leader there was none that could release, and so none whose leases could count.
+    // If no earlier leader wrote an entry, none released anything, so no earlier lease can be active.
     const isFirst = raw.termAt(foundingEntry.index + 1) === term;
     this.#quietUntilMs = isFirst ? nowMs : nowMs + leaseLengthMs;
     this.#waitingSinceMs = nowMs;
@@ -282,14 +284,14 @@ export class ReplicaLeases {
     if (this.#released > before || this.#released === applied) this.#waitingSinceMs = nowMs;
   }
 
-  /** Returns up to which index no change waits for a lease of an earlier leader. */
+  /** Returns the highest index that no earlier leader's lease can block. */
   #ackedDespiteEarlier(applied: LogIndex, nowMs: number): LogIndex {
     if (nowMs >= this.#quietUntilMs) return Number.POSITIVE_INFINITY;
     // A leader that has applied an entry of its own term knows all members that earlier leaders have added.
     return this.#replica.raw.termAt(applied) === this.#ledTerm ? this.#earlier.ackedByAll(nowMs) : 0;
   }
 
-  /** Returns how far nothing waits, when the changes up to `released` need not. */
+  /** Extends `released` over the following entries that need not wait for any lease. */
   #freeUpTo(applied: LogIndex, released: LogIndex): LogIndex {
     if (released < this.#unknownUpTo) return Math.min(applied, released);
     return Math.min(applied, (this.#changes.firstAfter(released) ?? Number.POSITIVE_INFINITY) - 1);
@@ -311,13 +313,13 @@ export class ReplicaLeases {
   }
 
   /**
-   * Returns whether a replica may have a lease. One that is behind could not use it, and every change would wait for it. So it
-   * gets none until it has caught up with where the leader was when that was noticed.
+   * Returns whether a replica is eligible for a lease. A lagging replica could not use one and would delay every
+   * change, so it must first reach the index that the leader had when the lag was detected.
    */
   #isUpToDate(replica: ReplicaId, nowMs: number): boolean {
     const { raw } = this.#replica;
     const acked = raw.ackedIndex(replica);
-    // After a replica has left the group, its last lease is over before a new leader stops to reckon with it.
+    // Ensures that a removed replica's last lease expires before a new leader stops accounting for it.
     if (acked === undefined || raw.isReconfiguring) return false;
     const target = this.#targets.get(replica);
     if (target !== undefined && acked < target) return false;
@@ -329,20 +331,20 @@ export class ReplicaLeases {
     return false;
   }
 
-  /** A replica that takes no lease asks as well: it confirms that the leader leads, and hears what is released. */
+  /** Replicas that take no lease also send requests, to confirm leadership and learn the released index. */
   #ask(lead: ReplicaId, term: number, nowMs: number): void {
-    // Without a lease it says so only when an earlier leader can give it none any more, even after a restart.
+    // Report having no lease only once no earlier leader can grant one, even after a restart.
     if (!this.#takesLeases() && !this.#isSaved(term)) return;
     const { ask, round } = this.#holder.ask(term, nowMs);
     this.#send(lead, { kind: 'ask', term, round, ask: this.#takesLeases() ? ask : 0 });
   }
 
-  /** Returns whether this replica remembers the term after a restart. */
+  /** Returns whether the term has been persisted. */
   #isSaved(term: number): boolean {
     return this.#replica.log.hardState?.term === term;
   }
 
-  /** Tells the other replicas what is released, so that they may show it. */
+  /** Sends the released index to the other replicas, so that they can expose those changes. */
   #tell(): void {
     const term = this.#ledTerm;
     for (const to of this.#replica.raw.members())
@@ -354,11 +356,11 @@ export class ReplicaLeases {
     this.#tools.sendLease(shard, { ...message, from: replicaId, to });
   }
 
-  /** Shows the serving threads the lease that counts now. */
+  /** Publishes the active lease to the serving threads. */
   #show(nowMs: number): void {
     const lease = this.#holder.lease(nowMs);
     if (lease === undefined) {
-      // The serving threads compare 32 bits of the clock, in which a lease of long ago would look like a new one.
+      // Serving threads compare only 32 clock bits, so a very old lease would wrap around and look active.
       if (nowMs - this.#shownEndMs > longAgoMs) this.#tools.leaseBoard.withdraw(this.#replica.shard);
       return;
     }

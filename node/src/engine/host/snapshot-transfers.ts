@@ -1,4 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+// A replica that needs compacted log entries receives a snapshot instead. The leader streams a point-in-time view of
+// the shard's rows, and the receiver writes them to a staging slot that nothing references yet. Once Raft accepts the
+// snapshot, one synchronous batch points the replica at that slot and resets its log. A crash or an interrupted
+// transfer leaves only an unused slot, which is deleted later.
 import { assert } from '@shortlink/common/assert.ts';
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import { encodeJson } from '../../core/cluster/map-codec.ts';
@@ -34,10 +38,7 @@ interface Staged {
   readonly term: number;
 }
 
-/**
- * Sends Raft snapshots to replicas on other nodes, and receives and installs those that arrive. A shard receives one at
- * a time: a second one is refused until Raft has accepted or ignored the first.
- */
+/** Sends, receives and installs snapshots. A shard rejects a second one until Raft has handled the first. */
 export class SnapshotTransfers {
   readonly #options: SnapshotTransfersOptions;
   readonly #stagedByShard = new Map<ShardId, Staged>();

@@ -1,4 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+// A turn is one iteration of the engine loop over all Raft groups on a node. It steps each active replica, sends the
+// messages that do not depend on the disk, writes every group's log with a single fsync, sends votes and
+// acknowledgements, applies committed entries, and responds to clients. No message that promises durability is sent
+// before the fsync completes (H-I1).
+//
+// If no other node is waiting for the fsync, as with a leader's own entries, committed entries are applied first, so
+// that their clients do not wait for other clients' writes (ADR 0026).
 import type { Replica } from './replica.ts';
 import type { TurnWork } from './turn-work.ts';
 
@@ -31,13 +38,7 @@ const littleBytes = 1024;
 
 export type Turn = (phases: TurnPhases) => Promise<void>;
 
-/**
- * Decides in which order a node sends, persists, applies and answers, and so what a write waits for. The phases of a
- * turn are: step → send what needs no fsync → ONE synchronous batch for all groups → send votes and acknowledgements →
- * apply → answer. No message that promises durability is sent before the batch is written (H-I1). If no other node
- * waits for the batch, as with a leader's own entries, the order changes (ADR 0026): entries that a quorum has made
- * durable are applied and answered first, so that no client waits for the fsync of other clients' writes.
- */
+/** Runs the phases of one turn. */
 export const turn: Turn = async (phases) => {
   const { work } = phases.step();
   const sent = phases.sendEarly(work);

@@ -10,41 +10,44 @@ import { hotScan } from '../../core/statemachine/state/generations.ts';
 import type { HotTier } from '../../core/statemachine/state/generations.ts';
 import type { ShardState } from '../../core/statemachine/state/shard-state.ts';
 
-/** Small, because the rest of a page is read in vain once a stream turns out to be kept. */
+/** Small, because the rest of a page is discarded once a retained batch is found. */
 const pageSize = { limit: 25, maxBytes: 25 * 1024 };
 const stepMaxBytes = limits.rangePageMaxBytes;
 const namespace = Uint8Array.of(namespaces.stream);
 
 interface Round {
   gte: Uint8Array;
-  /** Judges by shard time. The clock must not free rows: an entry with an earlier time may still raise a limit. */
+  /**
+   * Retention by shard time. The wall clock must not free rows, because an entry with an earlier time may still raise a
+   * limit.
+   */
   readonly lasting: RetainedRows;
-  /** Judges by `beganMs`, the time of the leader's clock. */
+  /** Retention by the leader's wall clock at `beganMs`. */
   readonly lastingByClock: RetainedRows;
   readonly beganMs: number;
 }
 
-/** What a step has come across so far. */
+/** The results of the current step. */
 interface Findings {
   readonly keys: Uint8Array[];
   rows: number;
   bytes: number;
-  /** Some row stays only because shard time is behind the clock. */
+  /** Whether a row is retained only because shard time lags the wall clock. */
   waitsForTime: boolean;
 }
 
-/** Looks through the streams of a shard without an object store, a step at a time, for the rows that a merge of chunks would drop. */
+/** Incrementally scans a shard that has no object store for the stream rows that a chunk merge would drop. */
 export class StreamSweep {
   /** Undefined between two rounds. */
   #round: Round | undefined;
   #hasFound = false;
 
-  /** True while the next step is likely to find such rows, too. */
+  /** True if the next step is likely to find more obsolete rows. */
   get isBusy(): boolean {
     return this.#round !== undefined && this.#hasFound;
   }
 
-  /** Begins a round, unless one is under way. */
+  /** Starts a round unless one is in progress. */
   begin(shardTimeMs: number, nowMs: number): void {
     this.#round ??= {
       gte: emptyBytes,
@@ -54,7 +57,9 @@ export class StreamSweep {
     };
   }
 
-  /** Returns what is to be done about the next rows. A command without keys moves the time of an idle shard, for the next round. */
+  /**
+   * Returns the commands for the next rows. A command without keys advances an idle shard's time for the next round.
+   */
   step(store: Omit<HotTier, 'generations'>, { generations, revision, timeMs }: ShardState): readonly FreeRows[] {
     const round = this.#round;
     if (round === undefined) return [];
@@ -68,7 +73,7 @@ export class StreamSweep {
   }
 }
 
-/** Takes a round one page further, and returns whether there are more. */
+/** Scans one page and returns whether more remain. */
 function readPage(tier: HotTier, round: Round, found: Findings, isIdle: boolean): boolean {
   const { rows, more } = hotScan(tier, namespaces.stream, { gte: round.gte, lt: undefined, ...pageSize });
   for (const { key, value } of rows) {
@@ -83,7 +88,7 @@ function readPage(tier: HotTier, round: Round, found: Findings, isIdle: boolean)
   return last !== undefined;
 }
 
-/** After a batch that is kept, all others of its stream are. */
+/** Once a batch is retained, so are all later batches of its stream. */
 function nextKey(key: Uint8Array, isKept: boolean): Uint8Array {
   const place = placeOfStreamRow(key);
   return isKept && place?.kind === 'batch' ? keyAfterBatches(place) : keyAfter(key);

@@ -14,14 +14,11 @@ const pageBytes = 4 * 1024 * 1024;
 export interface AppliedCommands {
   /** One list for each entry. */
   readonly commands: readonly (readonly Command[])[];
-  /** Of the log that were read. */
+  /** The number of log bytes read. */
   readonly bytes: number;
 }
 
-/**
- * Returns the commands of the next entries from index `from` on, up to `to`; undefined when the log does
- * not reach back so far. All of them must be applied.
- */
+/** Returns the next commands from `from` up to `to`, all of which must be applied; undefined if they were compacted. */
 export function appliedCommands(
   reader: KvReader,
   replica: ReplicaKey,
@@ -34,7 +31,7 @@ export function appliedCommands(
     const entry = decodeLogEntry(from + i, value);
     return entry.type === 'normal' && entry.data.length > 0 ? decodeEntry(entry.data).commands : [];
   });
-  // A snapshot may have replaced the log meanwhile. Its rows stay for a moment, and some of them were never applied.
+  // A snapshot may have replaced the log during the read. The old entries linger briefly, and some were never applied.
   const truncation = reader.get('raft', truncationKey(replica));
   if (truncation !== undefined && decodeTruncation(truncation).index >= from) return undefined;
   return { commands, bytes: rows.reduce((sum, { value }) => sum + value.length, 0) };

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tells from the log of a replica on this node which links and keys have changed, on any thread that shares the store.
+// Derives changed links and keys from a local replica's log. Works on any thread that shares the database.
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
 import type { ChangeLog, Changes } from '../../core/statemachine/reads/change-log.ts';
@@ -13,11 +13,11 @@ import type { ReplicaKey } from './engine-keys.ts';
 import { appliedCommands } from './log-commands.ts';
 import { stateReader } from './state-reader.ts';
 
-/** An answer ends after the entry that reaches one of these, so that no thread is held up for long. */
+/** A response ends with the entry that reaches one of these limits, so that no thread blocks for long. */
 const answerMaxPoints = 1000;
 const answerMaxKeyBytes = 64 * 1024;
 const answerMaxLogBytes = 4 * 1024 * 1024;
-/** Of entries that a leader had proposed and not applied when it noted the creators of links. */
+/** Limits the look-back over entries that were in flight when the leader recorded link creators. */
 const lookBackMaxLogBytes = 16 * 1024 * 1024;
 
 export class ReplicaChanges implements ChangeLog {
@@ -33,7 +33,7 @@ export class ReplicaChanges implements ChangeLog {
     const { shard } = this.#scope;
     const row = this.#reader.get('state', shardStateKey(this.#scope));
     const replicaId = readReplicaRecord(this.#reader, shard)?.replicaId;
-    // The replica was removed during the read, which will be made anew.
+    // The replica was removed during the read, which will be retried.
     if (row === undefined || replicaId === undefined)
       return { index: 0, revision: 0, isWhole: false, points: undefined };
     const { appliedIndex, revision, generations } = decodeShardState(row);
@@ -56,7 +56,7 @@ export class ReplicaChanges implements ChangeLog {
     return { index: next - 1, revision, isWhole: next > appliedIndex, points: found };
   }
 
-  /** Returns the commands of the entries in (after, last]; undefined when they are cut off, or too many. */
+  /** Returns the commands of the entries in (after, last]; undefined if they were compacted or exceed the limit. */
   #commandsBetween(replica: ReplicaKey, after: number, last: number): readonly Command[] | undefined {
     const found: (readonly Command[])[] = [];
     for (let bytes = 0; after + found.length < last;) {
@@ -70,7 +70,7 @@ export class ReplicaChanges implements ChangeLog {
   }
 }
 
-/** Finds the copy of a shard on this node that its replica here uses. */
+/** Returns the storage slot of the shard's local replica. */
 export function slotHere(reader: KvReader, shard: ShardId): ShardScope | undefined {
   const record = readReplicaRecord(reader, shard);
   return record?.replicaId === undefined || record.diverged === true ? undefined : { shard, slot: record.slot };

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Answers the gRPC calls in which the value of a message comes and goes in pieces (AppendLarge, ReadValue).
+// Handles the gRPC calls that stream a large message's value (AppendLarge, ReadValue).
 import { create } from '@bufbuild/protobuf';
 import type { handleClientStreamingCall, handleServerStreamingCall, ServerReadableStream } from '@grpc/grpc-js';
 import { ServiceError } from '@shortlink/common/errors.ts';
@@ -35,7 +35,7 @@ export interface LargeTools {
 
 export function appendResponse(result: StreamResult): AppendResponse {
   const { first, next, verdict } = written(result);
-  // Of a batch whose numbers are forgotten, `next` is only the end of the stream.
+  // If a duplicate batch's numbers are no longer known, `next` is just the stream's end.
   const numbers = first === 0 ? {} : { firstNumber: BigInt(first), nextNumber: BigInt(next) };
   return create(AppendResponseSchema, { ...numbers, repeated: verdict === 'repeated' });
 }
@@ -102,7 +102,7 @@ async function appendFrom(
 
 async function* requestsOf(call: ServerReadableStream<Buffer, Buffer>) {
   try {
-    // A call that is refused in the middle must still get its answer.
+    // A call rejected mid-upload must stay open to receive its error.
     for await (const bytes of call.iterator({ destroyOnReturn: false }))
       yield decodeMessage(AppendLargeRequestSchema, bytes as Buffer);
   } catch (error) {
@@ -128,7 +128,7 @@ async function* piecesOf(requests: ReturnType<typeof requestsOf>): Pieces {
       });
     }
   }
-  // grpc-js ends the requests of a call that was cancelled as if they were complete.
+  // grpc-js ends a cancelled call's request stream as if it had completed.
   throw endedEarly();
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Sends the messages of a stream to a gRPC client as they come (the call Follow).
+// Handles the gRPC Follow call, which pushes a stream's messages to the client.
 import { create } from '@bufbuild/protobuf';
 import type { handleServerStreamingCall, ServerWritableStream } from '@grpc/grpc-js';
 import { ServiceError } from '@shortlink/common/errors.ts';
@@ -76,7 +76,7 @@ class StreamFollower implements OpenStream {
     this.#followed?.close();
   }
 
-  /** Resolves when the client has gone, or has all of a closed stream. */
+  /** Resolves when the client disconnects or reaches the end of a closed stream. */
   async follow(
     followed: FollowedStream,
     { from, onPage }: { readonly from: ReadStart; readonly onPage: (page: StreamPage) => void },
@@ -87,7 +87,7 @@ class StreamFollower implements OpenStream {
     for await (const news of followUpdates(followed, from, isOver)) {
       if (isOver()) break;
       onPage(news.page);
-      // The first answer gives the client a position.
+      // Always send the first response, which gives the client a position.
       if (last === undefined || shouldDeliver(news)) await this.#send(news);
       last = news;
     }
@@ -98,7 +98,7 @@ class StreamFollower implements OpenStream {
 
   async #send(news: StreamUpdate): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
-    // What a client has not taken when it leaves is never reported as written.
+    // The write callback never fires for data that is still unsent when the client disconnects.
     this.#call.once('cancelled', resolve);
     this.#call.write(encodeNews(news), () => resolve());
     if (!this.#call.cancelled) await promise;
@@ -106,7 +106,7 @@ class StreamFollower implements OpenStream {
   }
 }
 
-/** Readers at the same position get the same answer, which is encoded once. `own` is what does not follow from the page. */
+/** Readers at the same position share one encoded response. `own` covers the fields not derived from the page. */
 const encodedPages = new WeakMap<StreamPage, { readonly own: string; readonly bytes: Buffer }>();
 
 function encodeNews(news: StreamUpdate): Buffer {

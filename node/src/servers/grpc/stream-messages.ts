@@ -71,7 +71,7 @@ export function startOf({ position, fromNumber }: Pick<ReadRequest, 'position' |
   return position === '' ? (numberOf(fromNumber, 'from_number') ?? 0) : positionOf(position);
 }
 
-/** Returns what the answers of Read and Follow have in common. */
+/** Returns the fields shared by Read and Follow responses. */
 export function newsFields({ page, gone, position }: StreamUpdate) {
   const fields = {
     messages: page.messages.map(messageOf),

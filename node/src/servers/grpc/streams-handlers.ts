@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Answers the gRPC calls that write, read and follow streams (streams.v1).
+// Handles the gRPC calls that write, read and follow streams (streams.v1).
 import { create } from '@bufbuild/protobuf';
 import {
   DeleteMessageResponseSchema,

@@ -2,14 +2,14 @@
 
 /** Expected size of the first results. */
 const firstGuessBytes = 64 * 1024;
-/** What a piece of work takes beside its result. */
+/** The overhead of a task, excluding its result. */
 const leastGuessBytes = 1024;
 /** Weight of the newest result in the expected size. */
 const guessShare = 1 / 8;
 
 /**
- * Does pieces of work in the order in which they come, and as many at once as their results are expected to fit into `maxBytes`.
- * Work that cannot get rid of its result holds up what comes later.
+ * Runs tasks in FIFO order, limiting concurrency so that their estimated results fit in `maxBytes`. A task that cannot
+ * deliver its result applies backpressure to later tasks.
  */
 export class Turns {
   readonly #maxBytes: number;

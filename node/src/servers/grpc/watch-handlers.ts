@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tells gRPC clients what changes (watch.v1): many watches on one stream.
+// Handles the gRPC Watch call (watch.v1), which multiplexes many watches on one stream.
 import { create } from '@bufbuild/protobuf';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
@@ -30,9 +30,9 @@ export function watchHandlers(context: GrpcContext, watches: WatchService): RawH
 
 interface OpenWatch {
   readonly watch: Watch;
-  /** Size of what names the links and keys. */
+  /** The total size of the watched codes and keys. */
   readonly bytes: number;
-  /** What is watched, for which the client must go on to have the rights. */
+  /** Kept so that permissions can be re-checked while the watch runs. */
   readonly request: AddWatch;
 }
 
@@ -45,7 +45,7 @@ class WatchStream implements OpenStream {
   readonly #credentials: Credentials;
   readonly #look: NodeJS.Timeout;
   #watchedBytes = 0;
-  /** Messages that HTTP/2 has not taken yet, and for how long it has taken none of them. */
+  /** The number of messages that HTTP/2 has not accepted yet, and how long it has been stalled. */
   #unsent = 0;
   #stuckMs = 0;
   #hasAllRequests = false;
@@ -98,7 +98,7 @@ class WatchStream implements OpenStream {
     const refusal = this.#isLimited() ? this.#refusalOf(request) : undefined;
     if (refusal !== undefined) throw refusal;
     if (this.#open.has(watchId)) {
-      // The client could not tell the events of the two apart.
+      // The client could not distinguish the two watches' events.
       this.#remove(watchId);
       throw new ServiceError('conflict', `duplicate watch ID ${watchId}; both watches were closed`, {
         field: 'watch_id',
@@ -127,7 +127,7 @@ class WatchStream implements OpenStream {
     return this.#context.authenticator.authenticate(this.#credentials, 'api').kind !== 'granted';
   }
 
-  /** The token may have ended since the call was last checked. */
+  /** The token may have expired or been revoked since the last check. */
   #refusalOf(request: AddWatch): ServiceError | undefined {
     const { kind } = this.#context.authenticator.authorize(this.#credentials, rightsForWatch(request));
     if (kind === 'granted') return undefined;
@@ -136,7 +136,7 @@ class WatchStream implements OpenStream {
       : noToken();
   }
 
-  /** Ends the watches whose rights were lost; the others go on. */
+  /** Closes the watches whose permissions were revoked. The others continue. */
   #endForbidden(): void {
     if (!this.#isLimited()) return;
     for (const [watchId, { request }] of [...this.#open]) {
@@ -167,7 +167,7 @@ class WatchStream implements OpenStream {
     this.#context.metrics.set('shortlink_node_watches', this.#watches.count, { transport });
   }
 
-  /** Waits for a change without a turn, so that a quiet watch holds up no other one. */
+  /** Waits for changes outside the task queue, so that an idle watch blocks no others. */
   async #follow(watchId: bigint, watch: Watch): Promise<void> {
     const isOpen = (): boolean => this.#open.get(watchId)?.watch === watch;
     try {
@@ -189,7 +189,7 @@ class WatchStream implements OpenStream {
     }
   }
 
-  /** Ends a watch with an error. Further requests are read once the client has taken it. */
+  /** Fails a watch. Further requests are read only after the error has been sent. */
   async #refuse(watchId: bigint, error: ServiceError): Promise<void> {
     this.#call.pause();
     const sent = this.#send(watchId, { case: 'error', value: errorMessage(error) });
@@ -198,7 +198,7 @@ class WatchStream implements OpenStream {
     this.#call.resume();
   }
 
-  /** Resolves with the size of the message once HTTP/2 has taken it. */
+  /** Resolves with the message size once HTTP/2 has accepted it. */
   async #send(watchId: bigint, event: WatchResponse['event']): Promise<number> {
     const bytes = encodeMessage(WatchResponseSchema, create(WatchResponseSchema, { watchId, event }));
     this.#unsent++;
@@ -208,7 +208,7 @@ class WatchStream implements OpenStream {
     return bytes.length;
   }
 
-  /** The client has sent all its requests, and all its watches have ended. */
+  /** Completes the call once the client has half-closed it and no watches remain. */
   #endWhenDone(): void {
     if (!this.#hasAllRequests || this.#open.size > 0 || this.#isClosed) return;
     this.#close();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Converts what is watched, and what changes, between gRPC messages and the form that the service of watches uses.
+// Converts watch requests and events between gRPC messages and the watch service's types.
 import { create } from '@bufbuild/protobuf';
 import { prefixEnd } from '@shortlink/common/bytes.ts';
 import { attributeBytes } from '@shortlink/common/link-attributes.ts';
@@ -14,7 +14,7 @@ import { timestampOf } from './values.ts';
 
 type EventMessage = WatchResponse['event'];
 
-/** A message ends with the change that exceeds this: clients take 4 MiB by default, and a value has up to 1 MiB. */
+/** A message ends with the change that exceeds this size. Clients accept 4 MiB by default, and a value can be 1 MiB. */
 const changesBytes = 64 * 1024;
 
 export function interestOf({ codes, keys, prefixes, ranges, creators, streams }: AddWatch): Interest {
@@ -30,7 +30,7 @@ export function interestOf({ codes, keys, prefixes, ranges, creators, streams }:
   };
 }
 
-/** Makes one message after the other, so that a large event is not in memory twice. */
+/** Yields messages lazily, so that a large event is not held in memory twice. */
 export function* eventMessages(event: WatchEvent): Generator<EventMessage, void, undefined> {
   if (event.type === 'reset') yield { case: 'reset', value: create(ResetSchema) };
   else if (event.type === 'mark') yield { case: 'mark', value: create(MarkSchema, { token: event.token }) };

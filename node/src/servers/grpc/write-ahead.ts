@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ServerInterceptingCallInterface } from '@grpc/grpc-js';
 
-/** Bytes that a call gives to HTTP/2 before it waits until some of them are sent. */
+/** The maximum unsent bytes that a call passes to HTTP/2 before waiting. */
 const windowBytes = 64 * 1024;
 
 /**
- * Lets grpc-js send several messages of a stream with one write to the socket. By itself it gives HTTP/2 the next message only
- * after the previous one was sent, so that each one needs a write.
+ * Lets grpc-js coalesce several messages into one socket write. By default, it waits for each message to be sent before
+ * passing the next to HTTP/2.
  */
 export function writeAhead(call: ServerInterceptingCallInterface): ServerInterceptingCallInterface {
   let ahead = 0;

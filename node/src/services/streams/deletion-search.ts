@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the deletions that the head of a stream names no more, page by page, by the holes in the batches behind a reader.
+// Recovers deletions that the stream head no longer lists, by scanning already-read batches for holes.
 import { enclosing } from '../../core/statemachine/rows/stream-deletions.ts';
 import type { NumberRange } from '../../core/statemachine/rows/stream-deletions.ts';
 import type { StreamPage } from './stream-page.ts';
 
-/** What is still to be searched: nothing, the range that is under way, or that and the next one. */
+/** The ranges left to scan: at most the current one and the next. */
 export type DeletionSearch = readonly NumberRange[];
 
-/** Adds a range. One that is under way goes on as it is, or it might never reach its end. */
+/** Adds a range. The current range is never extended, or its scan might never finish. */
 export function searchWith([current, next]: DeletionSearch, range: NumberRange): DeletionSearch {
   return current === undefined ? [range] : [current, enclosing(next ?? range, range)];
 }
 
-/** Returns the part of a search that lies behind a reader. */
+/** Restricts a search to the messages before the reader's position. */
 export function searchBefore(search: DeletionSearch, place: number): DeletionSearch {
   return search.map(({ from, end }) => ({ from, end: Math.min(end, place) })).filter(({ from, end }) => from < end);
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lists the streams of all shards by their names.
+// Lists streams across all shards in name order.
 import { assert } from '@shortlink/common/assert.ts';
 import { compareBytes, utf8 } from '@shortlink/common/bytes.ts';
 import { isReservedName } from '../../core/statemachine/rows/stream-index.ts';
@@ -14,7 +14,7 @@ export interface StreamNames {
 
 const pageSize = 1000;
 
-/** Returns the next names in the order of their characters. The cursor is the last one. */
+/** Returns the next page of names. The cursor is the last name. */
 export async function listAllStreams(
   { shards }: ServiceDependencies,
   { prefix, cursor = '' }: { readonly prefix: string; readonly cursor?: string | undefined },
@@ -29,7 +29,7 @@ export async function listAllStreams(
       return part;
     }),
   );
-  // Behind the end of a shorter page, names of its shard are unknown.
+  // A shard's names beyond the end of its page are unknown, so stop at the earliest page end.
   const ends = parts.flatMap(({ next }) => next ?? []).sort(byBytes);
   const [end] = ends;
   const names = parts.flatMap((part) => part.names).sort(byBytes);

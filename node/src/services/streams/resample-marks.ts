@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the marks that a lower limit of age or bytes needs for the messages that a stream has already.
+// Computes denser retention samples for existing messages when an age or size limit is lowered.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { BatchRow } from '../../core/statemachine/reads/reads.ts';
 import { decodeBatch, messagesOf } from '../../core/statemachine/rows/stream-batch.ts';
@@ -7,12 +7,13 @@ import type { StreamHead } from '../../core/statemachine/rows/stream-head.ts';
 import { changedRetention, firstKept, marksAfter } from '../../core/statemachine/rows/stream-retention.ts';
 import type { Retention, StreamMark } from '../../core/statemachine/rows/stream-retention.ts';
 
-/** Resolves with the batches from a message on; with none when there is no time for more. */
+/** Resolves with the batches starting at a message, or with none once the time budget is spent. */
 export type ReadBatches = (from: number) => Promise<readonly BatchRow[]>;
 
 /**
- * Reads the batches that the marks of the head would keep, from the oldest on, and marks them as if the limits had been there all along.
- * When not all can be read, the newer ones keep their marks: a limit must be set also while the object store is away.
+ * Reads the batches that the current samples would retain, oldest first, and samples them as if the new limits had
+ * always applied. Batches that cannot be read keep their old samples, so that limits can be set during an object store
+ * outage.
  */
 export async function resampleMarks(
   head: StreamHead,
@@ -29,7 +30,7 @@ export async function resampleMarks(
   for await (const end of batchEnds(read, first, head.next)) {
     const before = { ...replayed, first: firstKept(replayed, end.timeMs) };
     replayed = { ...before, marks: marksAfter(before, end) };
-    // Only a mark of the head says how many bytes came before the first batch that was read.
+    // Only an existing sample records how many bytes precede the first batch read.
     const known = head.marks.find(({ number }) => number === end.number);
     if (known !== undefined) found = endingWith(replayed.marks, known);
   }
@@ -41,7 +42,7 @@ function endingWith(marks: readonly StreamMark[], known: StreamMark): readonly S
   return marks.map((mark) => ({ ...mark, bytes: Math.max(0, mark.bytes + earlierBytes) }));
 }
 
-/** Yields for each batch the number after it, its time, and its own bytes. */
+/** Yields each batch's end number, time and size. */
 async function* batchEnds(read: ReadBatches, first: number, next: number): AsyncGenerator<StreamMark> {
   for (let from = first; from < next;) {
     const batches = await read(from).catch((error: unknown) => {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Says in words why a stream has refused a write.
+// Converts rejected stream writes to errors.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { StreamResult, StreamVerdict } from '../../core/statemachine/results/stream-result.ts';
 
@@ -31,13 +31,13 @@ const errors: Readonly<Record<Refusal, (result: StreamResult) => ServiceError>> 
   newEpoch: () => new ServiceError('invalid', 'the first batch of a producer epoch must have sequence 0'),
 };
 
-/** Returns why the stream has refused a write; undefined for one that has taken effect, now or earlier. */
+/** Returns the error for a rejected write; undefined for a successful or duplicate one. */
 export function refusalOf(result: StreamResult): ServiceError | undefined {
   const { verdict } = result;
   return verdict === 'done' || verdict === 'exists' || verdict === 'repeated' ? undefined : errors[verdict](result);
 }
 
-/** Returns the result of a write that has taken effect, now or earlier. @throws ServiceError for a refused one */
+/** Returns the result of a successful or duplicate write. @throws ServiceError if the write was rejected */
 export function written(result: StreamResult): StreamResult {
   const refusal = refusalOf(result);
   if (refusal !== undefined) throw refusal;

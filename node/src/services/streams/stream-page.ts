@@ -11,25 +11,25 @@ export interface NumberedMessage extends NewMessage {
 
 export interface StreamPage {
   readonly head: StreamHead;
-  /** Of the cluster that has answered, in pages for clients. The head has that of the last append. */
+  /** The responding cluster's lineage, set in pages for clients. The head holds the lineage of the last append. */
   readonly clusterLineage?: number;
-  /** In the order of their numbers. Numbers in between were deleted. */
+  /** In ascending order. Gaps are deleted messages. */
   readonly messages: readonly NumberedMessage[];
-  /** Numbers of the messages of this page that were deleted one by one. */
+  /** The numbers of individually deleted messages in this page. */
   readonly holes: readonly number[];
   /** Where the next page begins. */
   readonly next: number;
-  /** True when these are all messages that there are. */
+  /** True if the page reaches the end of the stream. */
   readonly isAtEnd: boolean;
 }
 
 /**
- * Messages, holes and headers after which a page ends. Its batches have up to 3 MiB, and in gRPC each of these takes up to 30 bytes more: a client
- * with the default limit of 4 MiB must be able to read it, together with the holes of another page at 8 bytes each.
+ * The maximum number of messages, holes and headers per page. It keeps a response within gRPC's default 4 MiB limit: up
+ * to 3 MiB of batches, 30 bytes of overhead per item, and another page's holes at 8 bytes each.
  */
 const pageMaxItems = 25_000;
 
-/** Takes a page of messages from the number `from` on out of the batches that hold them. */
+/** Builds a page of messages starting at `from` out of their batches. */
 export function pageOf(
   { head, batches, more }: { readonly head: StreamHead; readonly batches: readonly BatchRow[]; readonly more: boolean },
   from: number,
@@ -50,7 +50,7 @@ export function pageOf(
         continue;
       }
       messages.push({ headers: message.headers, value: message.value, parts: message.parts, number, timeMs });
-      // Its value is read apart, and nobody gets two of them in one answer.
+      // Large values are read separately, and a response contains at most one.
       if (message.parts !== undefined)
         return { head, messages, holes, next: number + 1, isAtEnd: number + 1 >= head.next };
     }

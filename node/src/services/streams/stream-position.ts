@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-// Names what a reader knows of a stream, in a text that the reader keeps.
+// Encodes a reader's progress as an opaque position, which the client stores.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { DeletionMark } from '../../core/statemachine/rows/stream-deletions.ts';
 import type { DeletionSearch } from './deletion-search.ts';
 
 export interface StreamPosition {
-  /** Of the next message. */
+  /** The next message number. */
   readonly number: number;
   readonly lineage: number;
   readonly incarnation: number;
   /** The reader knows that the messages before this one are gone. */
   readonly first: number;
-  /** The reader was told these, except for those that its search has yet to find. */
+  /** The deletions reported to the reader, except those that its search has yet to find. */
   readonly deletions: DeletionMark;
   /** Lineage of the cluster that has counted these deletions. */
   readonly countedBy: number;
@@ -31,7 +31,7 @@ export function formatPosition({
   return [number, lineage, incarnation, first, deletions.count, deletions.digest, countedBy, ...progress].join('-');
 }
 
-/** Returns undefined for a text that is no position. */
+/** Returns undefined for an invalid position. */
 export function parsePosition(text: string): StreamPosition | undefined {
   if (!/^\d{1,16}(?:-\d{1,16}){5}(?:-\d{1,16}(?:-\d{1,16}-\d{1,16}){0,2})?$/.test(text)) return undefined;
   const fields = text.split('-').map(Number);

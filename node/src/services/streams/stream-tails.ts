@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lets any number of readers follow streams: each page is read once for all who want it.
+// Fans out a stream to any number of live readers, reading each page only once.
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { streamEndMs } from '../../core/statemachine/rows/stream-head.ts';
 import type { StreamHead } from '../../core/statemachine/rows/stream-head.ts';
@@ -20,32 +20,32 @@ interface Tools {
   readonly streams: StreamService;
 }
 
-/** A stream that somebody follows. */
+/** One reader's subscription to a stream. */
 export interface FollowedStream {
-  /** Returns messages from a number on; undefined when there is no such stream. There may be none. */
+  /** Returns a possibly empty page starting at `from`; undefined if the stream does not exist. */
   read(from: number): Promise<StreamPage | undefined>;
-  /** As `read`, without an effect on `changed`. `isFresh`: the page must not be from before this call. */
+  /** Like `read`, but does not affect `changed`. `isFresh` bypasses pages cached before this call. */
   readEarlier(from: number, isFresh: boolean): Promise<StreamPage | undefined>;
   /**
-   * Resolves when the stream may have changed since the last `read` of this reader began, or after the time.
-   * @throws ServiceError unavailable when this node cannot say whether it has
+   * Resolves when the stream may have changed since this reader's last `read` began, or on timeout.
+   * @throws ServiceError unavailable if this node cannot confirm that it is up to date
    */
   changed(timeoutMs: number): Promise<void>;
   close(): void;
 }
 
 const readTimeoutMs = 5000;
-/** Pages of a stream that are kept for its readers. */
+/** The number of pages cached per stream. */
 const pagesMax = 8;
 /**
- * Readers of a busy stream are told of its changes together, after a pause that grows with their number: each time, all of them get an
- * answer. A single reader hardly waits.
+ * Each notification costs one response per reader, so notifications are batched with a delay proportional to the number
+ * of readers. A single reader sees almost no delay.
  */
 const pauseMsPerReader = 2;
 const pauseMaxMs = 80;
-/** Messages pass a limit of age, and streams end by their time, without a write. So pages of such streams are kept for this long only. */
+/** Age limits and expiry take effect without a write, so pages of such streams are cached only briefly. */
 const ageingPageKeptMs = 250;
-/** After this time without a word from a majority, a node may have been cut off. */
+/** After this long without quorum confirmation, the node may be partitioned. */
 const confirmedMaxAgeMs = 2500;
 
 export class StreamTails {
@@ -83,7 +83,7 @@ export class StreamTails {
 
 interface KeptPage {
   readonly page: Promise<StreamPage | undefined>;
-  /** Set when the shard has answered; not for the rest of another page. */
+  /** Set once the shard responds. Unset for a page derived from another page. */
   found: StreamPage | undefined;
 }
 
@@ -91,7 +91,7 @@ function isAgeing(head: StreamHead): boolean {
   return head.retention.seconds !== undefined || streamEndMs(head) !== undefined;
 }
 
-/** What all readers of a stream share. */
+/** State shared by all readers of a stream. */
 class StreamTail implements Follower {
   readonly started: Promise<void>;
   readonly feed: ShardFeed;
@@ -103,7 +103,7 @@ class StreamTail implements Follower {
   readonly #shard: ShardId;
   readonly #interest;
   readonly #pages = new Map<number, KeptPage>();
-  /** Ends the pause after readers were told. */
+  /** Cancels the delay that follows a notification. */
   #endPause: CancelTimer | undefined;
   #hasChanged = false;
   #cancelAgeing: CancelTimer | undefined;
@@ -139,15 +139,15 @@ class StreamTail implements Follower {
     });
   }
 
-  /** `isFresh`: the page must not be from before this call. */
+  /** `isFresh` bypasses pages cached before this call. */
   async read(from: number, isFresh: boolean): Promise<StreamPage | undefined> {
     const kept = isFresh ? undefined : (this.#pages.get(from) ?? this.#restOfEarlier(from));
     return (kept ?? this.#readAnew(from)).page;
   }
 
   /**
-   * Takes the rest of a page that was just read for others. So readers at places near each other go on together. Nobody waits for the page of
-   * another place: it may have to come from the object store, or fail.
+   * Reuses the tail of an already loaded page, so that readers at nearby offsets converge. Pages still loading are not
+   * awaited, because they may need the object store or fail.
    */
   #restOfEarlier(from: number): KeptPage | undefined {
     const earlier = [...this.#pages].findLast(([start, { found }]) => start < from && found !== undefined)?.[1].found;
@@ -169,7 +169,7 @@ class StreamTail implements Follower {
     return kept;
   }
 
-  /** Readers at the same place share a page. */
+  /** Readers at the same offset share a page. */
   #keep(from: number, page: Promise<StreamPage | undefined>): KeptPage {
     const kept = { page, found: undefined };
     this.#pages.delete(from);
@@ -208,7 +208,7 @@ class Reader implements FollowedStream {
   }
 
   async read(from: number): Promise<StreamPage | undefined> {
-    // A reader who comes after an append must see it, although nobody here was told of it yet.
+    // A reader that starts after an append must see it, even if this thread has not been notified yet.
     const isFirst = this.#version < 0;
     this.#version = this.#tail.version;
     return this.#tail.read(from, isFirst);

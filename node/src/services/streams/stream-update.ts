@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Works out what a reader of a stream has to be told: new messages, and what has become of those that it has.
+// Computes a reader's next update: new messages, and removals of messages that it has already read.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { deletedSince, noDeletions, rangeDeletedSince } from '../../core/statemachine/rows/stream-deletions.ts';
 import type { StreamHead } from '../../core/statemachine/rows/stream-head.ts';
@@ -12,30 +12,30 @@ import type { StreamPosition } from './stream-position.ts';
 import type { FollowedStream } from './stream-tails.ts';
 import type { ReadSize, StreamService } from './streams.ts';
 
-/** A reader that knows nothing of the stream yet names the number of a message, or 0 for the first one that is there. */
+/** A saved position or, for a new reader, a message number. 0 means the first retained message. */
 export type ReadStart = StreamPosition | number;
 
-/** What has become of the messages before a page. */
+/** Removals that affect the messages before a page. */
 export interface Gone {
-  /** All before this number were cut off; 0: no more than the reader knows. */
+  /** All messages before this number were trimmed; 0 if there is no new trim to report. */
   readonly deletedBefore: number;
-  /** Some of those were cut off before the reader got them. */
+  /** Whether some were trimmed before the reader received them. */
   readonly areSomeMissed: boolean;
-  /** Deleted one by one. The reader may have been told of some before, or never have had them. */
+  /** Individually deleted messages. May include duplicates and messages that the reader never received. */
   readonly deleted: readonly number[];
-  /** What the reader has from this number on was lost with its cluster, and it goes on there; 0: nothing was. */
+  /** Messages from this number onward were lost in a restore, and reading resumes here; 0 if nothing was lost. */
   readonly rewoundTo: number;
 }
 
 export interface StreamUpdate {
   readonly page: StreamPage;
   readonly gone: Gone | undefined;
-  /** Of the reader that has taken these. */
+  /** The reader's position after this update. */
   readonly position: StreamPosition;
 }
 
 const nothingGone: Gone = { deletedBefore: 0, areSomeMissed: false, deleted: [], rewoundTo: 0 };
-/** A majority confirms this often that there is nothing new. */
+/** How often an idle reader confirms with a quorum that nothing is new. */
 const quietMs = 5000;
 
 /** Reads one page. @throws ServiceError notFound */
@@ -45,7 +45,7 @@ export async function readUpdate(
   start: ReadStart,
   options: QueryOptions & ReadSize,
 ): Promise<StreamUpdate> {
-  // A replica that lags behind the reader would look like a stream that was rewound. A mere number is not judged.
+  // A replica that lags the reader would look like a rewound stream. Plain numbers are not checked for rewinds.
   const isNumber = typeof start === 'number';
   const asked = isNumber ? options : ({ ...options, consistency: 'linearizable' } as const);
   const read = async (from: number) => streams.read(name, from, asked);
@@ -55,8 +55,9 @@ export async function readUpdate(
 }
 
 /**
- * Yields what there is from the start on, and then each time that there may be more, until the stream is closed or the read is over.
- * @throws ServiceError notFound when the stream was deleted, unavailable when this node cannot say whether there is more
+ * Yields existing messages, then an update after each possible change, until the stream closes or the read is cancelled.
+ * @throws ServiceError notFound if the stream was deleted, or unavailable if this node cannot confirm that it is up to
+ * date
  */
 export async function* followUpdates(
   followed: FollowedStream,
@@ -68,7 +69,7 @@ export async function* followUpdates(
     const from = last?.position ?? start;
     const page = await followed.read(numberAt(from));
     if (page === undefined) throw notFound(last === undefined ? 'stream not found' : 'the stream was deleted');
-    // Readers share pages, so one may be from before a change that this reader knows of, and the others will in a moment.
+    // Pages are shared, so this one may predate a change that this reader has already seen.
     if (last === undefined || !isOlder(page.head, last.page.head)) {
       last = await searched(newsOf(page, from), async (number) => earlierPage(followed, number, page.head));
       yield last;
@@ -79,17 +80,17 @@ export async function* followUpdates(
   } while (!isOver());
 }
 
-/** A reader keeps the stream alive, so it must come by often enough. */
+/** Reads refresh the TTL, so a live reader must read often enough to prevent expiry. */
 export function followerWaitMs({ settings: { ttlSeconds = Infinity } }: StreamHead): number {
   return Math.min(quietMs, ttlSeconds * 250);
 }
 
-/** Returns whether the stream is closed, and the reader has all of it. */
+/** Returns whether the reader has reached the end of a closed stream. */
 export function isLast({ page }: StreamUpdate): boolean {
   return page.isAtEnd && page.head.isClosed;
 }
 
-/** The progress of a search counts, so that a reader whose connections are short comes to its end. */
+/** Deletion search progress is delivered too, so that a reader with short-lived connections eventually finishes. */
 export function shouldDeliver(news: StreamUpdate): boolean {
   return news.page.messages.length > 0 || news.gone !== undefined || news.position.search.length > 0 || isLast(news);
 }
@@ -104,7 +105,7 @@ function newsOf(page: StreamPage, start: ReadStart): StreamUpdate {
   const lost = known.incarnation > incarnation ? 1 : firstLost(place, head);
   if (lost !== undefined) return rewound(head, known, known.incarnation === incarnation ? lost : 1);
   if (known.incarnation < incarnation) throw notFound('the stream was deleted');
-  // Nodes judge the age of messages by their own clocks, so the next one may still show what the reader knows to be gone.
+  // Each node applies age limits by its own clock, so this one may still return messages already reported as trimmed.
   const position = typeof start === 'number' ? now : { ...now, first: Math.max(first, known.first) };
   const named = first < known.number ? deletedSince(deletions, known.deletions) : [];
   const search = named === undefined ? searchForMissed(known, page) : known.search;
@@ -112,13 +113,13 @@ function newsOf(page: StreamPage, start: ReadStart): StreamUpdate {
 }
 
 function searchForMissed(known: StreamPosition, { head, clusterLineage }: StreamPage): DeletionSearch {
-  // A lost cluster may have counted other deletions.
+  // A lost cluster may have had a different deletion history.
   const isSameCount = known.countedBy === clusterLineage;
   const range = isSameCount ? rangeDeletedSince(head.deletions ?? noDeletions, known.deletions.count) : undefined;
   return searchBefore(searchWith(known.search, range ?? { from: 0, end: known.number }), known.number);
 }
 
-/** Adds one page of the reader's search, if it has one. `read` must give no older page than that of the news. */
+/** Adds one page of the reader's deletion search, if any. `read` must be at least as recent as the update's page. */
 async function searched(news: StreamUpdate, read: FollowedStream['read']): Promise<StreamUpdate> {
   const { page, position, gone = nothingGone } = news;
   if (position.search[0] === undefined) return news;
@@ -126,7 +127,7 @@ async function searched(news: StreamUpdate, read: FollowedStream['read']): Promi
   const earlier = await read(from);
   if (earlier?.head.incarnation !== position.incarnation) throw notFound('the stream was deleted');
   const deleted = [...new Set([...gone.deleted, ...earlier.holes.filter((number) => number < end)])];
-  // What was cut off between the two reads shows no holes.
+  // Messages trimmed between the two reads leave no holes.
   const first = Math.max(position.first, Math.min(earlier.head.first, end));
   const deletedBefore = first > position.first ? first : gone.deletedBefore;
   const search = searchAfter(position.search, earlier);
@@ -137,13 +138,13 @@ async function searched(news: StreamUpdate, read: FollowedStream['read']): Promi
   };
 }
 
-/** Followers that search together share their pages, unless one lacks deletions that the head counts. */
+/** Concurrent searches share pages, unless a page is missing deletions that the head records. */
 async function earlierPage(followed: FollowedStream, from: number, head: StreamHead): Promise<StreamPage | undefined> {
   const shared = await followed.readEarlier(from, false);
   return shared === undefined || isOlder(shared.head, head) ? followed.readEarlier(from, true) : shared;
 }
 
-/** The page was read at the wrong place, so the messages come with the next one. */
+/** The page was read at an invalid offset, so the next update delivers the messages. */
 function rewound(head: StreamHead, known: StreamPosition, number: number): StreamUpdate {
   const { lineage, incarnation, deletions = noDeletions } = head;
   const first = Math.min(known.first, head.first, number);

@@ -1,5 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Appends to, reads and changes streams. Failures are ServiceErrors; what a stream refuses is a verdict.
+// A stream is an append-only sequence of numbered messages in one shard. It is stored as a head row (number range,
+// settings, retention), one row per appended batch, and one row per idempotent producer. Every write is a Raft command,
+// so the state machine assigns numbers and checks preconditions in log order. Trimming only updates the head; chunk
+// merges reclaim the rows later. Readers keep their own positions. See docs/spec/streams.md.
+//
+// This service validates requests and proposes the commands. It throws ServiceError on failure, but returns a rejected
+// write as a verdict, which each protocol maps to its own response.
 import { assert } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { areJsonValues, isJson } from '@shortlink/common/json-type.ts';
@@ -33,7 +39,7 @@ import { lineageOf } from './stream-offset.ts';
 import { pageOf } from './stream-page.ts';
 import type { StreamPage } from './stream-page.ts';
 
-/** What a writer may ask of a stream. */
+/** An append request. */
 export interface Append {
   readonly messages: readonly NewMessage[];
   /** Creates the stream if there is none. */
@@ -47,18 +53,18 @@ export interface Append {
   readonly order?: string | undefined;
   readonly fence?: string | undefined;
   readonly producer?: Producer | undefined;
-  /** The caller has seen that each message is a JSON value. */
+  /** Set if the caller has already validated every message as JSON. */
   readonly isJson?: boolean | undefined;
 }
 
 export type StreamChange =
   | { readonly action: 'delete' | 'use' }
-  /** Cuts off the messages before `number`. */
+  /** Deletes the messages before `number`. */
   | { readonly action: 'trim'; readonly number: number }
-  /** Deletes one message; its number stays. */
+  /** Deletes one message. Its number is not reused. */
   | { readonly action: 'erase'; readonly number: number }
   | { readonly action: 'fence'; readonly text: string | undefined }
-  /** Sets how much is kept. Undefined: that limit stays as it is. 0: none. */
+  /** Sets retention. An undefined limit is left unchanged; 0 removes the limit. */
   | { readonly action: 'keep'; readonly retention: Retention };
 
 export interface StreamService {
@@ -66,7 +72,9 @@ export interface StreamService {
   change(name: string, change: StreamChange, options: MutationOptions): Promise<StreamResult>;
   /** Returns undefined when there is no such stream. */
   head(name: string, options: QueryOptions): Promise<StreamHead | undefined>;
-  /** Returns the number that the next message gets, which after a rebuild lies past the end; the end, if there can be none. */
+  /**
+   * Returns the next number to assign, which skips ahead after a rebuild, or the stream's end if none can be assigned.
+   */
   nextNumber(head: StreamHead): number;
   /** Returns messages from the number `from` on; undefined when there is no such stream. */
   read(name: string, from: number, options: QueryOptions & ReadSize): Promise<StreamPage | undefined>;
@@ -78,7 +86,7 @@ export interface StreamService {
 }
 
 export interface ReadSize {
-  /** A page ends after the batch that passes this, at the latest. */
+  /** The page ends no later than the batch that exceeds this size. */
   readonly maxBytes?: number | undefined;
 }
 
@@ -94,7 +102,7 @@ export function newStreamService(dependencies: ServiceDependencies): StreamServi
     assert(result?.kind === 'streamRead' || result?.kind === 'notFound', 'a read of a stream is answered with it');
     return result.kind === 'notFound' ? undefined : result;
   };
-  /** `canonical`: what a repetition has in common with the command. */
+  /** `canonical` is the form of the command that stays identical across retries. */
   const propose = async (
     command: Command & { dedup?: unknown },
     options: MutationOptions,
@@ -109,7 +117,7 @@ export function newStreamService(dependencies: ServiceDependencies): StreamServi
     if (result.kind !== 'stream') throw failureOf(result);
     return result;
   };
-  /** Adds the marks that new limits need, as far as they are found in half of the time. */
+  /** Adds the retention samples that the new limits need, spending at most half of the timeout. */
   const marked = async (command: ChangeStream, { timeoutMs }: MutationOptions): Promise<ChangeStream> => {
     await requireLevel(dependencies, { level: streamLevel, feature: 'streams' }, { timeoutMs });
     const left = timeLeft(dependencies.clock, { timeoutMs: timeoutMs / 2, consistency: 'linearizable' } as const);
@@ -133,7 +141,7 @@ export function newStreamService(dependencies: ServiceDependencies): StreamServi
       if (change.action === 'keep') return propose(await marked(command, options), left(), command);
       if (change.action !== 'erase') return propose(command, options);
       const page = await read(name, change.number, { ...options, consistency: 'linearizable', maxBytes: 1 });
-      // A repetition may find another batch, or none.
+      // A retry may find a different batch, or none.
       return propose({ ...command, batch: page?.batches[0]?.number ?? 0 }, left(), command);
     },
     head: async (name, options) => (await read(name, undefined, options))?.head,
@@ -156,12 +164,12 @@ function thisCluster({ shards, sha256 }: ServiceDependencies): Pick<StreamHead, 
   return { lineage: lineageOf(sha256, clusterId), rebuilds: policy.rebuilt?.count };
 }
 
-/** Of a command whose answer is remembered under another key, or whose key is not made yet. */
+/** A placeholder for a command that is deduplicated under another key, or whose key is not computed yet. */
 export const noDedup: Dedup = { key: new Uint8Array(16), fingerprint: new Uint8Array(8) };
 
 /**
- * Returns what a repetition has in common with the command: it may come through a node with another limit. Who sends a large message
- * again writes its parts again, elsewhere, and names the content type that the stream has by then.
+ * Strips the fields that can differ between retries: the receiving node's size limit and, for a large message, the
+ * location of its parts and the inferred content type.
  */
 export function canonicalOf(command: AppendStream, messages: readonly NewMessage[]): AppendStream {
   const asked = { ...command, maxBytes: undefined };
@@ -172,7 +180,7 @@ export function canonicalOf(command: AppendStream, messages: readonly NewMessage
 
 const noParts = '0'.repeat(32);
 
-/** @throws ServiceError for what no stream takes */
+/** @throws ServiceError if the append is invalid regardless of the stream's state */
 export function appendCommand(dependencies: ServiceDependencies, name: string, append: Append): AppendStream {
   checkName(name);
   checkMessages(append.messages);
@@ -192,7 +200,7 @@ export function appendCommand(dependencies: ServiceDependencies, name: string, a
   return { type: 'appendStream', dedup: noDedup, name, lineage, rebuilds, ...asked, isJson: areJson(append), maxBytes };
 }
 
-/** Leaves the batch of a message that is to be deleted for the caller to find. @throws ServiceError */
+/** For a message deletion, the caller must fill in the batch. @throws ServiceError */
 export function changeCommand(
   { streamMaxBytes: maxBytes = Infinity }: Pick<ServiceDependencies, 'streamMaxBytes'>,
   name: string,
@@ -208,7 +216,7 @@ export function changeCommand(
   return { type: 'changeStream', dedup: noDedup, name, ...fields };
 }
 
-/** Only the stream knows its type, unless the writer names it. */
+/** Unless the writer specifies a content type, it is not known until the command is applied. */
 function areJson({ isJson: isKnown, contentType, messages }: Append): boolean {
   return isKnown ?? ((contentType === undefined || isJson(contentType)) && areJsonValues(messages));
 }

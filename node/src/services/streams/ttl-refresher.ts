@@ -6,7 +6,7 @@ import type { StreamService } from './streams.ts';
 
 const timeoutMs = 5000;
 
-/** Lets streams live on while they are read. Renewing is a write, so it happens ten times in the life of an unused stream at most. */
+/** Refreshes a stream's TTL when it is read. A refresh is a write, so it happens at most ten times per TTL. */
 export class TtlRefresher {
   readonly #streams: StreamService;
   readonly #clock: Clock;
@@ -17,7 +17,7 @@ export class TtlRefresher {
     this.#clock = clock;
   }
 
-  /** Notes that a client reads the stream, which has this head. */
+  /** Records a read of the stream with this head. */
   note(name: string, { settings, usedMs }: StreamHead, actor: Caller | undefined): void {
     if (settings.ttlSeconds === undefined || this.#renewing.has(name)) return;
     if (this.#clock.nowMs() - usedMs < settings.ttlSeconds * 100) return;

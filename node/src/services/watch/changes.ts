@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Defines what watches tell: the state of a link or key, read after it changed.
+// Defines the changes that watches report: the state of an item, read after it changed.
 import { defined } from '@shortlink/common/assert.ts';
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
@@ -13,19 +13,19 @@ import { expectedExpiryMs } from '../../core/statemachine/rows/stream-index.ts';
 import { nameOfHead } from '../../core/statemachine/rows/stream-keys.ts';
 
 export type Change =
-  /** `link`: undefined when there is none of this code, or none any more. */
+  /** `link` is undefined if the link was deleted or never existed. */
   | { readonly kind: 'link'; readonly code: string; readonly link: Link | undefined; readonly revision: Revision }
   | { readonly kind: 'key'; readonly key: Uint8Array; readonly row: KvRow | undefined; readonly revision: Revision }
   | {
       readonly kind: 'stream';
       readonly name: string;
       readonly head: StreamHead | undefined;
-      /** When it ends, unless a use prolongs it. */
+      /** When the stream expires unless its TTL is refreshed. */
       readonly endMs?: number | undefined;
       readonly revision: Revision;
     };
 
-/** Bytes of rows that are told at once: they wait here until the client has taken them. */
+/** The maximum row bytes per event, which stay in memory until the client reads them. */
 const toldMaxBytes = 128 * 1024;
 
 export function pointOfCode(code: string): PointRow {
@@ -36,7 +36,7 @@ export function pointOfKey(key: Uint8Array): PointRow {
   return { namespace: namespaces.kv, suffix: key };
 }
 
-/** `revision`: of the shard when the row was read; it stands for that of a row which does not exist. */
+/** `revision` is the shard's revision at the time of the read, and is reported for a missing row. */
 export function changeOf({ namespace, suffix }: PointRow, result: ReadResult | undefined, revision: Revision): Change {
   if (namespace === namespaces.link) {
     const link = result?.kind === 'link' ? result.link : undefined;
@@ -55,13 +55,13 @@ export function changeOfRow(row: KvRow): Change {
   return { kind: 'key', key: row.key, row, revision: row.revision };
 }
 
-/** Returns the bytes that make a change large. */
+/** Returns the approximate payload size of a change. */
 export function sizeOfChange(change: Change): number {
   if (change.kind === 'key') return change.row?.value.length ?? 0;
   return change.kind === 'link' && change.link !== undefined ? change.link.url.length + attributeBytes(change.link) : 0;
 }
 
-/** Returns as many of the first ones as may wait for a client together. */
+/** Returns the longest prefix of `changes` that fits in one event. */
 export function fitting(changes: readonly Change[]): readonly Change[] {
   let bytes = 0;
   const end = changes.findIndex((change, i) => (bytes += sizeOfChange(change)) > toldMaxBytes && i > 0);

@@ -14,14 +14,14 @@ interface WaitingRead {
 }
 
 const atOnceMax = 64;
-/** A read that has not begun by then is refused: those before it wait for a store that does not answer. */
+/** A read still queued after this long is rejected, because the object store is probably unresponsive. */
 const waitMaxMs = 5000;
 
-/** Reads rows of chunks each by itself, so that one in a distant chunk delays no other. */
+/** Reads cold rows individually, so that one slow chunk does not delay the others. */
 export class ColdReads {
   readonly #readPoint: ReadPoint;
   readonly #clock: Clock;
-  /** In the order in which they came. */
+  /** In arrival order. */
   readonly #waiting = new Map<string, WaitingRead>();
   readonly #running = new Set<string>();
 
@@ -30,10 +30,7 @@ export class ColdReads {
     this.#clock = clock;
   }
 
-  /**
-   * Resolves with the row as it is after this call. All who wait for it share the read.
-   * @throws ServiceError
-   */
+  /** Resolves with a state no older than this call. Concurrent callers share the read. @throws ServiceError */
   async read(point: PointRow): Promise<Change> {
     const id = pointId(point);
     const known = this.#waiting.get(id);
@@ -47,7 +44,7 @@ export class ColdReads {
   #startSome(): void {
     for (const [id, read] of this.#waiting) {
       if (this.#running.size >= atOnceMax) return;
-      // A read that is under way may have begun before the change that the others wait for.
+      // An in-flight read may have started before the change that these callers are waiting for.
       if (this.#running.has(id)) continue;
       this.#waiting.delete(id);
       if (this.#clock.monotonicMs() - read.sinceMs > waitMaxMs)

@@ -14,8 +14,8 @@ interface RangeEntry<Member> {
 }
 
 /**
- * Finds who watches a link or key. It takes as long for one watch as for many thousand: a key is compared only with
- * the ranges whose ends both begin as it does.
+ * Finds the watchers of a link or key without scanning all watches: a key is compared only with the ranges whose common
+ * prefix it shares.
  */
 export class InterestTable<Member> {
   readonly #byPoint = new Map<string, Set<Member>>();
@@ -26,7 +26,7 @@ export class InterestTable<Member> {
   readonly #byPattern = new PatternTable<Member>();
   readonly members = new Set<Member>();
 
-  /** Whether somebody watches the links of a creator. */
+  /** Whether any member watches by creator. */
   get hasCreators(): boolean {
     return this.#byCreator.size > 0;
   }
@@ -47,7 +47,7 @@ export class InterestTable<Member> {
     for (const range of ranges) this.#removeRange(range, member);
   }
 
-  /** Calls `use` with each member that watches the row, once or more often. */
+  /** Calls `use` at least once for each member that watches the row. */
   each(point: ChangedPoint, id: string, use: (member: Member) => void): void {
     this.#byPoint.get(id)?.forEach(use);
     if (point.namespace === namespaces.link) return this.#eachOwner(point, use);
@@ -60,7 +60,10 @@ export class InterestTable<Member> {
     }
   }
 
-  /** Returns those who watch creators if a link has changed whose creator is unknown. It may be theirs, or a code that they must not learn (W-I2). */
+  /**
+   * Returns all creator watchers if a changed link's creator is unknown. The link may be theirs, or it may have a code
+   * that they must not see (W-I2).
+   */
   leftInDoubt(points: readonly ChangedPoint[]): ReadonlySet<Member> {
     const isUnknown = ({ namespace, owners }: ChangedPoint): boolean =>
       namespace === namespaces.link && owners === undefined;

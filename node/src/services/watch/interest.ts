@@ -23,7 +23,7 @@ import { shardOfCode, shardOfKey } from '../shared/find-shard.ts';
 import { pointOfCode, pointOfKey } from './changes.ts';
 import { isPattern, matchesPattern, patternProblem } from './stream-pattern.ts';
 
-/** Keys in [gte, lt); without `lt` to the last key. */
+/** Keys in [gte, lt); unbounded above without `lt`. */
 export interface KeyBounds {
   readonly gte: Uint8Array;
   readonly lt: Uint8Array | undefined;
@@ -36,11 +36,11 @@ export interface Interest {
   readonly ranges: readonly KeyBounds[];
   /** All links of these creators. */
   readonly creators?: readonly string[] | undefined;
-  /** Names of streams, or patterns of them. */
+  /** Stream names or patterns. */
   readonly streams?: readonly string[] | undefined;
 }
 
-/** The part of it that lies in one shard. */
+/** The part of an interest that belongs to one shard. */
 export interface ShardInterest {
   readonly points: readonly PointRow[];
   readonly ranges: readonly KeyBounds[];
@@ -48,7 +48,7 @@ export interface ShardInterest {
   readonly streams?: readonly string[] | undefined;
 }
 
-/** Links, keys and ranges of one watch. */
+/** The maximum number of items per watch. */
 export const interestMaxItems = 1000;
 
 /** @throws ServiceError invalid */
@@ -74,7 +74,7 @@ export function checkInterest({ codes, keys, ranges, creators = [], streams = []
 }
 
 function checkRange({ gte, lt }: KeyBounds): void {
-  // The place behind a key has one byte more than the key.
+  // The bound just after a key is one byte longer than the key.
   const maxBytes = limits.kvKeyMaxBytes + 1;
   if (Math.max(gte.length, lt?.length ?? 0) > maxBytes)
     throw new ServiceError('invalid', `a prefix or range bound must be at most ${maxBytes} bytes`);
@@ -82,7 +82,7 @@ function checkRange({ gte, lt }: KeyBounds): void {
     throw new ServiceError('invalid', 'range end must not be before its start', { field: 'lt' });
 }
 
-/** Returns the same interest however it was named: a place in its listing counts its items. */
+/** Sorts an interest into canonical order, because listing positions refer to items by index. */
 export function inOrder({ codes, keys, ranges, creators, streams }: Interest): Interest {
   return {
     codes: codes.toSorted(),

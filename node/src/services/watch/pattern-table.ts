@@ -2,12 +2,12 @@
 import { isPartsName } from '../../core/statemachine/rows/message-parts.ts';
 import { segmentsOf } from './stream-pattern.ts';
 
-/** In a shape, a segment that is no wildcard. */
+/** Represents a literal segment in a shape. */
 const literal = '=';
 
 /**
- * Finds who has a pattern that matches the name of a stream. It takes one look-up for each shape, that is for each way in which
- * wildcards are placed: `user.1.>` and `user.2.>` both have the shape `==>`.
+ * Finds the members whose patterns match a stream name, with one lookup per shape. A shape is an arrangement of
+ * wildcards: `user.1.>` and `user.2.>` both have the shape `==>`.
  */
 export class PatternTable<Member> {
   /** By shape, and then by the literal segments. */

@@ -27,25 +27,25 @@ export interface FeedTools {
   readonly timers: Timers;
 }
 
-/** The part of a watch that lies in the shard of a feed. */
+/** A subscriber to one shard's feed. */
 export interface Follower {
-  /** A link or key that it watches may have changed after an index. */
+  /** Reports that a watched item may have changed after an index. */
   note(id: string, point: PointRow, after: number): void;
-  /** Anything may have changed: the log does not reach back far enough, or does not say whose link it was. */
+  /** Reports that anything may have changed: the log was compacted, or a link's creator is unknown. */
   lose(): void;
 }
 
 const readTimeoutMs = 5000;
-/** How often a shard without a replica on this node is asked for changes. */
+/** The polling interval for a shard with no local replica. */
 const elsewhereIntervalMs = 250;
-/** Looks at the log in one go, so that a flood of changes does not hold up the thread. */
+/** The maximum log reads per poll, so that a burst of changes cannot block the thread. */
 const looksMax = 4;
 const pageMaxRows = 1000;
 const pageMaxBytes = 128 * 1024;
 
 /**
- * Follows the changes of one shard for all watches of this thread. `position` is the index of the log up to which every follower
- * was told what it watches, and what was read through this feed is never newer than that while `isWhole`.
+ * `position` is the log index up to which every subscriber has been notified. While `isWhole` is true, nothing read
+ * through this feed is newer than that index.
  */
 export class ShardFeed {
   readonly shard: ShardId;
@@ -56,9 +56,9 @@ export class ShardFeed {
   readonly #log: SharedLog<Follower>;
   readonly #states: SharedStates<Follower>;
   #position: number | undefined;
-  /** Of the shard at `position`, once that is whole. */
+  /** The shard revision at `position`, valid while `isWhole`. */
   #revision: Revision = 0;
-  /** The newest one from which anything was read: answers may come in another order than the states that they show. */
+  /** The highest revision read so far. Responses can arrive out of order. */
   #readRevision: Revision = 0;
   #isWhole = false;
   #confirmedMs = Number.NEGATIVE_INFINITY;
@@ -81,7 +81,7 @@ export class ShardFeed {
     return this.#position;
   }
 
-  /** False while later changes are known to exist: then there is no index at which everything that was read is exact. */
+  /** False while later changes are known to exist, so the rows read so far are not consistent at any one index. */
   get isWhole(): boolean {
     return this.#isWhole && this.#revision >= this.#readRevision;
   }
@@ -94,22 +94,22 @@ export class ShardFeed {
     this.#followers.remove(interest, follower);
   }
 
-  /** Resolves when a majority has confirmed within the last `maxAgeMs` that nothing is missing up to `position`. */
+  /** Resolves once a quorum has confirmed, within the last `maxAgeMs`, that the feed is complete up to `position`. */
   async confirm(maxAgeMs: number): Promise<void> {
     if (this.#tools.clock.monotonicMs() - this.#confirmedMs > maxAgeMs) await this.refresh();
   }
 
-  /** Asks for what has changed up to now. */
+  /** Fetches all changes up to now. */
   async refresh(): Promise<void> {
     await this.#reads.refresh();
   }
 
-  /** How many rows `read` takes at once. */
+  /** The maximum number of rows per `read`. */
   get roomForPoints(): number {
     return this.#reads.room;
   }
 
-  /** Reads links and keys together with other watches. Nobody waits for chunks that others need. */
+  /** Reads rows in a batch shared with other watches, without waiting for their cold reads. */
   async read(points: readonly PointRow[]): Promise<readonly Change[]> {
     const changes = await this.#reads.read(points);
     return Promise.all(points.map(async (point, i) => changes[i] ?? this.#coldReads.read(point)));
@@ -130,19 +130,21 @@ export class ShardFeed {
     return page;
   }
 
-  /** Reads the next names of streams that begin with a text. */
+  /** Reads the next stream names with a prefix. */
   async streamsFrom(prefix: string, after: string): Promise<Extract<ReadResult, { readonly kind: 'streams' }>> {
     const [page] = await this.#ask([{ type: 'streams', prefix, after, limit: pageMaxRows }]);
     assert(page?.kind === 'streams', 'a read of names is answered with them');
     return page;
   }
 
-  /** Resolves with what a follower has missed after an index, from before the time of this feed. */
+  /** Resolves with the changes that a subscriber missed between `index` and joining this feed. */
   async missedBy(follower: Follower, index: number): Promise<Missed> {
     return this.#log.missedBy(follower, index);
   }
 
-  /** Resolves with all that has changed for a follower after an index, as it is at one later index; undefined when that is too much. */
+  /**
+   * Resolves with a consistent snapshot of a subscriber's changes after `index`; undefined if it would be too large.
+   */
   async stateFor(follower: Follower, index: number): Promise<ExactState | undefined> {
     return this.#states.stateFor(follower, index);
   }
@@ -165,7 +167,7 @@ export class ShardFeed {
     return changes;
   }
 
-  /** Tells the followers what has been applied on this node meanwhile; asks another node where this one has no replica, or one that is behind. */
+  /** Notifies subscribers of newly applied entries. Polls another node if the local replica is missing or lagging. */
   look(): void {
     for (let i = 0; i < looksMax && this.#position !== undefined; i++) {
       const withOwners = this.#followers.hasCreators;
@@ -180,11 +182,11 @@ export class ShardFeed {
     const nowMs = this.#tools.clock.monotonicMs();
     if (nowMs - Math.max(this.#polledMs, this.#confirmedMs) < elsewhereIntervalMs) return;
     this.#polledMs = nowMs;
-    // A failure shows in the next read of a watch.
+    // A failure surfaces in the watch's next read.
     this.#reads.refresh().catch(() => {});
   }
 
-  /** `isHot`: leaves out what only the chunks can tell. */
+  /** `isHot` skips rows that require a cold read. */
   async #readPoints(points: readonly PointRow[], isHot: boolean): Promise<readonly (Change | undefined)[]> {
     const results = await this.#ask(points.map(readOf), isHot);
     return points.map((point, i) => this.#changeOf(point, results[i]));
@@ -194,7 +196,7 @@ export class ShardFeed {
     return result?.kind === 'cold' ? undefined : changeOf(point, result, this.#revision);
   }
 
-  /** Reads, and takes over what has changed up to the state that was read. */
+  /** Executes the reads and advances the feed to the state that they observed. */
   async #ask(operations: readonly ReadOp[], isHot = false): Promise<readonly ReadResult[]> {
     const { shards, clock } = this.#tools;
     const options = { consistency: 'linearizable', timeoutMs: readTimeoutMs, isHot } as const;
@@ -204,7 +206,7 @@ export class ShardFeed {
     const results = await shards.read(this.shard, all, options);
     const changes = results.at(-1);
     assert(changes?.kind === 'changes', 'a question for changes is answered with them');
-    // Somebody has begun to watch the links of a creator meanwhile, and would miss some: the next look finds them.
+    // A creator watch was added during the read and needs owner information, which the next poll fetches.
     if (!withOwners && this.#followers.hasCreators) this.#isWhole = false;
     else this.#advance(changes);
     this.#confirmedMs = askedMs;

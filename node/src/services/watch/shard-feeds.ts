@@ -9,10 +9,10 @@ interface SharedFeed {
   users: number;
 }
 
-/** Time between two looks for changes on this node. A look costs nothing when there are none. */
+/** The interval for polling local replicas. Polling an idle shard is almost free. */
 const lookIntervalMs = 10;
 
-/** Keeps one feed for each shard that somebody on this thread follows, and looks for changes while there are any. */
+/** Maintains and polls one feed for each shard that has subscribers on this thread. */
 export class ShardFeeds {
   readonly #tools: FeedTools;
   readonly #feeds = new Map<ShardId, SharedFeed>();
@@ -22,7 +22,7 @@ export class ShardFeeds {
     this.#tools = tools;
   }
 
-  /** Returns the feed of a shard. Whoever uses it must `leave` it. */
+  /** Returns a shard's feed. The caller must release it with `leave`. */
   use(shard: ShardId): ShardFeed {
     const shared = this.#feeds.get(shard) ?? { feed: new ShardFeed(shard, this.#tools), users: 0 };
     this.#feeds.set(shard, shared);

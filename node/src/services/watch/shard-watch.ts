@@ -12,15 +12,15 @@ import type { Follower, ShardFeed } from './shard-feed.ts';
 import type { ExactState } from './shared-states.ts';
 import { matchesPattern, prefixOfPattern } from './stream-pattern.ts';
 
-/** How far the first listing of what is watched has come. */
+/** The progress of the initial listing. */
 export interface ListingPlace {
-  /** Links, keys and ranges that were told whole, in the order of the interest. */
+  /** The number of interest items that have been listed completely. */
   readonly done: number;
-  /** The last key that was told of the next range. */
+  /** The last key sent from the current range. */
   readonly after: Uint8Array | undefined;
 }
 
-/** Where a watch can go on: all changes after `index` have to be told, and the rest of the listing. */
+/** A resume point: the changes after `index` and the rest of the listing remain to be sent. */
 export interface ShardPosition {
   readonly index: number;
   readonly listing: ListingPlace | undefined;
@@ -28,23 +28,24 @@ export interface ShardPosition {
 
 interface Noted {
   readonly point: PointRow;
-  /** The client has it as it was at this index, or newer. */
+  /** The client's copy is at least as recent as this index. */
   readonly after: number;
 }
 
-/** Bytes of keys that may wait for a slow client. Beyond this, only the place in the log is remembered. */
+/** The maximum bytes of pending keys for a slow client. Beyond this, only the log index is kept. */
 const pendingMaxBytes = 64 * 1024;
-/** Roughly what an entry of the map takes beside its key. */
+/** The approximate overhead of a map entry, excluding its key. */
 const entryBytes = 64;
-/** Of a page of names: their heads are read before those that other watches wait for. */
+/** Limits a page of stream names, because reading their heads delays other watches. */
 const toldMaxStreams = 256;
 const start: ListingPlace = { done: 0, after: undefined };
-/** Nothing was told yet. No read shows index 0: a shard answers once its first leader's entry is applied. */
+/** The position before anything is sent. No read returns index 0, because a shard first applies its leader's entry. */
 export const notBegun: ShardPosition = { index: 0, listing: start };
 
 /**
- * The part of a watch that lies in one shard. Each step tells some rows as they are now. What changes meanwhile is noted and told
- * again, so once nothing is noted any more, the client has exactly the state at the feed's position (W-I1).
+ * The part of a watch that covers one shard. Each step sends the current state of some rows. Rows that change in the
+ * meantime become pending and are sent again. Once nothing is pending, the client's state is exact at the feed's
+ * position (W-I1).
  */
 export class ShardWatch implements Follower {
   readonly feed: ShardFeed;
@@ -53,9 +54,9 @@ export class ShardWatch implements Follower {
   #pending = new Map<string, Noted>();
   #pendingBytes = 0;
   #position: ShardPosition;
-  /** Changes after this index have to be found in the log; undefined when all of them are told or pending. */
+  /** Changes after this index must be recovered from the log; undefined if all are sent or pending. */
   #behind: number | undefined;
-  /** Changes up to this index were told. */
+  /** Changes up to this index have been sent. */
   #told = 0;
   #listing: ListingPlace | undefined;
   #listsNext = false;
@@ -69,31 +70,31 @@ export class ShardWatch implements Follower {
     this.#wake = wake;
   }
 
-  /** Where a client that has everything that was told so far can go on. */
+  /** The resume point for a client that has received everything sent so far. */
   get position(): ShardPosition {
     return this.#position;
   }
 
-  /** False while its position says that the client has nothing of this shard. */
+  /** False while the position indicates that the client has no data from this shard. */
   get hasBegun(): boolean {
     return this.#position.listing === undefined || this.#position.index !== notBegun.index;
   }
 
   /**
-   * True while the client has exactly the state at the position of the feed. A client that comes from another node may be further
-   * than the feed, which then has to catch up with it.
+   * True while the client's state is exact at the feed's position. A client resuming from another node may be ahead of
+   * the feed, which must then catch up.
    */
   get isExact(): boolean {
     return this.isCurrent && this.#pending.size === 0 && this.feed.isWhole && this.feed.position >= this.#told;
   }
 
-  /** True while it neither lists nor catches up: all that the client lacks is noted. */
+  /** True once listing and catch-up are complete, so that every unsent change is pending. */
   get isCurrent(): boolean {
     return this.#isStarted && this.#behind === undefined && this.#listing === undefined;
   }
 
   note(id: string, point: PointRow, after: number): void {
-    // What is behind is found in the log, so nothing has to be remembered.
+    // A lagging watch recovers changes from the log and need not track them here.
     if (this.#behind !== undefined || this.#pending.has(id)) return;
     this.#notePoint(id, { point, after });
     if (this.#pendingBytes > pendingMaxBytes) this.#forgetPending();
@@ -105,13 +106,15 @@ export class ShardWatch implements Follower {
     this.#wake();
   }
 
-  /** The client has been given a mark at this index. */
+  /** Records that the client was sent a mark at this index. */
   marked(index: number): void {
     this.#position = { index, listing: undefined };
     this.#told = index;
   }
 
-  /** Reads what brings the client to an exact state in one go, however much goes on changing; undefined when that is too much. */
+  /**
+   * Reads a snapshot that makes the client's state exact despite ongoing writes; undefined if it would be too large.
+   */
   async exactState(): Promise<ExactState | undefined> {
     assert(this.isCurrent, 'only what is noted can be told in one go');
     if (this.isExact) return { index: this.feed.position, changes: [] };
@@ -121,7 +124,7 @@ export class ShardWatch implements Follower {
     return { index: state.index, changes: state.changes.map((change) => this.#asWatched(change)) };
   }
 
-  /** Begins again: everything is told once more. */
+  /** Restarts the listing from the beginning. */
   restart(): void {
     this.#position = notBegun;
     if (!this.#isStarted) return;
@@ -135,13 +138,13 @@ export class ShardWatch implements Follower {
     this.feed.unfollow(this.#interest, this);
   }
 
-  /** Does some work, and returns what has to be told; `forgotten` when only a new beginning can help. */
+  /** Performs one step and returns the changes to send, or `forgotten` if the watch must be reset. */
   async step(): Promise<readonly Change[] | 'forgotten'> {
     if (!this.#isStarted) {
       await this.#start();
       return [];
     }
-    // Both go on, however many changes there are and however long the listing is.
+    // Alternate between changes and the listing, so that neither starves the other.
     const hasChanges = this.#pending.size > 0 || this.#behind !== undefined;
     const lists = this.#listing !== undefined && (this.#listsNext || !hasChanges);
     this.#listsNext = !lists;
@@ -149,7 +152,7 @@ export class ShardWatch implements Follower {
     if (this.#pending.size > 0) return this.#tellPending();
     if (this.#behind !== undefined) return this.#catchUp(this.#behind);
     await this.feed.refresh();
-    // A place that the log does not reach is from before the cluster was restored.
+    // A position beyond the end of the log predates a cluster restore.
     return this.feed.isWhole && this.feed.position < this.#told ? 'forgotten' : [];
   }
 
@@ -201,7 +204,7 @@ export class ShardWatch implements Follower {
     if (known === undefined || noted.after < known.after) this.#pending.set(id, noted);
   }
 
-  /** A link that has another creator now, under the same code, is gone for those who watch the links of the first one. */
+  /** If another creator has reused the code, the original creator's watchers see a deletion. */
   #asWatched(change: Change): Change {
     const { creators = [], points } = this.#interest;
     if (change.kind !== 'link' || change.link === undefined || creators.length === 0) return change;
@@ -215,7 +218,7 @@ export class ShardWatch implements Follower {
     if (points === undefined) {
       const { ranges, creators = [], streams = [] } = this.#interest;
       if (ranges.length + creators.length + streams.length > 0) return 'forgotten';
-      // Single links and keys are told also when they are gone, so nothing has to be forgotten.
+      // Individual links and keys are reported even when missing, so the client needs no reset.
       this.restart();
       return [];
     }
@@ -261,7 +264,7 @@ export class ShardWatch implements Follower {
     const found = page.names.filter((name) => matchesPattern(pattern, name)).slice(0, toldMaxStreams);
     const next = found.length === toldMaxStreams ? found.at(-1) : page.next;
     const changes = await this.feed.read(found.map((name) => streamPointRow(streamHeadKey(name))));
-    // A page may end with a stream that is not for this client, so its token has the last one that it was told (W-I3).
+    // The page may end with a stream that this client must not see, so the token holds the last name sent (W-I3).
     const last = found.at(-1);
     const told = { done, after: last === undefined ? this.#position.listing?.after : utf8(last) };
     if (next === undefined) this.#listed({ done: done + 1, after: undefined });
@@ -269,7 +272,7 @@ export class ShardWatch implements Follower {
     return changes;
   }
 
-  /** `told`: what tokens have of the place. */
+  /** `told` is the position exposed in tokens. */
   #listed(place: ListingPlace, told = place): void {
     const { points, ranges, creators = [], streams = [] } = this.#interest;
     const count = points.length + ranges.length + creators.length + streams.length;

@@ -4,11 +4,11 @@ import type { PointRow } from '../../core/statemachine/rows/keys.ts';
 import { pointId } from '../../core/statemachine/rows/point-id.ts';
 import type { InterestTable } from './interest-table.ts';
 
-/** What one watch has missed. */
+/** The changes that one watch has missed. */
 export interface Missed {
-  /** All of it is known up to this index of the log. */
+  /** The log index up to which this result is complete. */
   readonly index: number;
-  /** The links and keys that may have changed, by the ids of their points; undefined when the log cannot tell them. */
+  /** The items that may have changed, by point ID; undefined if the log cannot provide them. */
   readonly points: ReadonlyMap<string, PointRow> | undefined;
 }
 
@@ -18,7 +18,7 @@ interface Returned<Member> {
   readonly outcome: PromiseWithResolvers<Missed>;
 }
 
-/** Reads the log once for all watches that go on from places close together, as when a node has failed and its clients come back. */
+/** Shares log reads among watches that resume from nearby indexes, as when clients reconnect after a node failure. */
 export class SharedLog<Member> {
   readonly #members: InterestTable<Member>;
   readonly #readAfter: (index: number) => Promise<Changes>;
@@ -30,7 +30,7 @@ export class SharedLog<Member> {
     this.#readAfter = readAfter;
   }
 
-  /** Resolves with what a member of the table has missed after an index, or the first part of it. */
+  /** Resolves with the next batch of changes that a member missed after an index. */
   async missedBy(member: Member, from: number): Promise<Missed> {
     const outcome = Promise.withResolvers<Missed>();
     this.#waiting.push({ member, from, outcome });
@@ -45,14 +45,14 @@ export class SharedLog<Member> {
       try {
         this.#tell(from, await this.#readAfter(from));
       } catch (error) {
-        // Each of them tries again after a pause of its own.
+        // Each watch retries with its own backoff.
         for (const { outcome } of this.#waiting.splice(0)) outcome.reject(error);
       }
     }
     this.#isReading = false;
   }
 
-  /** Serves everybody whose place lies in the part that was read, also those who came during the read: the log does not change. */
+  /** Serves every waiter whose index is in the range read. The log is immutable, so this includes late arrivals. */
   #tell(from: number, { index, isWhole, points }: Changes): void {
     const isServed = (one: Returned<Member>): boolean =>
       one.from === from || (points !== undefined && one.from > from && (one.from < index || isWhole));

@@ -5,7 +5,7 @@ import type { Timers } from '../../ports/clock.ts';
 import { sizeOfChange } from './changes.ts';
 import type { Change } from './changes.ts';
 
-/** Leaves out what only the chunks can tell. */
+/** Skips rows that require a cold read. */
 type ReadPoints = (points: readonly PointRow[]) => Promise<readonly (Change | undefined)[]>;
 
 interface WaitingRead {
@@ -15,16 +15,16 @@ interface WaitingRead {
 
 const roomMax = 64;
 const firstRoom = 8;
-/** Rows that are read at once should not have more bytes than this. */
+/** The target size of one batched read. */
 const bytesWanted = 256 * 1024;
-/** After a failure, few rows are read at once: one of them may be too large for the others. */
+/** Shrinks the batch after a failure, which may have been caused by an oversized row. */
 const shrinkBy = 8;
 
-/** Reads a row that many watches need only once. Reads that come during another one are made together after it. */
+/** Coalesces row reads across watches. Requests that arrive during a read are batched into the next one. */
 export class SharedReads {
   readonly #readPoints: ReadPoints;
   readonly #timers: Timers;
-  /** In the order in which they came. */
+  /** In arrival order. */
   readonly #waiting = new Map<string, WaitingRead>();
   #refresh: PromiseWithResolvers<void> | undefined;
   #isReading = false;
@@ -35,12 +35,12 @@ export class SharedReads {
     this.#timers = timers;
   }
 
-  /** How many rows may be asked for at once. */
+  /** The current batch size limit. */
   get room(): number {
     return this.#room;
   }
 
-  /** Resolves with the rows as they are after this call; undefined stands for those that only the chunks can tell. */
+  /** Resolves with states no older than this call. Rows that require a cold read are undefined. */
   async read(points: readonly PointRow[]): Promise<readonly (Change | undefined)[]> {
     this.#begin();
     return Promise.all(
@@ -53,7 +53,7 @@ export class SharedReads {
     );
   }
 
-  /** Resolves after a read that begins after this call, whatever it reads. */
+  /** Resolves after any read that starts after this call. */
   async refresh(): Promise<void> {
     this.#begin();
     this.#refresh ??= Promise.withResolvers();
@@ -63,7 +63,7 @@ export class SharedReads {
   #begin(): void {
     if (this.#isReading) return;
     this.#isReading = true;
-    // All watches of a changed row come in this turn of the event loop.
+    // All watchers of a changed row request it in this event loop iteration.
     this.#timers.after(0, () => void this.#run());
   }
 

@@ -4,16 +4,16 @@ import { pointId } from '../../core/statemachine/rows/point-id.ts';
 import type { Change } from './changes.ts';
 import type { InterestTable } from './interest-table.ts';
 
-/** What a watch has to tell, so that its client has exactly the state at `index`. */
+/** The changes that make a client's state exact at `index`. */
 export interface ExactState {
   readonly index: number;
   readonly changes: readonly Change[];
 }
 
-/** Everything that has changed in a shard, as it is at `index`. */
+/** A snapshot, at `index`, of every changed row in a shard. */
 export interface ShardChanges {
   readonly index: number;
-  /** `change`: undefined where only the chunks can tell. */
+  /** `change` is undefined if the row requires a cold read. */
   readonly rows: readonly { readonly point: ChangedPoint; readonly change: Change | undefined }[];
 }
 
@@ -26,7 +26,7 @@ interface Waiting<Member> {
   readonly outcome: PromiseWithResolvers<ExactState | undefined>;
 }
 
-/** Reads the state at one index, once for all watches whose marks are late. Those that come during a read share the next one. */
+/** Shares one snapshot read among all watches whose marks are overdue. Requests during a read share the next one. */
 export class SharedStates<Member> {
   readonly #members: InterestTable<Member>;
   readonly #readAfter: ReadAfter;
@@ -38,7 +38,7 @@ export class SharedStates<Member> {
     this.#readAfter = readAfter;
   }
 
-  /** Resolves with what has changed for a member after an index, as it is after this call; undefined when that cannot be told at once. */
+  /** Resolves with a fresh snapshot of a member's changes after an index; undefined if they do not fit in one event. */
   async stateFor(member: Member, from: number): Promise<ExactState | undefined> {
     const outcome = Promise.withResolvers<ExactState | undefined>();
     this.#waiting.push({ member, from, outcome });

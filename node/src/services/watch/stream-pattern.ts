@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Matches names of streams with patterns: segments are divided by dots, `*` is one of them, and `>` at the end is all that follow.
+// Matches stream names against patterns: `*` matches one dot-separated segment, and a trailing `>` matches the rest.
 
 import { isPartsName } from '../../core/statemachine/rows/message-parts.ts';
 
-/** Splits a name. What stands in `{…}` is one segment, since codes of links may have dots. */
+/** Splits a name into segments. A `{tag}` is one segment, because link codes can contain dots. */
 export function segmentsOf(name: string): string[] {
   return name.match(/(?:\{[^}]*\}|[^.{])+|(?<=\.|^)(?=\.|$)/g) ?? [''];
 }
@@ -34,14 +34,15 @@ export function matchesPattern(pattern: string, name: string): boolean {
   return segments.length === wanted.length;
 }
 
-/** Returns whether `pattern` matches every name that `other`, a name or a pattern, stands for. */
+/** Returns whether `pattern` matches every name that `other`, a name or pattern, matches. */
 export function coversPattern(pattern: string, other: string): boolean {
-  // Read as a name, `other` has its `*` matched only by wildcards. But its last `>` is many segments, and `*` is only one.
+  // Treating `other` as a name works for `*`, which only wildcards match. A trailing `>` is different: `*` cannot cover
+  // it.
   const isOpen = (text: string): boolean => segmentsOf(text).at(-1) === '>';
   return matchesPattern(pattern, other) && (isOpen(pattern) || !isOpen(other));
 }
 
-/** Returns the text with which all names that match a pattern begin. */
+/** Returns the literal prefix shared by all names that match a pattern. */
 export function prefixOfPattern(pattern: string): string {
   const segments = segmentsOf(pattern);
   const first = segments.findIndex((segment) => segment === '*' || segment === '>');

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Encodes the place at which a watch goes on: in which cluster, of what, and how far it has come in each shard.
+// Encodes a watch's resume token: the cluster, the watched items and a position for each shard.
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { equalBytes, utf8 } from '@shortlink/common/bytes.ts';
@@ -15,11 +15,11 @@ const version = 1;
 export const tokenMaxBytes = 4096;
 const tokenMaxRawBytes = (tokenMaxBytes / 4) * 3;
 const hashBytes = 8;
-/** Leading bits of each index that are kept when there are too many shards for whole ones. */
+/** The significant bits kept per index when there are too many shards to store full indexes. */
 const keptBits = 16;
 const packedBits = keptBits + 6;
 
-/** Names the cluster and what is watched: a token for anything else begins anew. */
+/** Identifies the cluster and the watched items. A token with a different hash causes a reset. */
 export function watchedHash(sha256: Sha256, clusterId: ClusterId, interest: Interest): Uint8Array {
   const { codes, keys, ranges, creators = [], streams = [] } = interest;
   const items = new ByteWriter().text(clusterId);
@@ -42,21 +42,21 @@ export function watchedHash(sha256: Sha256, clusterId: ClusterId, interest: Inte
   return Uint8Array.from([...cluster, ...watched]);
 }
 
-/** Says nothing, so a watch from there begins with a reset. */
+/** A token that forces a reset. */
 export const nowhere = 'none';
-/** A watch from there begins with a mark, and lists nothing. */
+/** A token that skips the initial listing and starts with a mark. */
 export const fromNow = 'now';
 
-/** At most 4 KiB, however many shards there are: then the indexes are rounded down, and some changes are told once more. */
+/** Tokens are at most 4 KiB. With many shards, indexes are rounded down, so some changes are redelivered. */
 export function encodeWatchToken(hash: Uint8Array, positions: Positions): string {
   const whole = encode(hash, positions, writeWhole);
   if (whole.length <= tokenMaxRawBytes) return toBase64Url(whole);
-  // A shard that was listed anew without a reset would leave the client with what is gone meanwhile.
+  // Relisting a shard without a reset would leave the client with items that have since been deleted.
   const isListing = [...positions.values()].some(({ listing }) => listing !== undefined);
   return isListing ? nowhere : toBase64Url(encode(hash, positions, writePacked));
 }
 
-/** Returns undefined for a token of another cluster or of another watch, and for what is no token. */
+/** Returns undefined if the token is malformed or belongs to another cluster or watch. */
 export function decodeWatchToken(hash: Uint8Array, token: string): Positions | undefined {
   const bytes = token.length <= tokenMaxBytes ? fromBase64Url(token) : undefined;
   if (bytes === undefined) return undefined;
@@ -93,7 +93,7 @@ function encode(hash: Uint8Array, positions: Positions, write: WritePositions): 
   return writer.finish();
 }
 
-/** Writes runs of consecutive ids, of which there is mostly one. */
+/** Writes runs of consecutive IDs. There is usually only one. */
 function writeShards(writer: ByteWriter, shards: readonly ShardId[]): void {
   const runs: { readonly first: ShardId; count: number }[] = [];
   for (const shard of shards) {
@@ -136,7 +136,7 @@ function readWhole(reader: ByteReader, shards: readonly ShardId[]): Positions {
   );
 }
 
-/** Writes each index as its leading bits and the number of bits behind them. */
+/** Writes each index as its significant bits and a shift. */
 function writePacked(writer: ByteWriter, positions: readonly ShardPosition[]): void {
   let bits = 0n;
   for (const { index } of positions) {

@@ -1,4 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+// A watch keeps a client's copy of some links, keys and streams up to date. It first lists their current state. It then
+// tails each shard's Raft log to learn which items changed, re-reads them, and sends their latest state. When nothing
+// is pending, it sends a *mark*: a bookmark at which the client's copy is exact. Tokens hold a log index per shard, so
+// a client can resume on any node. Rows are read only when the client is ready, so a slow client skips intermediate
+// states instead of building a queue. See docs/spec/watches.md.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { CancelTimer } from '../../ports/clock.ts';
 import type { Random } from '../../ports/random.ts';
@@ -8,20 +13,20 @@ import type { FeedTools } from './shard-feed.ts';
 import type { ShardWatch } from './shard-watch.ts';
 
 export type WatchEvent =
-  /** The client must forget what it knows: everything is told again. */
+  /** The client must discard its state. Everything is then sent again. */
   | { readonly type: 'reset' }
-  /** `token`: where to go on once all of these changes have arrived. There are none in a long search, or when a shard begins late. */
+  /** `token` resumes after these changes. The list is empty during a long scan or when a shard starts late. */
   | { readonly type: 'changes'; readonly changes: readonly Change[]; readonly token: string }
-  /** The client has exactly the state at this place (W-I1). */
+  /** A bookmark: the client's state is exact at this token (W-I1). */
   | { readonly type: 'mark'; readonly token: string };
 
 export interface WatchOptions {
   readonly tools: FeedTools & { readonly random: Random };
   readonly parts: (wake: () => void) => readonly ShardWatch[];
   readonly token: (parts: readonly ShardWatch[]) => string;
-  /** The client came with a token that says nothing here. */
+  /** The client's token is not valid for this watch. */
   readonly beginsWithReset: boolean;
-  /** The client wants only what changes from now on. */
+  /** The client requested only future changes. */
   readonly beginsWithMark: boolean;
   readonly onClose: () => void;
 }
@@ -31,39 +36,36 @@ interface Pause {
   readonly untilMs: number;
 }
 
-/** Pause between two marks when nothing changes. */
+/** The interval between marks on an idle watch. */
 export const markIntervalMs = 5000;
-/** A client that takes nothing for this long is cut off. */
+/** A client that reads nothing for this long is disconnected. */
 export const stuckAfterMs = 10 * 60_000;
-/** Without a mark for this long, the client is better off with another node. */
+/** After this long without a mark, the client should fail over to another node. */
 const markMaxPauseMs = 15_000;
-/** What is watched may never rest. After this time without a mark, the state at one index is read. */
+/** Watched items may change continuously. After this long without a mark, the watch reads a snapshot instead. */
 const markLateMs = 1000;
-/** Clients take a connection for dead that is silent for 5 s. */
+/** Clients treat a connection as dead after 5 s of silence. */
 const silenceMaxMs = 2000;
 const firstBackoffMs = 50;
 const maxBackoffMs = 1000;
 
-/**
- * Tells one client how what it watches is, and goes on for ever. Nothing is read while the client does not ask for the next event,
- * so a slow one gets fewer states instead of a queue.
- */
+/** Produces one client's events on demand, until it is closed. */
 export class Watch {
   readonly #options: WatchOptions;
   readonly #parts: readonly ShardWatch[];
   #isResetDue: boolean;
   #isNowDue: boolean;
-  /** The client has a token with which it would come back without a reset. */
+  /** Whether the client has a token that would resume without a reset. */
   #hasToken: boolean;
   #isMarkDue = true;
   #isClosed = false;
   #markedMs: number;
   #toldMs: number;
-  /** When the mark is late; undefined while nothing has happened since the last one. */
+  /** When the next mark becomes overdue; undefined if nothing has happened since the last one. */
   #lateMs: number | undefined;
-  /** The client has exactly the state at these indexes of the parts, and their mark comes next. */
+  /** The per-shard indexes at which the client's state is exact. The next event is their mark. */
   #exactAt: ReadonlyMap<ShardWatch, number> | undefined;
-  /** The part that worked last: the others come first. */
+  /** The part that ran last, for round-robin scheduling. */
   #last = -1;
   readonly #pauses = new Map<ShardWatch | undefined, Pause>();
   #wakeUp: () => void = () => {};
@@ -79,8 +81,8 @@ export class Watch {
   }
 
   /**
-   * Resolves with the next event; undefined once the watch was closed. Must not be called while another call waits.
-   * @throws ServiceError unavailable when this node cannot confirm the state for 15 s; the last token stays good
+   * Resolves with the next event, or undefined once the watch is closed. Must not be called concurrently.
+   * @throws ServiceError unavailable if this node cannot confirm its state for 15 s; the last token remains valid
    */
   async next(): Promise<WatchEvent | undefined> {
     while (!this.#isClosed) {
@@ -91,12 +93,12 @@ export class Watch {
     return undefined;
   }
 
-  /** Resolves once `step` has something to do, or the watch was closed. Reads nothing, so that a client can have many watches. */
+  /** Resolves when `step` has work or the watch is closed. Performs no reads, so idle watches are cheap. */
   async ready(): Promise<void> {
     for (let delayMs = this.#idleMs; delayMs > 0 && !this.#isClosed; delayMs = this.#idleMs) await this.#pause(delayMs);
   }
 
-  /** Does one piece of the work of `next`, with the same errors. Resolves with undefined when there is nothing to tell yet. */
+  /** Performs one step of `next`, with the same errors. Resolves with undefined if there is no event yet. */
   async step(): Promise<WatchEvent | undefined> {
     if (this.#isClosed) return undefined;
     try {
@@ -110,7 +112,7 @@ export class Watch {
     }
   }
 
-  /** Frees what the watch uses, and ends a call that waits. */
+  /** Releases the watch's resources and resolves any pending call. */
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -123,7 +125,7 @@ export class Watch {
     return this.#options.tools.clock.monotonicMs();
   }
 
-  /** Time until there is something to do, unless a change comes before. */
+  /** The time until the next scheduled work, unless a change arrives first. */
   get #idleMs(): number {
     if (this.#isNowDue) return this.#pauseOf(undefined) - this.#nowMs;
     if (this.#isResetDue || this.#exactAt !== undefined || this.#nextPart !== undefined) return 0;
@@ -133,7 +135,7 @@ export class Watch {
     return Math.max(dueMs, this.#pauseOf(undefined)) - this.#nowMs;
   }
 
-  /** The parts take turns, and one whose shard fails holds up no other. */
+  /** Schedules parts round-robin, so that a failing shard does not block the others. */
   get #nextPart(): ShardWatch | undefined {
     const after = this.#last + 1;
     const isReady = (part: ShardWatch): boolean => !part.isExact && this.#pauseOf(part) <= this.#nowMs;
@@ -156,7 +158,7 @@ export class Watch {
     if (this.#parts.some(({ isExact }) => !isExact)) return undefined;
     if (this.#isMarkDue) return this.#mark();
     if (this.#nowMs < this.#markedMs + markIntervalMs) return undefined;
-    // What is older than half of a pause may be from before this node was cut off.
+    // A confirmation older than half the interval may predate a network partition.
     await this.#try(undefined, async () =>
       Promise.all(this.#parts.map(async ({ feed }) => feed.confirm(markIntervalMs / 2))),
     );
@@ -171,19 +173,20 @@ export class Watch {
     const changes = await this.#try(part, async () => part.step());
     if (changes === 'forgotten') return this.#beginAgain();
     const isLongSearch = !part.isCurrent && this.#nowMs >= this.#toldMs + silenceMaxMs;
-    // The first page may break off, and the token from before it must not say that the client has nothing of the shard (W-I4).
+    // The connection may drop during the first page, so the preceding token must show that this shard has started
+    // (W-I4).
     const beginsLate = !hadBegun && this.#hasToken;
     return changes.length > 0 || isLongSearch || beginsLate ? this.#tell(changes) : undefined;
   }
 
-  /** Only changes that go on hold up the mark: no listing, no catching up, no failure. */
+  /** True if only continuous changes are delaying the mark, rather than listing, catch-up or a failure. */
   get #isMarkLate(): boolean {
     if (this.#nowMs < (this.#lateMs ?? Infinity)) return false;
     return this.#parts.every((part) => part.isCurrent && !this.#pauses.has(part));
   }
 
   async #tellExactState(): Promise<WatchEvent | undefined> {
-    // If it fails, changes are told as usual until the next attempt.
+    // If this fails, changes are sent as usual until the next attempt.
     this.#lateMs = undefined;
     const states = await Promise.all(this.#parts.map(async (part) => ({ part, state: await part.exactState() })));
     const exactAt = new Map(states.flatMap(({ part, state }) => (state ? [[part, state.index] as const] : [])));
@@ -199,7 +202,10 @@ export class Watch {
     return { type: 'changes', changes, token: this.#options.token(this.#parts) };
   }
 
-  /** After a failure, pauses for longer and longer, and for as long as the attempt took. Undefined stands for all parts. */
+  /**
+   * After a failure, backs off increasingly and for at least as long as the attempt took. Undefined `part` means all
+   * parts.
+   */
   async #try<T>(part: ShardWatch | undefined, run: () => Promise<T>): Promise<T> {
     const startedMs = this.#nowMs;
     try {
@@ -243,12 +249,12 @@ export class Watch {
     this.#wakeUp();
   }
 
-  /** Waits for a time, or until something has changed. */
+  /** Waits for a timeout or a change. */
   async #pause(delayMs: number): Promise<void> {
     let cancel: CancelTimer = () => {};
     await new Promise<void>((resolve) => {
       this.#wakeUp = resolve;
-      // Rounded up, since a timer that ends a moment too early would only be set again.
+      // Round up, because a timer that fires slightly early would just be set again.
       cancel = this.#options.tools.timers.after(Math.ceil(delayMs), resolve);
     });
     cancel();

@@ -14,8 +14,8 @@ export interface WatchService {
   /** How many watches are open. */
   readonly count: number;
   /**
-   * Tells what is watched as it is, and then what changes. With the token of an earlier event it goes on from there, and with
-   * `now` it tells only what changes.
+   * Sends the current state of the watched items, then their changes. A token from an earlier event resumes from that
+   * event, and `now` sends only changes.
    * @throws ServiceError
    */
   open(interest: Interest, token?: string): Watch;
@@ -23,7 +23,7 @@ export interface WatchService {
 
 type Dependencies = ServiceDependencies & { readonly timers: Timers };
 
-/** `feeds`: of the thread, if others use them, too. */
+/** Pass `feeds` to share them with other services on this thread. */
 export function newWatchService(
   dependencies: Dependencies,
   feeds: ShardFeeds = new ShardFeeds(dependencies),
@@ -49,7 +49,7 @@ class Watches implements WatchService {
     const hash = watchedHash(sha256, map.clusterId, interest);
     const parts = interestByShard(map, interest);
     const known = token === undefined ? undefined : decodeWatchToken(hash, token);
-    // A token names all shards that it speaks of. Once one of them was split, the client may know keys that are gone meanwhile.
+    // A token lists all of its shards. If one has since been split, the client may hold deleted keys and needs a reset.
     const positions = [...parts.keys()].every((shard) => known?.has(shard)) ? known : undefined;
     const watch = new Watch({
       tools: this.#dependencies,

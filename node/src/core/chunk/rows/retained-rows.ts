@@ -10,32 +10,34 @@ import { batchNumberOf, placeOfStreamRow } from '../../statemachine/rows/stream-
 import { decodeProducer } from '../../statemachine/rows/stream-producer.ts';
 import type { ChunkRow } from '../format/chunk-row.ts';
 
-/** What the newest head in a merge says about the other rows of its stream. */
+/** Retention bounds taken from the stream's newest head in the merge. */
 interface Lasting {
   /** Messages with lower numbers are gone. */
   readonly first: number;
-  /** Producers of earlier streams of the name are forgotten. */
+  /** Producer rows from earlier incarnations of the stream are dropped. */
   readonly incarnation: number;
 }
 
 const everything: Lasting = { first: 0, incarnation: 0 };
 
 /**
- * Receives the newest rows of a merge in the order of their keys, in which the head of a stream comes first. The first message
- * of a stream never goes back, so the newest head of the merge is enough, even if there is a newer one elsewhere. Without a head
- * everything stays.
+ * Consumes the newest version of each row in key order, so a stream's head arrives before its other rows. The first
+ * retained number never decreases, so the newest head in the merge is a safe bound even if a newer one exists
+ * elsewhere. Without a head, all rows are kept.
  */
 export class RetainedRows {
   readonly #asOfMs: number;
   #stream: Uint8Array = emptyBytes;
   #lasting = everything;
 
-  /** `asOfMs`: shard time until which no head was written that is missing in the merge; 0: unknown, so limits of time do not count. */
+  /**
+   * @param asOfMs the shard time up to which the merge includes every head; 0 if unknown, which disables age limits.
+   */
   constructor(asOfMs: number) {
     this.#asOfMs = asOfMs;
   }
 
-  /** Returns the row, or what remains of it; undefined: nothing. @throws DecodeError */
+  /** Returns the retained part of the row, or undefined to drop it. @throws DecodeError */
   remainderOf(row: ChunkRow): ChunkRow | undefined {
     if (row.key[0] === namespaces.record || row.key[0] === namespaces.trash) return recordAt(this.#asOfMs, row);
     if (row.key[0] !== namespaces.stream) return row;

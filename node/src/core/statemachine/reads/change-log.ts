@@ -1,31 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
-// Declares how a shard tells which links and keys have changed since an index of its log.
+// The interface through which a shard reports the links and keys changed since a log index.
 import type { Revision } from '@shortlink/common/ids.ts';
 import type { PointRow } from '../rows/keys.ts';
 
 /** A link or key that may have changed. */
 export interface ChangedPoint extends PointRow {
   /**
-   * Those who may have had the link before or have it now, which may be nobody; undefined when nobody has asked for them, or when the log does not say it.
+   * The link's possible previous and current creators, which may be none. Undefined if they were not requested or the
+   * log does not record them.
    */
   readonly owners?: readonly string[] | undefined;
 }
 
 export interface Changes {
-  /** What follows is true up to this index of the log. */
+  /** The log index up to which this result is complete. */
   readonly index: number;
-  /** The revision of the shard at the newest index here. */
+  /** The shard revision at the latest local index. */
   readonly revision: Revision;
-  /** False when there are later changes here already: ask again from `index` on. */
+  /** False if later changes already exist. Query again from `index` to get them. */
   readonly isWhole: boolean;
   /**
-   * Links and keys that may have changed, each at most once, tombstones included; undefined when the log does not reach back so
-   * far: then everything may have changed.
+   * The distinct links and keys that may have changed or been deleted. Undefined if the log has been compacted past the
+   * requested index, in which case anything may have changed.
    */
   readonly points: readonly ChangedPoint[] | undefined;
 }
 
 export interface ChangeLog {
-  /** Returns what changed after an index; with undefined only the newest index. `withOwners`: names the creators of links. */
+  /**
+   * Returns the changes after `index`, or only the latest index if it is undefined. `withOwners` adds link creators.
+   */
   after(index: number | undefined, withOwners: boolean): Changes;
 }

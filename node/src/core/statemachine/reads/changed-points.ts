@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Collects the links and keys that log entries may have changed, with the creators of the links where somebody wants to know them.
+// Collects the links and keys that log entries may have changed, optionally with the links' creators.
 import { copyBytes } from '@shortlink/common/bytes.ts';
 import type { LinkOwner } from '../commands/links/note-owners.ts';
 import { singleCommands } from '../commands/single-commands.ts';
@@ -14,20 +14,20 @@ import type { HotTier } from '../state/generations.ts';
 import type { ChangedPoint } from './change-log.ts';
 import { isLinkChange, ownersNamedBy } from './link-owners.ts';
 
-/** Returns the commands of the entries after an index and before those that were added; undefined when they cannot be had. */
+/** Returns the commands between an index and the first added entry; undefined if they are unavailable. */
 type EarlierCommands = (after: number) => readonly Command[] | undefined;
 
 export class ChangedPoints {
   readonly #points = new Map<string, PointRow>();
   readonly #withOwners: boolean;
   readonly #owners = new Map<string, Set<string>>();
-  /** Codes of links that were changed by entries with a note of their owners, and the oldest state that these notes show. */
+  /** Codes changed by entries that have an owner note, and the oldest state that those notes reflect. */
   readonly #noted = new Set<string>();
   #seenIndex: number | undefined;
-  /** Codes from entries without a note, as below level 3. */
+  /** Codes from entries without an owner note, such as those written below feature level 3. */
   readonly #updated = new Set<string>();
   readonly #removed = new Set<string>();
-  /** Of creates, which may have been refused. */
+  /** Owners claimed by create commands, which may have been rejected. */
   readonly #claims: LinkOwner[] = [];
   keyBytes = 0;
 
@@ -42,7 +42,7 @@ export class ChangedPoints {
   /** Adds the commands of one entry. */
   add(commands: readonly Command[]): void {
     for (const command of commands) {
-      // Nobody could read these rows any more, and one such command would fill an answer.
+      // These rows were already unreadable, and one such command would fill a whole response.
       if (command.type === 'freeRows') continue;
       for (const point of specOf(command).rows(command)) {
         // Records are internal and cannot be watched.
@@ -73,7 +73,10 @@ export class ChangedPoints {
     );
   }
 
-  /** A link names its creator itself; if it is gone, the entry that removed it tells. Returns the updated codes without a hot row. */
+  /**
+   * Takes creators from live rows; for removed links, the removing entry has them. Returns updated codes with no hot
+   * row.
+   */
   #askRows(tier: HotTier): readonly string[] {
     const claims = this.#claims.filter(({ code }) => this.#points.has(idOfCode(code)));
     const codes = [...this.#updated, ...claims.map(({ code }) => code)];
@@ -84,13 +87,13 @@ export class ChangedPoints {
       if (link?.kind === 'live') this.#own(code, link.link.creatorId);
     }
     const rowless = new Set(codes.filter((_, i) => rows[i] === undefined));
-    // A drawn code may have been another's, so a claim counts only where the row cannot speak for it.
+    // A generated code may have collided with another creator's, so use the claim only if no row identifies the owner.
     for (const { code, creatorId } of claims)
       if (rowless.has(code) || this.#noted.has(code)) this.#own(code, creatorId);
     return [...this.#updated].filter((code) => rowless.has(code));
   }
 
-  /** Completes the notes by the entries that the leader had not applied yet. Returns the codes for which that fails. */
+  /** Adds owners from entries that the leader had not yet applied when it wrote the notes. Returns unresolved codes. */
   #askLog(earlier: EarlierCommands): readonly string[] {
     const commands = this.#seenIndex === undefined ? [] : earlier(this.#seenIndex);
     if (commands === undefined) return [...this.#noted];

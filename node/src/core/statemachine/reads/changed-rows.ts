@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads all links and keys that have changed since an index of the log, as they are at one later index, while entries are applied.
+// Reads a consistent snapshot of all links and keys changed since a log index, without blocking the apply loop.
 import { defined } from '@shortlink/common/assert.ts';
 import { fromUtf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
@@ -14,7 +14,7 @@ import type { ChangedRow, ReadOp, ReadResult } from './reads.ts';
 export interface RowSource {
   readonly log: ChangeLog;
   readonly read: (operation: ReadOp) => ReadResult;
-  /** False once rows are written to a generation in which `read` does not look. */
+  /** False once writes go to a generation that `read` does not cover. */
   readonly seesAll: () => boolean;
 }
 
@@ -44,14 +44,14 @@ export function readChangedRows(
   return tooMuch;
 }
 
-/** Returns the read of a link, a key or the head of a stream. */
+/** Returns the read operation for a link, key or stream head. */
 export function readOf({ namespace, suffix }: PointRow): ReadOp {
   if (namespace === namespaces.link) return { type: 'link', code: fromUtf8(suffix) };
   if (namespace === namespaces.kv) return { type: 'kvGet', key: suffix };
   return { type: 'stream', name: defined(nameOfHead(suffix), 'name of a stream'), from: undefined, maxBytes: 1 };
 }
 
-/** Of the rows of a stream, watches tell only the head. */
+/** Watches report only a stream's head, not its other rows. */
 function canBeWatched({ namespace, suffix }: PointRow): boolean {
   return namespace !== namespaces.stream || nameOfHead(suffix) !== undefined;
 }

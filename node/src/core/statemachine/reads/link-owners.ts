@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the creators of links, for those who watch the links of a creator.
+// Determines link creators for watches that filter by creator.
 import { fromUtf8 } from '@shortlink/common/bytes.ts';
 import type { CreateLink } from '../commands/links/create-link.ts';
 import type { LinkOwner, NoteOwners } from '../commands/links/note-owners.ts';
@@ -20,8 +20,8 @@ export function isLinkChange(command: Command): command is LinkChange {
 }
 
 /**
- * Returns who has the links that the commands may change, remove or replace; undefined when their entry needs no note.
- * `seenIndex`: the tier has all entries up to it.
+ * Returns the owners of the links that the commands may change, remove or replace; undefined if no note is needed.
+ * @param seenIndex the index up to which `tier` is complete.
  */
 export function ownersNote(commands: readonly Command[], tier: HotTier, seenIndex: number): NoteOwners | undefined {
   const touching = singleCommands(commands).filter((command) => isLinkChange(command) || mayReplace(command));
@@ -39,7 +39,7 @@ export function ownersNote(commands: readonly Command[], tier: HotTier, seenInde
   return owners.length > 0 || touching.some(isLinkChange) ? { type: 'noteOwners', seenIndex, owners } : undefined;
 }
 
-/** Drawn codes are left out: they hardly ever have a row, which is not worth a look-up for each. */
+/** Excludes generated codes: collisions are too rare to justify a lookup for each. */
 function mayReplace(command: Command): command is CreateLink & { readonly code: string } {
   return command.type === 'createLink' && command.reuseDeadCodes && !command.generated && command.code !== undefined;
 }

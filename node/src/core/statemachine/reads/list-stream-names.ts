@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads a page of the index of streams, without those that were deleted or have ended.
+// Reads a page of the stream name index, skipping deleted and expired streams.
 import { compareBytes, fromUtf8, keyAfter, prefixEnd, utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { namespaces } from '../rows/keys.ts';
@@ -11,7 +11,7 @@ import { scanRows } from './tiers.ts';
 import type { Tiers } from './tiers.ts';
 
 const pageMaxRows = 1000;
-/** A name behind those of all hidden streams and reminders: their pages are left out. */
+/** Sorts after all hidden streams and reminders, so that listings can skip them. */
 const reservedEnd = `${reservedPrefix}~`;
 const minuteMs = 60_000;
 
@@ -21,7 +21,7 @@ export function listStreams(
   timeMs: number,
 ): ReadResult {
   const first = utf8(prefix);
-  // `after` comes from clients, and may lie outside the prefix.
+  // `after` is client input and may be outside the prefix.
   const gte = after === '' || compareBytes(utf8(after), first) < 0 ? first : keyAfter(utf8(after));
   const lt = first.length === 0 ? undefined : prefixEnd(first);
   if (lt !== undefined && compareBytes(gte, lt) >= 0) return { kind: 'streams', names: [], next: undefined };
@@ -33,16 +33,16 @@ export function listStreams(
   });
   const last = rows.at(-1);
   const next = more && last !== undefined ? fromUtf8(last.key) : undefined;
-  // Reserved names are listed only for those who ask for them.
+  // Reserved names are listed only when the prefix requests them.
   if (isReservedName(prefix)) return { kind: 'streams', names, next };
   const end = next !== undefined && isReservedName(next) ? reservedEnd : next;
   return { kind: 'streams', names: names.filter((name) => !isReservedName(name)), next: end };
 }
 
-/** Reads the head only of a stream that may have ended. */
+/** Reads the head only if the stream may have expired. */
 function isThere(tiers: Tiers, name: string, entry: Uint8Array | undefined, timeMs: number): boolean {
   if (entry === undefined) return false;
-  // Rounded, so that a read that is made again with the answers of chunks does not need further heads each time.
+  // Round the time, so that re-executing the read with cold results does not require more heads on each pass.
   if (earliestEndMs(entry) > Math.ceil(timeMs / minuteMs) * minuteMs) return true;
   return readStream(tiers, { type: 'stream', name, from: undefined, maxBytes: 1 }, timeMs).kind === 'streamRead';
 }

@@ -18,8 +18,8 @@ import type { Tiers } from './tiers.ts';
 const pageMaxRows = 1000;
 
 /**
- * Returns the batches from the one that has the message `from` on. Numbers are dense, so it shows whether the hot rows are all there
- * are: a reader at the end of a stream asks no chunk.
+ * Returns batches starting with the one that contains message `from`. Numbers are consecutive, so a gap reveals when
+ * cold data is needed. A reader at the tail never touches a chunk.
  */
 export function readStream(
   tiers: Tiers,
@@ -27,7 +27,7 @@ export function readStream(
   readerTimeMs: number,
 ): ReadResult {
   const { name, from, maxBytes, byShardTime = false } = operation;
-  // Read before the head, which is then no older.
+  // Read the time first, so that the head is at least as recent.
   const timeMs = byShardTime ? shardTimeMs(tiers) : readerTimeMs;
   const head = readHead(tiers, name, timeMs);
   if (head === undefined) return { kind: 'notFound' };
@@ -37,7 +37,7 @@ export function readStream(
   const hot = batchesFrom((scan) => hotScan(tiers, namespaces.stream, scan), name, start, limit);
   const isHot = hot.batches[0] !== undefined && isComplete(hot, start, head.next);
   if (!isHot && tiers.cold === undefined) {
-    // Batches may have been freed since the head was read. The reader must get the head that says so.
+    // Batches may have been freed since the head was read. The reader needs a head that reflects this.
     const laterMs = Math.max(timeMs, shardTimeMs(tiers));
     const firstNow = readHead(tiers, name, laterMs)?.first ?? Infinity;
     if (firstNow > start) return readStream(tiers, operation, laterMs);
@@ -55,13 +55,13 @@ function readHead(tiers: Tiers, name: string, timeMs: number): StreamHead | unde
   return headAt(content && decodeStreamHead(content), timeMs);
 }
 
-/** Returns 0 when the replica was removed during the read, which is then made anew. */
+/** Returns 0 if the replica was removed during the read, which is then retried. */
 function shardTimeMs({ reader, scope }: Tiers): number {
   const row = reader.get(shardStateKey(scope));
   return row === undefined ? 0 : decodeShardState(row).timeMs;
 }
 
-/** Undefined: the chunks have not answered yet, and the read is executed again when they have. */
+/** Returns undefined if cold data is needed. The read is re-executed once it arrives. */
 type ScanPage = (scan: HotScan) => HotPage | undefined;
 
 interface Batches {
@@ -79,7 +79,7 @@ function batchesFrom(
   const page = scanPage(scan);
   if (page === undefined) return { batches: [], more: false };
   const [first] = page.rows;
-  // Readers mostly stand between two batches, and need no second scan.
+  // Most reads start on a batch boundary and need no second scan.
   const own = first && batchNumberOf(first.key) === start ? undefined : batchAround(scanPage, name, start);
   const { rows, more } = own === undefined ? page : mergePages([{ rows: [own], more: false }, page], scan);
   const batches = rows.flatMap(({ key, value }): BatchRow[] => {
@@ -89,7 +89,7 @@ function batchesFrom(
   return { batches, more };
 }
 
-/** Returns the batch that begins before a message and has it. There is none when it was freed, or numbers were left out. */
+/** Returns the earlier batch that contains a message; undefined if it was freed or the number was skipped. */
 function batchAround(scanPage: ScanPage, name: string, number: number): StateRow | undefined {
   const before = { gte: streamBatchKey(name, 0), lt: streamBatchKey(name, number), reverse: true };
   const row = scanPage({ ...before, limit: 1, maxBytes: 1 })?.rows[0];
@@ -101,7 +101,7 @@ function endOf({ key, value }: StateRow): number {
   return batch === undefined ? 0 : batchNumberOf(key) + countOfMessages(messagesOf(batch));
 }
 
-/** Returns whether the batches begin at or before `start` and follow each other without a gap, to the end if there are no more. */
+/** Returns whether the batches cover `start` and are contiguous, through the stream's end if this is the last page. */
 function isComplete({ batches, more }: Batches, start: number, end: number): boolean {
   let next = batches[0]?.number ?? 0;
   if (next > start) return false;

@@ -1,39 +1,39 @@
 // SPDX-License-Identifier: Apache-2.0
-// Defines and encodes what became of a write to a stream.
+// Defines and encodes the result of a stream write.
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { readFlag, readName, writeFlag } from '../rows/wire-fields.ts';
 
-/** In the order of their numbers on the wire: new ones go to the end. */
+/** The wire format stores the array index, so only append to this list. */
 export const streamVerdicts = [
   'done',
-  /** The stream was created before, with the same settings. */
+  /** The stream already exists with the same settings. */
   'exists',
-  /** The producer has sent this batch before: nothing was written now. */
+  /** A duplicate producer batch; nothing was written. */
   'repeated',
   'notFound',
-  /** The stream exists with other settings. */
+  /** The stream exists with different settings. */
   'differs',
   'closed',
   'contentType',
   /** `order` is not greater than the last one. */
   'order',
-  /** The next message has another number than the writer expects. */
+  /** The next message number differs from the expected one. */
   'expected',
   'fence',
   /** A producer with a later epoch has taken over. */
   'staleEpoch',
-  /** A batch of the producer is missing before this one. */
+  /** The producer skipped a sequence number. */
   'gap',
-  /** A new epoch begins with the number 0. */
+  /** A new epoch must start at sequence 0. */
   'newEpoch',
-  /** The parts of a large message are not there any more: its writer has waited too long. */
+  /** The parts of a large message expired before it was committed. */
   'partsGone',
-  /** A stream of JSON takes no other messages. */
+  /** A JSON stream accepts only JSON messages. */
   'notJson',
-  /** The stream would hold more than it may. */
+  /** The stream would exceed its size limit. */
   'full',
-  /** The numbers of the name would pass the safe integers. */
+  /** Message numbers would exceed the safe integer range. */
   'noNumbers',
 ] as const;
 export type StreamVerdict = (typeof streamVerdicts)[number];
@@ -46,7 +46,7 @@ export interface StreamResult {
   readonly next: number;
   readonly lineage: number;
   readonly isClosed: boolean;
-  /** Of the producer, as the stream knows it now. */
+  /** The producer's current epoch. */
   readonly epoch: number;
   readonly sequence: number;
 }

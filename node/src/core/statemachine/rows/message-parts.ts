@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Describes the value of a large message, which lies in parts in a hidden stream, and names that stream.
+// References the value of a large message, which is stored in parts in a hidden stream.
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { fromHex, fromUtf8, toHex } from '@shortlink/common/bytes.ts';
@@ -7,19 +7,19 @@ import { streamNameProblem, streamPoint } from './stream-keys.ts';
 
 /** The value of a large message. */
 export interface MessageParts {
-  /** Names the hidden stream that has them: 32 hexadecimal digits. */
+  /** Identifies the hidden stream: 32 hexadecimal digits. */
   readonly id: string;
   /** Length of the value. */
   readonly bytes: number;
   readonly sha256: Uint8Array;
 }
 
-/** Names of hidden streams begin with it, and those of clients cannot. */
+/** The name prefix of hidden streams. Clients cannot use it. */
 export const partsPrefix = '$parts.';
 const idBytes = 16;
 const sha256Bytes = 32;
 
-/** Returns the name of the hidden stream. It lies with the stream of the message, so that one entry of the log can change both. */
+/** Returns the hidden stream's name. It shares its parent's routing key, so one log entry can change both. */
 export function partsName(stream: string, id: string): string {
   return `${partsPrefix}${id}{${fromUtf8(streamPoint(stream))}}`;
 }
@@ -28,7 +28,7 @@ export function isPartsName(name: string): boolean {
   return name.startsWith(partsPrefix);
 }
 
-/** Returns why a command must not name this stream: it has neither the name of a client's stream nor that of a hidden one. */
+/** Validates a stream name in a command, which may refer to a client stream or a hidden stream. */
 export function storedNameProblem(name: string): string | undefined {
   if (!isPartsName(name)) return streamNameProblem(name);
   const [, tag] = /^\$parts\.[0-9a-f]{32}\{([^{}]+)\}$/.exec(name) ?? [];

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Encodes the messages that were appended to a stream together, which share a row.
+// Encodes a batch: the messages of one append, stored in one row.
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { concatBytes, emptyBytes } from '@shortlink/common/bytes.ts';
@@ -10,11 +10,11 @@ import { expectVersion } from './wire-fields.ts';
 export interface NewMessage {
   readonly headers: readonly (readonly [name: string, value: string])[];
   readonly value: Uint8Array;
-  /** Where the value of a large message is; `value` is empty then. */
+  /** Set for a large message, whose `value` is empty. */
   readonly parts?: MessageParts | undefined;
 }
 
-/** Undefined: it was deleted; its number stays. */
+/** Undefined for a deleted message (a hole), which keeps its number. */
 export type StreamMessage = NewMessage | undefined;
 
 export interface StreamBatch {
@@ -28,7 +28,7 @@ const hole = 0;
 const message = 1;
 const large = 2;
 
-/** Encodes messages as they lie in the row: number of messages, then each of them. */
+/** Encodes messages in row format: the count, followed by each message. */
 export function encodeMessages(messages: readonly StreamMessage[]): Uint8Array {
   const writer = new ByteWriter().varint(messages.length);
   for (const one of messages) {
@@ -50,7 +50,7 @@ export function encodeBatch(timeMs: number, encodedMessages: Uint8Array): Uint8A
   return concatBytes(new ByteWriter().uint8(formatVersion).varint(timeMs).finish(), encodedMessages);
 }
 
-/** Returns the messages of a row as they are encoded. @throws DecodeError */
+/** Returns a row's messages without decoding them. @throws DecodeError */
 export function messagesOf(bytes: Uint8Array): Uint8Array {
   const reader = new ByteReader(bytes);
   expectVersion(reader, formatVersion, 'messages of a stream');
@@ -73,13 +73,14 @@ export function decodeMessages(encoded: Uint8Array): readonly StreamMessage[] {
 
 export interface ErasedBatch {
   readonly bytes: Uint8Array;
-  /** By how much the messages count less in the marks of their stream. */
+  /** The number of bytes to subtract from the stream's retention samples. */
   readonly freedBytes: number;
 }
 
 /**
- * Returns a row with holes for the message at `place` and for the first `cut` ones, which lie before it; undefined when it has no message
- * there. Decodes none of the others, of which there may be half a million. @throws DecodeError
+ * Replaces the message at `place` and the first `cut` messages with holes. Returns undefined if there is no message at
+ * `place`. Other messages are not decoded, because a row can hold half a million.
+ * @throws DecodeError
  */
 export function eraseMessage(bytes: Uint8Array, place: number, cut: number): ErasedBatch | undefined {
   const reader = new ByteReader(bytes, bytes.length - messagesOf(bytes).length);
@@ -101,7 +102,7 @@ export function eraseMessage(bytes: Uint8Array, place: number, cut: number): Era
   return { bytes: after, freedBytes: bytes.length - after.length + inParts };
 }
 
-/** Returns how many bytes the messages have in parts. */
+/** Returns the total size of the skipped messages' large values. */
 function skipMessages(reader: ByteReader, count: number): number {
   let inParts = 0;
   for (let left = count; left > 0; left--) {

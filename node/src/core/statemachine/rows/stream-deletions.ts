@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Notes in the head of a stream which messages were deleted one by one, so that its followers can be told.
+// Summarizes individual message deletions in the stream head, so that consumers can be notified.
 
-/** Names the deletions of a stream up to some moment. */
+/** Identifies a point in a stream's deletion history. */
 export interface DeletionMark {
   readonly count: number;
-  /** Of their numbers. A cluster that was made anew may have lost some deletions, and made as many others. */
+  /**
+   * A digest of the deleted numbers. The count is not enough: a rebuilt cluster can reach it with different deletions.
+   */
   readonly digest: number;
 }
 
@@ -14,21 +16,21 @@ export interface NumberRange {
   readonly end: number;
 }
 
-/** Where some deletions lie that followed each other. */
+/** A range that encloses a run of consecutive deletions. */
 export interface DeletionSpan extends NumberRange {
   readonly count: number;
 }
 
 export interface Deletions extends DeletionMark {
-  /** Numbers of the messages that were deleted last, the newest at the end. */
+  /** The most recently deleted numbers, oldest first. */
   readonly last: readonly number[];
-  /** The newest first. Older ones have more deletions each, so that few of them reach far back. */
+  /** Newest first. Older spans cover more deletions, so a few spans summarize a long history. */
   readonly spans: readonly DeletionSpan[];
 }
 
 export const noDeletions: Deletions = { count: 0, digest: 0, last: [], spans: [] };
 
-/** Few, since the head is written with each append. */
+/** Kept small because every append rewrites the head. */
 const lastMax = 16;
 const spansMax = 16;
 
@@ -41,7 +43,7 @@ export function withDeletion({ count, digest, last, spans }: Deletions, number: 
   };
 }
 
-/** The newest span grows until it is as long as `last`. Of three with the same count, the older two become one. */
+/** The newest span grows to the length of `last`. When three spans have the same count, the older two merge. */
 function spansWith(spans: readonly DeletionSpan[], added: DeletionSpan): readonly DeletionSpan[] {
   const [first, second, ...older] = spans;
   if (first !== undefined && first.count < lastMax) return [joined(first, added), ...spans.slice(1)];
@@ -58,7 +60,9 @@ export function enclosing(a: NumberRange, b: NumberRange): NumberRange {
   return { from: Math.min(a.from, b.from), end: Math.max(a.end, b.end) };
 }
 
-/** Returns a range with all messages that were deleted after the first `known`; undefined when the spans do not reach back so far. */
+/**
+ * Returns a range that encloses all deletions after the first `known`; undefined if the spans do not go back that far.
+ */
 export function rangeDeletedSince({ count, spans }: Deletions, known: number): NumberRange | undefined {
   let newest: DeletionSpan | undefined;
   for (const span of spans) {
@@ -68,7 +72,7 @@ export function rangeDeletedSince({ count, spans }: Deletions, known: number): N
   return undefined;
 }
 
-/** Returns the numbers of the messages that were deleted after the mark; undefined when they are not known any more. */
+/** Returns the numbers deleted since the mark; undefined if they are no longer recorded. */
 export function deletedSince({ count, digest, last }: Deletions, mark: DeletionMark): readonly number[] | undefined {
   const newer = count - mark.count;
   if (newer < 0 || newer > last.length) return undefined;
@@ -76,7 +80,7 @@ export function deletedSince({ count, digest, last }: Deletions, mark: DeletionM
   return numbers.reduce(toggled, digest) === mark.digest ? numbers : undefined;
 }
 
-/** Puts a number into a digest, or takes it out again. The factors are those of MurmurHash3's finalizer. */
+/** Toggles a number in the digest. The constants come from MurmurHash3's finalizer. */
 function toggled(digest: number, number: number): number {
   const mixed = Math.imul(number, 0x85eb_ca6b) ^ Math.floor(number / 2 ** 32);
   return (digest ^ Math.imul(mixed ^ (mixed >>> 13), 0xc2b2_ae35)) >>> 0;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Encodes the head of a stream: how far its numbers have come, and what was decided about it.
+// Encodes a stream's head: the metadata row that holds its number range, settings and state.
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter, varintSize } from '@shortlink/common/byte-writer.ts';
 import type { Deletions, DeletionSpan } from './stream-deletions.ts';
@@ -7,44 +7,44 @@ import { firstKept } from './stream-retention.ts';
 import type { LeftOut, Retention, StreamMark } from './stream-retention.ts';
 import { expectVersion } from './wire-fields.ts';
 
-/** What a stream was created with. */
+/** Settings fixed when the stream is created. */
 export interface StreamSettings {
   readonly contentType: string;
-  /** The stream ends when nobody has used it for this long. */
+  /** The stream expires after this long without a read or write. */
   readonly ttlSeconds: number | undefined;
-  /** The stream ends at this time. */
+  /** The stream expires at this time. */
   readonly expiresAtMs: number | undefined;
   readonly startsClosed: boolean;
 }
 
 export interface StreamHead {
   readonly settings: StreamSettings;
-  /** Which stream of this name it is: each creation counts one on. */
+  /** Incremented each time a stream with this name is created. */
   readonly incarnation: number;
-  /** Names the cluster that wrote last (see `lineageOf`). */
+  /** Identifies the cluster that last wrote to the stream (see `lineageOf`). */
   readonly lineage: number;
-  /** The count of rebuilds of that cluster; undefined: none. */
+  /** How many times that cluster's data has been rebuilt from backup; undefined if never. */
   readonly rebuilds?: number | undefined;
   /** Number of the first message that is kept. */
   readonly first: number;
-  /** Number of the next message. It never falls, and is never given twice. */
+  /** The next message number. It never decreases, so numbers are never reused. */
   readonly next: number;
   readonly isDeleted: boolean;
   readonly isClosed: boolean;
-  /** Shard time of the last use that renewed `ttlSeconds`. */
+  /** The shard time of the last TTL refresh. */
   readonly usedMs: number;
   /** The last `Stream-Seq`: the next one must be greater. */
   readonly order: string | undefined;
-  /** Writers that name a fence must name this one. */
+  /** The fencing token. Appends that specify a fence must match it. */
   readonly fence: string | undefined;
-  /** Where the numbers of the former cluster ended, from which this one was made anew; newest first. */
+  /** Where numbering stopped at each restore from backup, newest first. */
   readonly rewinds: readonly Rewind[];
   readonly retention: Retention;
-  /** From the oldest on. The last one is the end of the stream. None without a limit of time or bytes. */
+  /** Retention samples, oldest first. The last one is at the stream's end. Empty without an age or size limit. */
   readonly marks: readonly StreamMark[];
-  /** Undefined until a message is deleted by itself. */
+  /** Undefined until an individual message is deleted. */
   readonly deletions?: Deletions | undefined;
-  /** The message whose parts a hidden stream has; undefined for all other streams, and until there is the message. */
+  /** For a hidden stream, the message that owns its parts. Undefined until that message is committed. */
   readonly partsOf?: PartsOwner | undefined;
 }
 
@@ -65,7 +65,7 @@ const closed = 2;
 const startsClosed = 4;
 const rewindsMax = 8;
 
-/** Fields that may be missing: never change a number, never use one again. A program passes over those that it does not know. */
+/** Tags of optional fields. Never change or reuse one. Decoders skip unknown tags. */
 const tags = {
   ttlSeconds: 1,
   expiresAtMs: 2,
@@ -202,7 +202,7 @@ function readOwner(value: Uint8Array): PartsOwner {
   return { stream: reader.text(), number: reader.varint() };
 }
 
-/** Each append reads and writes all marks, so none of them gets an array of its own. */
+/** Every append rewrites all samples, so this avoids allocating an array for each. */
 export function writeMark(writer: ByteWriter, { number, timeMs, bytes }: StreamMark): void {
   writer.varint(varintSize(number) + varintSize(timeMs) + varintSize(bytes));
   writer.varint(number).varint(timeMs).varint(bytes);
@@ -227,15 +227,15 @@ function readRewind(value: Uint8Array): Rewind {
   return { lineage: reader.varint(), next: reader.varint(), jumps: reader.remaining > 0 ? reader.varint() : undefined };
 }
 
-/** Returns when the stream ends, unless somebody uses it before; undefined: never. */
+/** Returns when the stream expires unless its TTL is refreshed; undefined if it never expires. */
 export function streamEndMs({ settings, usedMs }: StreamHead): number | undefined {
   const { ttlSeconds, expiresAtMs } = settings;
   return ttlSeconds === undefined ? expiresAtMs : usedMs + 1000 * ttlSeconds;
 }
 
 /**
- * Returns the head as it is at a time; undefined when there is no stream then. One that was deleted or has ended keeps its head, so that its
- * numbers are not given again.
+ * Returns the head as of `timeMs`, or undefined if the stream does not exist then. Deleted and expired streams keep
+ * their head row so that their numbers are not reused.
  */
 export function headAt(head: StreamHead | undefined, timeMs: number): StreamHead | undefined {
   if (head === undefined || head.isDeleted || (streamEndMs(head) ?? Infinity) <= timeMs) return undefined;

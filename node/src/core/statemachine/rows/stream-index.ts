@@ -1,29 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
-// Makes the rows of the index of streams: one by name, and for a stream that ends by its time a reminder, which sorts by that time.
+// Builds stream index rows: one keyed by name and, for an expiring stream, a reminder keyed by expiry time.
 import { ByteReader } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { emptyBytes, utf8 } from '@shortlink/common/bytes.ts';
 import { streamEndMs } from './stream-head.ts';
 import type { StreamHead } from './stream-head.ts';
 
-/** When to look whether a stream has ended. Uses that prolong the stream leave it as it is, so that they write no further row. */
+/** When to check a stream for expiry. TTL refreshes leave the reminder unchanged, which saves a write. */
 export interface EndReminder {
   readonly name: string;
   readonly dueMs: number;
 }
 
-/** No name of a client's stream begins with it. */
+/** Client stream names cannot start with this prefix. */
 export const reservedPrefix = '$';
 export const remindersPrefix = `${reservedPrefix}ends.`;
 const timeDigits = 15;
-/** Timestamps of RFC 3339 and of Protocol Buffers end before the year 10000. */
+/** RFC 3339 and protobuf timestamps cannot represent the year 10000. */
 const neverMs = 253_402_300_800_000;
 
 export function isReservedName(name: string): boolean {
   return name.startsWith(reservedPrefix);
 }
 
-/** Returns when a stream ends unless it is used before; undefined: never, or later than a timestamp can say. */
+/** Returns the current expiry time; undefined if there is none or a timestamp cannot represent it. */
 export function expectedExpiryMs(head: StreamHead): number | undefined {
   const endMs = streamEndMs(head);
   return endMs !== undefined && endMs < neverMs ? endMs : undefined;
@@ -38,7 +38,7 @@ export function reminderOf(key: string): EndReminder {
   return { name: key.slice(end), dueMs: Number(key.slice(remindersPrefix.length, end)) };
 }
 
-/** Returns the rows of a stream that is there. Hidden streams need no reminder: their janitor looks at all of them. */
+/** Returns a live stream's index rows. Hidden streams need no reminder, because the janitor scans them all. */
 export function indexRowsOf(
   name: string,
   head: StreamHead,
@@ -51,7 +51,7 @@ export function indexRowsOf(
   ];
 }
 
-/** Reads from the row by name before which time the stream does not end. */
+/** Decodes the earliest possible expiry from a name index row. */
 export function earliestEndMs(value: Uint8Array): number {
   return value.length === 0 ? Infinity : new ByteReader(value).varint();
 }

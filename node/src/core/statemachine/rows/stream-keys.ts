@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-// Builds the keys of the rows of streams, and decides which names are valid and where a stream lies.
+// Validates stream names, and derives routing keys and row keys from them.
 import { concatBytes, copyBytes, emptyBytes, newBytes, textOrUndefined, utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { getUint64, namespaces, setUint64 } from './keys.ts';
 import type { PointRow } from './keys.ts';
 
-/** Follows the name in a key, and decides the kind of the row: never change a number, never use one again. */
+/** The row kind, which follows the name in a key. Never change or reuse a number. */
 const rowKinds = { head: 1, batch: 2, producer: 3 } as const;
-/** First byte of the points of streams that lie with nothing else. */
+/** The first byte of the routing key of a stream without a `{tag}`. */
 const ownPlace = 0x01;
 const numberBytes = 8;
 
-/** Returns why a text cannot be the name of a stream; undefined when it can. */
+/** Returns why a stream name is invalid, or undefined if it is valid. */
 export function streamNameProblem(name: string): string | undefined {
   const bytes = utf8(name).length;
   if (bytes === 0 || bytes > limits.streamNameMaxBytes)
@@ -23,23 +23,23 @@ export function streamNameProblem(name: string): string | undefined {
     : undefined;
 }
 
-/** Returns what stands in `{…}`: the stream lies with the link or key of that name. */
+/** Returns the text in `{…}`, which co-locates the stream with the link or key of that name. */
 function tagOf(name: string): string | undefined {
   return /^[^{}]*\{([^{}]+)\}[^{}]*$/.exec(name)?.[1];
 }
 
-/** Returns the routing key of a stream. Without `{…}` it is the beginning of a hash of the name, so that streams are spread evenly. */
+/** Returns a stream's routing key. Without a `{tag}`, it is a hash of the name, which spreads streams evenly. */
 export function streamPoint(name: string): Uint8Array {
   return placeOf(name).point;
 }
 
 interface Place {
   readonly point: Uint8Array;
-  /** What the keys of all rows of the stream begin with. */
+  /** The key prefix shared by all of the stream's rows. */
   readonly prefix: Uint8Array;
 }
 
-/** One append asks for the place of its stream several times, and the hash is slow. */
+/** Cached because each append needs the key several times and the hash is slow. */
 const recentPlaces = new Map<string, Place>();
 const recentPlacesMax = 256;
 
@@ -57,7 +57,7 @@ function placeOf(name: string): Place {
 function pointOf(name: string): Uint8Array {
   const tag = tagOf(name);
   if (tag !== undefined) return utf8(tag);
-  // FNV-1a with 64 bits, of which 40 are used. Its high bits hardly differ between names like `a.1` and `a.2`, so they are mixed.
+  // 64-bit FNV-1a, truncated to 40 bits. The high bits barely differ for names like `a.1` and `a.2`, so they are mixed.
   let hash = 0xcbf2_9ce4_8422_2325n;
   for (const byte of utf8(name)) hash = BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100_0000_01b3n);
   for (const factor of [0xff51_afd7_ed55_8ccdn, 0xc4ce_b9fe_1a85_ec53n])
@@ -94,13 +94,13 @@ export function streamProducerKey(name: string, producer: string): Uint8Array {
   return rowSuffix(name, rowKinds.producer, utf8(producer));
 }
 
-/** Where a row belongs: a stream, told by the beginning of the keys of all its rows, and a kind. */
+/** A row's stream, identified by its key prefix, and its kind. */
 export interface StreamRowPlace {
   readonly stream: Uint8Array;
   readonly kind: keyof typeof rowKinds;
 }
 
-/** Returns the place of a row by its key; undefined where the kind is unknown. The head of a stream comes before its other rows. */
+/** Parses a row key; undefined if the kind is unknown. A stream's head sorts before its other rows. */
 export function placeOfStreamRow(suffix: Uint8Array): StreamRowPlace | undefined {
   const end = suffix.indexOf(0, suffix.indexOf(0) + 1) + 1;
   const number = suffix[end];
@@ -110,7 +110,7 @@ export function placeOfStreamRow(suffix: Uint8Array): StreamRowPlace | undefined
   return isBatch ? { stream: suffix.subarray(0, end), kind: 'batch' } : undefined;
 }
 
-/** Returns the first key behind all batches of a stream. */
+/** Returns the first key after all of a stream's batches. */
 export function keyAfterBatches({ stream }: StreamRowPlace): Uint8Array {
   return concatBytes(stream, Uint8Array.of(rowKinds.batch + 1));
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Encodes what a stream remembers of a producer, so that a repeated batch gets its first answer.
+// Encodes per-producer state, which lets a retried batch receive its original result.
 import { ByteReader } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { expectVersion } from './wire-fields.ts';
@@ -11,15 +11,15 @@ export interface ProducerAnswer {
 }
 
 export interface ProducerState {
-  /** Of the stream that it wrote to: it means nothing to a later stream of the same name. */
+  /** The stream incarnation that this state applies to. A re-created stream ignores it. */
   readonly incarnation: number;
   readonly epoch: number;
-  /** The answers to its last batches, newest first. */
+  /** The results of the most recent batches, newest first. */
   readonly answers: readonly ProducerAnswer[];
 }
 
 const formatVersion = 1;
-/** As many batches as a client may have on their way. */
+/** Matches the number of batches that a client may have in flight. */
 const answersMax = 8;
 
 export function encodeProducer({ incarnation, epoch, answers }: ProducerState): Uint8Array {

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides how much of a stream is kept, from what its head says alone: nobody has to look for old messages.
+// Computes retention from the stream head alone, without scanning messages. The head holds a short list of samples
+// (`marks`), each with a message number, a time and a cumulative size. Age and size limits trim the stream at a sample,
+// so they are approximate; the count limit is exact.
 
-/** Undefined: without a limit. */
+/** An undefined field means unlimited. */
 export interface Retention {
   readonly messages: number | undefined;
   readonly seconds: number | undefined;
   readonly bytes: number | undefined;
 }
 
-/** The messages before `number` were appended until `timeMs`, and have `bytes` together, with those that are gone. */
+/** The messages before `number` were appended by `timeMs` and total `bytes`, including trimmed ones. */
 export interface StreamMark {
   readonly number: number;
   readonly timeMs: number;
@@ -17,30 +19,32 @@ export interface StreamMark {
 
 export const keepAll: Retention = { messages: undefined, seconds: undefined, bytes: undefined };
 
-/** In `wanted`, undefined leaves a limit as it is, and 0 takes it away. */
+/** In `wanted`, undefined leaves a limit unchanged and 0 removes it. */
 export function changedRetention(old: Retention, wanted: Retention): Retention {
   const chosen = (limit: keyof Retention): number | undefined => (wanted[limit] ?? old[limit]) || undefined;
   return { messages: chosen('messages'), seconds: chosen('seconds'), bytes: chosen('bytes') };
 }
 
-/** Marks lie this part of a limit apart, so messages go that much later than they might. */
+/** Samples are 1/16 of the limit apart, so trimming can lag by that much. */
 const partsOfLimit = 16;
-/** They also lie this part of what the stream holds apart, but not less than some bytes, so that what it holds is known. */
+/**
+ * Samples are also at most 1/4 of the stream's size apart, above a minimum spacing, so that its size can be estimated.
+ */
 const partsOfHeld = 4;
 const leastStepBytes = 2 ** 20;
 const marksMax = 80;
 
-/** What the head of a stream says about it. */
+/** The head fields that determine retention. */
 interface Kept {
   readonly first: number;
   readonly next: number;
-  /** Where the numbers of former clusters ended, newest first. */
+  /** Where numbering stopped at each restore from backup, newest first. */
   readonly rewinds: readonly LeftOut[];
   readonly retention: Retention;
   readonly marks: readonly StreamMark[];
 }
 
-/** Returns the number of the first message that is kept at a time. */
+/** Returns the first retained message number at the given time. */
 export function firstKept({ first, next, rewinds, retention, marks }: Kept, timeMs: number): number {
   const { messages, seconds = Infinity, bytes = Infinity } = retention;
   const total = marks.at(-1)?.bytes ?? 0;
@@ -49,7 +53,7 @@ export function firstKept({ first, next, rewinds, retention, marks }: Kept, time
   return Math.max(first, byMarks, messages === undefined ? first : numberBack(next, rewinds, messages));
 }
 
-/** Counts messages back from the end, over the numbers that a rebuilt cluster has left out. */
+/** Counts messages back from the end, skipping the gaps left by rebuilds. */
 function numberBack(next: number, rewinds: Kept['rewinds'], count: number): number {
   let end = next;
   let left = count;
@@ -63,7 +67,8 @@ function numberBack(next: number, rewinds: Kept['rewinds'], count: number): numb
 }
 
 /**
- * Returns the marks after an append that ends before `end.number`; `end.bytes` are those of the append. The stream may hold `maxBytes`.
+ * Returns the samples after an append of `end.bytes` that ends before `end.number`. `maxBytes` is the stream's size
+ * limit.
  */
 export function marksAfter(
   { retention, marks, first }: Kept,
@@ -84,40 +89,40 @@ export function marksAfter(
   return neededMarks([...earlier, added], first);
 }
 
-/** The last one of those that are gone stays: it says how much is gone. */
+/** Drops trimmed samples except the last, which records how much has been trimmed. */
 export function neededMarks(marks: readonly StreamMark[], first: number): readonly StreamMark[] {
   const needed = marks.slice(Math.max(0, lastGone(marks, first)));
   return needed.length > marksMax ? needed.toSpliced(1, needed.length - marksMax) : needed;
 }
 
-/** Returns the marks with `closer` in place of those that lie among these. */
+/** Replaces the samples in the range of `closer` with those denser samples. */
 export function marksWith(marks: readonly StreamMark[], closer: readonly StreamMark[]): readonly StreamMark[] {
   const [from, to] = [closer[0]?.number ?? 0, closer.at(-1)?.number ?? 0];
   return [...marks.filter(({ number }) => number < from), ...closer, ...marks.filter(({ number }) => number > to)];
 }
 
-/** Returns the marks when one of the messages before some of them, the one with this number, was deleted by itself. */
+/** Adjusts the samples for the deletion of one message. */
 export function marksWithout(marks: readonly StreamMark[], number: number, bytes: number): readonly StreamMark[] {
   return marks.map((mark) => (mark.number > number ? { ...mark, bytes: Math.max(0, mark.bytes - bytes) } : mark));
 }
 
-/** Returns how many bytes the messages have that are kept. Those of the oldest ones may count for some time after these are gone. */
+/** Estimates the size of the retained messages. Recently trimmed messages may still be counted. */
 export function heldBytes({ first, marks }: Pick<Kept, 'first' | 'marks'>): number {
   return (marks.at(-1)?.bytes ?? 0) - (marks[lastGone(marks, first)]?.bytes ?? 0);
 }
 
-/** Returns the place of the last mark before which nothing is kept, -1 without one. */
+/** Returns the index of the last sample with no retained message before it, or -1. */
 function lastGone(marks: readonly StreamMark[], first: number): number {
   return marks.findLastIndex(({ number }) => number <= first);
 }
 
-/** Numbers that a cluster which was made anew leaves out, since the lost one may have given them to messages after the last backup. */
+/** How many numbers a rebuilt cluster skips, because the lost cluster may have assigned them after its last backup. */
 export const numbersAfterRewind = 2 ** 40;
 
-/** Numbers that are no messages, from `next` on. */
+/** A gap in the numbering that starts at `next`. */
 export interface LeftOut {
   readonly next: number;
-  /** How many times `numbersAfterRewind` they are; undefined: once. */
+  /** The gap's length in multiples of `numbersAfterRewind`; defaults to 1. */
   readonly jumps?: number | undefined;
 }
 

@@ -1,4 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+// A checkpoint backs up the rows that are not yet in chunks, so that they survive the loss of all nodes. The shard's
+// leader uploads rows as parts, then publishes a manifest, named by log index, that lists the parts needed for a
+// restore. Most checkpoints add only the rows changed since the previous one. A full checkpoint is taken when the
+// increments grow too large or the log has been compacted. Superseded objects are listed as garbage and deleted after a
+// grace period.
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { toHex } from '@shortlink/common/bytes.ts';
 import { checkpointName, checkpointPrefix, checkpointRowsName } from '../../../core/backup/backup-names.ts';
@@ -39,10 +44,7 @@ const randomBytes = 8;
 /** Objects of further attempts that fail in a row are left to the search for orphans. */
 const abandonedMax = 100;
 
-/**
- * Takes the checkpoints of a shard: uploads the rows that are in no chunk yet, so that they survive the loss of all
- * nodes. An instance is for one term in which this node leads the shard.
- */
+/** Takes a shard's checkpoints during one term in which this node leads it. */
 export class ShardCheckpoints {
   readonly #context: ChunkContext;
   readonly #led: LedShard;

@@ -11,26 +11,26 @@ import type { ShardWatch, WatchedShard } from '../base/shard-watch.ts';
 import { findDeadMessages, mayHaveStreams } from './find-dead-messages.ts';
 import { oldChunks } from './old-chunks.ts';
 
-/** What is left of `streams.eraseWithinMs` when rows reach chunks late and objects leave the store late. */
+/** Timing derived from `streams.eraseWithinMs`, after allowing for upload and garbage collection delays. */
 export interface ErasureSettings {
-  /** A chunk with messages that nobody can read is merged once it is so old, even if no merge is due. */
+  /** A chunk with dead messages is rewritten at this age, even if no merge is due. */
   readonly rewriteAfterMs: number;
-  /** Time between two searches for such messages in a shard. */
+  /** The interval between scans of a shard for dead messages. */
   readonly searchEveryMs: number;
 }
 
 interface Found extends Erasure {
   /** When the chunk was written, by the clock of the object store. */
   readonly writtenMs: number;
-  /** A merge has written outputs. If it is given up, the next one waits for the next search. */
+  /** Whether a merge has written outputs. If it is abandoned, the retry waits for the next scan. */
   wasMerged: boolean;
 }
 
-/** A time in which this node leads a shard without a break. */
+/** An uninterrupted period in which this node leads a shard. */
 interface Tenure {
   /** On the monotonic clock. */
   readonly sinceMs: number;
-  /** The period of searches in which it began. */
+  /** The scan period in which the tenure began. */
   readonly period: number;
 }
 
@@ -41,24 +41,25 @@ interface Search {
   readonly lacksRoom: boolean;
 }
 
-/** How long a new leader waits with its first search, so that a rolling restart costs one search, and not one for each node. */
+/** Delays a new leader's first scan, so that a rolling restart causes one scan instead of one per node. */
 const settleMaxMs = 60 * 60_000;
-/** The same as a part of the time between two searches, if that is shorter. */
+/** Caps that delay at this fraction of the scan interval. */
 const settleShare = 0.1;
-/** Time between two searches in a shard whose nodes lack room on their disks. */
+/** The scan interval for a shard whose nodes are low on disk space. */
 const urgentEveryMs = 60 * 60_000;
-/** Part of its chunks that such a shard must get rid of by a merge, whatever their age. */
+/** Such a shard merges chunks of any age if that reclaims at least this fraction of their size. */
 const worthwhile = 0.1;
 /** Pause for a shard after a failure. */
 const retryAfterMs = 60_000;
-/** The searches of shards are spread evenly over the time between two of them (golden ratio). */
+/** The golden ratio spreads the shards' scans evenly over the interval. */
 const spread = 0.618;
 
 /**
- * Looks for messages of streams that were deleted and still lie in old chunks (`streams.eraseWithinMs`), in the shards that this
- * node leads. A chunk in which the search before found none waits for the next one, so that it is not written again for each message
- * that was deleted just now. Nothing is stored: the age of a chunk is that of its object, and the periods of searches follow from the
- * clock. So a new leader cannot know what was searched before: it searches soon, and what it finds counts at once.
+ * Enforces `streams.eraseWithinMs` by scanning the shards that this node leads for deleted messages in old chunks. A
+ * chunk that was clean in the previous scan waits one more scan, so that each new deletion does not trigger a rewrite.
+ *
+ * The schedule is not persisted: chunk age comes from the object store and scan periods from the clock. A new leader
+ * has no scan history, so it scans early and acts on the first result.
  */
 export class ErasureSchedule {
   readonly #context: ChunkContext;
@@ -73,9 +74,9 @@ export class ErasureSchedule {
   /** When the last search of each shard ended, on the monotonic clock. */
   readonly #searchedAtMs = new Map<ShardId, number>();
   readonly #found = new Map<ShardId, Found>();
-  /** Chunks in which the last search of each shard found such messages. */
+  /** The chunks in which each shard's last scan found dead messages. */
   readonly #suspects = new Map<ShardId, { readonly period: number; readonly chunks: ReadonlySet<string> }>();
-  /** Since when the searches of a shard fail, on the monotonic clock. */
+  /** When each shard's scans started failing, on the monotonic clock. */
   readonly #failingSinceMs = new Map<ShardId, number>();
   #stopped = false;
 
@@ -96,7 +97,7 @@ export class ErasureSchedule {
     const { clock, observer } = this.#context;
     for (const { shard, records } of shards) {
       const found = this.#found.get(shard);
-      // Also when the merge fails: others that are due must not wait for it for ever. The next search tries again.
+      // This applies even if the merge fails, so that it cannot starve other merges. The next scan retries it.
       if (found !== undefined && records.merge !== undefined)
         found.wasMerged ||= records.merge.inputs.includes(found.chunk);
       if (!records.chunks.some(({ object }) => object.name === found?.chunk)) this.#found.delete(shard);
@@ -112,7 +113,7 @@ export class ErasureSchedule {
     observer.deadMessageAges(new Map(led.map(({ shard }) => [shard, this.#ageOf(shard)])));
   }
 
-  /** Returns a chunk that is to be merged because of its messages. */
+  /** Returns a chunk that must be rewritten to erase dead messages. */
   overdueChunk(shard: ShardId): Erasure | undefined {
     const found = this.#found.get(shard);
     return found?.wasMerged === true ? undefined : found;
@@ -179,7 +180,7 @@ export class ErasureSchedule {
     this.#found.set(shard, found);
   }
 
-  /** Returns a shard as the last round saw it; undefined when this node does not search it any more. */
+  /** Returns the latest view of the shard; undefined if this node no longer scans it. */
   #latest({ shard, tenure }: Search): WatchedShard | undefined {
     if (this.#stopped || this.#tenures.get(shard) !== tenure) return undefined;
     return this.#watch.latest.find((watched) => watched.shard === shard);

@@ -18,17 +18,17 @@ import { ObjectMissingError } from '../object-store/object-source.ts';
 import { rowsOfChunk } from './rows-of-chunk.ts';
 
 export interface DeadMessages {
-  /** Names of the chunks that have some. One may have left the chunk set meanwhile. */
+  /** The chunks that contain dead messages. Some may have left the chunk set since. */
   readonly chunks: ReadonlySet<string>;
-  /** About how much smaller chunks are without them. */
+  /** The estimated space that erasing them would reclaim. */
   readonly bytes: number;
 }
 
-/** How far a search has come. */
+/** The progress of a scan. */
 interface Progress {
   /** Names of chunks. */
   readonly found: Set<string>;
-  /** Sizes of rows, which chunks hold compressed. */
+  /** Uncompressed row sizes. */
   keptBytes: number;
   deadBytes: number;
   readonly lasting: RetainedRows;
@@ -42,9 +42,9 @@ export function mayHaveStreams({ object: { firstKey, lastKey } }: ChunkRecord): 
 }
 
 /**
- * Finds messages that a merge of all chunks would drop, by reading the rows of streams as the merge would. That may take so long
- * that chunks are merged and deleted meanwhile; the search goes on in those that took their place.
- * @param latest returns the shard as it is now; undefined when nobody wants the result any more.
+ * Finds the messages that a full merge would drop, by reading stream rows as the merge would. If chunks are merged and
+ * deleted during the scan, it continues in their replacements.
+ * @param latest returns the shard's current state, or undefined to cancel.
  * @throws ObjectStoreError, ObjectMissingError, ChunkCorruptError
  */
 export async function findDeadMessages(
@@ -72,7 +72,7 @@ export async function findDeadMessages(
   return { chunks: found, bytes: storedBytes(progress, watched?.records.chunks ?? []) };
 }
 
-/** Returns how much of the chunks the dead rows take, if all rows are compressed alike. */
+/** Estimates the stored size of the dead rows, assuming a uniform compression ratio. */
 function storedBytes({ keptBytes, deadBytes }: Progress, chunks: readonly ChunkRecord[]): number {
   const chunkBytes = bytesOf({ chunks: chunks.filter(mayHaveStreams) });
   return deadBytes === 0 ? 0 : deadBytes * Math.min(1, chunkBytes / (keptBytes + deadBytes));
@@ -80,14 +80,14 @@ function storedBytes({ keptBytes, deadBytes }: Progress, chunks: readonly ChunkR
 
 const sizeOf = (row: ChunkRow | undefined): number => (row === undefined ? 0 : row.key.length + row.value.length);
 
-/** Limits of time count as in a merge of all chunks that begins now. */
+/** Evaluates age limits as a full merge starting now would. */
 function completeUntilMs({ clock }: ChunkContext, { view, records: { chunks } }: WatchedShard): number {
   const inputs = chunks.map(({ object }) => object.name);
   const timeMs = Math.max(view.timeMs, clock.nowMs());
   return coveredUntilMs({ inputs }, { chunks, generations: view.generations, timeMs });
 }
 
-/** Reads from the last key on. */
+/** Resumes reading from the last key. */
 async function readOn(
   context: ChunkContext,
   { records: { chunks } }: WatchedShard,

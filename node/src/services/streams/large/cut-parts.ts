@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Cuts a value that arrives in pieces into parts of one size, and tells small values from large ones.
+// Splits an incoming value into fixed-size parts, and distinguishes small values from large ones.
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 
-/** Bytes in their order. The next piece is asked for when there is room for it. */
+/** A byte stream with backpressure: the consumer pulls each piece when it is ready. */
 export type Pieces = AsyncIterable<Uint8Array>;
 
 /** Yields parts of `partBytes`; the last one may be shorter. */
@@ -24,10 +24,10 @@ export async function* cutParts(pieces: Pieces, partBytes: number): AsyncGenerat
   if (length > 0) yield part.subarray(0, length);
 }
 
-/** Returns a value that has at most `maxBytes`; a longer one stays in pieces, of which the first ones are in memory. */
+/** Buffers a value of up to `maxBytes`. A longer value is returned as a stream that starts with the buffered data. */
 export async function wholeOrPieces(pieces: Pieces, maxBytes: number): Promise<Uint8Array | Pieces> {
   const iterator = pieces[Symbol.asyncIterator]();
-  // Copied, since the writer decides how many pieces there are, and each may hold on to a larger buffer.
+  // Copy the pieces: the client controls their number, and each may retain a larger buffer.
   const first = new ByteWriter();
   while (first.length <= maxBytes) {
     const next = await iterator.next();

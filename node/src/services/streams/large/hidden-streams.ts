@@ -18,9 +18,9 @@ import { lineageOf } from '../stream-offset.ts';
 import { pageOf } from '../stream-page.ts';
 import type { StreamPage } from '../stream-page.ts';
 
-/** Parts that no message has named for this long are given up. */
+/** The TTL of parts that no message references yet. */
 export const unnamedSeconds = 3600;
-/** A change of the leader must not end a long upload. */
+/** Long enough for an upload to survive a leader change. */
 const timeoutMs = 30_000;
 const pageMaxBytes = 1024 * 1024;
 const settings: StreamSettings = {
@@ -58,7 +58,7 @@ export async function appendPart(
   });
 }
 
-/** Returns some parts from a number on; undefined when the stream is gone. */
+/** Returns a page of parts starting at a number; undefined if the stream no longer exists. */
 export async function readPartsFrom(
   { shards }: ServiceDependencies,
   name: string,
@@ -70,7 +70,7 @@ export async function readPartsFrom(
   return result?.kind === 'streamRead' ? pageOf(result, from) : undefined;
 }
 
-/** Deletes a hidden stream, after which no message can name it, and then frees what it has. May be repeated. */
+/** Deletes a hidden stream, so that no message can reference it, then frees its parts. Idempotent. */
 export async function freeHidden(dependencies: ServiceDependencies, name: string, actor?: Caller): Promise<void> {
   const { verdict, next } = await propose(dependencies, actor, {
     type: 'changeStream',
@@ -91,7 +91,7 @@ export async function freeHidden(dependencies: ServiceDependencies, name: string
   }
 }
 
-/** Writes an entry that changes no row: the time of a shard stands still while nobody writes to it. `name`: of any hidden stream there. */
+/** Proposes a no-op entry, because shard time advances only on writes. `name` is any hidden stream in the shard. */
 export async function advanceShardTime({ shards }: ServiceDependencies, name: string): Promise<void> {
   await proposeCommand(shards, { type: 'freeParts', name, from: 1, count: 0, isLast: false }, { timeoutMs });
 }

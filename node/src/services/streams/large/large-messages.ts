@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Appends and reads messages that are larger than a row may be, all or nothing, in little memory.
+// Appends and reads messages that exceed the row size limit, using bounded memory. The value is first written in parts
+// to a hidden stream in the same shard. One final append references those parts and makes the message visible
+// atomically. The janitor frees the parts of abandoned uploads and deleted messages.
 import { emptyBytes } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { isJson } from '@shortlink/common/json-type.ts';
@@ -25,13 +27,13 @@ export interface LargeMessage {
 }
 
 export interface LargeMessages {
-  /** Of one message. */
+  /** The maximum message size. */
   readonly maxBytes: number;
-  /** Waits for what a writer sends before its value. @throws ServiceError timeout */
+  /** Applies the idle timeout to data that precedes the value. @throws ServiceError timeout */
   inTime<T>(sent: Promise<T>): Promise<T>;
-  /** Returns a value that has at most `wholeBytes`; a longer one stays in pieces. @throws ServiceError timeout */
+  /** Buffers a value of up to `wholeBytes`, and streams a longer one. @throws ServiceError timeout */
   receive(pieces: Pieces, wholeBytes: number): Promise<Uint8Array | Pieces>;
-  /** Appends one message. `timeoutMs` is for its last step: its value may take as long as it comes. */
+  /** Appends one message. `timeoutMs` covers only the final commit, not the upload. */
   append(
     stream: string,
     append: Omit<Append, 'messages'>,
@@ -42,7 +44,7 @@ export interface LargeMessages {
   valueOf(stream: string, message: NewMessage, options: QueryOptions): Pieces;
 }
 
-/** Each of them holds some parts in memory. */
+/** Limits concurrent uploads, each of which buffers several parts. */
 const appendsMax = 32;
 
 export function newLargeMessages(tools: PartsTools, streams: StreamService): LargeMessages {
@@ -83,13 +85,13 @@ async function appendLarge(
 ): Promise<StreamResult> {
   const { timeoutMs, idempotencyKey, actor } = options;
   const head = await streams.head(stream, { timeoutMs, consistency: 'linearizable' });
-  // What has an idempotency key may have been answered before the stream was closed or deleted.
+  // A request with an idempotency key may have succeeded before the stream was closed or deleted.
   const isNew = idempotencyKey === undefined;
   if (isNew && head === undefined && append.create === undefined) return streamResult('notFound', undefined);
-  // So may what a producer sends.
+  // The same applies to a producer's batch.
   if (isNew && head?.isClosed === true && append.producer === undefined && append.onlyCreates !== true)
     return streamResult('closed', head);
-  // Always named: somebody else may create the stream meanwhile, for JSON.
+  // Always set the type, because another client may create a JSON stream with this name during the upload.
   const contentType = append.contentType ?? head?.settings.contentType ?? append.create?.contentType ?? '';
   if (isJson(contentType))
     throw new ServiceError(
@@ -106,7 +108,7 @@ async function appendLarge(
     throw error;
   }
   const messages = [{ headers: message.headers, value: emptyBytes, parts }];
-  // Where the answer is lost, the message may be there: then only the janitor knows whether the parts are needed.
+  // If the response is lost, the message may have been committed, so leave the parts for the janitor.
   const result = await streams.append(stream, { ...append, contentType, messages }, options);
   if (result.verdict !== 'done') free();
   return result;

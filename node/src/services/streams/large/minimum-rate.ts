@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// Gives up a large message whose writer has stopped, or sends so little that it only keeps others out.
+// Aborts stalled or very slow uploads, so that they cannot occupy an upload slot indefinitely.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Clock, Timers } from '../../../ports/clock.ts';
 import type { Pieces } from './cut-parts.ts';
 
-/** In this time at least so much must come. The time that the cluster takes for it does not count. */
+/** The minimum upload rate, as bytes per window. Time spent waiting for the cluster is excluded. */
 const windowMs = 60_000;
 const windowBytes = 256 * 1024;
 
-/** Passes pieces on. @throws ServiceError timeout */
+/** Forwards pieces while enforcing the minimum rate. @throws ServiceError timeout */
 export async function* withMinimumRate(
   pieces: Pieces,
   { clock, timers }: { readonly clock: Clock; readonly timers: Timers },
@@ -28,12 +28,12 @@ export async function* withMinimumRate(
       yield next.value;
     }
   } finally {
-    // A source that still waits for its writer ends only when that does.
+    // Do not await this: a source blocked on its client finishes only when the client does.
     source.return?.().catch(() => undefined);
   }
 }
 
-/** Waits for something that a writer is to send. @throws ServiceError timeout */
+/** Waits a limited time for data from the client. @throws ServiceError timeout */
 export async function withIdleTimeout<T>(work: Promise<T>, timers: Timers, limitMs = windowMs): Promise<T> {
   const { promise, reject } = Promise.withResolvers<never>();
   const cancel = timers.after(limitMs, () => reject(tooSlow()));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the value of a large message, part after part.
+// Streams the value of a large message.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { partsName } from '../../../core/statemachine/rows/message-parts.ts';
 import type { MessageParts } from '../../../core/statemachine/rows/message-parts.ts';
@@ -7,8 +7,8 @@ import type { QueryOptions, ServiceDependencies } from '../../shared/dependencie
 import { readPartsFrom } from './hidden-streams.ts';
 
 /**
- * Yields the parts of a value. The next ones are read when these were taken.
- * @throws ServiceError gone when the message is deleted meanwhile
+ * Yields a value's parts, reading them on demand.
+ * @throws ServiceError gone if the message is deleted during the read
  */
 export async function* readParts(
   dependencies: ServiceDependencies,

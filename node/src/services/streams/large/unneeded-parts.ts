@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Frees the parts of large messages that nobody can read any more.
+// Frees the parts of large messages that are no longer readable.
 import { assert } from '@shortlink/common/assert.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { ReadOp, ReadResult } from '../../../core/statemachine/reads/reads.ts';
@@ -13,7 +13,7 @@ const options = { timeoutMs: 30_000, consistency: 'linearizable' } as const;
 const pageNames = 100;
 
 interface Owned {
-  /** Of the hidden stream. */
+  /** The name of the hidden stream. */
   readonly name: string;
   readonly owner: PartsOwner;
 }
@@ -34,7 +34,7 @@ export async function* hiddenStreamsOf(tools: ServiceDependencies, shard: ShardI
   }
 }
 
-/** Frees those of some hidden streams that nobody can read any more. */
+/** Frees any of the given hidden streams that are no longer readable. */
 export async function freeUnneededParts(
   tools: ServiceDependencies,
   shard: ShardId,
@@ -43,7 +43,7 @@ export async function freeUnneededParts(
   for (const name of await unneeded(tools, shard, names)) await freeHidden(tools, name);
 }
 
-/** Returns the hidden streams that have ended without a message, and those whose message is gone. Neither can change any more. */
+/** Returns hidden streams that expired uncommitted or whose message was removed. Both states are final. */
 async function unneeded(
   tools: ServiceDependencies,
   shard: ShardId,
@@ -81,7 +81,7 @@ async function areThere(
   const streams = [...new Set(owned.map(({ owner }) => owner.stream))];
   const heads = await headsOf(tools, shard, streams);
   const firsts = new Map(streams.map((stream, i) => [stream, heads[i]?.first ?? Infinity]));
-  // Only what was not cut off: then the row is that of the message, and small.
+  // Skip trimmed messages, so that each read returns the message's own small row.
   const kept = owned.filter(({ owner }) => owner.number >= (firsts.get(owner.stream) ?? Infinity));
   const rows = await read(
     tools,

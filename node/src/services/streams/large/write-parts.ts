@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes the value of a large message into a hidden stream, with a few parts on their way at a time.
+// Writes a large message's value to a hidden stream, with several parts in flight.
 import { toHex } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { partsName } from '../../../core/statemachine/rows/message-parts.ts';
@@ -23,10 +23,10 @@ export interface PartsTools extends ServiceDependencies {
 }
 
 export const partBytes = 256 * 1024;
-/** So much of a message is in memory, and one part more. */
+/** An upload buffers at most this many parts, plus one. */
 const underWayMax = 8;
 
-/** Writes all parts. When it fails, those that were written are unnamed, and are for the caller to free. */
+/** Writes all parts. On failure, the caller must free the parts already written. */
 export async function writeParts(
   tools: PartsTools,
   { stream, id, pieces }: { readonly stream: string; readonly id: string; readonly pieces: Pieces },
@@ -73,7 +73,7 @@ class PartsOnTheirWay {
     this.#actor = actor;
   }
 
-  /** Resolves when there is room for another part. @throws what an earlier part has failed with */
+  /** Resolves when another part can be added. @throws the error of an earlier part */
   async add(value: Uint8Array): Promise<void> {
     this.check();
     const number = ++this.#count;
@@ -95,7 +95,7 @@ class PartsOnTheirWay {
     if (this.#failure !== undefined) throw this.#failure.error;
   }
 
-  /** Parts may overtake each other on their way: one that comes too early is sent again after the one before it. */
+  /** Parts can be reordered in flight. A part that arrives early is resent after its predecessor. */
   async #append(number: number, value: Uint8Array, before: Promise<void>): Promise<void> {
     let { verdict, next } = await appendPart(this.#tools, this.#name, { number, value }, this.#actor);
     if (verdict === 'expected' && next < number) {

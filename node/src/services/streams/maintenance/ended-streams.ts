@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Collects the streams of a shard that have ended by their time, so that watchers learn of it and their names leave the index.
+// Deletes a shard's expired streams, which notifies watchers and removes their index rows.
 import { assert } from '@shortlink/common/assert.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { reminderOf, remindersPrefix } from '../../../core/statemachine/rows/stream-index.ts';
@@ -8,7 +8,7 @@ import type { ServiceDependencies } from '../../shared/dependencies.ts';
 const options = { timeoutMs: 30_000, consistency: 'linearizable' } as const;
 const pageNames = 200;
 
-/** Reads reminders up to the first that is not due, however many streams there are. @throws ServiceError */
+/** Stops at the first reminder that is not due, so unexpired streams cost nothing. @throws ServiceError */
 export async function collectEndedStreams({ shards, clock }: ServiceDependencies, shard: ShardId): Promise<void> {
   const nowMs = clock.nowMs();
   for (let after: string | undefined = ''; after !== undefined;) {

@@ -14,11 +14,11 @@ interface JanitorTools extends ServiceDependencies {
   readonly onError: (error: unknown) => void;
 }
 
-/** The leader of a shard looks through it this often. It does no harm when several nodes do so at once. */
+/** How often a leader scans its shard. Concurrent scans by several nodes are harmless. */
 const everyMs = 10 * 60_000;
 const options = { timeoutMs: 30_000, consistency: 'linearizable' } as const;
 
-/** Decides when the streams of which shards are tidied: those that have ended, and the parts of large messages that are gone. */
+/** Schedules the cleanup of expired streams and of unreferenced large message parts. */
 export class StreamJanitor {
   readonly #tools: JanitorTools;
   #isStopped = false;
@@ -34,7 +34,7 @@ export class StreamJanitor {
     this.#cancel();
   }
 
-  /** Looks through all shards that this node leads. */
+  /** Scans all shards that this node leads. */
   async round(): Promise<void> {
     const map = this.#tools.shards.map();
     if (map === undefined || levelOf(map) < streamLevel) return;
@@ -58,7 +58,7 @@ export class StreamJanitor {
     return new Set(replicas.flatMap(({ shard, role }) => (role === 'leader' ? [shard] : [])));
   }
 
-  /** What fails is tried again in the next round, and keeps nothing else from being done. */
+  /** A failed task does not block the others and is retried in the next round. */
   async #try(work: () => Promise<void>): Promise<void> {
     try {
       await work();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Names the creators of links that other commands of the same entry change or remove. It changes nothing: it is there for those who follow the log, since
-// a tombstone does not name its creator.
+// Records the creators of links that other commands in the same entry change or remove. It has no effect on state:
+// watches read it from the log, because a tombstone does not record the creator.
 import type { CommandSpec } from '../base/command-spec.ts';
 
 export interface LinkOwner {
@@ -10,9 +10,9 @@ export interface LinkOwner {
 
 export interface NoteOwners {
   readonly type: 'noteOwners';
-  /** The leader saw the rows at this index. Entries after it were on their way, and may have given the codes to others. */
+  /** The index at which the leader read the rows. Later in-flight entries may have reassigned the codes. */
   readonly seenIndex: number;
-  /** A code that is missing here belonged to nobody. */
+  /** A code that is not listed had no owner. */
   readonly owners: readonly LinkOwner[];
 }
 

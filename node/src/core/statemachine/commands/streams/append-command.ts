@@ -8,7 +8,7 @@ import type { Dedup } from '../base/dedup.ts';
 export interface Producer {
   readonly id: string;
   readonly epoch: number;
-  /** Counts the batches of an epoch from 0. */
+  /** The batch number within the epoch, starting at 0. */
   readonly sequence: number;
 }
 
@@ -16,29 +16,29 @@ export interface AppendStream {
   readonly type: 'appendStream';
   readonly dedup: Dedup;
   readonly name: string;
-  /** Names the cluster, so that numbers are not given twice after a rebuild from its bucket. */
+  /** Identifies the cluster, so that message numbers are not reused after a restore from backup. */
   readonly lineage: number;
-  /** The count of rebuilds of the cluster; undefined: none. */
+  /** How many times that cluster's data has been rebuilt from backup; undefined if never. */
   readonly rebuilds?: number | undefined;
-  /** Creates the stream if there is none; undefined: it must exist. */
+  /** Settings for creating a missing stream. If undefined, the stream must exist. */
   readonly create: StreamSettings | undefined;
-  /** Writes nothing to a stream that exists: it must have the settings of `create`. */
+  /** If the stream exists, only checks that its settings match `create`. */
   readonly onlyCreates: boolean;
-  /** As `encodeMessages` gives them; there may be none. */
+  /** Zero or more messages, encoded by `encodeMessages`. */
   readonly messages: Uint8Array;
   readonly closes: boolean;
-  /** That the stream must have; undefined: any. */
+  /** The expected content type; undefined skips the check. */
   readonly contentType: string | undefined;
-  /** Number that the first message must get; undefined: any. */
+  /** The expected number of the first message; undefined skips the check. */
   readonly expected: number | undefined;
   readonly order: string | undefined;
   readonly fence: string | undefined;
   readonly producer: Producer | undefined;
-  /** Whether each message is a JSON value. Without it a stream of JSON takes none. */
+  /** Whether every message is valid JSON. Required for appends to a JSON stream. */
   readonly isJson?: boolean | undefined;
-  /** What the stream may hold with these messages; undefined: as much as it likes. */
+  /** The maximum stream size after this append; undefined means unlimited. */
   readonly maxBytes?: number | undefined;
-  /** The value of the one message, if it is large: it is in a hidden stream already. */
+  /** For a large message, a reference to its value, which is already stored in a hidden stream. */
   readonly parts?: Pick<MessageParts, 'id' | 'bytes'> | undefined;
   readonly cold?: ColdLookupResult | undefined;
   readonly coldProducer?: ColdLookupResult | undefined;

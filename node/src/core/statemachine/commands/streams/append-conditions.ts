@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides whether a stream takes an append: what its producer has sent before, and what the writer demands.
+// Checks an append against the producer's history and the writer's preconditions.
 import { compareBytes, utf8 } from '@shortlink/common/bytes.ts';
 import { isJson } from '@shortlink/common/json-type.ts';
 import type { StreamResult } from '../../results/stream-result.ts';
@@ -10,7 +10,7 @@ import { firstKept, heldBytes } from '../../rows/stream-retention.ts';
 import type { AppendStream, Producer } from './append-command.ts';
 import { continued, streamResult } from './stream-state.ts';
 
-/** Returns why a stream that exists takes nothing from this writer; undefined when it does. */
+/** Returns the result if an existing stream rejects or deduplicates the append; otherwise undefined. */
 export function refusalOf(
   command: AppendStream,
   head: StreamHead,
@@ -18,12 +18,12 @@ export function refusalOf(
 ): StreamResult | undefined {
   const { producer, contentType, closes } = command;
   const count = countOfMessages(command.messages);
-  // First of all what was answered before: a retry gets the same answer, whatever has happened since.
+  // Check for duplicates first, so that a retry gets the original result even if the stream has changed since.
   const repeated = producer && producerRefusal(producer, { head, state, count });
   if (repeated !== undefined) return repeated;
   if (head.isClosed) {
     if (!closes || count > 0 || producer !== undefined) return streamResult('closed', head);
-    // Without the order: a close that is repeated names the one that it has set itself.
+    // Skip the order check: a retried close carries the value that it set itself.
     return streamResult(unmetCondition({ ...command, order: undefined }, head) ?? 'done', head);
   }
   if (count > 0 && contentType !== undefined && contentType !== head.settings.contentType)
@@ -31,18 +31,18 @@ export function refusalOf(
   return undefined;
 }
 
-/** Returns which condition of the writer is not met by the head that numbers its messages, which may be about to be created. */
+/** Returns the first failed precondition. `head` may belong to a stream that is about to be created. */
 export function unmetCondition(command: AppendStream, head: StreamHead): 'fence' | 'expected' | 'order' | undefined {
   const { fence, expected, order } = command;
   if (fence !== undefined && fence !== head.fence) return 'fence';
-  // An append without messages makes no jump after a rebuild, and may name the number on either side of it.
+  // An empty append does not skip numbers after a rebuild, so accept the number on either side of the gap.
   if (expected !== undefined && expected !== head.next && expected !== continued(head, command).next) return 'expected';
   if (order !== undefined && head.order !== undefined && compareBytes(utf8(order), utf8(head.order)) <= 0)
     return 'order';
   return undefined;
 }
 
-/** Returns why the messages do not fit into the stream, which may be about to be created; undefined when they do. */
+/** Checks the messages against the stream's content type and size limit. The stream may be about to be created. */
 export function validateMessages(
   command: AppendStream,
   head: StreamHead,
@@ -52,9 +52,9 @@ export function validateMessages(
   const count = countOfMessages(messages);
   if (count === 0) return undefined;
   if (isJson(head.settings.contentType) && command.isJson !== true) return 'notJson';
-  // A stream that drops its oldest messages in time has room by itself, but only once it has taken the new ones.
+  // A stream with size-based retention frees space automatically, but only after accepting the new messages.
   const { bytes: keptBytes = Infinity } = head.retention;
-  // Messages that the new ones push out by their number do not count.
+  // Exclude messages that this append evicts under the count limit.
   const first = firstKept({ ...head, next: head.next + count }, timeMs);
   const held = keptBytes <= maxBytes ? 0 : heldBytes({ first, marks: head.marks });
   return held + messages.length + (parts?.bytes ?? 0) > maxBytes ? 'full' : undefined;
@@ -79,7 +79,7 @@ function producerRefusal({ epoch, sequence }: Producer, { head, state, count }: 
   if (sequence === last + 1) return undefined;
   if (sequence > last) return streamResult('gap', head, { epoch, sequence: last + 1 });
   const answer = state.answers.find((one) => one.sequence === sequence);
-  // No message has the number 0: those of this batch are forgotten, and `next` is the end of the stream.
+  // The batch's numbers are no longer known. Report 0, which is never a message number, and the stream's end as `next`.
   if (answer === undefined) return streamResult('repeated', head, { ...known, first: 0 });
   return streamResult('repeated', head, { ...known, first: Math.max(1, answer.next - count), next: answer.next });
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Creates a stream, or appends messages to it, or closes it, or does several of these at once.
+// Creates, appends to or closes a stream, in any combination.
 import { defined } from '@shortlink/common/assert.ts';
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
@@ -76,11 +76,11 @@ export const appendStream: CommandSpec<AppendStream> = {
     command.parts === undefined ? apply(context, command) : applyLarge(context, command, apply),
 };
 
-/** What an append goes on from. */
+/** The existing state that an append builds on. */
 interface Ground {
-  /** Undefined: the stream is created. */
+  /** Undefined if the append creates the stream. */
   readonly living: StreamHead | undefined;
-  /** The last stream of the name. */
+  /** The previous stream with this name. */
   readonly former: StreamHead | undefined;
   readonly known: ProducerState | undefined;
 }
@@ -95,7 +95,7 @@ function apply(context: ApplyContext, command: AppendStream): CommandResult {
   const head = count === 0 ? base : continued(base, command);
   if (!hasNumbersFor(head, count)) return streamResult('noNumbers', ground.living);
   const unmet = unmetCondition(command, head);
-  // Who expected another number learns the one that would be given, which after a rebuild is not the end of the stream.
+  // Report the number that would be assigned. After a rebuild, it differs from the stream's end.
   if (unmet !== undefined) return streamResult(unmet, unmet === 'expected' ? head : ground.living);
   const violation = validateMessages(command, base, timeMs);
   if (violation !== undefined) return streamResult(violation, ground.living);
@@ -116,14 +116,14 @@ function apply(context: ApplyContext, command: AppendStream): CommandResult {
   return streamResult('done', after, { first: head.next, epoch, sequence });
 }
 
-/** Finds the rows that an append depends on. Returns a result when nothing is to be written. */
+/** Loads the rows that an append depends on, or returns a result if there is nothing to write. */
 function findGround(context: ApplyContext, command: AppendStream): Ground | CommandResult {
   const { name, create, producer } = command;
   const found = findHead(context, name, command.cold);
   if (found === 'lookAgain') return { kind: 'lookAgain' };
   const living = liveHead(context, found.value);
   if (living === undefined && create === undefined) return streamResult('notFound', undefined);
-  // The batches before were refused, and may still come.
+  // Earlier batches were rejected and may still be retried.
   if (living === undefined && producer !== undefined && producer.sequence > 0)
     return streamResult('gap', undefined, { epoch: producer.epoch, sequence: 0 });
   if (living !== undefined && command.onlyCreates)
@@ -140,7 +140,7 @@ interface Written {
   readonly revision: Revision;
 }
 
-/** Remembers the answer to a producer. */
+/** Stores the result for deduplicating the producer's retries. */
 function remember(context: ApplyContext, { name, producer }: AppendStream, { head, known, revision }: Written): void {
   const { id, epoch, sequence } = defined(producer, 'producer');
   const earlier = known?.epoch === epoch ? known.answers : [];
@@ -166,7 +166,7 @@ function hasSettings({ settings, isClosed }: StreamHead, wanted: StreamSettings 
   );
 }
 
-/** Goes on counting where an earlier stream of the name has ended. */
+/** Continues the numbering of any earlier stream with this name. */
 function newHead(
   former: StreamHead | undefined,
   { create, lineage, rebuilds }: AppendStream,
@@ -193,7 +193,7 @@ function newHead(
   };
 }
 
-/** In the log, the count of rebuilds lies above the 32 bits of the lineage. */
+/** The log packs the rebuild count above the 32 lineage bits. */
 const lineages = 2 ** 32;
 
 function write(writer: ByteWriter, command: AppendStream): void {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Deletes a stream, cuts off its beginning, deletes one message, sets its fence and limits, or notes that it was used.
+// Deletes or trims a stream, deletes one message, sets the fence or retention, or refreshes the TTL.
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import type { CommandResult } from '../../results/command-result.ts';
@@ -28,7 +28,7 @@ import type { Dedup } from '../base/dedup.ts';
 import { findHead, findStreamRow, liveHead, putHead, putStreamRow, streamResult } from './stream-state.ts';
 import { streamTextProblem } from './stream-texts.ts';
 
-/** In the order of their numbers in the log: new ones go to the end. */
+/** The log stores the array index, so only append to this list. */
 const actions = ['delete', 'trim', 'erase', 'fence', 'use', 'keep', 'keepMarked'] as const;
 
 export interface ChangeStream {
@@ -36,15 +36,18 @@ export interface ChangeStream {
   readonly dedup: Dedup;
   readonly name: string;
   /**
-   * `trim`: messages before `number` are gone. `erase`: the message `number` is gone, in the batch that begins with `batch`. `fence`: from
-   * now on, writers that name a fence must name `text`. `use`: the time of life begins anew. `keep`: as `retention` says.
-   * `keepMarked`: the same with `marks`, which were found after `number` deletions of single messages.
+   * - `trim` deletes the messages before `number`.
+   * - `erase` deletes message `number` from the batch that starts at `batch`.
+   * - `fence` sets the fencing token to `text`.
+   * - `use` refreshes the TTL.
+   * - `keep` sets `retention`.
+   * - `keepMarked` also sets the samples in `marks`, computed when the deletion count was `number`.
    */
   readonly action: (typeof actions)[number];
   readonly number: number;
   readonly batch: number;
   readonly text: string | undefined;
-  /** Undefined: that limit stays as it is. 0: none. */
+  /** An undefined limit is left unchanged; 0 removes the limit. */
   readonly retention: Retention;
   readonly marks?: readonly StreamMark[];
   readonly cold?: ColdLookupResult | undefined;
@@ -77,7 +80,7 @@ function apply(context: ApplyContext, command: ChangeStream): CommandResult {
   const { name, action } = command;
   const found = findHead(context, name, command.cold);
   if (found === 'lookAgain') return { kind: 'lookAgain' };
-  // Whoever deletes a hidden stream must learn how many parts are to be freed, also when it has ended by its time.
+  // Deleting a hidden stream must report how many parts to free, even if the stream has expired.
   const isEnd = action === 'delete' && isPartsName(name);
   const head = isEnd ? found.value : liveHead(context, found.value);
   if (head === undefined) return streamResult('notFound', undefined);
@@ -99,7 +102,7 @@ function withRetention(head: StreamHead, command: ChangeStream, timeMs: number):
   const { marks: closer = [], number: deletions } = command;
   const retention = changedRetention(head.retention, command.retention);
   const end = closer.at(-1)?.number ?? 0;
-  // Otherwise their bytes are out of date, or they are those of an earlier stream of the name.
+  // Otherwise the samples have outdated sizes, or belong to an earlier stream with this name.
   const doFit = deletions === (head.deletions?.count ?? 0) && end > head.first && end <= head.next;
   const marks = doFit ? marksWith(head.marks, closer) : head.marks;
   const first = firstKept({ ...head, retention, marks }, timeMs);
@@ -109,7 +112,7 @@ function withRetention(head: StreamHead, command: ChangeStream, timeMs: number):
 function erase(context: ApplyContext, command: ChangeStream, head: StreamHead): CommandResult {
   const { name, number, batch: first } = command;
   const key = streamBatchKey(name, first);
-  // Messages that were cut off must not return with the row.
+  // Rewriting the row must not bring back trimmed messages.
   const cut = Math.max(0, head.first - first);
   const found = findStreamRow(context, key, command.coldBatch, (batch) => eraseMessage(batch, number - first, cut));
   if (found === 'lookAgain') return { kind: 'lookAgain' };
@@ -117,7 +120,7 @@ function erase(context: ApplyContext, command: ChangeStream, head: StreamHead): 
   const { bytes, freedBytes } = found.value;
   const revision = nextRevision(context);
   putStreamRow(context, key, bytes, revision);
-  // Followers learn of it by the head.
+  // Consumers discover the deletion through the head.
   const deletions = withDeletion(head.deletions ?? noDeletions, number);
   const after = { ...head, deletions, marks: marksWithout(head.marks, number, freedBytes) };
   putHead(context, name, { head: after, wasLiving: true }, revision);

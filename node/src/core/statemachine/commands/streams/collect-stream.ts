@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Deletes a stream that has ended by its time, or moves its reminder on if it was prolonged.
+// Deletes an expired stream, or reschedules its expiry reminder if the TTL was refreshed.
 import type { CommandResult } from '../../results/command-result.ts';
 import { namespaces } from '../../rows/keys.ts';
 import { encodeKvValue } from '../../rows/kv-row.ts';
@@ -14,7 +14,7 @@ import type { CommandSpec } from '../base/command-spec.ts';
 import { numberProblem } from '../base/field-problems.ts';
 import { findHead, liveHead, putHead } from './stream-state.ts';
 
-/** The head and the time of the shard decide, so it may come early, twice, or for an earlier stream of the name. */
+/** The outcome depends only on the head and shard time, so early, duplicate and outdated commands are harmless. */
 export interface CollectStream extends EndReminder {
   readonly type: 'collectStream';
   readonly cold?: ColdLookupResult | undefined;
@@ -47,7 +47,7 @@ function apply(context: ApplyContext, command: CollectStream): CommandResult {
   const before = found.value;
   if (before === undefined) return { kind: 'nothing' };
   const head = liveHead(context, before) ?? { ...before, isDeleted: true, first: before.next };
-  // A stream that lives on enters the index like a new one, with the end that it has now.
+  // A stream that is still live is re-indexed with its current expiry.
   putHead(context, command.name, { head, wasLiving: false }, revision);
   return { kind: 'nothing' };
 }

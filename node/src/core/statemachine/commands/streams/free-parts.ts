@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Removes parts of a large message that is gone, some at a time, and at last the hidden stream that had them.
+// Frees the parts of a deleted large message in batches, and finally the hidden stream that held them.
 import { utf8 } from '@shortlink/common/bytes.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import { namespaces } from '../../rows/keys.ts';
@@ -13,12 +13,12 @@ import type { CommandSpec } from '../base/command-spec.ts';
 import { numberProblem } from '../base/field-problems.ts';
 
 /**
- * The hidden stream must have been deleted, which is final: no message can name these parts any more. So this may be repeated, and needs
- * no look at rows, which are large.
+ * The hidden stream must already be deleted, so no message can reference these parts again. The command is therefore
+ * idempotent and does not need to inspect the large part rows.
  */
 export interface FreeParts {
   readonly type: 'freeParts';
-  /** Of the hidden stream. */
+  /** The name of the hidden stream. */
   readonly name: string;
   /** Number of the first part. */
   readonly from: number;
@@ -27,7 +27,7 @@ export interface FreeParts {
   readonly isLast: boolean;
 }
 
-/** Their rows are read when they are removed, and then are in memory together. */
+/** Bounds memory use: the rows are all read when they are removed. */
 export const freedPartsMax = 16;
 
 export const freeParts: CommandSpec<FreeParts> = {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Removes batches and producers that nobody needs any more from a shard without chunks, where no merge would.
+// Removes obsolete batch and producer rows from shards that have no chunks, and therefore no merges.
 import { emptyBytes } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import type { CommandResult } from '../../results/command-result.ts';
@@ -12,11 +12,14 @@ import type { ApplyContext } from '../base/apply-context.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
 import { numberProblem } from '../base/field-problems.ts';
 
-/** What is gone never comes back, so this may come late or twice. */
+/** Obsolete rows never become live again, so late or duplicate commands are harmless. */
 export interface FreeRows {
   readonly type: 'freeRows';
   readonly keys: readonly Uint8Array[];
-  /** Of the shard when the leader saw the rows. Newer ones stay: a producer may have written to a new stream of the name. */
+  /**
+   * The shard revision at which the leader saw the rows. Newer rows are kept: a producer may have written to a
+   * re-created stream.
+   */
   readonly revision: Revision;
 }
 
@@ -51,7 +54,7 @@ function mayGo(key: Uint8Array): boolean {
 }
 
 function apply(context: ApplyContext, command: FreeRows): CommandResult {
-  // The cluster has got an object store meanwhile: merges do it, and need no tombstones.
+  // An object store has been configured since. Merges now drop these rows without tombstones.
   if (hasOlderRows(context.state)) return { kind: 'nothing' };
   nextRevision(context);
   for (const key of command.keys) {

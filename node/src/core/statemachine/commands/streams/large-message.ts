@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Appends a large message, whose parts are in a hidden stream: from then on readers see all of it, and before nothing.
+// Commits a large message whose parts are in a hidden stream, making it visible atomically.
 import type { CommandResult } from '../../results/command-result.ts';
 import { partsName } from '../../rows/message-parts.ts';
 import { decodeMessages } from '../../rows/stream-batch.ts';
@@ -7,7 +7,7 @@ import type { ApplyContext } from '../base/apply-context.ts';
 import type { AppendStream } from './append-command.ts';
 import { findHead, liveHead, putHead, streamResult } from './stream-state.ts';
 
-/** Returns why the messages of an append do not fit to its field `parts`. @throws DecodeError */
+/** Checks that an append's messages are consistent with its `parts` field. @throws DecodeError */
 export function partsProblem({ messages, parts }: AppendStream): string | undefined {
   const all = decodeMessages(messages);
   const large = all.flatMap((message) => message?.parts ?? []);
@@ -17,7 +17,7 @@ export function partsProblem({ messages, parts }: AppendStream): string | undefi
   return isThis ? undefined : 'a large message must be appended alone, with its parts';
 }
 
-/** Appends the message, and binds its parts to it: they stay for as long as the message does. */
+/** Appends the message and binds its parts to it, so that they share its lifetime. */
 export function applyLarge(
   context: ApplyContext,
   command: AppendStream,

@@ -17,7 +17,7 @@ import type { ColdLookupResult } from '../base/cold-lookup.ts';
 
 export type Found<T> = { readonly value: T | undefined } | 'lookAgain';
 
-/** Finds a row of a stream; the rows have the form of pairs. */
+/** Looks up a stream row. Stream rows use the key-value row format. */
 export function findStreamRow<T>(
   context: ApplyContext,
   key: Uint8Array,
@@ -34,7 +34,7 @@ export function findHead(context: ApplyContext, name: string, cold: ColdLookupRe
   return findStreamRow(context, streamHeadKey(name), cold, decodeStreamHead);
 }
 
-/** Returns the head when there is such a stream now. */
+/** Returns the head unless the stream is missing, deleted or expired. */
 export function liveHead(context: ApplyContext, head: StreamHead | undefined): StreamHead | undefined {
   return headAt(head, context.state.timeMs);
 }
@@ -43,7 +43,7 @@ export function putStreamRow(context: ApplyContext, key: Uint8Array, value: Uint
   putRow(context, namespaces.stream, key, rowOf(value, revision));
 }
 
-/** Writes the batch of an append. No number is given twice, so the store is not asked for the row. */
+/** Writes an append's batch. Numbers are never reused, so there is no existing row to look up. */
 export function addBatch(
   context: ApplyContext,
   name: string,
@@ -51,7 +51,7 @@ export function addBatch(
   revision: Revision,
 ): void {
   const key = streamBatchKey(name, number);
-  // A hidden stream goes with its head. A part that comes late begins it again, where tombstones may lie.
+  // A hidden stream's head is removed with it, so a late part can re-create the stream on top of tombstones.
   if (isPartsName(name)) return putStreamRow(context, key, batch, revision);
   const rows = new NewRows(context);
   rows.put(namespaces.stream, key, rowOf(batch, revision));
@@ -72,7 +72,7 @@ export function putHead(
   putStreamRow(context, streamHeadKey(name), encodeStreamHead(head), revision);
   const entry = { createRevision: revision, revision };
   if (head.isDeleted) {
-    // The index leads to the parts that must still be freed.
+    // Keep the index entry, which is needed to find the parts that remain to be freed.
     if (isPartsName(name)) return;
     const tombstone = encodeKvValue({ ...entry, value: undefined, version: 0 });
     removeRow(context, namespaces.streamByName, utf8(name), tombstone);
@@ -82,7 +82,7 @@ export function putHead(
   }
 }
 
-/** Returns the head as this cluster goes on with it: past the numbers of each cluster since, whether that has left a head or not. */
+/** Adapts a head to this cluster by skipping the number range of every rebuild since it was written. */
 export function continued(
   head: StreamHead,
   { lineage, rebuilds }: Pick<StreamHead, 'lineage' | 'rebuilds'>,
@@ -93,7 +93,7 @@ export function continued(
   return { ...head, lineage, rebuilds, next: numberAfter(rewind), rewinds: [rewind, ...head.rewinds] };
 }
 
-/** Returns whether offsets and positions can still name the end of the stream after so many more messages. */
+/** Returns whether offsets and positions can still represent the stream's end after `count` more messages. */
 export function hasNumbersFor({ next }: StreamHead, count: number): boolean {
   return next + count < Number.MAX_SAFE_INTEGER;
 }
