@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Written by hand, and the source of truth: types, validation and docs/reference/shortlinkcluster.md are made of it by
+# This file is the source of truth. Types, validation and docs/reference/shortlinkcluster.md are generated from it by
 # `make fix`. Every rule has an accepted and a rejected fixture in crds/fixtures.
 # A new field below `x-kubernetes-preserve-unknown-fields` is `nullable`: stored objects may have a null there, which the API server
 # would drop otherwise. Then the hash of the pods would change, and an upgrade of the operator would restart them.
@@ -31,7 +31,7 @@ spec:
         - name: Ready
           type: string
           jsonPath: .status.conditions[?(@.type=="Ready")].status
-          description: Whether the cluster serves and matches its specification.
+          description: Whether the cluster is serving requests and matches its spec.
         - name: Replicas
           type: integer
           jsonPath: .status.replicas
@@ -39,47 +39,49 @@ spec:
         - name: Shards
           type: integer
           jsonPath: .status.shardCount
-          description: Number of shards, which are the ranges of keys that the data is divided into.
+          description: Number of shards (key ranges).
         - name: Chunks
           type: integer
           jsonPath: .status.chunks.total
-          description: Number of chunks, which are the files of cold rows in the object store.
+          description: Number of chunks (immutable data files in the object store).
         - name: Version
           type: string
           jsonPath: .status.version
-          description: The oldest version that a node runs.
+          description: Oldest version running on any node.
         - name: Ready Replicas
           type: integer
           priority: 1
           jsonPath: .status.readyReplicas
-          description: Number of pods that are ready.
+          description: Number of ready pods.
         - name: Waiting For
           type: string
           priority: 1
           jsonPath: .status.plan.waitingFor
-          description: What the current step of the operator waits for.
+          description: What the operator's current step is waiting for.
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
       schema:
         openAPIV3Schema:
           type: object
-          description: A cluster that stores links, serves redirects, and moves cold data to an object store.
+          description: >-
+            A highly available URL shortener cluster that stores links, serves redirects and moves cold data to an
+            object store.
           required: [spec]
           x-kubernetes-validations:
             - rule: size(self.metadata.name) <= 40
-              message: metadata.name must be at most 40 characters, because the names of pods and services begin with it
+              message: metadata.name must be at most 40 characters, because it is the prefix of pod and Service names
             - rule: self.metadata.name.matches('^[a-z]([a-z0-9-]*[a-z0-9])?$')
-              message: metadata.name must be a-z, 0-9 and -, begin with a letter and end with a letter or digit, because services are named after it
+              message: metadata.name must contain only a-z, 0-9 and -, start with a letter and end with a letter or digit
             - rule: quantity(self.spec.storage.size).compareTo(quantity(oldSelf.spec.storage.size)) >= 0 || (has(self.status) && has(self.status.volumeSize) && quantity(self.spec.storage.size).compareTo(quantity(self.status.volumeSize)) >= 0)
               fieldPath: .spec.storage.size
-              message: cannot shrink below status.volumeSize, because volumes cannot
+              message: must be at least status.volumeSize, because volumes cannot shrink
             - rule: self.spec.fencedNodes.all(pod, pod.substring(0, pod.lastIndexOf('-')) == self.metadata.name)
               fieldPath: .spec.fencedNodes
               message: must name pods of this cluster, such as NAME-0
             - rule: self.spec.drainedNodes.all(pod, pod.substring(0, pod.lastIndexOf('-')) == self.metadata.name)
               fieldPath: .spec.drainedNodes
-              message: must name pods of this cluster that are to be drained, such as NAME-0
+              message: must name the pods of this cluster to drain, such as NAME-0
           properties:
             apiVersion:
               type: string
@@ -96,41 +98,47 @@ spec:
               x-kubernetes-validations:
                 - rule: has(self.bootstrap) == has(oldSelf.bootstrap) && (!has(self.bootstrap) || self.bootstrap == oldSelf.bootstrap)
                   fieldPath: .bootstrap
-                  message: says how the cluster began, and cannot be changed afterwards; a cluster that has never formed can be deleted and created anew with it
+                  message: is immutable; if the cluster never formed, delete it and recreate it with the new value
                 - rule: '!has(oldSelf.objectStore) || has(self.objectStore)'
-                  message: objectStore cannot be removed, because cold data is there only
+                  message: objectStore cannot be removed, because cold data is stored there
                 - rule: '!has(self.bootstrap) || !has(self.bootstrap.fromObjectStore) || has(self.objectStore)'
-                  message: bootstrap.fromObjectStore needs objectStore, which holds the data of the new cluster
+                  message: bootstrap.fromObjectStore requires objectStore, where the new cluster stores its data
                 - rule: "!has(self.bootstrap) || !has(self.bootstrap.fromObjectStore) || self.bootstrap.fromObjectStore.mode != 'Adopt' || !has(self.bootstrap.fromObjectStore.url) || !has(self.objectStore) || self.bootstrap.fromObjectStore.url == self.objectStore.url"
                   fieldPath: .bootstrap.fromObjectStore.url
-                  message: must be objectStore.url with mode Adopt, which uses the chunks where they are
+                  message: must equal objectStore.url when mode is Adopt, which uses the chunks in place
               properties:
                 replicas:
                   type: integer
                   format: int32
-                  description: Number of nodes. Use an odd number, because an even one tolerates no more failures than the odd number below it. Before a scale-down, nodes are drained.
+                  description: >-
+                    Number of nodes. Use an odd number, because an even number tolerates no more failures than the odd
+                    number below it. Nodes are drained before a scale-down removes them.
                   default: 3
                   minimum: 1
                   maximum: 64
                 image:
                   type: string
-                  description: Image of the nodes. Without it, the operator uses the default of its installation when it first sees the cluster, and keeps it in `status.defaultImage`. A later operator with another default changes nothing.
+                  description: >-
+                    Container image of the nodes. Defaults to `status.defaultImage`, which the operator records when it
+                    first reconciles the cluster. Upgrading the operator does not change it.
                   minLength: 1
                   maxLength: 512
                   pattern: ^[A-Za-z0-9][A-Za-z0-9._:/@-]*$
                 imagePullPolicy:
                   type: string
-                  description: When the image is pulled. Without it, the cluster keeps what its operator was installed with, in `status.defaultImagePullPolicy`; and without that, too, images called `shortlink/node` are never pulled, since no registry has them, and others are where they are missing.
+                  description: >-
+                    Image pull policy. Defaults to `status.defaultImagePullPolicy`. If both are unset, the policy is
+                    Never for the unpublished image `shortlink/node` and IfNotPresent for other images.
                   enum: [Always, IfNotPresent, Never]
                 imagePullSecrets:
                   type: array
-                  description: Secrets of this namespace with credentials for the registry of the image.
+                  description: Secrets in this namespace that hold image registry credentials.
                   maxItems: 16
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [name]
                   items:
                     type: object
-                    description: A reference to a Secret of this namespace.
+                    description: A reference to a Secret in this namespace.
                     required: [name]
                     properties:
                       name:
@@ -140,16 +148,18 @@ spec:
                         maxLength: 253
                 storage:
                   type: object
-                  description: The volume of each node. Its claim is called `data-POD`.
+                  description: Persistent storage for each node. The PersistentVolumeClaim is named `data-POD`.
                   required: [size]
                   x-kubernetes-validations:
                     - rule: has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)
                       fieldPath: .storageClassName
-                      message: cannot be changed, because volumes keep their class
+                      message: is immutable, because the storage class of a volume cannot change
                   properties:
                     size:
                       type: string
-                      description: Size of the volume. It can grow while the nodes serve, if the storage class allows it. It can be lowered down to `status.volumeSize` only, because volumes cannot shrink.
+                      description: >-
+                        Size of each volume. Volumes are expanded online if the storage class allows it. They cannot
+                        shrink, so the value must be at least `status.volumeSize`.
                       maxLength: 20
                       pattern: ^[0-9]+(\.[0-9]+)?(Ki|Mi|Gi|Ti|k|M|G|T)?$
                       x-kubernetes-validations:
@@ -157,22 +167,25 @@ spec:
                           message: must be between 256Mi and 64Ti
                     storageClassName:
                       type: string
-                      description: Storage class of the volumes. Without it, Kubernetes uses its default class.
+                      description: Storage class of the volumes. Defaults to the default StorageClass.
                       minLength: 1
                       maxLength: 253
                 objectStore:
                   type: object
-                  description: The object store for cold data. Without it, all data stays on the volumes. It can be added later, but not removed.
+                  description: >-
+                    Object store for cold data. If unset, all data stays on the volumes. It can be added later, but not
+                    removed.
                   required: [url]
                   properties:
                     url:
                       type: string
-                      description: The bucket, with a prefix that only this cluster uses, as `s3://BUCKET/PREFIX`.
+                      description: >-
+                        Bucket and prefix, as `s3://BUCKET/PREFIX`. The prefix must be unique to this cluster.
                       maxLength: 264
                       pattern: ^s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$
                       x-kubernetes-validations:
                         - rule: self == oldSelf
-                          message: cannot be changed, because the chunks are there
+                          message: is immutable, because existing chunks are stored there
                     endpoint:
                       type: string
                       description: Address of an S3 server other than AWS, as `https://HOST:PORT`.
@@ -180,17 +193,22 @@ spec:
                       pattern: ^https?://([A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?|\[[0-9a-fA-F:]+\])(:[0-9]{1,5})?/?$
                     region:
                       type: string
-                      description: Region of the bucket. With an endpoint, the default is us-east-1.
+                      description: Region of the bucket. Defaults to us-east-1 if `endpoint` is set.
                       maxLength: 63
                       pattern: ^[a-z0-9-]+$
                     pathStyle:
                       type: string
-                      description: Whether URLs have the bucket in their path instead of their host name. Auto means that they do when an endpoint is set.
+                      description: >-
+                        Whether to use path-style instead of virtual-hosted-style URLs. Auto uses path-style URLs if
+                        `endpoint` is set.
                       enum: [Auto, Always, Never]
                       default: Auto
                     credentialsSecretRef:
                       type: object
-                      description: Secret with the keys `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`, and optionally `AWS_SESSION_TOKEN`. Changes reach the nodes without a restart. Without it, the nodes try the role of their ServiceAccount, and that of their machine.
+                      description: >-
+                        Secret with the keys `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY` and, optionally,
+                        `AWS_SESSION_TOKEN`. Nodes reload it without a restart. If unset, nodes use the IAM role of
+                        their ServiceAccount or machine.
                       required: [name]
                       properties:
                         name:
@@ -200,83 +218,98 @@ spec:
                           maxLength: 253
                 bootstrap:
                   type: object
-                  description: The initial data of the cluster. Without it, the cluster starts empty. It cannot be changed afterwards.
+                  description: Source of the cluster's initial data. If unset, the cluster starts empty. Immutable.
                   x-kubernetes-validations:
                     - rule: has(self.fromObjectStore)
-                      message: must say one way to begin, fromObjectStore
+                      message: must specify fromObjectStore
                   properties:
                     fromObjectStore:
                       type: object
-                      description: Starts with the data that a lost cluster has left in its object store. If the lost cluster still runs, it stops uploading and deleting for good.
+                      description: >-
+                        Restores the data of a source cluster from its object store. If the source cluster is still
+                        running, it permanently stops uploading and deleting objects.
                       properties:
                         url:
                           type: string
-                          description: The `objectStore.url` of the lost cluster. Without it, the URL of this cluster. Endpoint, region and credentials are those of `objectStore`.
+                          description: >-
+                            The source cluster's `objectStore.url`. Defaults to this cluster's URL. The endpoint, region
+                            and credentials are taken from `objectStore`.
                           maxLength: 264
                           pattern: ^s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$
                         clusterID:
                           type: string
-                          description: Id of the lost cluster. It is needed only if the object store holds several clusters.
+                          description: >-
+                            ID of the source cluster. Required only if the object store holds several clusters.
                           minLength: 1
                           maxLength: 64
                           pattern: ^[0-9a-f-]+$
                         mode:
                           type: string
-                          description: Copy makes copies of the chunks for the new cluster. Adopt uses the chunks where they are, which is fast. Use it only if the lost cluster is gone for good, because the new one deletes chunks that it no longer needs.
+                          description: >-
+                            Copy duplicates the chunks for the new cluster. Adopt uses them in place, which is faster.
+                            Use Adopt only if the source cluster is permanently lost, because the new cluster deletes
+                            chunks that it no longer needs.
                           enum: [Copy, Adopt]
                           default: Copy
                         skipDamaged:
                           type: boolean
-                          description: Whether missing or damaged chunks and manifests are left out, so that their links are lost. Otherwise the cluster does not start.
+                          description: >-
+                            If true, missing or corrupt chunks and manifests are skipped, and their links are lost. If
+                            false, they prevent the cluster from starting.
                           default: false
                         again:
                           type: boolean
-                          description: Whether to start even if another cluster has already replaced the lost one.
+                          description: >-
+                            If true, the restore proceeds even if another cluster has already been restored from the
+                            source.
                           default: false
                 shards:
                   type: object
-                  description: How the data is divided. This is fixed when the cluster forms, and cannot be changed afterwards.
+                  description: How data is partitioned and replicated. Immutable.
                   default: {}
                   x-kubernetes-validations:
                     - rule: self == oldSelf
-                      message: is settled when the cluster forms, and cannot be changed afterwards
+                      message: is immutable, because shards are created when the cluster forms
                   properties:
                     initial:
                       type: integer
                       format: int32
-                      description: Number of shards, whose ranges of keys have equal width.
+                      description: Number of shards. The key space is divided into ranges of equal width.
                       default: 1
                       minimum: 1
                       maximum: 1024
                     streams:
                       type: integer
                       format: int32
-                      description: Number of shards that hold nothing but streams, besides the others. With 0, streams lie in the first shard.
+                      description: >-
+                        Number of additional shards dedicated to streams. If 0, streams are stored in the first shard.
                       default: 0
                       minimum: 0
                       maximum: 256
                     replicas:
                       type: integer
                       format: int32
-                      description: Number of voting replicas of each shard. They are on different nodes, and in different zones if there are several. While there are fewer nodes, there are fewer replicas.
+                      description: >-
+                        Number of voting replicas per shard, capped at the number of nodes. Replicas are placed on
+                        different nodes, and in different zones where possible.
                       default: 3
                       minimum: 1
                       maximum: 7
                 chunks:
                   type: object
-                  description: When data is uploaded to the object store, and which data stays close to the nodes. It has an effect only with `objectStore`.
+                  description: Upload, replication and caching of cold data. Applies only if `objectStore` is set.
                   default: {}
                   x-kubernetes-validations:
                     - rule: '!has(self.maxHotSize) || quantity(self.maxHotSize).compareTo(quantity(self.sealAfterSize)) >= 0'
                       fieldPath: .maxHotSize
-                      message: must not be below sealAfterSize
+                      message: must be at least sealAfterSize
                     - rule: '!has(self.eraseWithin) || duration(self.eraseWithin) >= duration(self.sealAfter) + duration(self.sealAfter) + duration(self.gcMinAge) + duration(self.gcMinAge)'
                       fieldPath: .eraseWithin
                       message: must be at least twice the sum of sealAfter and gcMinAge
                   properties:
                     sealAfterSize:
                       type: string
-                      description: When the rows of a shard that only the nodes have reach this size, they are sealed and uploaded to the object store.
+                      description: Size at which a shard's new rows are sealed and uploaded to the object store.
                       default: 256Mi
                       maxLength: 20
                       pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$
@@ -285,7 +318,8 @@ spec:
                           message: must be between 4Ki and 8Gi
                     sealAfter:
                       type: string
-                      description: When the oldest of these rows reaches this age, they are sealed and uploaded to the object store.
+                      description: >-
+                        Maximum age of a shard's new rows before they are sealed and uploaded to the object store.
                       default: 24h
                       maxLength: 20
                       pattern: ^([0-9]+(ms|s|m|h))+$
@@ -294,7 +328,10 @@ spec:
                           message: must be between 1s and 8760h
                     uploadSchedule:
                       type: string
-                      description: When all data that only the nodes have is uploaded in addition, as five fields of cron (minute, hour, day of the month, month, day of the week) or one of @hourly, @daily, @weekly and @monthly. Without it, only size and age decide.
+                      description: >-
+                        Schedule for additional uploads of all hot data, as a five-field cron expression (minute, hour,
+                        day of month, month, day of week) or @hourly, @daily, @weekly or @monthly. If unset, only size
+                        and age trigger uploads.
                       maxLength: 100
                       pattern: ^(@hourly|@daily|@weekly|@monthly|[0-9*,/-]+( [0-9*,/-]+){4})$
                     uploadTimeZone:
@@ -305,7 +342,9 @@ spec:
                       pattern: ^[A-Za-z0-9_+-]+(/[A-Za-z0-9_+-]+)*$
                     drainUploadTimeout:
                       type: string
-                      description: While a node is being removed, its replicas wait at most this long until their shards have uploaded their rows, so that less data has to move. With 0s they do not wait.
+                      description: >-
+                        Maximum time that a drain waits for shards to upload their rows before it moves replicas.
+                        Uploading first reduces the data to move. 0s disables the wait.
                       default: 5m
                       maxLength: 20
                       pattern: ^([0-9]+(ms|s|m|h))+$
@@ -314,7 +353,9 @@ spec:
                           message: must be at most 24h
                     maxHotSize:
                       type: string
-                      description: Writes are refused when the rows of a shard that only the nodes have exceed this size and 16 generations wait for the object store. Without it, the limit is 24 times `sealAfterSize`.
+                      description: >-
+                        Limit on a shard's hot data. Writes are rejected when it is exceeded and 16 generations are
+                        waiting for upload. Defaults to 24 times `sealAfterSize`.
                       maxLength: 20
                       pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$
                       x-kubernetes-validations:
@@ -322,7 +363,9 @@ spec:
                           message: must be between 4Ki and 1Ti
                     checkpointInterval:
                       type: string
-                      description: Time between two checkpoints of a shard. A checkpoint uploads rows that are in no chunk yet. If all nodes are lost, only writes since the last checkpoint are lost.
+                      description: >-
+                        Interval between checkpoints of a shard. A checkpoint uploads rows that are not yet in a chunk.
+                        If all nodes are lost, only writes since the last checkpoint are lost.
                       default: 1m
                       maxLength: 20
                       pattern: ^([0-9]+(ms|s|m|h))+$
@@ -332,14 +375,18 @@ spec:
                     redundancy:
                       type: integer
                       format: int32
-                      description: Number of nodes that keep a copy of each chunk on their volumes, for fast reads and for outages of the object store. They are in different zones if there are several.
+                      description: >-
+                        Number of nodes that keep a local copy of each chunk, in different zones where possible. Copies
+                        speed up reads and keep data available during object store outages.
                       default: 2
                       minimum: 1
                       maximum: 16
                     maxCandidates:
                       type: integer
                       format: int32
-                      description: Maximum number of chunks that a lookup of one key may have to read. With a smaller number, reads of absent keys cost less, and merges write more.
+                      description: >-
+                        Maximum number of chunks that one key lookup may read. Lower values make lookups of missing keys
+                        cheaper, but increase write amplification.
                       default: 4
                       minimum: 2
                       maximum: 64
@@ -354,7 +401,9 @@ spec:
                           message: must be between 64Ki and 8Gi
                     gcMinAge:
                       type: string
-                      description: How long an object that is no longer referenced stays in the object store, for reads and backups that began earlier.
+                      description: >-
+                        Minimum time that an unreferenced object is retained, so that reads and backups in progress can
+                        finish.
                       default: 1h
                       maxLength: 20
                       pattern: ^([0-9]+(ms|s|m|h))+$
@@ -363,7 +412,9 @@ spec:
                           message: must be between 1s and 8760h
                     eraseWithin:
                       type: string
-                      description: Time in which messages that were deleted from a stream, cut off, or passed one of its limits are erased from all objects of the bucket. Without it, 30 days, or twice the sum of `sealAfter` and `gcMinAge` if that is longer.
+                      description: >-
+                        Deadline for erasing deleted, trimmed or expired stream messages from all objects in the bucket.
+                        Defaults to 30 days, or twice the sum of `sealAfter` and `gcMinAge` if that is longer.
                       maxLength: 20
                       pattern: ^([0-9]+(ms|s|m|h))+$
                       x-kubernetes-validations:
@@ -380,7 +431,9 @@ spec:
                           message: must be between 1s and 8760h
                     bandwidth:
                       type: string
-                      description: Maximum rate at which a node copies and checks chunks, in bytes a second. It leaves disk and network to writes.
+                      description: >-
+                        Maximum rate at which a node copies and verifies chunks, in bytes per second. The limit reserves
+                        disk and network capacity for writes.
                       default: 32Mi
                       maxLength: 20
                       pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$
@@ -389,7 +442,7 @@ spec:
                           message: must be between 64Ki and 16Gi
                     tailCacheSize:
                       type: string
-                      description: Memory for the filters and indexes of chunks.
+                      description: Size of the memory cache for chunk filters and indexes.
                       default: 256Mi
                       maxLength: 20
                       pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$
@@ -398,7 +451,7 @@ spec:
                           message: must be between 1Mi and 64Gi
                     blockCacheSize:
                       type: string
-                      description: Memory for blocks of chunks that were read recently.
+                      description: Size of the memory cache for recently read chunk blocks.
                       default: 64Mi
                       maxLength: 20
                       pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$
@@ -407,7 +460,7 @@ spec:
                           message: must be between 1Mi and 64Gi
                     diskCacheSize:
                       type: string
-                      description: Space on the volume for parts of chunks of which the node has no copy. 0 turns this cache off.
+                      description: Size of the disk cache for chunks that have no local copy. 0 disables the cache.
                       default: 1Gi
                       maxLength: 20
                       pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$
@@ -416,19 +469,19 @@ spec:
                           message: must be at most 64Gi
                 ring:
                   type: object
-                  description: When a silent node counts as lost, and when data moves.
+                  description: Failure detection and rebalancing.
                   default: { suspectAfter: 5s, downAfter: 15s, outAfter: 10m }
                   x-kubernetes-validations:
                     - rule: duration(self.downAfter) > duration(self.suspectAfter)
                       fieldPath: .downAfter
-                      message: must be above suspectAfter
+                      message: must be greater than suspectAfter
                     - rule: duration(self.outAfter) > duration(self.downAfter)
                       fieldPath: .outAfter
-                      message: must be above downAfter
+                      message: must be greater than downAfter
                   properties:
                     suspectAfter:
                       type: string
-                      description: A node without a heartbeat for this long is SUSPECT. This has no effect yet.
+                      description: Time without a heartbeat after which a node is SUSPECT. This state is informational.
                       default: 5s
                       maxLength: 20
                       pattern: ^([0-9]+(ms|s|m|h))+$
@@ -437,7 +490,9 @@ spec:
                           message: must be between 100ms and 10m
                     downAfter:
                       type: string
-                      description: A node without a heartbeat for this long is DOWN. Traffic goes to other nodes, but no data moves.
+                      description: >-
+                        Time without a heartbeat after which a node is DOWN. Traffic is routed to other nodes, but no
+                        data moves.
                       default: 15s
                       maxLength: 20
                       pattern: ^([0-9]+(ms|s|m|h))+$
@@ -446,7 +501,9 @@ spec:
                           message: must be between 200ms and 1h
                     outAfter:
                       type: string
-                      description: A node without a heartbeat for this long is OUT. Other nodes take over its replicas and chunks.
+                      description: >-
+                        Time without a heartbeat after which a node is OUT. Other nodes take over its replicas and
+                        chunks.
                       default: 10m
                       maxLength: 20
                       pattern: ^([0-9]+(ms|s|m|h))+$
@@ -456,13 +513,15 @@ spec:
                     brakePercent:
                       type: integer
                       format: int32
-                      description: While more than this share of the nodes is DOWN, no node goes OUT and no data moves. With the default, a cluster of three nodes can replace one.
+                      description: >-
+                        Rebalancing pauses, and no node is marked OUT, while more than this percentage of nodes is DOWN.
+                        The default allows a three-node cluster to replace one node.
                       default: 34
                       minimum: 0
                       maximum: 100
                 links:
                   type: object
-                  description: Rules for links.
+                  description: Link validation, code generation and expiry.
                   default: {}
                   properties:
                     publicUrl:
@@ -472,7 +531,9 @@ spec:
                       pattern: ^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?(/[A-Za-z0-9._~/-]*)?$
                     ownHosts:
                       type: array
-                      description: Hosts of this service, as `HOST` or `HOST:PORT`. Links to them are refused, because they could redirect in a circle.
+                      description: >-
+                        Host names of this service, as `HOST` or `HOST:PORT`. Links to them are rejected to prevent
+                        redirect loops.
                       default: []
                       maxItems: 64
                       x-kubernetes-list-type: set
@@ -490,14 +551,15 @@ spec:
                       maximum: 64
                     reuseDeadCodes:
                       type: boolean
-                      description: Whether the code of a deleted or expired link may be used again. This is fixed when the cluster forms.
+                      description: >-
+                        Whether the code of a deleted or expired link can be reused. Fixed when the cluster forms.
                       default: false
                       x-kubernetes-validations:
                         - rule: self == oldSelf
-                          message: is settled when the cluster forms, and cannot be changed afterwards
+                          message: is immutable, because shards are created when the cluster forms
                     schemes:
                       type: array
-                      description: URL schemes that links may have.
+                      description: Allowed URL schemes for link targets.
                       default: [http, https]
                       minItems: 1
                       maxItems: 16
@@ -509,7 +571,7 @@ spec:
                         pattern: ^[a-z][a-z0-9+.-]*$
                     idempotencyWindow:
                       type: string
-                      description: How long the answer to an idempotency key is kept.
+                      description: How long the response for an idempotency key is retained.
                       default: 10m
                       maxLength: 20
                       pattern: ^([0-9]+(ms|s|m|h))+$
@@ -518,7 +580,9 @@ spec:
                           message: must be between 1m and 168h
                     expiryInterval:
                       type: string
-                      description: Time between two sweeps of a shard for expired links. An expired link answers 410 at once; the sweep only frees its row.
+                      description: >-
+                        Interval between sweeps for expired links in each shard. An expired link returns 410
+                        immediately; the sweep only reclaims its storage.
                       default: 10s
                       maxLength: 20
                       pattern: ^([0-9]+(ms|s|m|h))+$
@@ -527,13 +591,15 @@ spec:
                           message: must be between 100ms and 24h
                 redirect:
                   type: object
-                  description: Settings of redirects.
+                  description: Redirect server settings.
                   default: {}
                   properties:
                     status:
                       type: integer
                       format: int32
-                      description: HTTP status of a redirect. Clients may cache 301 and 308 for ever, so that changes and deletions no longer reach them.
+                      description: >-
+                        HTTP status of a redirect. Clients may cache 301 and 308 indefinitely, and then miss updates and
+                        deletions.
                       enum: [301, 302, 303, 307, 308]
                       default: 302
                     serveWithoutQuorum:
@@ -549,13 +615,13 @@ spec:
                     threads:
                       type: integer
                       format: int32
-                      description: Number of threads of each node that serve redirects.
+                      description: Number of redirect threads per node.
                       default: 1
                       minimum: 1
                       maximum: 64
                     cacheSize:
                       type: string
-                      description: Memory of each thread for links that were followed recently. A link needs about 300 bytes. 0 turns this cache off.
+                      description: Size of each thread's link cache. A link uses about 300 bytes. 0 disables the cache.
                       default: 64Mi
                       maxLength: 20
                       pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$
@@ -564,27 +630,30 @@ spec:
                           message: must be at most 16Gi
                     leases:
                       type: boolean
-                      description: Whether nodes answer redirects from memory while they have a read lease. Turn it off where machines are suspended, or moved while they run.
+                      description: >-
+                        Whether nodes serve redirects from memory while they hold a read lease. Disable this if machines
+                        can be suspended or live-migrated.
                       default: true
                     maxConnections:
                       type: integer
                       format: int32
-                      description: Maximum number of open connections of each thread. Further ones are closed at once.
+                      description: >-
+                        Maximum number of open connections per thread. Additional connections are closed immediately.
                       default: 10000
                       minimum: 1
                       maximum: 1000000
                 limits:
                   type: object
-                  description: Limits of a node.
+                  description: Per-node limits and timeouts.
                   default: { maxInflightSize: 16Mi, maxUncommittedSize: 64Mi }
                   x-kubernetes-validations:
                     - rule: quantity(self.maxUncommittedSize).compareTo(quantity(self.maxInflightSize)) >= 0
                       fieldPath: .maxUncommittedSize
-                      message: must not be below maxInflightSize, which it would make unreachable
+                      message: must be at least maxInflightSize
                   properties:
                     requestTimeout:
                       type: string
-                      description: Deadline of requests whose client sets none.
+                      description: Timeout for requests that do not specify a deadline.
                       default: 5s
                       maxLength: 20
                       pattern: ^([0-9]+(ms|s|m|h))+$
@@ -593,7 +662,9 @@ spec:
                           message: must be between 100ms and 10m
                     idleTimeout:
                       type: string
-                      description: How long connections for redirects and for the HTTP API may be idle before a node closes them. It must be longer than a load balancer in front keeps its idle connections.
+                      description: >-
+                        Idle timeout for redirect and HTTP API connections. It must be longer than the load balancer's
+                        idle timeout.
                       default: 60s
                       maxLength: 20
                       pattern: ^([0-9]+(ms|s|m|h))+$
@@ -602,7 +673,8 @@ spec:
                           message: must be between 1s and 1h
                     maxMessageSize:
                       type: string
-                      description: Largest message that a stream takes. Every byte of it goes through the log of its shard.
+                      description: >-
+                        Maximum size of a stream message. The entire message is replicated through the shard's Raft log.
                       default: 256Mi
                       maxLength: 20
                       pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$
@@ -611,7 +683,7 @@ spec:
                           message: must be between 1Mi and 16Gi
                     maxStreamSize:
                       type: string
-                      description: What one stream may hold. An append that would pass it is refused.
+                      description: Maximum size of one stream. Appends that would exceed it are rejected.
                       default: 1Ti
                       maxLength: 20
                       pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$
@@ -620,7 +692,9 @@ spec:
                           message: must be between 1Mi and 1024Ti
                     streamsMinFreeSize:
                       type: string
-                      description: When less space is free on the disk of a node, its shards take no more messages of streams, so that links and keys have the rest. With 0 it is a tenth of the disk, but not more than 5 GiB.
+                      description: >-
+                        Free disk space below which a node's shards reject stream appends, reserving the rest for links
+                        and keys. 0 means 10% of the disk, up to 5 GiB.
                       default: '0'
                       maxLength: 20
                       pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$
@@ -629,7 +703,9 @@ spec:
                           message: must be at most 1024Ti
                     minFreeSize:
                       type: string
-                      description: When less space is free on the disks of so many nodes that the others are no majority, a shard takes no more links and keys either. With 0 it is 3 % of the disk, but not more than 1 GiB.
+                      description: >-
+                        Free disk space that a majority of a shard's nodes must have for the shard to accept link and
+                        key writes. 0 means 3% of the disk, up to 1 GiB.
                       default: '0'
                       maxLength: 20
                       pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$
@@ -638,7 +714,9 @@ spec:
                           message: must be at most 1024Ti
                     clockMaxJump:
                       type: string
-                      description: A leader does not lead any more when its clock differs from those of a majority by more than this.
+                      description: >-
+                        Maximum clock skew. A leader steps down if its clock differs from a majority of nodes by more
+                        than this.
                       default: 10s
                       maxLength: 20
                       pattern: ^([0-9]+(ms|s|m|h))+$
@@ -647,7 +725,7 @@ spec:
                           message: must be between 100ms and 1h
                     maxInflightSize:
                       type: string
-                      description: Maximum number of log bytes that are sent to a follower and not acknowledged yet.
+                      description: Maximum size of unacknowledged log entries sent to a follower.
                       default: 16Mi
                       maxLength: 20
                       pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$
@@ -656,7 +734,8 @@ spec:
                           message: must be between 4Mi and 1Gi
                     maxUncommittedSize:
                       type: string
-                      description: Maximum number of log bytes of a shard that are proposed and not committed yet. Beyond it, writes are refused as overloaded.
+                      description: >-
+                        Maximum size of a shard's uncommitted log entries. Further writes are rejected as overloaded.
                       default: 64Mi
                       maxLength: 20
                       pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$
@@ -672,7 +751,9 @@ spec:
                       maximum: 100000000
                     logSize:
                       type: string
-                      description: Size of the applied log entries that are kept for slow followers. The log is cut when it reaches either limit.
+                      description: >-
+                        Size of the applied log entries retained for slow followers. The log is compacted when it
+                        reaches this limit or `logEntries`.
                       default: 64Mi
                       maxLength: 20
                       pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$
@@ -681,7 +762,7 @@ spec:
                           message: must be between 1Mi and 64Gi
                     snapshotBandwidth:
                       type: string
-                      description: Maximum rate at which a node sends snapshots, in bytes a second for all receivers together.
+                      description: Maximum total rate at which a node sends snapshots, in bytes per second.
                       default: 64Mi
                       maxLength: 20
                       pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$
@@ -690,7 +771,7 @@ spec:
                           message: must be between 64Ki and 64Gi
                     storeCacheSize:
                       type: string
-                      description: Memory for blocks of RocksDB.
+                      description: Size of the RocksDB block cache.
                       default: 128Mi
                       maxLength: 20
                       pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$
@@ -699,7 +780,7 @@ spec:
                           message: must be between 1Mi and 1Ti
                     memtableSize:
                       type: string
-                      description: Memory of each memtable of RocksDB, which has four.
+                      description: Size of each of the four RocksDB memtables.
                       default: 32Mi
                       maxLength: 20
                       pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$
@@ -708,12 +789,14 @@ spec:
                           message: must be between 1Mi and 4Gi
                 shutdown:
                   type: object
-                  description: How a node shuts down. The grace period of its pod is derived from this.
+                  description: Graceful shutdown settings. They determine the pod's termination grace period.
                   default: {}
                   properties:
                     lameDuck:
                       type: string
-                      description: How long a node that shuts down reports that it is not ready and still serves, so that load balancers can send requests to other nodes.
+                      description: >-
+                        How long a stopping node continues to serve while reporting that it is not ready, so that load
+                        balancers can remove it.
                       default: 2s
                       maxLength: 20
                       pattern: ^([0-9]+(ms|s|m|h))+$
@@ -722,7 +805,8 @@ spec:
                           message: must be at most 10m
                     timeout:
                       type: string
-                      description: Maximum time of the orderly shutdown after that. Then the process exits.
+                      description: >-
+                        Maximum duration of the graceful shutdown that follows `lameDuck`. The process then exits.
                       default: 20s
                       maxLength: 20
                       pattern: ^([0-9]+(ms|s|m|h))+$
@@ -730,7 +814,10 @@ spec:
                         - rule: duration(self) >= duration('100ms') && duration(self) <= duration('1h')
                           message: must be between 100ms and 1h
                 level:
-                  description: 'The feature level to which the operator raises the cluster. Auto: to the next one, a day after all nodes support it. A number: to this one, as soon as all nodes support it, and never beyond it. A level is never lowered.'
+                  description: >-
+                    Target feature level. Auto raises the cluster to the next level one day after all nodes support it.
+                    A number raises the cluster to exactly that level as soon as all nodes support it. The level is
+                    never lowered.
                   anyOf: [{ type: integer }, { type: string }]
                   x-kubernetes-int-or-string: true
                   minimum: 1
@@ -738,22 +825,23 @@ spec:
                   default: Auto
                 logLevel:
                   type: string
-                  description: The lowest level of messages that nodes log.
+                  description: Minimum severity of the messages that nodes log.
                   enum: [trace, debug, info, warn, error, fatal, silent]
                   default: info
                 resources:
                   type: object
-                  description: CPU and memory of each node, as in a container. Raise the memory together with the caches.
+                  description: >-
+                    Compute resources of the node container. Increase the memory when you increase cache sizes.
                   default:
                     requests: { cpu: 250m, memory: 1Gi }
                   x-kubernetes-validations:
                     - rule: '!has(self.limits) || !has(self.requests) || self.requests.all(name, !(name in self.limits) || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name]))) <= 0)'
                       fieldPath: .limits
-                      message: must not be below requests
+                      message: must be greater than or equal to requests
                   properties:
                     requests:
                       type: object
-                      description: Resources that are reserved for a node, by name.
+                      description: Resources reserved for each node.
                       maxProperties: 16
                       additionalProperties:
                         description: An amount, such as 500m or 2Gi.
@@ -763,7 +851,7 @@ spec:
                         pattern: ^[0-9]+(\.[0-9]+)?(m|Ki|Mi|Gi|Ti|k|M|G|T)?$
                     limits:
                       type: object
-                      description: The most that a node may use of each resource, by name.
+                      description: Maximum resources that each node can use.
                       maxProperties: 16
                       additionalProperties:
                         description: An amount, such as 2 or 4Gi.
@@ -773,16 +861,20 @@ spec:
                         pattern: ^[0-9]+(\.[0-9]+)?(m|Ki|Mi|Gi|Ti|k|M|G|T)?$
                 userIDs:
                   type: string
-                  description: The user and group ids of the pods. Image means 1000, which owns the files of the image. With Namespace, the platform chooses them, as OpenShift does for each namespace. A change restarts the pods.
+                  description: >-
+                    Source of the pods' user and group IDs. Image uses 1000, the owner of the image's files. Namespace
+                    lets the platform assign them, as OpenShift does. Changing this field restarts the pods.
                   enum: [Image, Namespace]
                   default: Image
                 serviceAccount:
                   type: object
-                  description: The ServiceAccount `NAME-nodes` of the pods, which has no rights in Kubernetes.
+                  description: The pods' ServiceAccount, `NAME-nodes`. It has no Kubernetes API permissions.
                   properties:
                     annotations:
                       type: object
-                      description: Annotations, such as those by which a cloud gives the pods a role. A change restarts the pods, because clouds read them when a pod is made.
+                      description: >-
+                        ServiceAccount annotations, for example to assign a cloud IAM role. Changing them restarts the
+                        pods, because providers read them at pod creation.
                       maxProperties: 64
                       additionalProperties:
                         type: string
@@ -790,24 +882,30 @@ spec:
                         maxLength: 65536
                 scheduling:
                   type: object
-                  description: Which machines the pods run on.
+                  description: Pod scheduling constraints.
                   default: {}
                   properties:
                     zoneSpread:
                       type: string
-                      description: Whether pods are spread over zones. Preferred does so if possible; with Required, a pod waits until it is possible.
+                      description: >-
+                        How strictly pods are spread across zones. Preferred is best effort. With Required, a pod stays
+                        Pending until the constraint can be met.
                       enum: [Preferred, Required, Disabled]
                       default: Preferred
                     zoneLabel:
                       type: string
-                      description: Label of the machines that names their zone. Replicas and chunk copies are spread over these zones, too.
+                      description: >-
+                        Kubernetes node label that identifies the zone. Replicas and chunk copies are also spread across
+                        these zones.
                       default: topology.kubernetes.io/zone
                       minLength: 1
                       maxLength: 317
                       pattern: ^([a-z0-9.-]+/)?[A-Za-z0-9]([A-Za-z0-9_.-]*[A-Za-z0-9])?$
                     hostSpread:
                       type: string
-                      description: Whether each pod needs a machine of its own. Preferred means if possible; with Required, a pod waits until it is possible.
+                      description: >-
+                        How strictly pods are kept on separate machines. Preferred is best effort. With Required, a pod
+                        stays Pending until the constraint can be met.
                       enum: [Preferred, Required, Disabled]
                       default: Preferred
                     nodeSelector:
@@ -820,20 +918,20 @@ spec:
                         maxLength: 63
                     tolerations:
                       type: array
-                      description: Taints of machines that the pods tolerate.
+                      description: Tolerations of the pods.
                       maxItems: 32
                       x-kubernetes-list-type: atomic
                       items:
                         type: object
-                        description: A toleration, as in a pod.
+                        description: A standard Kubernetes toleration.
                         properties:
                           key:
                             type: string
-                            description: Key of the taint. Without it, and with the operator Exists, all keys match.
+                            description: Taint key. An empty key with the operator Exists matches all keys.
                             maxLength: 317
                           operator:
                             type: string
-                            description: Whether the value must be equal or only exist.
+                            description: Equal matches the given value. Exists matches any value.
                             enum: [Exists, Equal]
                           value:
                             type: string
@@ -841,15 +939,18 @@ spec:
                             maxLength: 63
                           effect:
                             type: string
-                            description: Effect of the taint. Without it, all effects match.
+                            description: Taint effect to match. If unset, all effects match.
                             enum: [NoSchedule, PreferNoSchedule, NoExecute]
                           tolerationSeconds:
                             type: integer
                             format: int64
-                            description: How long a pod stays on a machine with a NoExecute taint. Without it, the pod stays for ever.
+                            description: >-
+                              How long the pod tolerates a NoExecute taint before it is evicted. If unset, the taint is
+                              tolerated indefinitely.
                     affinity:
                       type: object
-                      description: Affinity of the pods, as in a pod, in addition to the rules above.
+                      description: >-
+                        Standard Kubernetes affinity rules, applied in addition to `zoneSpread` and `hostSpread`.
                       x-kubernetes-preserve-unknown-fields: true
                     priorityClassName:
                       type: string
@@ -858,7 +959,9 @@ spec:
                       maxLength: 253
                 podTemplate:
                   type: object
-                  description: Additional settings of the pods. They are merged into the template that the operator makes. Lists of containers and volumes are merged by name, and the container of the node is called `node`.
+                  description: >-
+                    Overrides that are merged into the operator's pod template. Containers and volumes are merged by
+                    name. The main container is named `node`.
                   properties:
                     metadata:
                       type: object
@@ -866,7 +969,7 @@ spec:
                       properties:
                         labels:
                           type: object
-                          description: Labels, in addition to those of the operator.
+                          description: Additional pod labels.
                           maxProperties: 32
                           additionalProperties:
                             type: string
@@ -874,7 +977,7 @@ spec:
                             maxLength: 63
                         annotations:
                           type: object
-                          description: Annotations, in addition to those of the operator.
+                          description: Additional pod annotations.
                           maxProperties: 64
                           additionalProperties:
                             type: string
@@ -886,17 +989,17 @@ spec:
                       x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-validations:
                         - rule: '!has(self.hostname) && !has(self.subdomain) && !has(self.restartPolicy) && !has(self.serviceAccountName) && !has(self.terminationGracePeriodSeconds)'
-                          message: hostname, subdomain, restartPolicy, serviceAccountName and terminationGracePeriodSeconds are the operator's
+                          message: hostname, subdomain, restartPolicy, serviceAccountName and terminationGracePeriodSeconds are managed by the operator and cannot be set
                         - rule: '!has(self.nodeSelector) && !has(self.tolerations) && !has(self.affinity) && !has(self.priorityClassName) && !has(self.imagePullSecrets)'
-                          message: nodeSelector, tolerations, affinity and priorityClassName belong into spec.scheduling, imagePullSecrets into spec
+                          message: set nodeSelector, tolerations, affinity and priorityClassName in spec.scheduling, and imagePullSecrets in spec
                       properties:
                         hostname:
                           type: string
-                          description: Not allowed, because nodes find each other by the names of their pods.
+                          description: Not allowed, because nodes discover each other by pod name.
                           maxLength: 63
                         subdomain:
                           type: string
-                          description: Not allowed, because nodes find each other by the names of their pods.
+                          description: Not allowed, because nodes discover each other by pod name.
                           maxLength: 63
                         restartPolicy:
                           type: string
@@ -904,7 +1007,7 @@ spec:
                           maxLength: 32
                         serviceAccountName:
                           type: string
-                          description: Not allowed, because the operator creates an account without rights.
+                          description: Not allowed, because the operator creates an unprivileged ServiceAccount.
                           maxLength: 253
                         terminationGracePeriodSeconds:
                           type: integer
@@ -941,13 +1044,13 @@ spec:
                         dnsConfig:
                           type: object
                           nullable: true
-                          description: DNS of the pods, as in a pod.
+                          description: DNS configuration of the pods.
                           x-kubernetes-preserve-unknown-fields: true
                           properties:
                             options:
                               type: array
                               nullable: true
-                              description: Options of the resolver.
+                              description: DNS resolver options.
                               maxItems: 64
                               x-kubernetes-list-type: atomic
                               items:
@@ -958,17 +1061,17 @@ spec:
                                   value:
                                     type: string
                                     nullable: true
-                                    description: Value of the option. Numbers need quotes.
+                                    description: Value of the option. Numbers must be quoted.
                                     maxLength: 253
                         containers:
                           type: array
-                          description: Changes of the container `node`, and additional containers.
+                          description: Overrides for the `node` container, and additional containers.
                           maxItems: 16
                           x-kubernetes-list-type: map
                           x-kubernetes-list-map-keys: [name]
                           items:
                             type: object
-                            description: A container, or the changes of `node`.
+                            description: An additional container, or overrides for `node`.
                             required: [name]
                             x-kubernetes-preserve-unknown-fields: true
                             properties: &containerProperties
@@ -980,22 +1083,22 @@ spec:
                               command:
                                 type: array
                                 nullable: true
-                                description: The program, instead of that of the image.
+                                description: Command that replaces the image's entrypoint.
                                 maxItems: 1024
                                 x-kubernetes-list-type: atomic
                                 items:
                                   type: string
-                                  description: A word of the command line. Numbers need quotes.
+                                  description: One element of the command. Numbers must be quoted.
                                   maxLength: 131072
                               args:
                                 type: array
                                 nullable: true
-                                description: Arguments of the program.
+                                description: Arguments to the command.
                                 maxItems: 1024
                                 x-kubernetes-list-type: atomic
                                 items:
                                   type: string
-                                  description: An argument. Numbers need quotes.
+                                  description: An argument. Numbers must be quoted.
                                   maxLength: 131072
                               env:
                                 type: array
@@ -1011,7 +1114,7 @@ spec:
                                     value:
                                       type: string
                                       nullable: true
-                                      description: Value of the variable. Numbers and `true` need quotes.
+                                      description: Value of the variable. Numbers and booleans must be quoted.
                                       maxLength: 131072
                         initContainers:
                           type: array
@@ -1027,7 +1130,7 @@ spec:
                             properties: *containerProperties
                         volumes:
                           type: array
-                          description: Volumes for these containers.
+                          description: Additional pod volumes.
                           maxItems: 32
                           x-kubernetes-list-type: map
                           x-kubernetes-list-map-keys: [name]
@@ -1039,35 +1142,35 @@ spec:
                             properties:
                               name:
                                 type: string
-                                description: Name of the volume. `data` is the volume of the node.
+                                description: Name of the volume. The node's persistent volume is named `data`.
                                 minLength: 1
                                 maxLength: 63
                 services:
                   type: object
-                  description: How clients reach the cluster.
+                  description: Services that expose the cluster to clients.
                   default: {}
                   properties:
                     redirect:
                       type: object
-                      description: The Service `NAME-redirect`, port 80, for clients that follow links.
+                      description: The Service `NAME-redirect`, which serves redirects on port 80.
                       default: { type: ClusterIP }
                       x-kubernetes-validations: &serviceRules
                         - rule: self.type == 'LoadBalancer' || (!has(self.loadBalancerClass) && !has(self.loadBalancerSourceRanges))
-                          message: loadBalancerClass and loadBalancerSourceRanges need type LoadBalancer
+                          message: loadBalancerClass and loadBalancerSourceRanges require type LoadBalancer
                         - rule: self.type != 'ClusterIP' || !has(self.externalTrafficPolicy)
-                          message: externalTrafficPolicy needs type NodePort or LoadBalancer
+                          message: externalTrafficPolicy requires type NodePort or LoadBalancer
                         - rule: self.type != 'LoadBalancer' || oldSelf.type != 'LoadBalancer' || (has(self.loadBalancerClass) == has(oldSelf.loadBalancerClass) && (!has(self.loadBalancerClass) || self.loadBalancerClass == oldSelf.loadBalancerClass))
                           fieldPath: .loadBalancerClass
                           message: cannot be changed while the type is LoadBalancer
                       properties: &serviceProperties
                         type:
                           type: string
-                          description: Type of the Service, as in a Service.
+                          description: Type of the Service.
                           enum: [ClusterIP, NodePort, LoadBalancer]
                           default: ClusterIP
                         labels:
                           type: object
-                          description: Labels of the Service, in addition to those of the operator.
+                          description: Additional Service labels.
                           maxProperties: 32
                           additionalProperties:
                             type: string
@@ -1088,25 +1191,31 @@ spec:
                           maxLength: 317
                         loadBalancerSourceRanges:
                           type: array
-                          description: Networks whose traffic the load balancer accepts.
+                          description: Client CIDR ranges that the load balancer accepts.
                           maxItems: 64
                           x-kubernetes-list-type: set
                           items:
                             type: string
-                            description: A network, such as 10.0.0.0/8.
+                            description: A CIDR range, such as 10.0.0.0/8.
                             maxLength: 43
                             pattern: ^[0-9a-fA-F.:]+/[0-9]{1,3}$
                         externalTrafficPolicy:
                           type: string
-                          description: Whether traffic from outside may be forwarded to another machine. Local preserves the addresses of clients.
+                          description: >-
+                            Whether external traffic can be forwarded to another machine. Local preserves client IP
+                            addresses.
                           enum: [Cluster, Local]
                         ipFamilyPolicy:
                           type: string
-                          description: Whether the Service has an IPv4 and an IPv6 address, as in a Service. Without it, Kubernetes gives it one of the first family of the cluster.
+                          description: >-
+                            Whether the Service is single-stack or dual-stack. Defaults to single-stack with the
+                            Kubernetes cluster's primary IP family.
                           enum: [SingleStack, PreferDualStack, RequireDualStack]
                     api:
                       type: object
-                      description: The Service `NAME-api` for programs, with port 80 for HTTP, 8082 for gRPC and 8084 for watches and streams; over TLS, 443, 8086 and 8087.
+                      description: >-
+                        The Service `NAME-api`, with port 80 for HTTP, 8082 for gRPC and 8084 for watches and streams.
+                        The corresponding TLS ports are 443, 8086 and 8087.
                       default: { type: ClusterIP }
                       x-kubernetes-validations: *serviceRules
                       properties: *serviceProperties
@@ -1115,7 +1224,7 @@ spec:
                       description: Whether the Service `NAME-api` has the plain-text port 8084 for watches and streams. If unset, the port is published, but never added to an existing NodePort or LoadBalancer Service.
                 networkPolicy:
                   type: object
-                  description: The NetworkPolicy of the pods. It lets only nodes connect to the ports that nodes use among themselves.
+                  description: NetworkPolicy that restricts the peer ports to this cluster's nodes.
                   default: {}
                   properties:
                     enabled:
@@ -1129,38 +1238,46 @@ spec:
                   x-kubernetes-validations:
                     - rule: (self.mode == 'CertManager') == has(self.certManager)
                       fieldPath: .certManager
-                      message: must be given with mode CertManager, and with no other
+                      message: must be set if and only if mode is CertManager
                     - rule: (self.mode == 'Secret') == has(self.secretRef)
                       fieldPath: .secretRef
-                      message: must be given with mode Secret, and with no other
+                      message: must be set if and only if mode is Secret
                     - rule: (self.mode == 'Disabled') == (oldSelf.mode == 'Disabled')
                       fieldPath: .mode
-                      message: cannot go to or from Disabled, because nodes with and without TLS do not understand each other
+                      message: cannot be changed to or from Disabled, because TLS and plaintext nodes cannot communicate
                     - rule: duration(self.renewBefore) < duration(self.duration)
                       fieldPath: .renewBefore
-                      message: must be below duration
+                      message: must be less than duration
                     - rule: self.mode != 'Disabled' || self.api != 'Required'
                       fieldPath: .api
-                      message: cannot be Required with mode Disabled, which has no certificates
+                      message: cannot be Required when mode is Disabled
                   properties:
                     api:
                       type: string
-                      description: 'Whether programs must use TLS for the APIs. Offered: the nodes serve the APIs over TLS at ports 8085 (HTTP) and 8086 (gRPC), and in plain text at ports 8081 and 8082. Required: at the ports for TLS only. Nodes need release 0.2.'
+                      description: >-
+                        Whether API clients must use TLS. Offered serves TLS on ports 8085 (HTTP) and 8086 (gRPC), and
+                        plaintext on 8081 and 8082. Required serves only the TLS ports. Requires release 0.2 on the
+                        nodes.
                       enum: [Offered, Required]
                       default: Offered
                     mode:
                       type: string
-                      description: 'Who issues the certificates. Managed: the operator, with a CA for this cluster only. CertManager: an issuer of cert-manager. Secret: you do. With Disabled, the traffic between nodes is not encrypted, and every client that can connect is accepted as a node.'
+                      description: >-
+                        Source of the certificates. Managed uses a CA that the operator creates for this cluster.
+                        CertManager uses a cert-manager issuer. Secret uses certificates that you provide. Disabled
+                        leaves peer traffic unencrypted, and accepts any client that can connect as a node.
                       enum: [Managed, CertManager, Secret, Disabled]
                       default: Managed
                     certManager:
                       type: object
-                      description: Settings of the mode CertManager.
+                      description: Settings for mode CertManager.
                       required: [issuerRef]
                       properties:
                         issuerRef:
                           type: object
-                          description: The issuer. Its CA must sign certificates for the nodes of this cluster only, because every holder of such a certificate is accepted as a node.
+                          description: >-
+                            The cert-manager issuer. Its CA must be dedicated to this cluster, because any client with a
+                            certificate from that CA is accepted as a node.
                           required: [name]
                           properties:
                             name:
@@ -1182,7 +1299,9 @@ spec:
                               maxLength: 253
                     secretRef:
                       type: object
-                      description: Settings of the mode Secret. The Secret needs the keys `ca.crt`, `tls.crt` and `tls.key`, and the certificate must be valid for `*.NAME-nodes.NAMESPACE.svc`.
+                      description: >-
+                        Secret for mode Secret. It must contain `ca.crt`, `tls.crt` and `tls.key`, and the certificate
+                        must be valid for `*.NAME-nodes.NAMESPACE.svc`.
                       required: [name]
                       properties:
                         name:
@@ -1210,12 +1329,15 @@ spec:
                           message: must be at least 5m
                 apiTokens:
                   type: object
-                  description: Access to the APIs.
+                  description: API authentication.
                   default: {}
                   properties:
                     secretRef:
                       type: object
-                      description: Secret with the key `token`, a token of scope admin that the operator uses as well, and optionally the key `tokens` with further tokens, one a line (scope, SHA-256 in hexadecimal digits, name). Changes reach the nodes without a restart. Without it, the operator creates the Secret `NAME-admin-token`.
+                      description: >-
+                        Secret whose key `token` holds an admin token, which the operator also uses. The optional key
+                        `tokens` lists more tokens, one per line (scope, hexadecimal SHA-256, name). Nodes reload it
+                        without a restart. If unset, the operator creates the Secret `NAME-admin-token`.
                       required: [name]
                       properties:
                         name:
@@ -1225,12 +1347,12 @@ spec:
                           maxLength: 253
                 monitoring:
                   type: object
-                  description: How Prometheus finds the nodes.
+                  description: Prometheus integration.
                   default: {}
                   properties:
                     podMonitor:
                       type: object
-                      description: The PodMonitor of the Prometheus operator.
+                      description: PodMonitor for the Prometheus Operator.
                       default: {}
                       properties:
                         enabled:
@@ -1247,21 +1369,25 @@ spec:
                             maxLength: 63
                         interval:
                           type: string
-                          description: Time between two scrapes.
+                          description: Scrape interval.
                           default: 30s
                           maxLength: 20
                           pattern: ^([0-9]+(ms|s|m|h))+$
                 paused:
                   type: boolean
-                  description: Whether the operator only reports and changes nothing. The cluster still serves and heals itself.
+                  description: >-
+                    If true, the operator updates the status but makes no other changes. The cluster continues to serve
+                    requests and recover from failures.
                   default: false
                 suspend:
                   type: boolean
-                  description: Whether the pods are deleted and the volumes kept. When this is false again, the cluster continues with its data.
+                  description: >-
+                    If true, the pods are deleted and the volumes are retained. Set it to false to resume the cluster
+                    with its data.
                   default: false
                 fencedNodes:
                   type: array
-                  description: Names of pods whose process is stopped while pod and volume stay, so that they can be examined.
+                  description: Pods whose node process is stopped for inspection. The pod and its volume are retained.
                   default: []
                   maxItems: 64
                   x-kubernetes-list-type: set
@@ -1272,7 +1398,10 @@ spec:
                     pattern: ^[a-z][a-z0-9-]*-[0-9]+$
                 drainedNodes:
                   type: array
-                  description: Names of pods whose nodes hand over their data and leave the cluster, as in a scale-down, while pod and volume stay. When a pod is removed from the list, its node starts again with an empty volume if it had left, and stays a member otherwise.
+                  description: >-
+                    Pods whose nodes transfer their data and leave the cluster, as in a scale-down. The pod and its
+                    volume are retained. Removing a pod from the list cancels its drain or, if the drain has finished,
+                    restarts it with an empty volume.
                   default: []
                   maxItems: 64
                   x-kubernetes-list-type: set
@@ -1288,7 +1417,7 @@ spec:
                   default: Retain
             status:
               type: object
-              description: The state of the cluster when the operator last saw it.
+              description: Most recently observed state of the cluster.
               properties:
                 observedGeneration:
                   type: integer
@@ -1325,17 +1454,17 @@ spec:
                         description: When the status last changed.
                       reason:
                         type: string
-                        description: The reason, as a name for programs.
+                        description: Machine-readable reason for the condition.
                         minLength: 1
                         maxLength: 1024
                         pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
                       message:
                         type: string
-                        description: The reason, as a sentence for people.
+                        description: Human-readable explanation of the condition.
                         maxLength: 32768
                 clusterID:
                   type: string
-                  description: The id that the cluster got when it formed.
+                  description: ID assigned when the cluster formed.
                   maxLength: 64
                 image:
                   type: string
@@ -1343,15 +1472,19 @@ spec:
                   maxLength: 512
                 defaultImage:
                   type: string
-                  description: Image of new pods when the specification names none. The operator sets its default here when it first sees the cluster.
+                  description: >-
+                    Image used if `spec.image` is unset. The operator records its default here when it first reconciles
+                    the cluster.
                   maxLength: 512
                 defaultImagePullPolicy:
                   type: string
-                  description: When the image is pulled if the specification does not say so. The operator sets what it was installed with here when it first sees the cluster. Without it the name of the image decides.
+                  description: >-
+                    Pull policy used if `spec.imagePullPolicy` is unset. The operator records its default here when it
+                    first reconciles the cluster. If both are unset, the policy depends on the image name.
                   enum: [Always, IfNotPresent, Never]
                 version:
                   type: string
-                  description: The oldest version that a node runs.
+                  description: Oldest version running on any node.
                   maxLength: 128
                 replicas:
                   type: integer
@@ -1360,10 +1493,12 @@ spec:
                 readyReplicas:
                   type: integer
                   format: int32
-                  description: Number of pods that are ready.
+                  description: Number of ready pods.
                 volumeSize:
                   type: string
-                  description: Size of the largest volume, 0 while there is none. A larger `spec.storage.size` can be taken back down to this, while no volume has grown.
+                  description: >-
+                    Size of the largest volume, or 0 if there are no volumes. An increase of `spec.storage.size` can be
+                    reverted until a volume has been expanded.
                   maxLength: 20
                   pattern: ^[0-9]+(Ki|Mi|Gi|Ti|k|M|G|T)?$
                 selector:
@@ -1383,11 +1518,11 @@ spec:
                     properties:
                       id:
                         type: string
-                        description: Id of the node. It is created once and stays on its volume.
+                        description: Node ID. It is generated once and stored on the node's volume.
                         maxLength: 64
                       pod:
                         type: string
-                        description: Name of its pod.
+                        description: Name of the node's pod.
                         maxLength: 63
                       zone:
                         type: string
@@ -1400,14 +1535,14 @@ spec:
                       shardsLed:
                         type: integer
                         format: int32
-                        description: Number of shards that it leads.
+                        description: Number of shards that the node leads.
                       chunksHeld:
                         type: integer
                         format: int32
-                        description: Number of chunks of which it has a copy.
+                        description: Number of chunk copies on the node.
                       version:
                         type: string
-                        description: The version that it runs.
+                        description: Software version of the node.
                         maxLength: 128
                 shardCount:
                   type: integer
@@ -1415,7 +1550,7 @@ spec:
                   description: Number of shards.
                 shards:
                   type: array
-                  description: The shards, without the meta group.
+                  description: Data shards, excluding the meta group.
                   maxItems: 1024
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [id]
@@ -1427,10 +1562,10 @@ spec:
                       id:
                         type: integer
                         format: int64
-                        description: Id of the shard.
+                        description: Shard ID.
                       leader:
                         type: string
-                        description: Pod of the node that leads the shard; absent without a leader.
+                        description: Pod that leads the shard. Absent if there is no leader.
                         maxLength: 63
                       voters:
                         type: integer
@@ -1447,33 +1582,33 @@ spec:
                     epoch:
                       type: integer
                       format: int64
-                      description: Increased by every change of the members of the ring.
+                      description: Incremented on every ring membership change.
                     balanced:
                       type: boolean
                       description: Whether every chunk is on the nodes that the ring assigns.
                     held:
                       type: string
-                      description: The reason why no data moves at the moment; absent when data may move.
+                      description: Why rebalancing is paused. Absent if it is not paused.
                       maxLength: 1024
                 chunks:
                   type: object
-                  description: The chunks, which are the files of cold rows.
+                  description: Counts of chunks (immutable data files in the object store).
                   properties:
                     total:
                       type: integer
                       format: int32
-                      description: Number of chunks of all shards.
+                      description: Number of chunks across all shards.
                     underReplicated:
                       type: integer
                       format: int32
                       description: Number of chunks with fewer copies on nodes than `spec.chunks.redundancy`.
                 upload:
                   type: object
-                  description: The last upload that the operator ordered, and the time of the next one.
+                  description: The last upload that the operator requested, and the next scheduled upload.
                   properties:
                     reason:
                       type: string
-                      description: The cause of the upload, Schedule or Annotation.
+                      description: What triggered the upload, either Schedule or Annotation.
                       maxLength: 64
                     requestedAt:
                       type: string
@@ -1482,18 +1617,18 @@ spec:
                     pendingShards:
                       type: integer
                       format: int32
-                      description: Number of shards with rows of this upload that are not in the object store yet.
+                      description: Number of shards that have not finished this upload.
                     completedAt:
                       type: string
                       format: date-time
-                      description: When all rows of this upload were in the object store; absent until then.
+                      description: When the upload completed. Absent while it is in progress.
                     nextScheduleTime:
                       type: string
                       format: date-time
-                      description: The next time of the schedule.
+                      description: Time of the next scheduled upload.
                 plan:
                   type: object
-                  description: The current work of the operator.
+                  description: Progress of the operator's current plan.
                   properties:
                     step:
                       type: string
@@ -1501,7 +1636,7 @@ spec:
                       maxLength: 1024
                     waitingFor:
                       type: string
-                      description: What the step waits for; absent when it waits for nothing.
+                      description: What the step is waiting for, if anything.
                       maxLength: 4096
                     reason:
                       type: string
@@ -1510,18 +1645,19 @@ spec:
                     since:
                       type: string
                       format: date-time
-                      description: When this step became the current one.
+                      description: When the step started.
                     remaining:
                       type: integer
                       format: int32
-                      description: The steps that follow, as far as they are known.
+                      description: Remaining steps that are known so far.
                 operatorEpoch:
                   type: integer
                   format: int64
-                  description: Epoch of the operator that the cluster obeys. Orders with earlier epochs are refused.
+                  description: >-
+                    Fencing epoch of the current operator. The cluster rejects admin commands with an earlier epoch.
                 caBundle:
                   type: string
-                  description: The CAs, in PEM, that sign the certificate which the nodes show at their ports for TLS. Programs that use the APIs need them.
+                  description: PEM-encoded CA certificates that API clients use to verify the nodes' TLS certificates.
                   maxLength: 1048576
                 level:
                   type: object
@@ -1530,12 +1666,12 @@ spec:
                     current:
                       type: integer
                       format: int32
-                      description: The level at which the nodes work together.
+                      description: The active feature level.
                     possible:
                       type: integer
                       format: int32
                       description: The highest level that all nodes support.
                     message:
                       type: string
-                      description: What the next level waits for; absent when there is none.
+                      description: What is delaying the next level. Absent if there is no higher level.
                       maxLength: 4096

@@ -3,104 +3,103 @@
 // Objects as they are stored: fields with a default are always there.
 import type { KubeObject } from '../ports/kube-api.ts';
 
-/** A cluster that stores links, serves redirects, and moves cold data to an object store. */
+/**
+ * A highly available URL shortener cluster that stores links, serves redirects and moves cold data to an object store.
+ */
 export interface ShortLinkCluster extends KubeObject {
   /** The desired state of the cluster. */
   readonly spec: ShortLinkClusterSpec;
-  /** The state of the cluster when the operator last saw it. */
+  /** Most recently observed state of the cluster. */
   readonly status?: ShortLinkClusterStatus;
 }
 
 /** The desired state of the cluster. */
 export interface ShortLinkClusterSpec {
   /**
-   * Number of nodes. Use an odd number, because an even one tolerates no more failures than the odd number below it.
-   * Before a scale-down, nodes are drained.
+   * Number of nodes. Use an odd number, because an even number tolerates no more failures than the odd number below it.
+   * Nodes are drained before a scale-down removes them.
    */
   readonly replicas: number;
   /**
-   * Image of the nodes. Without it, the operator uses the default of its installation when it first sees the cluster,
-   * and keeps it in `status.defaultImage`. A later operator with another default changes nothing.
+   * Container image of the nodes. Defaults to `status.defaultImage`, which the operator records when it first
+   * reconciles the cluster. Upgrading the operator does not change it.
    */
   readonly image?: string;
   /**
-   * When the image is pulled. Without it, the cluster keeps what its operator was installed with, in
-   * `status.defaultImagePullPolicy`; and without that, too, images called `shortlink/node` are never pulled, since no
-   * registry has them, and others are where they are missing.
+   * Image pull policy. Defaults to `status.defaultImagePullPolicy`. If both are unset, the policy is Never for the
+   * unpublished image `shortlink/node` and IfNotPresent for other images.
    */
   readonly imagePullPolicy?: 'Always' | 'IfNotPresent' | 'Never';
-  /** Secrets of this namespace with credentials for the registry of the image. */
+  /** Secrets in this namespace that hold image registry credentials. */
   readonly imagePullSecrets?: readonly ImagePullSecretsItemSpec[];
-  /** The volume of each node. Its claim is called `data-POD`. */
+  /** Persistent storage for each node. The PersistentVolumeClaim is named `data-POD`. */
   readonly storage: StorageSpec;
-  /**
-   * The object store for cold data. Without it, all data stays on the volumes. It can be added later, but not removed.
-   */
+  /** Object store for cold data. If unset, all data stays on the volumes. It can be added later, but not removed. */
   readonly objectStore?: ObjectStoreSpec;
-  /** The initial data of the cluster. Without it, the cluster starts empty. It cannot be changed afterwards. */
+  /** Source of the cluster's initial data. If unset, the cluster starts empty. Immutable. */
   readonly bootstrap?: BootstrapSpec;
-  /** How the data is divided. This is fixed when the cluster forms, and cannot be changed afterwards. */
+  /** How data is partitioned and replicated. Immutable. */
   readonly shards: ShardsSpec;
-  /**
-   * When data is uploaded to the object store, and which data stays close to the nodes. It has an effect only with
-   * `objectStore`.
-   */
+  /** Upload, replication and caching of cold data. Applies only if `objectStore` is set. */
   readonly chunks: ChunksSpec;
-  /** When a silent node counts as lost, and when data moves. */
+  /** Failure detection and rebalancing. */
   readonly ring: RingSpec;
-  /** Rules for links. */
+  /** Link validation, code generation and expiry. */
   readonly links: LinksSpec;
-  /** Settings of redirects. */
+  /** Redirect server settings. */
   readonly redirect: RedirectSpec;
-  /** Limits of a node. */
+  /** Per-node limits and timeouts. */
   readonly limits: LimitsSpec;
-  /** How a node shuts down. The grace period of its pod is derived from this. */
+  /** Graceful shutdown settings. They determine the pod's termination grace period. */
   readonly shutdown: ShutdownSpec;
   /**
-   * The feature level to which the operator raises the cluster. Auto: to the next one, a day after all nodes support
-   * it. A number: to this one, as soon as all nodes support it, and never beyond it. A level is never lowered.
+   * Target feature level. Auto raises the cluster to the next level one day after all nodes support it. A number raises
+   * the cluster to exactly that level as soon as all nodes support it. The level is never lowered.
    */
   readonly level: number | string;
-  /** The lowest level of messages that nodes log. */
+  /** Minimum severity of the messages that nodes log. */
   readonly logLevel: 'trace' | 'debug' | 'info' | 'warn' | 'error' | 'fatal' | 'silent';
-  /** CPU and memory of each node, as in a container. Raise the memory together with the caches. */
+  /** Compute resources of the node container. Increase the memory when you increase cache sizes. */
   readonly resources: ResourcesSpec;
   /**
-   * The user and group ids of the pods. Image means 1000, which owns the files of the image. With Namespace, the
-   * platform chooses them, as OpenShift does for each namespace. A change restarts the pods.
+   * Source of the pods' user and group IDs. Image uses 1000, the owner of the image's files. Namespace lets the
+   * platform assign them, as OpenShift does. Changing this field restarts the pods.
    */
   readonly userIDs: 'Image' | 'Namespace';
-  /** The ServiceAccount `NAME-nodes` of the pods, which has no rights in Kubernetes. */
+  /** The pods' ServiceAccount, `NAME-nodes`. It has no Kubernetes API permissions. */
   readonly serviceAccount?: ServiceAccountSpec;
-  /** Which machines the pods run on. */
+  /** Pod scheduling constraints. */
   readonly scheduling: SchedulingSpec;
   /**
-   * Additional settings of the pods. They are merged into the template that the operator makes. Lists of containers and
-   * volumes are merged by name, and the container of the node is called `node`.
+   * Overrides that are merged into the operator's pod template. Containers and volumes are merged by name. The main
+   * container is named `node`.
    */
   readonly podTemplate?: PodTemplateSpec;
-  /** How clients reach the cluster. */
+  /** Services that expose the cluster to clients. */
   readonly services: ServicesSpec;
-  /** The NetworkPolicy of the pods. It lets only nodes connect to the ports that nodes use among themselves. */
+  /** NetworkPolicy that restricts the peer ports to this cluster's nodes. */
   readonly networkPolicy: NetworkPolicySpec;
   /** Mutual TLS between nodes. Certificates are renewed without restarts. */
   readonly tls: TlsSpec;
-  /** Access to the APIs. */
+  /** API authentication. */
   readonly apiTokens: ApiTokensSpec;
-  /** How Prometheus finds the nodes. */
+  /** Prometheus integration. */
   readonly monitoring: MonitoringSpec;
-  /** Whether the operator only reports and changes nothing. The cluster still serves and heals itself. */
+  /**
+   * If true, the operator updates the status but makes no other changes. The cluster continues to serve requests and
+   * recover from failures.
+   */
   readonly paused: boolean;
   /**
-   * Whether the pods are deleted and the volumes kept. When this is false again, the cluster continues with its data.
+   * If true, the pods are deleted and the volumes are retained. Set it to false to resume the cluster with its data.
    */
   readonly suspend: boolean;
-  /** Names of pods whose process is stopped while pod and volume stay, so that they can be examined. */
+  /** Pods whose node process is stopped for inspection. The pod and its volume are retained. */
   readonly fencedNodes: readonly string[];
   /**
-   * Names of pods whose nodes hand over their data and leave the cluster, as in a scale-down, while pod and volume
-   * stay. When a pod is removed from the list, its node starts again with an empty volume if it had left, and stays a
-   * member otherwise.
+   * Pods whose nodes transfer their data and leave the cluster, as in a scale-down. The pod and its volume are
+   * retained. Removing a pod from the list cancels its drain or, if the drain has finished, restarts it with an empty
+   * volume.
    */
   readonly drainedNodes: readonly string[];
   /**
@@ -109,221 +108,201 @@ export interface ShortLinkClusterSpec {
   readonly deletionPolicy: 'Retain' | 'DeleteVolumes';
 }
 
-/** A reference to a Secret of this namespace. */
+/** A reference to a Secret in this namespace. */
 export interface ImagePullSecretsItemSpec {
   /** Name of the Secret. */
   readonly name: string;
 }
 
-/** The volume of each node. Its claim is called `data-POD`. */
+/** Persistent storage for each node. The PersistentVolumeClaim is named `data-POD`. */
 export interface StorageSpec {
   /**
-   * Size of the volume. It can grow while the nodes serve, if the storage class allows it. It can be lowered down to
-   * `status.volumeSize` only, because volumes cannot shrink.
+   * Size of each volume. Volumes are expanded online if the storage class allows it. They cannot shrink, so the value
+   * must be at least `status.volumeSize`.
    */
   readonly size: string;
-  /** Storage class of the volumes. Without it, Kubernetes uses its default class. */
+  /** Storage class of the volumes. Defaults to the default StorageClass. */
   readonly storageClassName?: string;
 }
 
-/**
- * The object store for cold data. Without it, all data stays on the volumes. It can be added later, but not removed.
- */
+/** Object store for cold data. If unset, all data stays on the volumes. It can be added later, but not removed. */
 export interface ObjectStoreSpec {
-  /** The bucket, with a prefix that only this cluster uses, as `s3://BUCKET/PREFIX`. */
+  /** Bucket and prefix, as `s3://BUCKET/PREFIX`. The prefix must be unique to this cluster. */
   readonly url: string;
   /** Address of an S3 server other than AWS, as `https://HOST:PORT`. */
   readonly endpoint?: string;
-  /** Region of the bucket. With an endpoint, the default is us-east-1. */
+  /** Region of the bucket. Defaults to us-east-1 if `endpoint` is set. */
   readonly region?: string;
-  /**
-   * Whether URLs have the bucket in their path instead of their host name. Auto means that they do when an endpoint is
-   * set.
-   */
+  /** Whether to use path-style instead of virtual-hosted-style URLs. Auto uses path-style URLs if `endpoint` is set. */
   readonly pathStyle: 'Auto' | 'Always' | 'Never';
   /**
-   * Secret with the keys `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`, and optionally `AWS_SESSION_TOKEN`. Changes
-   * reach the nodes without a restart. Without it, the nodes try the role of their ServiceAccount, and that of their
-   * machine.
+   * Secret with the keys `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY` and, optionally, `AWS_SESSION_TOKEN`. Nodes
+   * reload it without a restart. If unset, nodes use the IAM role of their ServiceAccount or machine.
    */
   readonly credentialsSecretRef?: ObjectStoreCredentialsSecretRefSpec;
 }
 
 /**
- * Secret with the keys `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`, and optionally `AWS_SESSION_TOKEN`. Changes
- * reach the nodes without a restart. Without it, the nodes try the role of their ServiceAccount, and that of their
- * machine.
+ * Secret with the keys `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY` and, optionally, `AWS_SESSION_TOKEN`. Nodes reload
+ * it without a restart. If unset, nodes use the IAM role of their ServiceAccount or machine.
  */
 export interface ObjectStoreCredentialsSecretRefSpec {
   /** Name of the Secret. */
   readonly name: string;
 }
 
-/** The initial data of the cluster. Without it, the cluster starts empty. It cannot be changed afterwards. */
+/** Source of the cluster's initial data. If unset, the cluster starts empty. Immutable. */
 export interface BootstrapSpec {
   /**
-   * Starts with the data that a lost cluster has left in its object store. If the lost cluster still runs, it stops
-   * uploading and deleting for good.
+   * Restores the data of a source cluster from its object store. If the source cluster is still running, it permanently
+   * stops uploading and deleting objects.
    */
   readonly fromObjectStore?: BootstrapFromObjectStoreSpec;
 }
 
 /**
- * Starts with the data that a lost cluster has left in its object store. If the lost cluster still runs, it stops
- * uploading and deleting for good.
+ * Restores the data of a source cluster from its object store. If the source cluster is still running, it permanently
+ * stops uploading and deleting objects.
  */
 export interface BootstrapFromObjectStoreSpec {
   /**
-   * The `objectStore.url` of the lost cluster. Without it, the URL of this cluster. Endpoint, region and credentials
-   * are those of `objectStore`.
+   * The source cluster's `objectStore.url`. Defaults to this cluster's URL. The endpoint, region and credentials are
+   * taken from `objectStore`.
    */
   readonly url?: string;
-  /** Id of the lost cluster. It is needed only if the object store holds several clusters. */
+  /** ID of the source cluster. Required only if the object store holds several clusters. */
   readonly clusterID?: string;
   /**
-   * Copy makes copies of the chunks for the new cluster. Adopt uses the chunks where they are, which is fast. Use it
-   * only if the lost cluster is gone for good, because the new one deletes chunks that it no longer needs.
+   * Copy duplicates the chunks for the new cluster. Adopt uses them in place, which is faster. Use Adopt only if the
+   * source cluster is permanently lost, because the new cluster deletes chunks that it no longer needs.
    */
   readonly mode: 'Copy' | 'Adopt';
   /**
-   * Whether missing or damaged chunks and manifests are left out, so that their links are lost. Otherwise the cluster
-   * does not start.
+   * If true, missing or corrupt chunks and manifests are skipped, and their links are lost. If false, they prevent the
+   * cluster from starting.
    */
   readonly skipDamaged: boolean;
-  /** Whether to start even if another cluster has already replaced the lost one. */
+  /** If true, the restore proceeds even if another cluster has already been restored from the source. */
   readonly again: boolean;
 }
 
-/** How the data is divided. This is fixed when the cluster forms, and cannot be changed afterwards. */
+/** How data is partitioned and replicated. Immutable. */
 export interface ShardsSpec {
-  /** Number of shards, whose ranges of keys have equal width. */
+  /** Number of shards. The key space is divided into ranges of equal width. */
   readonly initial: number;
-  /** Number of shards that hold nothing but streams, besides the others. With 0, streams lie in the first shard. */
+  /** Number of additional shards dedicated to streams. If 0, streams are stored in the first shard. */
   readonly streams: number;
   /**
-   * Number of voting replicas of each shard. They are on different nodes, and in different zones if there are several.
-   * While there are fewer nodes, there are fewer replicas.
+   * Number of voting replicas per shard, capped at the number of nodes. Replicas are placed on different nodes, and in
+   * different zones where possible.
    */
   readonly replicas: number;
 }
 
-/**
- * When data is uploaded to the object store, and which data stays close to the nodes. It has an effect only with
- * `objectStore`.
- */
+/** Upload, replication and caching of cold data. Applies only if `objectStore` is set. */
 export interface ChunksSpec {
-  /**
-   * When the rows of a shard that only the nodes have reach this size, they are sealed and uploaded to the object
-   * store.
-   */
+  /** Size at which a shard's new rows are sealed and uploaded to the object store. */
   readonly sealAfterSize: string;
-  /** When the oldest of these rows reaches this age, they are sealed and uploaded to the object store. */
+  /** Maximum age of a shard's new rows before they are sealed and uploaded to the object store. */
   readonly sealAfter: string;
   /**
-   * When all data that only the nodes have is uploaded in addition, as five fields of cron (minute, hour, day of the
-   * month, month, day of the week) or one of @hourly, @daily, @weekly and @monthly. Without it, only size and age
-   * decide.
+   * Schedule for additional uploads of all hot data, as a five-field cron expression (minute, hour, day of month,
+   * month, day of week) or @hourly, @daily, @weekly or @monthly. If unset, only size and age trigger uploads.
    */
   readonly uploadSchedule?: string;
   /** IANA name of the schedule's time zone. */
   readonly uploadTimeZone: string;
   /**
-   * While a node is being removed, its replicas wait at most this long until their shards have uploaded their rows, so
-   * that less data has to move. With 0s they do not wait.
+   * Maximum time that a drain waits for shards to upload their rows before it moves replicas. Uploading first reduces
+   * the data to move. 0s disables the wait.
    */
   readonly drainUploadTimeout: string;
   /**
-   * Writes are refused when the rows of a shard that only the nodes have exceed this size and 16 generations wait for
-   * the object store. Without it, the limit is 24 times `sealAfterSize`.
+   * Limit on a shard's hot data. Writes are rejected when it is exceeded and 16 generations are waiting for upload.
+   * Defaults to 24 times `sealAfterSize`.
    */
   readonly maxHotSize?: string;
   /**
-   * Time between two checkpoints of a shard. A checkpoint uploads rows that are in no chunk yet. If all nodes are lost,
-   * only writes since the last checkpoint are lost.
+   * Interval between checkpoints of a shard. A checkpoint uploads rows that are not yet in a chunk. If all nodes are
+   * lost, only writes since the last checkpoint are lost.
    */
   readonly checkpointInterval: string;
   /**
-   * Number of nodes that keep a copy of each chunk on their volumes, for fast reads and for outages of the object
-   * store. They are in different zones if there are several.
+   * Number of nodes that keep a local copy of each chunk, in different zones where possible. Copies speed up reads and
+   * keep data available during object store outages.
    */
   readonly redundancy: number;
   /**
-   * Maximum number of chunks that a lookup of one key may have to read. With a smaller number, reads of absent keys
-   * cost less, and merges write more.
+   * Maximum number of chunks that one key lookup may read. Lower values make lookups of missing keys cheaper, but
+   * increase write amplification.
    */
   readonly maxCandidates: number;
   /** Maximum size of the chunks that merges write. Larger results are split. */
   readonly mergeTargetSize: string;
-  /**
-   * How long an object that is no longer referenced stays in the object store, for reads and backups that began
-   * earlier.
-   */
+  /** Minimum time that an unreferenced object is retained, so that reads and backups in progress can finish. */
   readonly gcMinAge: string;
   /**
-   * Time in which messages that were deleted from a stream, cut off, or passed one of its limits are erased from all
-   * objects of the bucket. Without it, 30 days, or twice the sum of `sealAfter` and `gcMinAge` if that is longer.
+   * Deadline for erasing deleted, trimmed or expired stream messages from all objects in the bucket. Defaults to 30
+   * days, or twice the sum of `sealAfter` and `gcMinAge` if that is longer.
    */
   readonly eraseWithin?: string;
   /** Age at which an object that was never referenced may be deleted. It must be longer than the longest upload. */
   readonly orphanMinAge: string;
-  /** Maximum rate at which a node copies and checks chunks, in bytes a second. It leaves disk and network to writes. */
+  /**
+   * Maximum rate at which a node copies and verifies chunks, in bytes per second. The limit reserves disk and network
+   * capacity for writes.
+   */
   readonly bandwidth: string;
-  /** Memory for the filters and indexes of chunks. */
+  /** Size of the memory cache for chunk filters and indexes. */
   readonly tailCacheSize: string;
-  /** Memory for blocks of chunks that were read recently. */
+  /** Size of the memory cache for recently read chunk blocks. */
   readonly blockCacheSize: string;
-  /** Space on the volume for parts of chunks of which the node has no copy. 0 turns this cache off. */
+  /** Size of the disk cache for chunks that have no local copy. 0 disables the cache. */
   readonly diskCacheSize: string;
 }
 
-/** When a silent node counts as lost, and when data moves. */
+/** Failure detection and rebalancing. */
 export interface RingSpec {
-  /** A node without a heartbeat for this long is SUSPECT. This has no effect yet. */
+  /** Time without a heartbeat after which a node is SUSPECT. This state is informational. */
   readonly suspectAfter: string;
-  /** A node without a heartbeat for this long is DOWN. Traffic goes to other nodes, but no data moves. */
+  /** Time without a heartbeat after which a node is DOWN. Traffic is routed to other nodes, but no data moves. */
   readonly downAfter: string;
-  /** A node without a heartbeat for this long is OUT. Other nodes take over its replicas and chunks. */
+  /** Time without a heartbeat after which a node is OUT. Other nodes take over its replicas and chunks. */
   readonly outAfter: string;
   /**
-   * While more than this share of the nodes is DOWN, no node goes OUT and no data moves. With the default, a cluster of
-   * three nodes can replace one.
+   * Rebalancing pauses, and no node is marked OUT, while more than this percentage of nodes is DOWN. The default allows
+   * a three-node cluster to replace one node.
    */
   readonly brakePercent: number;
 }
 
-/** Rules for links. */
+/** Link validation, code generation and expiry. */
 export interface LinksSpec {
   /**
    * Base URL of short links as visitors see it, such as `https://go.example.com`. The console uses it for short URLs
    * and QR codes. Requires release 0.3 on the nodes.
    */
   readonly publicUrl?: string;
-  /**
-   * Hosts of this service, as `HOST` or `HOST:PORT`. Links to them are refused, because they could redirect in a
-   * circle.
-   */
+  /** Host names of this service, as `HOST` or `HOST:PORT`. Links to them are rejected to prevent redirect loops. */
   readonly ownHosts: readonly string[];
   /** Length of generated codes. */
   readonly codeLength: number;
-  /** Whether the code of a deleted or expired link may be used again. This is fixed when the cluster forms. */
+  /** Whether the code of a deleted or expired link can be reused. Fixed when the cluster forms. */
   readonly reuseDeadCodes: boolean;
-  /** URL schemes that links may have. */
+  /** Allowed URL schemes for link targets. */
   readonly schemes: readonly string[];
-  /** How long the answer to an idempotency key is kept. */
+  /** How long the response for an idempotency key is retained. */
   readonly idempotencyWindow: string;
   /**
-   * Time between two sweeps of a shard for expired links. An expired link answers 410 at once; the sweep only frees its
-   * row.
+   * Interval between sweeps for expired links in each shard. An expired link returns 410 immediately; the sweep only
+   * reclaims its storage.
    */
   readonly expiryInterval: string;
 }
 
-/** Settings of redirects. */
+/** Redirect server settings. */
 export interface RedirectSpec {
-  /**
-   * HTTP status of a redirect. Clients may cache 301 and 308 for ever, so that changes and deletions no longer reach
-   * them.
-   */
+  /** HTTP status of a redirect. Clients may cache 301 and 308 indefinitely, and then miss updates and deletions. */
   readonly status: 301 | 302 | 303 | 307 | 308;
   /**
    * If true, pods stay ready while they can serve stale redirects, so that known links keep working through the Service
@@ -336,133 +315,131 @@ export interface RedirectSpec {
    * no-store.
    */
   readonly maxAgeSeconds: number;
-  /** Number of threads of each node that serve redirects. */
+  /** Number of redirect threads per node. */
   readonly threads: number;
-  /**
-   * Memory of each thread for links that were followed recently. A link needs about 300 bytes. 0 turns this cache off.
-   */
+  /** Size of each thread's link cache. A link uses about 300 bytes. 0 disables the cache. */
   readonly cacheSize: string;
   /**
-   * Whether nodes answer redirects from memory while they have a read lease. Turn it off where machines are suspended,
-   * or moved while they run.
+   * Whether nodes serve redirects from memory while they hold a read lease. Disable this if machines can be suspended
+   * or live-migrated.
    */
   readonly leases: boolean;
-  /** Maximum number of open connections of each thread. Further ones are closed at once. */
+  /** Maximum number of open connections per thread. Additional connections are closed immediately. */
   readonly maxConnections: number;
 }
 
-/** Limits of a node. */
+/** Per-node limits and timeouts. */
 export interface LimitsSpec {
-  /** Deadline of requests whose client sets none. */
+  /** Timeout for requests that do not specify a deadline. */
   readonly requestTimeout: string;
-  /**
-   * How long connections for redirects and for the HTTP API may be idle before a node closes them. It must be longer
-   * than a load balancer in front keeps its idle connections.
-   */
+  /** Idle timeout for redirect and HTTP API connections. It must be longer than the load balancer's idle timeout. */
   readonly idleTimeout: string;
-  /** Largest message that a stream takes. Every byte of it goes through the log of its shard. */
+  /** Maximum size of a stream message. The entire message is replicated through the shard's Raft log. */
   readonly maxMessageSize: string;
-  /** What one stream may hold. An append that would pass it is refused. */
+  /** Maximum size of one stream. Appends that would exceed it are rejected. */
   readonly maxStreamSize: string;
   /**
-   * When less space is free on the disk of a node, its shards take no more messages of streams, so that links and keys
-   * have the rest. With 0 it is a tenth of the disk, but not more than 5 GiB.
+   * Free disk space below which a node's shards reject stream appends, reserving the rest for links and keys. 0 means
+   * 10% of the disk, up to 5 GiB.
    */
   readonly streamsMinFreeSize: string;
   /**
-   * When less space is free on the disks of so many nodes that the others are no majority, a shard takes no more links
-   * and keys either. With 0 it is 3 % of the disk, but not more than 1 GiB.
+   * Free disk space that a majority of a shard's nodes must have for the shard to accept link and key writes. 0 means
+   * 3% of the disk, up to 1 GiB.
    */
   readonly minFreeSize: string;
-  /** A leader does not lead any more when its clock differs from those of a majority by more than this. */
+  /** Maximum clock skew. A leader steps down if its clock differs from a majority of nodes by more than this. */
   readonly clockMaxJump: string;
-  /** Maximum number of log bytes that are sent to a follower and not acknowledged yet. */
+  /** Maximum size of unacknowledged log entries sent to a follower. */
   readonly maxInflightSize: string;
-  /**
-   * Maximum number of log bytes of a shard that are proposed and not committed yet. Beyond it, writes are refused as
-   * overloaded.
-   */
+  /** Maximum size of a shard's uncommitted log entries. Further writes are rejected as overloaded. */
   readonly maxUncommittedSize: string;
   /** Number of applied log entries that are kept for slow followers. */
   readonly logEntries: number;
-  /** Size of the applied log entries that are kept for slow followers. The log is cut when it reaches either limit. */
+  /**
+   * Size of the applied log entries retained for slow followers. The log is compacted when it reaches this limit or
+   * `logEntries`.
+   */
   readonly logSize: string;
-  /** Maximum rate at which a node sends snapshots, in bytes a second for all receivers together. */
+  /** Maximum total rate at which a node sends snapshots, in bytes per second. */
   readonly snapshotBandwidth: string;
-  /** Memory for blocks of RocksDB. */
+  /** Size of the RocksDB block cache. */
   readonly storeCacheSize: string;
-  /** Memory of each memtable of RocksDB, which has four. */
+  /** Size of each of the four RocksDB memtables. */
   readonly memtableSize: string;
 }
 
-/** How a node shuts down. The grace period of its pod is derived from this. */
+/** Graceful shutdown settings. They determine the pod's termination grace period. */
 export interface ShutdownSpec {
   /**
-   * How long a node that shuts down reports that it is not ready and still serves, so that load balancers can send
-   * requests to other nodes.
+   * How long a stopping node continues to serve while reporting that it is not ready, so that load balancers can remove
+   * it.
    */
   readonly lameDuck: string;
-  /** Maximum time of the orderly shutdown after that. Then the process exits. */
+  /** Maximum duration of the graceful shutdown that follows `lameDuck`. The process then exits. */
   readonly timeout: string;
 }
 
-/** CPU and memory of each node, as in a container. Raise the memory together with the caches. */
+/** Compute resources of the node container. Increase the memory when you increase cache sizes. */
 export interface ResourcesSpec {
-  /** Resources that are reserved for a node, by name. */
+  /** Resources reserved for each node. */
   readonly requests?: Readonly<Record<string, number | string>>;
-  /** The most that a node may use of each resource, by name. */
+  /** Maximum resources that each node can use. */
   readonly limits?: Readonly<Record<string, number | string>>;
 }
 
-/** The ServiceAccount `NAME-nodes` of the pods, which has no rights in Kubernetes. */
+/** The pods' ServiceAccount, `NAME-nodes`. It has no Kubernetes API permissions. */
 export interface ServiceAccountSpec {
   /**
-   * Annotations, such as those by which a cloud gives the pods a role. A change restarts the pods, because clouds read
-   * them when a pod is made.
+   * ServiceAccount annotations, for example to assign a cloud IAM role. Changing them restarts the pods, because
+   * providers read them at pod creation.
    */
   readonly annotations?: Readonly<Record<string, string>>;
 }
 
-/** Which machines the pods run on. */
+/** Pod scheduling constraints. */
 export interface SchedulingSpec {
   /**
-   * Whether pods are spread over zones. Preferred does so if possible; with Required, a pod waits until it is possible.
+   * How strictly pods are spread across zones. Preferred is best effort. With Required, a pod stays Pending until the
+   * constraint can be met.
    */
   readonly zoneSpread: 'Preferred' | 'Required' | 'Disabled';
-  /** Label of the machines that names their zone. Replicas and chunk copies are spread over these zones, too. */
+  /** Kubernetes node label that identifies the zone. Replicas and chunk copies are also spread across these zones. */
   readonly zoneLabel: string;
   /**
-   * Whether each pod needs a machine of its own. Preferred means if possible; with Required, a pod waits until it is
-   * possible.
+   * How strictly pods are kept on separate machines. Preferred is best effort. With Required, a pod stays Pending until
+   * the constraint can be met.
    */
   readonly hostSpread: 'Preferred' | 'Required' | 'Disabled';
   /** Labels that the machines must have. */
   readonly nodeSelector?: Readonly<Record<string, string>>;
-  /** Taints of machines that the pods tolerate. */
+  /** Tolerations of the pods. */
   readonly tolerations?: readonly SchedulingTolerationsItemSpec[];
-  /** Affinity of the pods, as in a pod, in addition to the rules above. */
+  /** Standard Kubernetes affinity rules, applied in addition to `zoneSpread` and `hostSpread`. */
   readonly affinity?: Readonly<Record<string, unknown>>;
   /** Priority class of the pods. */
   readonly priorityClassName?: string;
 }
 
-/** A toleration, as in a pod. */
+/** A standard Kubernetes toleration. */
 export interface SchedulingTolerationsItemSpec {
-  /** Key of the taint. Without it, and with the operator Exists, all keys match. */
+  /** Taint key. An empty key with the operator Exists matches all keys. */
   readonly key?: string;
-  /** Whether the value must be equal or only exist. */
+  /** Equal matches the given value. Exists matches any value. */
   readonly operator?: 'Exists' | 'Equal';
   /** Value of the taint. */
   readonly value?: string;
-  /** Effect of the taint. Without it, all effects match. */
+  /** Taint effect to match. If unset, all effects match. */
   readonly effect?: 'NoSchedule' | 'PreferNoSchedule' | 'NoExecute';
-  /** How long a pod stays on a machine with a NoExecute taint. Without it, the pod stays for ever. */
+  /**
+   * How long the pod tolerates a NoExecute taint before it is evicted. If unset, the taint is tolerated indefinitely.
+   */
   readonly tolerationSeconds?: number;
 }
 
 /**
- * Additional settings of the pods. They are merged into the template that the operator makes. Lists of containers and
- * volumes are merged by name, and the container of the node is called `node`.
+ * Overrides that are merged into the operator's pod template. Containers and volumes are merged by name. The main
+ * container is named `node`.
  */
 export interface PodTemplateSpec {
   /** Labels and annotations of the pods. */
@@ -473,21 +450,21 @@ export interface PodTemplateSpec {
 
 /** Labels and annotations of the pods. */
 export interface PodTemplateMetadataSpec {
-  /** Labels, in addition to those of the operator. */
+  /** Additional pod labels. */
   readonly labels?: Readonly<Record<string, string>>;
-  /** Annotations, in addition to those of the operator. */
+  /** Additional pod annotations. */
   readonly annotations?: Readonly<Record<string, string>>;
 }
 
 /** Any field of a pod specification, except those that have their own field in this resource. */
 export interface PodTemplateSpecSpec {
-  /** Not allowed, because nodes find each other by the names of their pods. */
+  /** Not allowed, because nodes discover each other by pod name. */
   readonly hostname?: string;
-  /** Not allowed, because nodes find each other by the names of their pods. */
+  /** Not allowed, because nodes discover each other by pod name. */
   readonly subdomain?: string;
   /** Not allowed, because nodes are always restarted. */
   readonly restartPolicy?: string;
-  /** Not allowed, because the operator creates an account without rights. */
+  /** Not allowed, because the operator creates an unprivileged ServiceAccount. */
   readonly serviceAccountName?: string;
   /** Not allowed, because it is derived from `spec.shutdown`. */
   readonly terminationGracePeriodSeconds?: number;
@@ -501,38 +478,38 @@ export interface PodTemplateSpecSpec {
   readonly priorityClassName?: string;
   /** Not allowed here; use `spec.imagePullSecrets`. */
   readonly imagePullSecrets?: readonly Readonly<Record<string, unknown>>[];
-  /** DNS of the pods, as in a pod. */
+  /** DNS configuration of the pods. */
   readonly dnsConfig?: PodTemplateSpecDnsConfigSpec | null;
-  /** Changes of the container `node`, and additional containers. */
+  /** Overrides for the `node` container, and additional containers. */
   readonly containers?: readonly PodTemplateSpecContainersItemSpec[];
   /** Containers that run before the node starts. */
   readonly initContainers?: readonly PodTemplateSpecInitContainersItemSpec[];
-  /** Volumes for these containers. */
+  /** Additional pod volumes. */
   readonly volumes?: readonly PodTemplateSpecVolumesItemSpec[];
   readonly [field: string]: unknown;
 }
 
-/** DNS of the pods, as in a pod. */
+/** DNS configuration of the pods. */
 export interface PodTemplateSpecDnsConfigSpec {
-  /** Options of the resolver. */
+  /** DNS resolver options. */
   readonly options?: readonly PodTemplateSpecDnsConfigOptionsItemSpec[] | null;
   readonly [field: string]: unknown;
 }
 
 /** An option, such as `ndots`. */
 export interface PodTemplateSpecDnsConfigOptionsItemSpec {
-  /** Value of the option. Numbers need quotes. */
+  /** Value of the option. Numbers must be quoted. */
   readonly value?: string | null;
   readonly [field: string]: unknown;
 }
 
-/** A container, or the changes of `node`. */
+/** An additional container, or overrides for `node`. */
 export interface PodTemplateSpecContainersItemSpec {
   /** Name of the container. */
   readonly name: string;
-  /** The program, instead of that of the image. */
+  /** Command that replaces the image's entrypoint. */
   readonly command?: readonly string[] | null;
-  /** Arguments of the program. */
+  /** Arguments to the command. */
   readonly args?: readonly string[] | null;
   /** Environment variables. */
   readonly env?: readonly PodTemplateSpecContainersItemEnvItemSpec[] | null;
@@ -541,7 +518,7 @@ export interface PodTemplateSpecContainersItemSpec {
 
 /** An environment variable. */
 export interface PodTemplateSpecContainersItemEnvItemSpec {
-  /** Value of the variable. Numbers and `true` need quotes. */
+  /** Value of the variable. Numbers and booleans must be quoted. */
   readonly value?: string | null;
   readonly [field: string]: unknown;
 }
@@ -550,9 +527,9 @@ export interface PodTemplateSpecContainersItemEnvItemSpec {
 export interface PodTemplateSpecInitContainersItemSpec {
   /** Name of the container. */
   readonly name: string;
-  /** The program, instead of that of the image. */
+  /** Command that replaces the image's entrypoint. */
   readonly command?: readonly string[] | null;
-  /** Arguments of the program. */
+  /** Arguments to the command. */
   readonly args?: readonly string[] | null;
   /** Environment variables. */
   readonly env?: readonly PodTemplateSpecInitContainersItemEnvItemSpec[] | null;
@@ -561,25 +538,25 @@ export interface PodTemplateSpecInitContainersItemSpec {
 
 /** An environment variable. */
 export interface PodTemplateSpecInitContainersItemEnvItemSpec {
-  /** Value of the variable. Numbers and `true` need quotes. */
+  /** Value of the variable. Numbers and booleans must be quoted. */
   readonly value?: string | null;
   readonly [field: string]: unknown;
 }
 
 /** A volume. */
 export interface PodTemplateSpecVolumesItemSpec {
-  /** Name of the volume. `data` is the volume of the node. */
+  /** Name of the volume. The node's persistent volume is named `data`. */
   readonly name: string;
   readonly [field: string]: unknown;
 }
 
-/** How clients reach the cluster. */
+/** Services that expose the cluster to clients. */
 export interface ServicesSpec {
-  /** The Service `NAME-redirect`, port 80, for clients that follow links. */
+  /** The Service `NAME-redirect`, which serves redirects on port 80. */
   readonly redirect: ServicesRedirectSpec;
   /**
-   * The Service `NAME-api` for programs, with port 80 for HTTP, 8082 for gRPC and 8084 for watches and streams; over
-   * TLS, 443, 8086 and 8087.
+   * The Service `NAME-api`, with port 80 for HTTP, 8082 for gRPC and 8084 for watches and streams. The corresponding
+   * TLS ports are 443, 8086 and 8087.
    */
   readonly api: ServicesApiSpec;
   /**
@@ -589,52 +566,52 @@ export interface ServicesSpec {
   readonly publishLivePort?: boolean;
 }
 
-/** The Service `NAME-redirect`, port 80, for clients that follow links. */
+/** The Service `NAME-redirect`, which serves redirects on port 80. */
 export interface ServicesRedirectSpec {
-  /** Type of the Service, as in a Service. */
+  /** Type of the Service. */
   readonly type: 'ClusterIP' | 'NodePort' | 'LoadBalancer';
-  /** Labels of the Service, in addition to those of the operator. */
+  /** Additional Service labels. */
   readonly labels?: Readonly<Record<string, string>>;
   /** Annotations of the Service, for load balancers and DNS. */
   readonly annotations?: Readonly<Record<string, string>>;
   /** Class of the load balancer. */
   readonly loadBalancerClass?: string;
-  /** Networks whose traffic the load balancer accepts. */
+  /** Client CIDR ranges that the load balancer accepts. */
   readonly loadBalancerSourceRanges?: readonly string[];
-  /** Whether traffic from outside may be forwarded to another machine. Local preserves the addresses of clients. */
+  /** Whether external traffic can be forwarded to another machine. Local preserves client IP addresses. */
   readonly externalTrafficPolicy?: 'Cluster' | 'Local';
   /**
-   * Whether the Service has an IPv4 and an IPv6 address, as in a Service. Without it, Kubernetes gives it one of the
-   * first family of the cluster.
+   * Whether the Service is single-stack or dual-stack. Defaults to single-stack with the Kubernetes cluster's primary
+   * IP family.
    */
   readonly ipFamilyPolicy?: 'SingleStack' | 'PreferDualStack' | 'RequireDualStack';
 }
 
 /**
- * The Service `NAME-api` for programs, with port 80 for HTTP, 8082 for gRPC and 8084 for watches and streams; over TLS,
- * 443, 8086 and 8087.
+ * The Service `NAME-api`, with port 80 for HTTP, 8082 for gRPC and 8084 for watches and streams. The corresponding TLS
+ * ports are 443, 8086 and 8087.
  */
 export interface ServicesApiSpec {
-  /** Type of the Service, as in a Service. */
+  /** Type of the Service. */
   readonly type: 'ClusterIP' | 'NodePort' | 'LoadBalancer';
-  /** Labels of the Service, in addition to those of the operator. */
+  /** Additional Service labels. */
   readonly labels?: Readonly<Record<string, string>>;
   /** Annotations of the Service, for load balancers and DNS. */
   readonly annotations?: Readonly<Record<string, string>>;
   /** Class of the load balancer. */
   readonly loadBalancerClass?: string;
-  /** Networks whose traffic the load balancer accepts. */
+  /** Client CIDR ranges that the load balancer accepts. */
   readonly loadBalancerSourceRanges?: readonly string[];
-  /** Whether traffic from outside may be forwarded to another machine. Local preserves the addresses of clients. */
+  /** Whether external traffic can be forwarded to another machine. Local preserves client IP addresses. */
   readonly externalTrafficPolicy?: 'Cluster' | 'Local';
   /**
-   * Whether the Service has an IPv4 and an IPv6 address, as in a Service. Without it, Kubernetes gives it one of the
-   * first family of the cluster.
+   * Whether the Service is single-stack or dual-stack. Defaults to single-stack with the Kubernetes cluster's primary
+   * IP family.
    */
   readonly ipFamilyPolicy?: 'SingleStack' | 'PreferDualStack' | 'RequireDualStack';
 }
 
-/** The NetworkPolicy of the pods. It lets only nodes connect to the ports that nodes use among themselves. */
+/** NetworkPolicy that restricts the peer ports to this cluster's nodes. */
 export interface NetworkPolicySpec {
   /** Whether the operator creates a NetworkPolicy. */
   readonly enabled: boolean;
@@ -643,21 +620,21 @@ export interface NetworkPolicySpec {
 /** Mutual TLS between nodes. Certificates are renewed without restarts. */
 export interface TlsSpec {
   /**
-   * Whether programs must use TLS for the APIs. Offered: the nodes serve the APIs over TLS at ports 8085 (HTTP) and
-   * 8086 (gRPC), and in plain text at ports 8081 and 8082. Required: at the ports for TLS only. Nodes need release 0.2.
+   * Whether API clients must use TLS. Offered serves TLS on ports 8085 (HTTP) and 8086 (gRPC), and plaintext on 8081
+   * and 8082. Required serves only the TLS ports. Requires release 0.2 on the nodes.
    */
   readonly api: 'Offered' | 'Required';
   /**
-   * Who issues the certificates. Managed: the operator, with a CA for this cluster only. CertManager: an issuer of
-   * cert-manager. Secret: you do. With Disabled, the traffic between nodes is not encrypted, and every client that can
-   * connect is accepted as a node.
+   * Source of the certificates. Managed uses a CA that the operator creates for this cluster. CertManager uses a
+   * cert-manager issuer. Secret uses certificates that you provide. Disabled leaves peer traffic unencrypted, and
+   * accepts any client that can connect as a node.
    */
   readonly mode: 'Managed' | 'CertManager' | 'Secret' | 'Disabled';
-  /** Settings of the mode CertManager. */
+  /** Settings for mode CertManager. */
   readonly certManager?: TlsCertManagerSpec;
   /**
-   * Settings of the mode Secret. The Secret needs the keys `ca.crt`, `tls.crt` and `tls.key`, and the certificate must
-   * be valid for `*.NAME-nodes.NAMESPACE.svc`.
+   * Secret for mode Secret. It must contain `ca.crt`, `tls.crt` and `tls.key`, and the certificate must be valid for
+   * `*.NAME-nodes.NAMESPACE.svc`.
    */
   readonly secretRef?: TlsSecretRefSpec;
   /** Validity of the certificates that the operator or cert-manager issues. */
@@ -666,18 +643,18 @@ export interface TlsSpec {
   readonly renewBefore: string;
 }
 
-/** Settings of the mode CertManager. */
+/** Settings for mode CertManager. */
 export interface TlsCertManagerSpec {
   /**
-   * The issuer. Its CA must sign certificates for the nodes of this cluster only, because every holder of such a
-   * certificate is accepted as a node.
+   * The cert-manager issuer. Its CA must be dedicated to this cluster, because any client with a certificate from that
+   * CA is accepted as a node.
    */
   readonly issuerRef: TlsCertManagerIssuerRefSpec;
 }
 
 /**
- * The issuer. Its CA must sign certificates for the nodes of this cluster only, because every holder of such a
- * certificate is accepted as a node.
+ * The cert-manager issuer. Its CA must be dedicated to this cluster, because any client with a certificate from that CA
+ * is accepted as a node.
  */
 export interface TlsCertManagerIssuerRefSpec {
   /** Name of the issuer. */
@@ -689,51 +666,51 @@ export interface TlsCertManagerIssuerRefSpec {
 }
 
 /**
- * Settings of the mode Secret. The Secret needs the keys `ca.crt`, `tls.crt` and `tls.key`, and the certificate must be
- * valid for `*.NAME-nodes.NAMESPACE.svc`.
+ * Secret for mode Secret. It must contain `ca.crt`, `tls.crt` and `tls.key`, and the certificate must be valid for
+ * `*.NAME-nodes.NAMESPACE.svc`.
  */
 export interface TlsSecretRefSpec {
   /** Name of the Secret. */
   readonly name: string;
 }
 
-/** Access to the APIs. */
+/** API authentication. */
 export interface ApiTokensSpec {
   /**
-   * Secret with the key `token`, a token of scope admin that the operator uses as well, and optionally the key `tokens`
-   * with further tokens, one a line (scope, SHA-256 in hexadecimal digits, name). Changes reach the nodes without a
-   * restart. Without it, the operator creates the Secret `NAME-admin-token`.
+   * Secret whose key `token` holds an admin token, which the operator also uses. The optional key `tokens` lists more
+   * tokens, one per line (scope, hexadecimal SHA-256, name). Nodes reload it without a restart. If unset, the operator
+   * creates the Secret `NAME-admin-token`.
    */
   readonly secretRef?: ApiTokensSecretRefSpec;
 }
 
 /**
- * Secret with the key `token`, a token of scope admin that the operator uses as well, and optionally the key `tokens`
- * with further tokens, one a line (scope, SHA-256 in hexadecimal digits, name). Changes reach the nodes without a
- * restart. Without it, the operator creates the Secret `NAME-admin-token`.
+ * Secret whose key `token` holds an admin token, which the operator also uses. The optional key `tokens` lists more
+ * tokens, one per line (scope, hexadecimal SHA-256, name). Nodes reload it without a restart. If unset, the operator
+ * creates the Secret `NAME-admin-token`.
  */
 export interface ApiTokensSecretRefSpec {
   /** Name of the Secret. */
   readonly name: string;
 }
 
-/** How Prometheus finds the nodes. */
+/** Prometheus integration. */
 export interface MonitoringSpec {
-  /** The PodMonitor of the Prometheus operator. */
+  /** PodMonitor for the Prometheus Operator. */
   readonly podMonitor: MonitoringPodMonitorSpec;
 }
 
-/** The PodMonitor of the Prometheus operator. */
+/** PodMonitor for the Prometheus Operator. */
 export interface MonitoringPodMonitorSpec {
   /** Whether the operator creates a PodMonitor. This requires the Prometheus operator. */
   readonly enabled: boolean;
   /** Labels by which Prometheus selects the PodMonitor. */
   readonly labels?: Readonly<Record<string, string>>;
-  /** Time between two scrapes. */
+  /** Scrape interval. */
   readonly interval: string;
 }
 
-/** The state of the cluster when the operator last saw it. */
+/** Most recently observed state of the cluster. */
 export interface ShortLinkClusterStatus {
   /** The generation of the specification that this status describes. */
   readonly observedGeneration?: number;
@@ -743,29 +720,28 @@ export interface ShortLinkClusterStatus {
    * Monitored, Paused, Suspended.
    */
   readonly conditions?: readonly ConditionsItemStatus[];
-  /** The id that the cluster got when it formed. */
+  /** ID assigned when the cluster formed. */
   readonly clusterID?: string;
   /** Image of new pods. It comes from the specification or from `defaultImage`. */
   readonly image?: string;
   /**
-   * Image of new pods when the specification names none. The operator sets its default here when it first sees the
-   * cluster.
+   * Image used if `spec.image` is unset. The operator records its default here when it first reconciles the cluster.
    */
   readonly defaultImage?: string;
   /**
-   * When the image is pulled if the specification does not say so. The operator sets what it was installed with here
-   * when it first sees the cluster. Without it the name of the image decides.
+   * Pull policy used if `spec.imagePullPolicy` is unset. The operator records its default here when it first reconciles
+   * the cluster. If both are unset, the policy depends on the image name.
    */
   readonly defaultImagePullPolicy?: 'Always' | 'IfNotPresent' | 'Never';
-  /** The oldest version that a node runs. */
+  /** Oldest version running on any node. */
   readonly version?: string;
   /** Number of pods. */
   readonly replicas?: number;
-  /** Number of pods that are ready. */
+  /** Number of ready pods. */
   readonly readyReplicas?: number;
   /**
-   * Size of the largest volume, 0 while there is none. A larger `spec.storage.size` can be taken back down to this,
-   * while no volume has grown.
+   * Size of the largest volume, or 0 if there are no volumes. An increase of `spec.storage.size` can be reverted until
+   * a volume has been expanded.
    */
   readonly volumeSize?: string;
   /** Label selector of the pods, for autoscalers. */
@@ -774,22 +750,19 @@ export interface ShortLinkClusterStatus {
   readonly nodes?: readonly NodesItemStatus[];
   /** Number of shards. */
   readonly shardCount?: number;
-  /** The shards, without the meta group. */
+  /** Data shards, excluding the meta group. */
   readonly shards?: readonly ShardsItemStatus[];
   /** The distribution of chunks over the nodes. */
   readonly ring?: RingStatus;
-  /** The chunks, which are the files of cold rows. */
+  /** Counts of chunks (immutable data files in the object store). */
   readonly chunks?: ChunksStatus;
-  /** The last upload that the operator ordered, and the time of the next one. */
+  /** The last upload that the operator requested, and the next scheduled upload. */
   readonly upload?: UploadStatus;
-  /** The current work of the operator. */
+  /** Progress of the operator's current plan. */
   readonly plan?: PlanStatus;
-  /** Epoch of the operator that the cluster obeys. Orders with earlier epochs are refused. */
+  /** Fencing epoch of the current operator. The cluster rejects admin commands with an earlier epoch. */
   readonly operatorEpoch?: number;
-  /**
-   * The CAs, in PEM, that sign the certificate which the nodes show at their ports for TLS. Programs that use the APIs
-   * need them.
-   */
+  /** PEM-encoded CA certificates that API clients use to verify the nodes' TLS certificates. */
   readonly caBundle?: string;
   /** The feature level of the cluster. Absent while the leader of the meta group runs release 0.1. */
   readonly level?: LevelStatus;
@@ -805,17 +778,17 @@ export interface ConditionsItemStatus {
   readonly observedGeneration?: number;
   /** When the status last changed. */
   readonly lastTransitionTime: string;
-  /** The reason, as a name for programs. */
+  /** Machine-readable reason for the condition. */
   readonly reason: string;
-  /** The reason, as a sentence for people. */
+  /** Human-readable explanation of the condition. */
   readonly message: string;
 }
 
 /** A member. */
 export interface NodesItemStatus {
-  /** Id of the node. It is created once and stays on its volume. */
+  /** Node ID. It is generated once and stored on the node's volume. */
   readonly id: string;
-  /** Name of its pod. */
+  /** Name of the node's pod. */
   readonly pod?: string;
   /** Zone that the node reports; empty when unknown. */
   readonly zone?: string;
@@ -824,19 +797,19 @@ export interface NodesItemStatus {
    * no node reports the cluster state.
    */
   readonly state: string;
-  /** Number of shards that it leads. */
+  /** Number of shards that the node leads. */
   readonly shardsLed?: number;
-  /** Number of chunks of which it has a copy. */
+  /** Number of chunk copies on the node. */
   readonly chunksHeld?: number;
-  /** The version that it runs. */
+  /** Software version of the node. */
   readonly version?: string;
 }
 
 /** A shard. */
 export interface ShardsItemStatus {
-  /** Id of the shard. */
+  /** Shard ID. */
   readonly id: number;
-  /** Pod of the node that leads the shard; absent without a leader. */
+  /** Pod that leads the shard. Absent if there is no leader. */
   readonly leader?: string;
   /** Number of replicas that vote. */
   readonly voters?: number;
@@ -846,56 +819,56 @@ export interface ShardsItemStatus {
 
 /** The distribution of chunks over the nodes. */
 export interface RingStatus {
-  /** Increased by every change of the members of the ring. */
+  /** Incremented on every ring membership change. */
   readonly epoch?: number;
   /** Whether every chunk is on the nodes that the ring assigns. */
   readonly balanced?: boolean;
-  /** The reason why no data moves at the moment; absent when data may move. */
+  /** Why rebalancing is paused. Absent if it is not paused. */
   readonly held?: string;
 }
 
-/** The chunks, which are the files of cold rows. */
+/** Counts of chunks (immutable data files in the object store). */
 export interface ChunksStatus {
-  /** Number of chunks of all shards. */
+  /** Number of chunks across all shards. */
   readonly total?: number;
   /** Number of chunks with fewer copies on nodes than `spec.chunks.redundancy`. */
   readonly underReplicated?: number;
 }
 
-/** The last upload that the operator ordered, and the time of the next one. */
+/** The last upload that the operator requested, and the next scheduled upload. */
 export interface UploadStatus {
-  /** The cause of the upload, Schedule or Annotation. */
+  /** What triggered the upload, either Schedule or Annotation. */
   readonly reason?: string;
   /** When the upload was requested. */
   readonly requestedAt?: string;
-  /** Number of shards with rows of this upload that are not in the object store yet. */
+  /** Number of shards that have not finished this upload. */
   readonly pendingShards?: number;
-  /** When all rows of this upload were in the object store; absent until then. */
+  /** When the upload completed. Absent while it is in progress. */
   readonly completedAt?: string;
-  /** The next time of the schedule. */
+  /** Time of the next scheduled upload. */
   readonly nextScheduleTime?: string;
 }
 
-/** The current work of the operator. */
+/** Progress of the operator's current plan. */
 export interface PlanStatus {
   /** The current step; absent when there is nothing to do. */
   readonly step?: string;
-  /** What the step waits for; absent when it waits for nothing. */
+  /** What the step is waiting for, if anything. */
   readonly waitingFor?: string;
   /** Why the step is needed. */
   readonly reason?: string;
-  /** When this step became the current one. */
+  /** When the step started. */
   readonly since?: string;
-  /** The steps that follow, as far as they are known. */
+  /** Remaining steps that are known so far. */
   readonly remaining?: number;
 }
 
 /** The feature level of the cluster. Absent while the leader of the meta group runs release 0.1. */
 export interface LevelStatus {
-  /** The level at which the nodes work together. */
+  /** The active feature level. */
   readonly current?: number;
   /** The highest level that all nodes support. */
   readonly possible?: number;
-  /** What the next level waits for; absent when there is none. */
+  /** What is delaying the next level. Absent if there is no higher level. */
   readonly message?: string;
 }
