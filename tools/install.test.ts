@@ -34,6 +34,6 @@ test('an npm that cannot read the lock file is named', () => {
 test('after a failure the proxy is named by its variable, without its password', () => {
   expect(install('10.9.0', 1).stderr).toMatch(/^make: npm could not install the packages: see .*\n$/);
   const { stderr } = install('10.9.0', 1, { https_proxy: 'http://me:geheim@proxy' });
-  expect(stderr).toMatch(/^make: npm could not .* the proxy that https_proxy names: .*\n$/);
+  expect(stderr).toMatch(/^make: npm could not .* the proxy in https_proxy: .*\n$/);
   expect(stderr).not.toContain('geheim');
 });

@@ -26,7 +26,7 @@ else fail(problem);
 
 async function problemOfPorts(): Promise<string | undefined> {
   if (!Number.isInteger(basePort) || basePort < 1024 || basePort > 65_035)
-    return 'BASE_PORT is not a port from 1024 to 65035: leave it out, or write make up BASE_PORT=8400';
+    return 'BASE_PORT must be a port from 1024 to 65035; unset it, or run make up BASE_PORT=8400';
   const addresses = Array.from({ length: nodes }, (_, index) => Object.values(devAddresses(basePort, index)));
   const taken = await firstTaken(addresses.flat());
   if (taken === undefined) return undefined;
@@ -51,7 +51,7 @@ async function run(): Promise<void> {
     io.out(line);
     if (line !== 'ready') continue;
     await tour().catch((error: unknown) => {
-      fail(`the first link failed: ${error instanceof Error ? error.message : String(error)}`);
+      fail(`could not create and follow the example link: ${error instanceof Error ? error.message : String(error)}`);
       dev.kill('SIGTERM');
     });
   }
@@ -67,7 +67,7 @@ async function tour(): Promise<void> {
   const visit = await fetch(`${redirect}/${code}`, { redirect: 'manual' });
   const location = visit.headers.get('location');
   io.out(`\ncreated   ${redirect}/${code}\nfollowed  ${visit.status} → ${location}\n\n${nextSteps(code)}`);
-  if (location !== destination) throw new Error(`the link led to ${location}`);
+  if (location !== destination) throw new Error(`the link unexpectedly redirected to ${location}`);
 }
 
 async function createLink(): Promise<string> {
@@ -88,7 +88,7 @@ function nextSteps(code: string): string {
   npx shortlink link get ${code}
   npx shortlink info
   curl -i http://127.0.0.1:${basePort + 1}/${code}
-  kill -9 $(cat ${data}/node0/pid)      # the other two go on
+  kill -9 $(cat ${data}/node0/pid)      # the other two keep serving
   npx shortlink node --config ${data}/node0/config.yaml
 Ctrl-C stops the nodes; the links stay in ${data}.`;
 }

@@ -1,25 +1,25 @@
 # SPDX-License-Identifier: Apache-2.0
-# Comments become the table of README.md (`make fix`); values.schema.json says what may be given.
+# `make fix` generates the table in README.md from these comments. values.schema.json validates the values.
 
-# Name of the ShortLinkCluster, with which those of its pods and Services begin. Empty: that of the release.
+# Name of the ShortLinkCluster, and prefix of its pods and Services. Defaults to the release name.
 name: ''
 # Labels of the ShortLinkCluster.
 labels: {}
 # Annotations of the ShortLinkCluster.
 annotations: {}
-# Whether an uninstallation leaves the ShortLinkCluster, which then serves on.
+# Keep the ShortLinkCluster running after `helm uninstall`.
 keep: false
 
-# The specification of the ShortLinkCluster, as it is: every field of it may be given, and only what is given is written.
+# ShortLinkCluster spec, passed through unchanged. Every field is supported.
 spec:
   replicas: 3
   storage:
     size: 10Gi
 
 test:
-  # Image of the pod of `helm test`, which has the command line of nodes. Empty: that of the nodes, which the operator gives to the pod.
+  # Image of the `helm test` pod. It must contain the shortlink CLI. Defaults to the node image.
   image: ''
-  # When it is pulled. Empty: as `spec.imagePullPolicy` says, or else Never for an image called `shortlink/node`, which no registry has, and IfNotPresent for others.
+  # Pull policy of the test image. Defaults to `spec.imagePullPolicy`, then to Never for the unpublished image `shortlink/node` and IfNotPresent otherwise.
   pullPolicy: ''
-  # How long the test waits for the cluster to take a link, in seconds.
+  # Seconds that the test waits for the cluster to accept a link.
   timeoutSeconds: 300

@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 apiVersion: v2
 name: shortlink-operator
-description: Kubernetes operator of the short-link platform; looks after ShortLinkClusters.
+description: Kubernetes operator for the shortlink URL shortener. It manages ShortLinkCluster resources.
 type: application
 version: 0.3.0-dev
-# Tag of the images, unless values name another one.
+# Default image tag.
 appVersion: 0.3.0-dev
 kubeVersion: '>=1.31.0-0'
 keywords: [short links, url shortener, operator, raft]

@@ -1,65 +1,65 @@
 # SPDX-License-Identifier: Apache-2.0
-# Comments become the table of README.md (`make fix`); values.schema.json says what may be given.
+# `make fix` generates the table in README.md from these comments. values.schema.json validates the values.
 
-# Number of pods. One leads, the others take its place within seconds.
+# Number of operator replicas. One is the leader, and a standby takes over within seconds if it fails.
 replicas: 1
 
 image:
-  # Image of the operator.
+  # Operator image repository.
   repository: shortlink/operator
-  # Its tag, perhaps with a digest (`0.1.0@sha256:…`). Empty: the version of the application.
+  # Operator image tag, optionally with a digest (`0.1.0@sha256:…`). Defaults to the chart's appVersion.
   tag: ''
-  # When it is pulled: Always, IfNotPresent or Never. Empty: Never with the repository above, which no registry has, so the image must be on the machines; IfNotPresent with another one.
+  # Always, IfNotPresent or Never. Defaults to Never for the unpublished image `shortlink/operator`, which you must load onto the machines, and to IfNotPresent otherwise.
   pullPolicy: ''
 
 nodeImage:
-  # Image of the nodes of clusters that name none. It is settled once for each cluster: another one changes no cluster that is there.
+  # Default node image repository for new clusters. Changing it does not affect existing clusters.
   repository: shortlink/node
-  # Its tag, perhaps with a digest. Empty: the version of the application.
+  # Default node image tag, optionally with a digest. Defaults to the chart's appVersion.
   tag: ''
-  # When it is pulled, for clusters that do not say so. It is settled with the image. Empty: Never for images called `shortlink/node`, IfNotPresent for others.
+  # Default pull policy for new clusters. Empty means Never for `shortlink/node` and IfNotPresent otherwise.
   pullPolicy: ''
 
-# Secrets of this namespace that open the registry of the operator's image, as `[{name: …}]`. Those of nodes are in each cluster's specification.
+# Pull secrets for the operator image, as `[{name: …}]`. For node images, set `spec.imagePullSecrets` on each cluster.
 imagePullSecrets: []
 
-# Used in names instead of the name of the chart.
+# Replaces the chart name in resource names.
 nameOverride: ''
-# Name of all objects instead of one made of release and chart.
+# Replaces the full resource name, which is otherwise derived from the release and chart names.
 fullnameOverride: ''
 
-# Namespaces whose clusters are looked after. Empty: all of them, with a ClusterRole; otherwise with a Role in each, which must exist.
+# Namespaces in which to manage clusters. Each must exist, and gets a Role. Empty means all namespaces, using a ClusterRole.
 watchNamespaces: []
-# Whether Nodes and StorageClasses are read, for zones and the growth of volumes. It needs a small ClusterRole.
+# Read Nodes and StorageClasses to discover zones and volume expansion support. Requires a read-only ClusterRole.
 watchMachines: true
-# Clusters that are worked on at the same time.
+# Maximum number of clusters reconciled concurrently.
 reconcileWorkers: 4
-# Lowest level that is logged: trace, debug, info, warn, error, fatal or silent.
+# Minimum log level: trace, debug, info, warn, error, fatal or silent.
 logLevel: info
-# Further flags of the operator.
+# Additional command-line arguments for the operator.
 extraArgs: []
-# Further variables of the operator's container.
+# Additional environment variables for the operator.
 extraEnv: []
 
 crds:
-  # Whether the CustomResourceDefinition is installed and upgraded with the chart. It stays when the chart is uninstalled, and so do clusters and their data.
+  # Install and upgrade the CRD with the chart. Uninstalling the chart retains the CRD, clusters and data.
   create: true
 
 rbac:
-  # Whether roles and their bindings are made.
+  # Create RBAC roles and bindings.
   create: true
-  # Whether the roles view, edit and admin of Kubernetes get to see or change ShortLinkClusters. It needs two ClusterRoles.
+  # Add ShortLinkCluster permissions to the built-in view, edit and admin roles. Creates two ClusterRoles.
   aggregate: true
 
 serviceAccount:
-  # Whether an account is made.
+  # Create a ServiceAccount.
   create: true
-  # Its name. Empty: that of all objects, or `default` where none is made.
+  # ServiceAccount name. Defaults to the full resource name, or to `default` if `create` is false.
   name: ''
-  # Annotations of the account.
+  # ServiceAccount annotations.
   annotations: {}
 
-# Labels of all objects.
+# Labels added to all resources.
 commonLabels: {}
 # Labels of the pods.
 podLabels: {}
@@ -72,22 +72,22 @@ resources:
     memory: 128Mi
   limits:
     memory: 512Mi
-# Security context of the pods; that of the Pod Security Standard "restricted".
+# Pod security context. The default meets the restricted Pod Security Standard.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 1000
   runAsGroup: 1000
   seccompProfile:
     type: RuntimeDefault
-# Security context of the container; that of the Pod Security Standard "restricted".
+# Container security context. The default meets the restricted Pod Security Standard.
 securityContext:
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: true
   capabilities:
     drop: [ALL]
-# Labels of the nodes that pods may run on.
+# Node selector for the operator pods.
 nodeSelector: {}
-# Taints that pods bear with. Of a machine that does not answer for 30 s instead of five minutes: another pod takes over, and a lease sees to it that only one acts.
+# Pod tolerations. The default replaces a pod on a failed machine after 30 seconds instead of five minutes. Leader election ensures that only one replica is active.
 tolerations:
   - key: node.kubernetes.io/unreachable
     operator: Exists
@@ -99,25 +99,25 @@ tolerations:
     tolerationSeconds: 30
 # Affinity of the pods.
 affinity: {}
-# How pods are spread. Empty: over nodes, as far as that is possible.
+# Topology spread constraints. Defaults to best-effort spreading across machines.
 topologySpreadConstraints: []
 # Priority class of the pods.
 priorityClassName: ''
-# How long a pod may take to end, in seconds.
+# Seconds allowed for graceful shutdown.
 terminationGracePeriodSeconds: 30
-# How long the start may take, until which no other probe counts. A container that is short of processor time needs minutes.
+# Startup probe timing. Other probes wait until it succeeds, which can take minutes if CPU is scarce.
 startupProbe:
   initialDelaySeconds: 0
   periodSeconds: 5
   timeoutSeconds: 5
   failureThreshold: 60
-# Timing of the probe that restarts the container.
+# Liveness probe timing.
 livenessProbe:
   initialDelaySeconds: 15
   periodSeconds: 20
   timeoutSeconds: 5
   failureThreshold: 3
-# Timing of the probe of whether the operator knows what there is.
+# Readiness probe timing. The operator is ready while its caches are in sync.
 readinessProbe:
   initialDelaySeconds: 2
   periodSeconds: 5
@@ -125,11 +125,11 @@ readinessProbe:
   failureThreshold: 3
 
 podDisruptionBudget:
-  # Whether drains leave one pod; only with more than one.
+  # Create a PodDisruptionBudget that keeps one pod available. Applies only with more than one replica.
   enabled: true
 
 networkPolicy:
-  # Whether only metrics and probes are let in, from inside Kubernetes. What goes out stays free.
+  # Create a NetworkPolicy that allows only in-cluster metrics and probe traffic. Egress is not restricted.
   enabled: false
 
 metrics:
@@ -138,25 +138,25 @@ metrics:
   # Annotations of the Service.
   serviceAnnotations: {}
   serviceMonitor:
-    # Whether a ServiceMonitor is made. It needs the Prometheus operator.
+    # Create a ServiceMonitor. Requires the Prometheus Operator.
     enabled: false
-    # Labels by which Prometheus chooses it.
+    # Labels that Prometheus uses to select this resource.
     labels: {}
-    # Time between two scrapes.
+    # Scrape interval.
     interval: 30s
 
 monitoring:
   rules:
-    # Whether a PrometheusRule with all alerts is made. It needs the Prometheus operator.
+    # Create a PrometheusRule with all alerts. Requires the Prometheus Operator.
     enabled: false
-    # Labels by which Prometheus chooses it.
+    # Labels that Prometheus uses to select this resource.
     labels: {}
-    # Where the pages of docs/operations/runbooks are served, which alerts link to.
+    # Base URL for runbook links in alerts. It should serve the pages in docs/operations/runbooks.
     runbookBaseUrl: https://shortlink.dev/docs/operations/runbooks
   dashboards:
-    # Whether a ConfigMap for each dashboard of Grafana is made, with the label `grafana_dashboard: "1"`.
+    # Create a ConfigMap labelled `grafana_dashboard: "1"` for each Grafana dashboard.
     enabled: false
-    # Further labels, where the sidecar of Grafana looks for others.
+    # Additional ConfigMap labels, if your Grafana sidecar uses a different selector.
     labels: {}
-    # Annotations, such as the folder that the sidecar puts them into.
+    # ConfigMap annotations, for example to select the Grafana folder.
     annotations: {}

@@ -52,7 +52,7 @@ describe.skipIf('missing' in helm)('the chart of a cluster', () => {
     ['/spec/storage/size', { spec: { storage: { size: 'large' } } }],
     ['/spec/objectStore/url', { spec: { objectStore: { url: 'https://bucket' } } }],
     ['/name', { name: 'a'.repeat(41) }],
-    ['must be at most 40 of a-z', { name: '1st' }],
+    ['invalid cluster name', { name: '1st' }],
   ])('refuses wrong values, and says where: %s', async (where, values) => {
     await expect(chart.render(values)).rejects.toThrow(where);
   });
@@ -127,11 +127,13 @@ describe.skipIf('missing' in helm)('the chart of a cluster', () => {
   });
 
   it('explains after the installation how to create a link and what an uninstallation keeps', async () => {
-    expect(await chart.notes()).toMatch(/secret links-admin-token[\s\S]*links-redirect[\s\S]*\(data-links-0 …\) stay/);
-    expect(await chart.notes()).toContain('name a Secret of yours in spec.apiTokens.secretRef');
+    expect(await chart.notes()).toMatch(
+      /secret links-admin-token[\s\S]*links-redirect[\s\S]*\(data-links-0 …\)[^.]*are retained/,
+    );
+    expect(await chart.notes()).toContain('use your own Secret in spec.apiTokens.secretRef');
     const policy = { spec: { deletionPolicy: 'DeleteVolumes', apiTokens: { secretRef: { name: 'given' } } } };
     expect(await chart.notes(policy)).toMatch(/secret given [\s\S]*AND ITS VOLUMES/);
-    expect(await chart.notes(policy)).not.toContain('admin token goes');
+    expect(await chart.notes(policy)).not.toContain('admin token is deleted');
     expect(await chart.notes({ keep: true })).toContain('leaves the ShortLinkCluster');
   });
 });

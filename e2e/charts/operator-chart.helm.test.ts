@@ -72,7 +72,7 @@ describe.skipIf('missing' in helm)('the chart of the operator', () => {
     expect(pods.map(({ imagePullPolicy }) => imagePullPolicy)).toEqual([policy, policy]);
     const args = pods.flatMap(({ args: given }) => given as string[]);
     expect(args.filter((flag) => flag.startsWith('--node.imagePullPolicy'))).toEqual(flags);
-    const words = 'shortlink/operator:dev is never pulled: load it on every machine';
+    const words = 'shortlink/operator:dev is never pulled. Load it onto every machine';
     expect((await chart.notes({ image: { tag: 'dev', ...image } })).includes(words)).toBe(policy === 'Never');
   });
 
@@ -175,7 +175,9 @@ describe.skipIf('missing' in helm)('the chart of the operator', () => {
   });
 
   it('explains after the installation what it watches and what an uninstallation keeps', async () => {
-    expect(await chart.notes()).toMatch(/all namespaces[\s\S]*helm -n shortlink-system test[\s\S]*volumes stay/);
+    expect(await chart.notes()).toMatch(
+      /all namespaces[\s\S]*helm -n shortlink-system test[\s\S]*volumes are retained/,
+    );
     expect(await chart.notes({ watchNamespaces: ['a', 'b'] })).toContain('the namespaces a, b.');
   });
 });

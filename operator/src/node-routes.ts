@@ -14,7 +14,10 @@ import { ClusterError } from './ports/cluster-api.ts';
 export function routeTo({ metadata, status }: ShortLinkCluster, address: string, target = address): Route {
   if (!address.endsWith(`:${tlsPorts['tls-grpc']}`)) return { target, credentials: credentials.createInsecure() };
   if (status?.caBundle === undefined)
-    throw new ClusterError(`${address}: status.caBundle of the cluster does not name the CA of the nodes yet`, false);
+    throw new ClusterError(
+      `${address}: cannot verify the node’s certificate, because status.caBundle is not set yet`,
+      false,
+    );
   const { name, namespace = 'default' } = metadata;
   // One certificate serves all nodes. It names *.NAME-nodes.NAMESPACE.svc, and no address.
   const host = podHost({ name, namespace }, podName(name, 0));

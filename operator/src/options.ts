@@ -10,30 +10,32 @@ export const operatorOptions = {
     kind: 'list',
     default: [],
     maxItems: 50,
-    help: 'Namespaces whose clusters the operator manages; empty: all namespaces.',
+    help: 'Namespaces in which to manage clusters. Empty means all namespaces.',
   },
   'watch.machines': {
     kind: 'bool',
     default: true,
-    help: 'Read Nodes and StorageClasses, to know zones and whether volumes can grow; needs a ClusterRole.',
+    help: 'Read Nodes and StorageClasses to discover zones and volume expansion support. Requires a ClusterRole.',
   },
   'lease.namespace': {
     kind: 'string',
     default: '',
-    help: 'Namespace of the Lease of leader election; empty: that of the service account.',
+    help: 'Namespace of the leader election Lease. Defaults to the ServiceAccount’s namespace.',
   },
-  'lease.name': { kind: 'string', default: defaultLeaseName, help: 'Name of the Lease of leader election.' },
-  'pod.name': { kind: 'string', default: 'operator', help: 'Name of this process in the Lease and in events.' },
+  'lease.name': { kind: 'string', default: defaultLeaseName, help: 'Name of the leader election Lease.' },
+  'pod.name': { kind: 'string', default: 'operator', help: 'Identity of this replica in the Lease and in events.' },
   'node.image': {
     kind: 'string',
     default: 'shortlink/node:dev',
-    help: 'Node image for clusters whose spec names none; each cluster keeps the one that it was created with.',
+    help: 'Default node image for new clusters. Existing clusters keep their image.',
   },
   'node.imagePullPolicy': {
     kind: 'enum',
     values: ['', 'Always', 'IfNotPresent', 'Never'],
     default: '',
-    help: 'Pull policy for clusters whose spec names none; each cluster keeps the one that it was created with. Empty: Never for images called shortlink/node, which no registry has, and IfNotPresent for others.',
+    help:
+      'Default pull policy for new clusters. Existing clusters keep their policy. Empty means Never for the ' +
+      'unpublished image shortlink/node, and IfNotPresent otherwise.',
   },
   'http.address': {
     kind: 'string',
@@ -46,13 +48,13 @@ export const operatorOptions = {
     default: 4,
     min: 1,
     max: 64,
-    help: 'Number of clusters that are reconciled at the same time.',
+    help: 'Maximum number of clusters reconciled concurrently.',
   },
   'log.level': {
     kind: 'enum',
     values: ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'],
     default: 'info',
-    help: 'Lowest level of messages that are logged.',
+    help: 'Minimum log level.',
   },
 } as const satisfies OptionTable;
 

@@ -45,7 +45,7 @@ test('a user who may not forward ports learns which rights are missing', async (
   const stopping = new AbortController();
   await expect(askCluster(session, cluster, stopping.signal)).rejects.toMatchObject({
     status: 403,
-    message: 'forwarding a port of pod web/links-0 needs get and create of pods/portforward',
+    message: 'port forwarding to pod web/links-0 requires the get and create permissions on pods/portforward',
   });
   stopping.abort();
   session.close();

@@ -13,7 +13,7 @@ const name = 'metadata:\n  name: shortlinkclusters.shortlink.dev\n';
 const released = `${name}  labels:
     {{- include "shortlink-operator.labels" . | nindent 4 }}
   annotations:
-    # Without it an uninstallation would delete every cluster.
+    # Otherwise, helm uninstall would delete every cluster.
     helm.sh/resource-policy: keep
 `;
 

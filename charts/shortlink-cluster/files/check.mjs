@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// `helm test`: makes a link through the API, follows it as a visitor does, and takes it away again.
+// `helm test`: creates a link through the API, follows it and deletes it.
 import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 
@@ -7,10 +7,10 @@ const { REDIRECT, TIMEOUT_SECONDS } = process.env;
 const target = 'https://example.com/helm-test';
 const endMs = Date.now() + Number(TIMEOUT_SECONDS) * 1000;
 const pauseMs = 1000;
-/** Of the command line: the cluster cannot be reached, or cannot answer in time. */
+/** CLI exit code for a cluster that is unreachable or timed out. */
 const exitUnavailable = 5;
 
-/** The command line; SHORTLINK_API and SHORTLINK_TOKEN say where and as whom. A cluster that is just starting is waited for. */
+/** Runs the CLI with SHORTLINK_API and SHORTLINK_TOKEN, retrying while the cluster is unavailable. */
 async function shortlink(...args) {
   for (;;) {
     try {
@@ -24,7 +24,7 @@ async function shortlink(...args) {
   }
 }
 
-/** Until a visitor gets what `isExpected` wants. */
+/** Requests the short URL until the response satisfies `isExpected`. */
 async function follow(code, isExpected) {
   for (;;) {
     const { status, location, problem } = await visit(`${REDIRECT}/${code}`);
@@ -52,15 +52,15 @@ async function pause() {
 async function check() {
   const key = ['--idempotency-key', randomUUID()];
   const { code } = JSON.parse(await shortlink('link', 'create', target, ...key, '--output', 'json'));
-  console.log(`ok - a link is made: ${code}`);
+  console.log(`ok - the link is created: ${code}`);
   try {
     const isRedirect = (status, location) => status >= 301 && status <= 308 && location === target;
-    console.log(`ok - a visitor is sent on: ${await follow(code, isRedirect)}`);
+    console.log(`ok - the link redirects: ${await follow(code, isRedirect)}`);
   } finally {
     await shortlink('link', 'delete', code);
   }
   console.log('ok - the link is deleted');
-  console.log(`ok - a visitor is told: ${await follow(code, (status) => status === 404 || status === 410)}`);
+  console.log(`ok - the link no longer redirects: ${await follow(code, (status) => status === 404 || status === 410)}`);
 }
 
 try {

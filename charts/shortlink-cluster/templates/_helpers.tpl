@@ -1,7 +1,7 @@
 {{- define "shortlink-cluster.name" -}}
 {{- $name := default .Release.Name .Values.name }}
 {{- if or (gt (len $name) 40) (not (regexMatch "^[a-z]([a-z0-9-]*[a-z0-9])?$" $name)) }}
-{{- fail (printf "the name of the cluster, %q, must be at most 40 of a-z, 0-9 and -, begin with a letter and end with a letter or digit: give another one as the value `name`" $name) }}
+{{- fail (printf "invalid cluster name %q: set the value `name` to at most 40 characters from a-z, 0-9 and -, starting with a letter and ending with a letter or digit" $name) }}
 {{- end }}
 {{- $name }}
 {{- end }}
@@ -21,7 +21,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- dig "apiTokens" "secretRef" "name" (printf "%s-admin-token" (include "shortlink-cluster.name" .)) .Values.spec }}
 {{- end }}
 
-{{- /* The image of the nodes, which the operator notes in the cluster once it has seen it. At the first installation this is a guess, which the operator corrects in the pod. */}}
+{{- /* The node image from the cluster's status. The first install has no status yet, so the operator corrects the test pod's image. */}}
 {{- define "shortlink-cluster.testImage" -}}
 {{- $cluster := lookup "shortlink.dev/v1alpha1" "ShortLinkCluster" .Release.Namespace (include "shortlink-cluster.name" .) }}
 {{- .Values.test.image | default .Values.spec.image | default (dig "status" "defaultImage" "" $cluster) | default (printf "shortlink/node:%s" .Chart.AppVersion) }}

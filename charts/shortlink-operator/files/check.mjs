@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// `helm test`: whether the operator is ready, and whether its account may do what it has to do.
+// `helm test`: checks that the operator is ready and has the permissions that it needs.
 import { readFile } from 'node:fs/promises';
 
 const { API, NAMESPACES, OPERATOR, RIGHTS, VERSION } = process.env;
@@ -65,13 +65,13 @@ function single({ rules, namespace }) {
 for (const resourceAttributes of JSON.parse(RIGHTS).flatMap(single)) {
   const { verb, group, resource, subresource, namespace } = resourceAttributes;
   const of = [resource, subresource].filter(Boolean).join('/') + (group === '' ? '' : `.${group}`);
-  await check(`may ${verb} ${of} in ${namespace || 'all of Kubernetes'}`, async () => {
+  await check(`may ${verb} ${of} in ${namespace || 'all namespaces'}`, async () => {
     const kind = { apiVersion: 'authorization.k8s.io/v1', kind: 'SelfSubjectAccessReview' };
     const path = '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews';
     const { status } = await ask(path, { ...kind, spec: { resourceAttributes } });
-    if (!status.allowed) throw new Error(`it may not; ${status.reason || 'no role allows it'}`);
+    if (!status.allowed) throw new Error(`permission denied: ${status.reason || 'no role allows it'}`);
   });
 }
 
-console.log(failures === 0 ? 'All is well.' : `${failures} checks failed.`);
+console.log(failures === 0 ? 'All checks passed.' : `${failures} checks failed.`);
 process.exitCode = failures === 0 ? 0 : 1;

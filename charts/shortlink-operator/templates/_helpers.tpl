@@ -2,7 +2,7 @@
 {{- default .Chart.Name .Values.nameOverride | trunc 50 | trimSuffix "-" }}
 {{- end }}
 
-{{/* Of all objects, with room for suffixes within 63 characters. */}}
+{{/* Base name of all resources, truncated so that suffixes fit within 63 characters. */}}
 {{- define "shortlink-operator.fullname" -}}
 {{- if .Values.fullnameOverride }}
 {{- .Values.fullnameOverride | trunc 50 | trimSuffix "-" }}
@@ -16,7 +16,7 @@
 {{- end }}
 {{- end }}
 
-{{/* Chooses the pods. A Deployment cannot change it, so it never changes. */}}
+{{/* Pod selector. Do not change it, because a Deployment's selector is immutable. */}}
 {{- define "shortlink-operator.selector" -}}
 app.kubernetes.io/name: {{ include "shortlink-operator.name" . | quote }}
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
@@ -45,7 +45,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- printf "%s:%s" .Values.image.repository (default .Chart.AppVersion .Values.image.tag) }}
 {{- end }}
 
-{{/* The project has no registry, and anybody may own the default name in the one that Kubernetes would ask. */}}
+{{/* The default image is unpublished. Never pull it, because a third party could own that name in the default registry. */}}
 {{- define "shortlink-operator.pullPolicy" -}}
 {{- .Values.image.pullPolicy | default (eq .Values.image.repository "shortlink/operator" | ternary "Never" "IfNotPresent") }}
 {{- end }}

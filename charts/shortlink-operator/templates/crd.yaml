@@ -7,7 +7,7 @@ metadata:
   labels:
     {{- include "shortlink-operator.labels" . | nindent 4 }}
   annotations:
-    # Without it an uninstallation would delete every cluster.
+    # Otherwise, helm uninstall would delete every cluster.
     helm.sh/resource-policy: keep
 spec:
   group: shortlink.dev

@@ -55,7 +55,7 @@ subjects:
   {{- $subjects | nindent 2 }}
 {{- end }}
 {{- end }}
-{{- /* Names of the whole of Kubernetes: one for each release. */}}
+{{- /* Cluster-scoped names must be unique per release. */}}
 {{- $wide := printf "%s-%s" .Release.Namespace $name | trunc 63 | trimSuffix "-" }}
 {{- if or .Values.watchMachines (not .Values.watchNamespaces) }}
 ---
@@ -88,7 +88,7 @@ subjects:
 {{- end }}
 {{- if .Values.rbac.aggregate }}
 ---
-# For people: who may view or edit what is in a namespace may do so with its clusters.
+# Users who can view or edit a namespace get the same access to its ShortLinkClusters.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

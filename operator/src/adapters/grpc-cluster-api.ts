@@ -159,7 +159,7 @@ export class GrpcClusterApi implements ClusterApi {
 /** @throws ClusterError without the token, which grpc-js would name in its message */
 function checkedToken(token: string): string {
   if (/^[\x20-\x7e]*$/.test(token)) return token;
-  const message = 'the admin token may hold visible ASCII only: write another one into its Secret';
+  const message = 'the admin token must contain only visible ASCII characters; update its Secret';
   throw new ClusterError(message, false);
 }
 

@@ -17,7 +17,7 @@ export function pluginProgram(connect: Connect): Program {
   return {
     name: 'kubectl shortlink',
     version,
-    headline: 'kubectl shortlink — looks after ShortLinkClusters, with your own rights.',
+    headline: 'kubectl shortlink — manage ShortLinkClusters using your kubeconfig credentials.',
     commands: [
       statusCommand(connect),
       planCommand(connect),

@@ -53,7 +53,7 @@ describe('a ShortLinkCluster', () => {
     ['dnsConfig.options[0].value', { dnsConfig: { options: [{ name: 'ndots', value: 1 }] } }],
   ])('needs quotes around a number of its pods: %s', (where, spec) => {
     const written = { ...least, spec: { ...least.spec, podTemplate: { spec } } };
-    expect(problemsOf(written)).toEqual([`spec.podTemplate.spec.${where}: 1 is not text: write "1"`]);
+    expect(problemsOf(written)).toEqual([`spec.podTemplate.spec.${where}: 1 is not a string: write "1"`]);
   });
 
   test.each([
@@ -70,9 +70,9 @@ describe('a ShortLinkCluster', () => {
     ],
     [
       { ...least, spec: { ...least.spec, ring: { outAfter: '10 min' } } },
-      'spec.ring.outAfter: "10 min" is not a time with its unit, such as 500ms, 30s, 5m, 2h or 1h30m',
+      'spec.ring.outAfter: "10 min" is not a duration, such as 500ms, 30s, 5m, 2h or 1h30m',
     ],
-    ['replicas: 3', '"replicas: 3" is not an object with fields'],
+    ['replicas: 3', '"replicas: 3" is not an object'],
   ])('%j is refused: %s', (written, problem) => {
     expect(problemsOf(written)).toEqual([problem]);
   });

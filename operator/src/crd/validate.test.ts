@@ -51,30 +51,30 @@ describe('a value that fits', () => {
 describe('a problem', () => {
   test.each([
     [{ size: '1GB' }, 'size: "1GB" is not a size, such as 512Ki, 64Mi or 1Gi'],
-    [{ size: 10 }, 'size: 10 is not text: write "10"'],
-    [{ size: '10000Gi' }, 'size: has 7 characters, at most 6 are allowed'],
-    [{ count: 0 }, 'count: 0 is below 1'],
-    [{ count: 6 }, 'count: 6 is above 5'],
-    [{ count: '3' }, 'count: "3" is not a whole number'],
-    [{ count: 1.5 }, 'count: 1.5 is not a whole number'],
+    [{ size: 10 }, 'size: 10 is not a string: write "10"'],
+    [{ size: '10000Gi' }, 'size: has 7 characters; the maximum is 6'],
+    [{ count: 0 }, 'count: 0 is below the minimum of 1'],
+    [{ count: 6 }, 'count: 6 is above the maximum of 5'],
+    [{ count: '3' }, 'count: "3" is not an integer'],
+    [{ count: 1.5 }, 'count: 1.5 is not an integer'],
     [{ mode: 'adopt' }, 'mode: "adopt" is not one of Copy, Adopt; did you mean Adopt?'],
     [{ status: 307 }, 'status: 307 is not one of 301, 302'],
-    [{ on: 'yes' }, 'on: "yes" is neither true nor false'],
-    [{ text: '' }, 'text: is empty'],
+    [{ on: 'yes' }, 'on: "yes" is not a boolean'],
+    [{ text: '' }, 'text: must not be empty'],
     [{ text: 'A' }, 'text: "A" is not of the form ^[a-z]*$'],
-    [{ at: 'noon' }, 'at: "noon" is not a time of RFC 3339'],
+    [{ at: 'noon' }, 'at: "noon" is not an RFC 3339 timestamp'],
     [{ hosts: 'a' }, 'hosts: "a" is not a list'],
-    [{ hosts: [] }, 'hosts: needs at least 1 item'],
-    [{ hosts: ['a', 'b', 'c'] }, 'hosts: has 3 items, at most 2 are allowed'],
+    [{ hosts: [] }, 'hosts: must have at least 1 item'],
+    [{ hosts: ['a', 'b', 'c'] }, 'hosts: has 3 items; the maximum is 2'],
     [{ hosts: ['a', 'a'] }, 'hosts[1]: "a" is listed twice'],
-    [{ hosts: ['a', 1] }, 'hosts[1]: 1 is not text: write "1"'],
+    [{ hosts: ['a', 1] }, 'hosts[1]: 1 is not a string: write "1"'],
     [{ refs: [{ name: 'a' }, { name: 'a' }] }, 'refs[1]: name "a" is listed twice'],
     [{ refs: [{}] }, 'refs[0].name: is required'],
     [{ refs: [{ name: 'a', nam: 'b' }] }, 'refs[0].nam: is not a field of this resource; did you mean name?'],
-    [{ amounts: { cpu: 1.5 } }, 'amounts.cpu: 1.5 is neither a whole number nor text'],
-    [{ amounts: { cpu: 1, memory: 1 } }, 'amounts: has 2 fields, at most 1 are allowed'],
-    [{ open: { hostname: 1 } }, 'open.hostname: 1 is not text: write "1"'],
-    [{ open: [] }, 'open: [] is not an object with fields'],
+    [{ amounts: { cpu: 1.5 } }, 'amounts.cpu: 1.5 is not an integer or a string'],
+    [{ amounts: { cpu: 1, memory: 1 } }, 'amounts: has 2 fields; the maximum is 1'],
+    [{ open: { hostname: 1 } }, 'open.hostname: 1 is not a string: write "1"'],
+    [{ open: [] }, 'open: [] is not an object'],
     [{ counts: 3 }, 'counts: is not a field of this resource; did you mean count?'],
   ])('%j: %s', (fields, message) => {
     expect(problems(fields)).toEqual([message]);
@@ -82,12 +82,12 @@ describe('a problem', () => {
 
   test('names the fields that there are, when none is near', () => {
     expect(schemaProblems({ type: 'object', properties: { a: {}, b: {} } }, { zebra: 1 })).toEqual([
-      { path: 'zebra', message: 'is not a field of this resource; there are a, b' },
+      { path: 'zebra', message: 'is not a field of this resource; valid fields are a, b' },
     ]);
   });
 
   test('of the value itself has no path', () => {
-    expect(schemaProblems(schema, 3).map(formatSchemaProblem)).toEqual(['3 is not an object with fields']);
+    expect(schemaProblems(schema, 3).map(formatSchemaProblem)).toEqual(['3 is not an object']);
   });
 
   test('is required where a field is absent', () => {

@@ -17,11 +17,11 @@ const maxProblems = 50;
 
 /** Descriptions of patterns. */
 export const patternWords: Readonly<Record<string, string>> = {
-  '^Auto$': 'Auto or a whole number',
-  '^([0-9]+(ms|s|m|h))+$': 'a time with its unit, such as 500ms, 30s, 5m, 2h or 1h30m',
+  '^Auto$': 'Auto or an integer',
+  '^([0-9]+(ms|s|m|h))+$': 'a duration, such as 500ms, 30s, 5m, 2h or 1h30m',
   '^[0-9]+(Ki|Mi|Gi|Ti)?$': 'a size, such as 512Ki, 64Mi or 1Gi',
   '^[0-9]+(\\.[0-9]+)?(Ki|Mi|Gi|Ti|k|M|G|T)?$': 'a size, such as 10Gi, 1.5Ti or 500G',
-  '^[0-9]+(\\.[0-9]+)?(m|Ki|Mi|Gi|Ti|k|M|G|T)?$': 'an amount, such as 500m, 2 or 1Gi',
+  '^[0-9]+(\\.[0-9]+)?(m|Ki|Mi|Gi|Ti|k|M|G|T)?$': 'a quantity, such as 500m, 2 or 1Gi',
 };
 
 /**
@@ -54,19 +54,19 @@ function typeProblem(schema: Schema, value: unknown): string | undefined {
   if (schema['x-kubernetes-int-or-string'] === true) {
     return Number.isInteger(value) || typeof value === 'string'
       ? undefined
-      : `${show(value)} is neither a whole number nor text`;
+      : `${show(value)} is not an integer or a string`;
   }
   switch (schema.type) {
     case 'object':
-      return isFields(value) ? undefined : `${show(value)} is not an object with fields`;
+      return isFields(value) ? undefined : `${show(value)} is not an object`;
     case 'array':
       return Array.isArray(value) ? undefined : `${show(value)} is not a list`;
     case 'string':
-      return typeof value === 'string' ? undefined : `${show(value)} is not text${quoteHint(value)}`;
+      return typeof value === 'string' ? undefined : `${show(value)} is not a string${quoteHint(value)}`;
     case 'integer':
-      return Number.isSafeInteger(value) ? undefined : `${show(value)} is not a whole number`;
+      return Number.isSafeInteger(value) ? undefined : `${show(value)} is not an integer`;
     case 'boolean':
-      return typeof value === 'boolean' ? undefined : `${show(value)} is neither true nor false`;
+      return typeof value === 'boolean' ? undefined : `${show(value)} is not a boolean`;
     default:
       return undefined;
   }
@@ -85,27 +85,27 @@ function scalarProblems(schema: Schema, value: unknown): string[] {
   if (typeof value === 'string') return textProblems(schema, value);
   if (typeof value !== 'number') return [];
   const { minimum = -Infinity, maximum = Infinity } = schema;
-  if (value < minimum) return [`${value} is below ${minimum}`];
-  return value > maximum ? [`${value} is above ${maximum}`] : [];
+  if (value < minimum) return [`${value} is below the minimum of ${minimum}`];
+  return value > maximum ? [`${value} is above the maximum of ${maximum}`] : [];
 }
 
 function textProblems({ minLength = 0, maxLength = Infinity, pattern, format }: Schema, text: string): string[] {
   // Counted in characters, like the API server.
   const { length } = Array.from(text);
-  if (length < minLength) return ['is empty'];
-  if (length > maxLength) return [`has ${length} characters, at most ${maxLength} are allowed`];
+  if (length < minLength) return ['must not be empty'];
+  if (length > maxLength) return [`has ${length} characters; the maximum is ${maxLength}`];
   if (pattern !== undefined && !new RegExp(pattern, 'u').test(text)) {
     return [`${show(text)} is not ${patternWords[pattern] ?? `of the form ${pattern}`}`];
   }
-  if (format === 'date-time' && Number.isNaN(Date.parse(text))) return [`${show(text)} is not a time of RFC 3339`];
+  if (format === 'date-time' && Number.isNaN(Date.parse(text))) return [`${show(text)} is not an RFC 3339 timestamp`];
   return [];
 }
 
 function visitItems(schema: Schema, items: readonly unknown[], path: string, problems: SchemaProblem[]): void {
   const { minItems = 0, maxItems = Infinity } = schema;
-  if (items.length < minItems) problems.push({ path, message: `needs at least ${minItems} item` });
+  if (items.length < minItems) problems.push({ path, message: `must have at least ${minItems} item` });
   if (items.length > maxItems) {
-    problems.push({ path, message: `has ${items.length} items, at most ${maxItems} are allowed` });
+    problems.push({ path, message: `has ${items.length} items; the maximum is ${maxItems}` });
     return;
   }
   const seen = new Set<string>();
@@ -132,7 +132,7 @@ function visitFields(schema: Schema, fields: Fields, path: string, problems: Sch
   const names = Object.keys(fields);
   const { maxProperties = Infinity } = schema;
   if (names.length > maxProperties) {
-    problems.push({ path, message: `has ${names.length} fields, at most ${maxProperties} are allowed` });
+    problems.push({ path, message: `has ${names.length} fields; the maximum is ${maxProperties}` });
     return;
   }
   for (const name of schema.required ?? []) {
@@ -150,7 +150,7 @@ function visitFields(schema: Schema, fields: Fields, path: string, problems: Sch
 function unknownField(schema: Schema, name: string): string {
   const known = Object.keys(schema.properties ?? {});
   const near = nearest(name, known);
-  return `is not a field of this resource; ${near === undefined ? `there are ${known.join(', ')}` : `did you mean ${near}?`}`;
+  return `is not a field of this resource; ${near === undefined ? `valid fields are ${known.join(', ')}` : `did you mean ${near}?`}`;
 }
 
 function show(value: unknown): string {

@@ -27,22 +27,22 @@ const applied = ['list', 'watch', 'create', 'patch'] as const;
  * the operator with these permissions only.
  */
 export const clusterPermissions: readonly Permission[] = [
-  { resource: clusters, verbs: ['list', 'watch'], reason: 'Read what users ask for.' },
-  { resource: clusters, subresource: 'status', verbs: ['patch'], reason: 'Write the state of a cluster.' },
+  { resource: clusters, verbs: ['list', 'watch'], reason: 'Read the desired state of clusters.' },
+  { resource: clusters, subresource: 'status', verbs: ['patch'], reason: 'Update cluster status.' },
   {
     resource: clusters,
     subresource: 'finalizers',
     verbs: ['update'],
-    reason: 'Set owner references that block deletion, for which some API servers (OpenShift) require this right.',
+    reason: 'Set blockOwnerDeletion on owner references. Some API servers (OpenShift) require this permission.',
   },
   {
     resource: resources.statefulSet,
     verbs: [...applied, 'delete'],
-    reason: 'Run the pods. The StatefulSet is deleted, without its pods, when volumes grow.',
+    reason: 'Run the pods. Volume expansion recreates the StatefulSet without deleting its pods.',
   },
   { resource: resources.service, verbs: applied, reason: 'Make nodes, redirects and APIs reachable by name.' },
   { resource: resources.configMap, verbs: applied, reason: 'Configure the nodes.' },
-  { resource: resources.serviceAccount, verbs: applied, reason: 'Run the nodes under an account without rights.' },
+  { resource: resources.serviceAccount, verbs: applied, reason: 'Run the nodes under an unprivileged ServiceAccount.' },
   {
     resource: resources.disruptionBudget,
     verbs: [...applied, 'delete'],
@@ -56,48 +56,44 @@ export const clusterPermissions: readonly Permission[] = [
   {
     resource: resources.secret,
     verbs: ['get', 'create', 'patch'],
-    reason:
-      'Read and write the admin token, the CA and the certificate of a cluster, each by its name. Secrets are never listed.',
+    reason: 'Manage each cluster’s admin token, CA and certificate. Secrets are accessed by name and never listed.',
   },
   {
     resource: resources.certificate,
     verbs: ['get', 'create', 'patch', 'delete'],
-    reason: 'Ask cert-manager for the certificate of a cluster, in mode CertManager.',
+    reason: 'Request certificates from cert-manager in mode CertManager.',
   },
   {
     resource: pods,
     verbs: ['list', 'watch', 'patch', 'delete'],
-    reason:
-      'Annotate pods with their zone and fence, restart them in a safe order, and give that of `helm test` the image of the nodes.',
+    reason: 'Set zone and fencing annotations, restart pods in a safe order, and set the image of the `helm test` pod.',
   },
   {
     resource: claims,
     verbs: ['list', 'watch', 'patch', 'delete'],
-    reason: 'Grow volumes, record whose data they hold, and delete those of nodes that have left.',
+    reason: 'Expand volumes, record their owner, and delete the volumes of removed nodes.',
   },
-  { resource: events, verbs: ['create', 'patch'], reason: 'Report what was done, and what failed.' },
+  { resource: events, verbs: ['create', 'patch'], reason: 'Record actions and failures.' },
   {
     resource: coreEvents,
     verbs: ['list'],
-    reason:
-      'Tell why pods and volumes are missing: quotas, webhooks, Secrets and storage classes appear in events only.',
+    reason: 'Diagnose missing pods and volumes. Quota, webhook, Secret and StorageClass errors appear only in events.',
   },
   {
     resource: resources.podMonitor,
     verbs: [...applied, 'delete'],
-    reason:
-      'Tell Prometheus which pods to scrape, if the cluster asks for it and the Prometheus operator is installed.',
+    reason: 'Configure scraping if the cluster enables it and the Prometheus Operator is installed.',
   },
 ];
 
 /** Permissions on the whole of Kubernetes, unless `watch.machines` is off. */
 export const machinePermissions: readonly Permission[] = [
-  { resource: machines, verbs: ['list', 'watch'], reason: 'Find the zones of pods, and machines that are lost.' },
-  { resource: storageClasses, verbs: ['list', 'watch'], reason: 'Find out whether volumes can grow.' },
+  { resource: machines, verbs: ['list', 'watch'], reason: 'Discover pod zones and detect failed machines.' },
+  { resource: storageClasses, verbs: ['list', 'watch'], reason: 'Check whether volumes can be expanded.' },
 ];
 
 /** Permissions in the operator's own namespace. */
 export const leasePermissions: readonly Permission[] = [
-  { resource: leases, verbs: ['create'], reason: 'Create the Lease of leader election.' },
-  { resource: leases, verbs: ['get', 'update'], ofLease: true, reason: 'Renew the Lease of leader election.' },
+  { resource: leases, verbs: ['create'], reason: 'Create the leader election Lease.' },
+  { resource: leases, verbs: ['get', 'update'], ofLease: true, reason: 'Renew the leader election Lease.' },
 ];

@@ -12,7 +12,7 @@ metadata:
     app.kubernetes.io/name: {{ .Chart.Name }}-test
     app.kubernetes.io/instance: {{ .Release.Name | quote }}
     {{- if not .Values.test.image }}
-    {{- /* By these labels the operator finds the pod, and gives it the image of the nodes. */}}
+    {{- /* The operator selects the pod by these labels and sets its image to the node image. */}}
     app.kubernetes.io/component: test
     shortlink.dev/cluster: {{ $name | quote }}
     {{- end }}
@@ -28,7 +28,7 @@ spec:
     {{- toYaml . | nindent 4 }}
   {{- end }}
   {{- if and (eq $policy "Never") (not .Values.test.image) }}
-  {{- /* The image is where a node runs, whatever its name. */}}
+  {{- /* Run on a machine that hosts a node, because it already has the image. */}}
   affinity:
     podAffinity:
       requiredDuringSchedulingIgnoredDuringExecution:

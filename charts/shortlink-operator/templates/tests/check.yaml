@@ -5,7 +5,7 @@
 {{- if .Values.watchMachines }}
 {{- $rights = append $rights (dict "namespace" "" "rules" (include "shortlink-operator.machineRules" . | fromYamlArray)) }}
 {{- end }}
-# With the operator's own account: what it may do is part of what is tested.
+# Runs under the operator's ServiceAccount in order to test its permissions.
 apiVersion: v1
 kind: Pod
 metadata:

@@ -16,7 +16,7 @@ scenario(
     const uids = await cluster.podUids();
     if (world.provider.whyNot('rules') === undefined) {
       await expect(cluster.apply({ storage: { size: '512Mi' } })).rejects.toThrow(/cannot shrink/);
-      await expect(cluster.apply({ shards: { initial: 7 } })).rejects.toThrow(/settled when the cluster forms/);
+      await expect(cluster.apply({ shards: { initial: 7 } })).rejects.toThrow(/is immutable/);
     }
     await using load = await world.load(cluster);
     const { bad } = world.provider.images;

@@ -14,9 +14,9 @@ export function parseObject(text: string, what: string): Json {
   try {
     value = JSON.parse(text);
   } catch (error) {
-    throw malformed(`${what} is no JSON: ${text.slice(0, excerptLength)}`, error);
+    throw malformed(`${what} is not valid JSON: ${text.slice(0, excerptLength)}`, error);
   }
-  if (!isJson(value)) throw malformed(`${what} is no JSON object: ${text.slice(0, excerptLength)}`);
+  if (!isJson(value)) throw malformed(`${what} is not a JSON object: ${text.slice(0, excerptLength)}`);
   return value;
 }
 
@@ -32,7 +32,7 @@ export function toObject(json: unknown, resource: Resource): KubeObject {
 /** Returns whether a list of a group's kinds contains this kind. */
 export function listsKind(json: Json, { plural, kind }: Resource): boolean {
   const { resources } = json;
-  if (!Array.isArray(resources)) throw malformed('a list of kinds has no resources');
+  if (!Array.isArray(resources)) throw malformed('the API discovery response has no resources');
   return resources.some((one: unknown) => isJson(one) && one['name'] === plural && one['kind'] === kind);
 }
 
@@ -69,7 +69,7 @@ export function toWatchEvent(line: string, resource: Resource): WatchEvent {
     case 'ERROR':
       throw toError(isJson(object) ? object : {}, { status: 500, retryAfter: undefined });
     default:
-      throw malformed(`a watch event has the type ${String(type)}`);
+      throw malformed(`unknown watch event type ${String(type)}`);
   }
 }
 
@@ -82,11 +82,14 @@ export function toError(
   const status = typeof code === 'number' ? code : answer.status;
   const detailSeconds = isJson(details) ? details['retryAfterSeconds'] : undefined;
   const seconds = secondsOf(answer.retryAfter) ?? (typeof detailSeconds === 'number' ? detailSeconds : undefined);
-  return new KubeError(typeof message === 'string' && message !== '' ? message : `the API server answered ${status}`, {
-    status,
-    reason: typeof reason === 'string' ? reason : '',
-    retryAfterMs: seconds === undefined || seconds <= 0 ? undefined : seconds * msPerSecond,
-  });
+  return new KubeError(
+    typeof message === 'string' && message !== '' ? message : `the API server returned HTTP ${status}`,
+    {
+      status,
+      reason: typeof reason === 'string' ? reason : '',
+      retryAfterMs: seconds === undefined || seconds <= 0 ? undefined : seconds * msPerSecond,
+    },
+  );
 }
 
 /** Returns whether a 404 means that the object is missing, and not that the server does not know the path. */

@@ -31,7 +31,7 @@ export class KubeConnection {
 
   constructor(config: KubeConfig) {
     const cluster = config.getCurrentCluster();
-    if (cluster === null) throw new Error('the kubeconfig names no current cluster: set current-context');
+    if (cluster === null) throw new Error('the kubeconfig has no current cluster; set current-context');
     this.#config = config;
     this.#server = cluster.server.replace(/\/+$/, '');
   }

@@ -41,7 +41,7 @@ export async function exchange(request: HttpRequest, signal: AbortSignal): Promi
   outgoing.on('close', () => signal.removeEventListener('abort', onAbort));
   outgoing.on('socket', (socket) => socket.setKeepAlive(true, tcpKeepAliveMs));
   const cancelTimeout = clock.after(headersTimeoutMs, () => {
-    outgoing.destroy(new KubeError(`no answer in ${headersTimeoutMs} ms`, { status: 0, reason: 'Timeout' }));
+    outgoing.destroy(new KubeError(`no response within ${headersTimeoutMs} ms`, { status: 0, reason: 'Timeout' }));
   });
   try {
     const response = await new Promise<http.IncomingMessage>((resolve, reject) => {
@@ -71,7 +71,7 @@ async function* bodyOf(response: http.IncomingMessage, signal: AbortSignal): Asy
     throw failureOf(error, signal);
   }
   // A connection that broke in the middle must not look like the end of the body.
-  if (!response.complete) throw new KubeError('the answer was cut off', { status: 0, reason: 'ECONNRESET' });
+  if (!response.complete) throw new KubeError('the response was truncated', { status: 0, reason: 'ECONNRESET' });
 }
 
 function failureOf(error: unknown, signal: AbortSignal): Error {
@@ -79,5 +79,5 @@ function failureOf(error: unknown, signal: AbortSignal): Error {
   if (error instanceof KubeError) return error;
   const code = error instanceof Error && 'code' in error ? String(error.code) : 'ConnectionError';
   const text = error instanceof Error && error.message !== '' ? error.message : code;
-  return new KubeError(`the API server did not answer: ${text}`, { status: 0, reason: code }, { cause: error });
+  return new KubeError(`the API server did not respond: ${text}`, { status: 0, reason: code }, { cause: error });
 }

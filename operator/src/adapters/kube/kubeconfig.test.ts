@@ -113,32 +113,32 @@ describe('what cannot be used is refused with what to do', () => {
   const refused: readonly (readonly [string, () => unknown, string])[] = [
     ['a chosen file that is missing', () => loadKubeconfig({ file: at('missing') }), 'missing cannot be read: ENOENT'],
     ['broken YAML', () => loadKubeconfig({ file: write('broken', 'clusters: [') }), 'broken cannot be read: '],
-    ['a text', () => loadKubeconfig({ file: write('text', 'hello') }), 'text has other content'],
+    ['a text', () => loadKubeconfig({ file: write('text', 'hello') }), 'text is not a kubeconfig file'],
     [
       'an unknown context',
       () => loadKubeconfig({ file: write('a', configOf('a')), context: 'b' }),
-      'no context b; it has a',
+      'context b not found; available contexts: a',
     ],
     [
       'a name that a file has twice',
       () => loadKubeconfig({ file: write('twice', { ...configOf('a'), users: [{ name: 'u' }, { name: 'u' }] }) }),
-      'twice has two users called u',
+      'twice has two users named u',
     ],
     ['no current context', () => loadKubeconfig({ file: write('none', {}) }), 'kubectl config use-context'],
     [
       'a server that is no address',
       () => loadKubeconfig({ file: write('a', configOf('a', { cluster: { server: 'https://a b' } })) }),
-      'the server of its context a is no address: https://a b',
+      'context a has an invalid server URL: https://a b',
     ],
     [
       'a cluster without a server',
       () => loadKubeconfig({ file: write('a', configOf('a', { cluster: { server: '' } })) }),
-      'the cluster of its context a has no server',
+      'the cluster of context a has no server',
     ],
     [
       'groups without a user',
       () => loadKubeconfig({ file: write('a', configOf('a', { user: { 'as-groups': ['admins'] } })) }),
-      'which need "as"',
+      'which require "as"',
     ],
   ];
   test.each(refused)('%s', (_what, load, why) => {
@@ -154,7 +154,7 @@ describe('what cannot be used is refused with what to do', () => {
 
   test('no file at all', () => {
     listed('missing', 'gone');
-    expect(() => loadKubeconfig()).toThrow(`there is no file ${at('missing')} or ${at('gone')}: set KUBECONFIG`);
+    expect(() => loadKubeconfig()).toThrow(`file ${at('missing')} or ${at('gone')} not found; set KUBECONFIG`);
   });
 });
 

@@ -36,7 +36,7 @@ export function loadKubeconfig({ file, context }: Choice = {}): KubeConfig {
   const contexts = merge(files, 'contexts', 'context');
   const chosen = contexts.get(current);
   if (chosen === undefined)
-    throw new Error(`it has no context ${current}; it has ${[...contexts.keys()].join(', ') || 'none'}`);
+    throw new Error(`context ${current} not found; available contexts: ${[...contexts.keys()].join(', ') || 'none'}`);
   const clusterName = given(chosen['cluster']) ?? '';
   const userName = given(chosen['user']) ?? 'anonymous';
   const cluster = clusterOf(merge(files, 'clusters', 'cluster').get(clusterName), current);
@@ -64,8 +64,8 @@ function defaultPaths(): readonly string[] {
 }
 
 function absence(paths: readonly string[], found: number): string {
-  if (found > 0) return 'it has no current context: set one with kubectl config use-context';
-  return `there is no file ${paths.join(' or ') || '~/.kube/config'}: set KUBECONFIG to the path of yours`;
+  if (found > 0) return 'no current context; set one with kubectl config use-context';
+  return `file ${paths.join(' or ') || '~/.kube/config'} not found; set KUBECONFIG to the path of your kubeconfig`;
 }
 
 /** Reads a file and makes its paths absolute, since they are relative to its folder. An empty file is allowed. */
@@ -74,7 +74,7 @@ function readKubeconfig(path: string): JsonRecord {
   for (const list of ['contexts', 'clusters', 'users']) {
     const names = recordsOf(content[list]).map((entry) => textOf(entry['name']));
     const twice = names.find((name, i) => names.indexOf(name) < i);
-    if (twice !== undefined) throw new Error(`${path} has two ${list} called ${twice}`);
+    if (twice !== undefined) throw new Error(`${path} has two ${list} named ${twice}`);
   }
   const absolute = (name: string): string => resolve(dirname(path), name);
   const resolved = (entry: JsonRecord, key: string, fields: readonly string[]): JsonRecord => {
@@ -107,7 +107,7 @@ function contentOf(path: string): JsonRecord {
     const [why = ''] = (error instanceof Error ? error.message : String(error)).split('\n');
     throw new Error(`${path} cannot be read: ${why.replace(/:$/, '')}`, { cause: error });
   }
-  throw new Error(`${path} has other content`);
+  throw new Error(`${path} is not a kubeconfig file`);
 }
 
 /** Returns the entries of all files by name. The first file that has a name wins, with all fields of its entry. */
@@ -123,9 +123,9 @@ function merge(files: readonly JsonRecord[], list: string, key: string): Readonl
 
 function clusterOf(cluster: JsonRecord | undefined, context: string): JsonRecord & { readonly server: string } {
   const server = given(cluster?.['server']);
-  if (server === undefined) throw new Error(`the cluster of its context ${context} has no server`);
+  if (server === undefined) throw new Error(`the cluster of context ${context} has no server`);
   const url = server.includes('://') ? server : `http://${server}`;
-  if (!URL.canParse(url)) throw new Error(`the server of its context ${context} is no address: ${server}`);
+  if (!URL.canParse(url)) throw new Error(`context ${context} has an invalid server URL: ${server}`);
   return { ...cluster, server: url };
 }
 
@@ -146,7 +146,7 @@ function impersonation(user: JsonRecord, name: string): Headers {
   const extra = Object.entries(isRecord(user['as-user-extra']) ? user['as-user-extra'] : {});
   if (as === undefined) {
     if (uid === undefined && groups.length === 0 && extra.length === 0) return {};
-    throw new Error(`its user ${name} has as-uid, as-groups or as-user-extra, which need "as"`);
+    throw new Error(`user ${name} sets as-uid, as-groups or as-user-extra, which require "as"`);
   }
   return {
     'Impersonate-User': headerText(as),

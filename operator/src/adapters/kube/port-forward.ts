@@ -34,7 +34,7 @@ export async function forwardPort(open: OpenTunnel, signal: AbortSignal): Promis
   await new Promise<void>((resolve, reject) => {
     server.once('error', (error) => {
       reject(
-        new KubeError(`cannot listen on a port of this machine: ${error.message}`, {
+        new KubeError(`cannot listen on a local port: ${error.message}`, {
           status: 0,
           reason: 'PortForward',
         }),

@@ -8,7 +8,7 @@ export async function readText(body: AsyncIterable<Uint8Array>, maxBytes: number
   let size = 0;
   for await (const chunk of body) {
     size += chunk.length;
-    if (size > maxBytes) throw tooLarge(`the answer has more than ${maxBytes} bytes`);
+    if (size > maxBytes) throw tooLarge(`the response exceeds ${maxBytes} bytes`);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks, size).toString('utf8');
@@ -30,12 +30,12 @@ export async function* readLines(body: AsyncIterable<Uint8Array>, maxBytes: numb
       from = at + 1;
       parts = [];
       size = 0;
-      if (line.length > maxBytes) throw tooLarge(`an event has more than ${maxBytes} bytes`);
+      if (line.length > maxBytes) throw tooLarge(`a watch event exceeds ${maxBytes} bytes`);
       if (line.length > 0) yield line.toString('utf8');
     }
     parts.push(chunk.subarray(from));
     size += chunk.length - from;
-    if (size > maxBytes) throw tooLarge(`an event has more than ${maxBytes} bytes`);
+    if (size > maxBytes) throw tooLarge(`a watch event exceeds ${maxBytes} bytes`);
   }
   if (size > 0) throw new KubeError('the watch ended in the middle of an event', { status: 0, reason: 'Truncated' });
 }

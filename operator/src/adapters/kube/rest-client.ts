@@ -70,7 +70,7 @@ export class RestClient {
   async #callOnce(request: RestRequest, signal: AbortSignal): Promise<Readonly<Record<string, unknown>>> {
     return this.#withTimeout(signal, async (own) => {
       const answer = await this.#send(request, 'call', own);
-      return parseObject(await readText(answer.body, maxAnswerBytes), `the answer to ${request.path}`);
+      return parseObject(await readText(answer.body, maxAnswerBytes), `the response to ${request.path}`);
     });
   }
 
@@ -125,7 +125,7 @@ export class RestClient {
     if (parent.aborted) onAbort();
     parent.addEventListener('abort', onAbort, { once: true });
     const cancel = clock.after(timeoutMs, () => {
-      controller.abort(new KubeError(`no answer in ${timeoutMs} ms`, { status: 0, reason: 'Timeout' }));
+      controller.abort(new KubeError(`no response within ${timeoutMs} ms`, { status: 0, reason: 'Timeout' }));
     });
     try {
       return await run(controller.signal);
@@ -145,7 +145,7 @@ function busyMs(error: unknown): number | undefined {
 async function errorOf(answer: HttpAnswer): Promise<KubeError> {
   const text = await readText(answer.body, maxErrorBytes);
   try {
-    const json = parseObject(text, 'the error');
+    const json = parseObject(text, 'the error response');
     const error = toError(json, answer);
     error.cause = json;
     return error;

@@ -7,7 +7,7 @@ export const restMetrics = {
   rest_client_requests_total: {
     type: 'counter',
     labels: { code: 'fixed', method: 'fixed', host: 'fixed' },
-    help: 'Requests to the API server by HTTP status, method and host. <error>: there was no answer.',
+    help: 'API server requests by HTTP status, method and host. The code <error> means that no response was received.',
   },
 } as const satisfies MetricTable;
 

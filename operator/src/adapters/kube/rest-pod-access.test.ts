@@ -72,7 +72,7 @@ test('a port that the user may not forward ends its connections, and says why', 
   await expect(fetch(`http://${address}/`)).rejects.toThrow();
   expect(denial()).toMatchObject({
     status: 403,
-    message: expect.stringContaining('get and create of pods/portforward'),
+    message: expect.stringContaining('get and create permissions on pods/portforward'),
   });
   stopping.abort();
 });

@@ -55,7 +55,7 @@ export class RestPodAccess implements PodAccess {
 function denialOf(error: unknown, pod: string): KubeError | undefined {
   const message = typeof error === 'object' && error !== null && 'message' in error ? String(error.message) : '';
   if (!message.endsWith('server response: 403')) return undefined;
-  const text = `forwarding a port of pod ${pod} needs get and create of pods/portforward`;
+  const text = `port forwarding to pod ${pod} requires the get and create permissions on pods/portforward`;
   return new KubeError(text, { status: 403, reason: 'Forbidden' });
 }
 

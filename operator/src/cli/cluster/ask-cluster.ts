@@ -23,11 +23,11 @@ export async function askCluster(session: Session, cluster: ShortLinkCluster, si
   const { name, namespace } = cluster.metadata;
   const pods = await podsOf(session, cluster, signal);
   if (pods === undefined)
-    throw new CliError('failed', `you have no permission to list the pods of ${namespace ?? ''}/${name}`);
+    throw new CliError('failed', `you do not have permission to list the pods of ${namespace ?? ''}/${name}`);
   const clusterApi = session.clusterApiOf(cluster, pods, signal);
   const { answers, state, address } = await viewCluster(clusterApi, pods, new Map(), signal);
   if (state !== undefined && address !== undefined) return { clusterApi, address, state };
   const why = answers.map(({ report }) => report.waitingFor).find((text) => text !== '');
-  const what = `${answers.length} of ${pods.length} pods answer, and none of them reaches the leader of the meta group`;
+  const what = `${answers.length} of ${pods.length} pods responded, and none can reach the meta group leader`;
   throw new CliError('unavailable', `${what}${why === undefined ? '' : ` (${why})`}; see kubectl shortlink status`);
 }

@@ -23,7 +23,7 @@ export function readClusterFile(path: string): ShortLinkCluster {
   if (apiVersion !== clusters.apiVersion)
     throw new CliError(
       'usage',
-      `${path}: apiVersion is ${String(apiVersion)}, this program supports ${clusters.apiVersion}`,
+      `${path}: unsupported apiVersion ${String(apiVersion)}; expected ${clusters.apiVersion}`,
     );
   const read = readCluster(only);
   if ('problems' in read)
@@ -36,9 +36,9 @@ export function readClusterFile(path: string): ShortLinkCluster {
 /** Kubernetes checks names apart from the schema. The rules for the name are those of the CustomResourceDefinition. */
 function nameProblem({ name, namespace }: ShortLinkCluster['metadata']): string | undefined {
   if (name.length > 40 || !/^[a-z]([a-z0-9-]*[a-z0-9])?$/.test(name))
-    return `metadata.name: ${JSON.stringify(name)} is not a name of at most 40 characters of a-z, 0-9 and -, such as my-links`;
+    return `metadata.name: ${JSON.stringify(name)} is invalid; use at most 40 characters from a-z, 0-9 and -, such as my-links`;
   if (namespace !== undefined && !/^(?=.{1,63}$)[a-z0-9]([a-z0-9-]*[a-z0-9])?$/.test(namespace))
-    return `metadata.namespace: ${JSON.stringify(namespace)} is not a name of at most 63 characters of a-z, 0-9 and -`;
+    return `metadata.namespace: ${JSON.stringify(namespace)} is invalid; use at most 63 characters from a-z, 0-9 and -`;
   return undefined;
 }
 

@@ -35,8 +35,11 @@ export async function findCluster(
   if (name === undefined && only !== undefined && all.length === 1) return only;
   const names = all.map(({ metadata }) => metadata.name).join(', ');
   if (name === undefined && only !== undefined)
-    throw new CliError('usage', `namespace ${namespace} has several clusters: name one of ${names}`);
+    throw new CliError('usage', `namespace ${namespace} has several clusters; specify one of ${names}`);
   const what = name === undefined ? 'no ShortLinkCluster' : `no ShortLinkCluster ${name}`;
-  const hint = names === '' ? '-n chooses another namespace, and status -A lists all clusters' : `there is ${names}`;
+  const hint =
+    names === ''
+      ? 'use -n to select another namespace, or status -A to list all clusters'
+      : `available clusters: ${names}`;
   throw new CliError('notFound', `namespace ${namespace} has ${what}; ${hint}`);
 }

@@ -67,8 +67,14 @@ export function votesFor(shard: ClusterShard, node: ClusterNode): boolean {
 export function shardToMove(state: ClusterState, node: ClusterNode, id: number): ClusterShard {
   const shard = state.shards.find((one) => one.id === id);
   if (shard === undefined)
-    throw new CliError('notFound', `there is no shard ${id}; status lists the shards, and 0 is the meta group`);
+    throw new CliError(
+      'notFound',
+      `shard ${id} not found; run kubectl shortlink status to list shards (0 is the meta group)`,
+    );
   if (votesFor(shard, node)) return shard;
   const voters = state.nodes.filter((one) => votesFor(shard, one)).map(({ name }) => name);
-  throw new CliError('conflict', `${node.name} does not vote in ${shardName(id)}; its voters are ${voters.join(', ')}`);
+  throw new CliError(
+    'conflict',
+    `${node.name} is not a voter of ${shardName(id)}; the voters are ${voters.join(', ')}`,
+  );
 }

@@ -9,7 +9,7 @@ import { listClusters } from './find-cluster.ts';
 
 export const nodeArgument = {
   name: 'node',
-  help: 'name of the pod, or its number (2 of links-2), or the id of the node',
+  help: 'pod name, pod ordinal (2 for links-2) or node ID',
 } as const;
 
 /**
@@ -36,6 +36,6 @@ export function podNamed(cluster: ShortLinkCluster, text: string): string {
   const isThere = status?.nodes?.some(({ pod }) => pod === name) === true;
   if (ordinal !== undefined && (isThere || ordinal < spec.replicas)) return name;
   const known = (status?.nodes ?? []).flatMap(({ pod }) => pod ?? []);
-  const hint = known.length === 0 ? 'status lists the nodes' : `its nodes are ${known.join(', ')}`;
+  const hint = known.length === 0 ? 'run kubectl shortlink status to list nodes' : `its nodes are ${known.join(', ')}`;
   throw new CliError('notFound', `${metadata.name} has no node ${text}; ${hint}`);
 }

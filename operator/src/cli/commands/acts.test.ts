@@ -107,7 +107,7 @@ describe('upload', () => {
     await scene.want({ paused: false });
     expect(await rig.run('upload --wait --timeout 50ms')).toMatchObject({
       exitCode: 5,
-      err: 'kubectl shortlink: the command did not finish within 50 ms; --timeout sets another limit',
+      err: 'kubectl shortlink: the command did not finish within 50 ms; increase --timeout',
     });
   });
 
@@ -185,9 +185,12 @@ describe('transfer and promote', () => {
     const [stranger = ''] = scene.nodes.model.nodes.map(({ name }) => name).filter((name) => !voters(1).includes(name));
     expect(await rig.run(`transfer 1 ${stranger}`)).toMatchObject({
       exitCode: 4,
-      err: expect.stringContaining(`${stranger} does not vote in shard 1`),
+      err: expect.stringContaining(`${stranger} is not a voter of shard 1`),
     });
-    expect(await rig.run('transfer 9 0')).toMatchObject({ exitCode: 3, err: expect.stringContaining('no shard 9') });
+    expect(await rig.run('transfer 9 0')).toMatchObject({
+      exitCode: 3,
+      err: expect.stringContaining('shard 9 not found'),
+    });
     expect(await rig.run('transfer x 0')).toMatchObject({ exitCode: 2 });
   });
 });
@@ -199,10 +202,17 @@ describe('ring', () => {
     expect(out).toMatch(/^links-0 +node-\d +zone-a +ALIVE/m);
   });
 
+  it('sorts the nodes by name and prints sizes with units', async () => {
+    scene.nodes.model.nodes.reverse();
+    const { out } = await rig.run('ring');
+    expect(out.match(/^links-\d/gm)).toEqual(['links-0', 'links-1', 'links-2', 'links-3']);
+    expect(out).toMatch(/^links-0 .* 0 B +950 MiB/m);
+  });
+
   it('tells what to do when no node answers', async () => {
     await scene.want({ suspend: true });
     await scene.settle();
-    expect(await rig.run('ring')).toMatchObject({ exitCode: 5, err: expect.stringContaining('0 of 0 pods answer') });
+    expect(await rig.run('ring')).toMatchObject({ exitCode: 5, err: expect.stringContaining('0 of 0 pods responded') });
   });
 });
 
@@ -276,7 +286,7 @@ describe('failures', () => {
   it.each([
     [0, 5, 'kubectl cluster-info'],
     [401, 1, 'log in again'],
-    [403, 1, 'lists the rights'],
+    [403, 1, 'for the permissions'],
     [404, 3, 'install the operator'],
     [409, 4, 'Conflict'],
     [422, 2, 'Invalid'],

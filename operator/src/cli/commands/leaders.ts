@@ -11,17 +11,18 @@ import { clusterFlag, kubeFlags, outputFlags } from '../session/flags.ts';
 import { withSession } from '../session/session.ts';
 import type { Connect } from '../session/session.ts';
 
-const balance = 'The cluster balances leaderships by itself, and may move some of them back later.';
+const balance = 'The cluster balances leaders automatically, so leadership may move again later.';
 
 export const transferCommand = (connect: Connect) =>
   command({
     path: ['transfer'],
-    summary: 'Transfer the leadership of a shard to a node, and wait until the node has it',
+    summary: 'Transfer leadership of a shard to a node, and wait for the transfer',
     details: [balance],
-    args: [{ name: 'shard', help: 'number of the shard; 0 is the meta group' }, nodeArgument],
+    args: [{ name: 'shard', help: 'shard ID; 0 is the meta group' }, nodeArgument],
     flags: { ...clusterFlag, ...kubeFlags, ...outputFlags },
     run: async ({ flags, args, io }) => {
-      if (!/^\d{1,9}$/.test(args.shard)) throw new CliError('usage', `${args.shard} is not the number of a shard`);
+      if (!/^\d{1,9}$/.test(args.shard))
+        throw new CliError('usage', `invalid shard ID ${args.shard}; expected a non-negative integer`);
       const id = Number(args.shard);
       const result = await withSession(connect, flags, async (session, signal) => {
         const name = flags.cluster ?? (await clusterOfNode(session, args.node, signal));
@@ -43,10 +44,10 @@ export const transferCommand = (connect: Connect) =>
 export const promoteCommand = (connect: Connect) =>
   command({
     path: ['promote'],
-    summary: 'Transfer the leadership of all shards in which a node votes to that node, and wait until it has them',
+    summary: 'Make a node the leader of every shard in which it votes, and wait for the transfers',
     details: [
       balance,
-      'To take all leaderships from a node for good, drain it. Restarts transfer leaderships by themselves.',
+      'To move leadership off a node permanently, drain it. Restarts transfer leadership automatically.',
     ],
     args: [nodeArgument],
     flags: {

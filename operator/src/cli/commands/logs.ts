@@ -20,22 +20,22 @@ const followMs = 86_400_000;
 export const logsCommand = (connect: Connect) =>
   command({
     path: ['logs'],
-    summary: 'Show the logs of the nodes, sorted by time, in a readable form',
-    details: ['With --output json, lines are printed as the nodes wrote them. --follow runs until it is interrupted.'],
+    summary: 'Show the logs of all nodes in time order',
+    details: ['With --output json, log lines are printed unchanged. --follow runs until it is interrupted.'],
     args: [clusterArgument],
     flags: {
-      node: { kind: 'string', help: 'Show only this node: name of its pod, its number, or its id.' },
-      follow: { kind: 'bool', default: false, short: 'f', help: 'Keep showing new lines.' },
+      node: { kind: 'string', help: 'Show only this node (pod name, pod ordinal or node ID).' },
+      follow: { kind: 'bool', default: false, short: 'f', help: 'Stream new log lines.' },
       previous: { kind: 'bool', default: false, short: 'p', help: 'Show the logs from before the last restart.' },
-      tail: { kind: 'int', default: 100, min: 1, max: 1_000_000, help: 'Number of last lines to show of each node.' },
+      tail: { kind: 'int', default: 100, min: 1, max: 1_000_000, help: 'Number of recent lines to show per node.' },
       since: {
         kind: 'durationMs',
         min: 1000,
         max: 31_536_000_000,
-        help: 'Show only lines of this last period, such as 10m.',
+        help: 'Show only lines newer than this duration, such as 10m.',
       },
       ...kubeFlags,
-      output: { kind: 'enum', values: ['text', 'json'], default: 'text', short: 'o', help: 'Format of the lines.' },
+      output: { kind: 'enum', values: ['text', 'json'], default: 'text', short: 'o', help: 'Output format.' },
     },
     run: async ({ flags, args, io }) => {
       const print = (line: LogLine): void => io.out(flags.output === 'json' ? line.text : readable(line));
@@ -52,7 +52,7 @@ export const logsCommand = (connect: Connect) =>
         const cluster = await findCluster(session, args.cluster, signal);
         const pods = await podsOf(session, cluster, signal);
         if (pods === undefined)
-          throw new CliError('failed', `you have no permission to list the pods of ${cluster.metadata.name}`);
+          throw new CliError('failed', `you do not have permission to list the pods of ${cluster.metadata.name}`);
         const only = flags.node === undefined ? undefined : podNamed(cluster, flags.node);
         const names = pods.map(({ metadata }) => metadata.name).filter((name) => only === undefined || name === only);
         if (names.length === 0)
@@ -61,7 +61,7 @@ export const logsCommand = (connect: Connect) =>
         const open = (name: string) => session.pods.logs({ namespace, name }, options, signal);
         const logs: Logs = { names, open, print, io, signal };
         const isRead = follow ? await followLogs(logs) : await showLogs(logs);
-        if (!isRead) throw new CliError('unavailable', 'the log of no pod could be read');
+        if (!isRead) throw new CliError('unavailable', 'could not read logs from any pod');
       });
     },
   });

@@ -26,27 +26,30 @@ interface Wish {
 const wishes: readonly Wish[] = [
   {
     path: 'drain',
-    summary: 'Drain a node: move its leaderships, replicas and chunks to other nodes, and remove it from the cluster',
+    summary: 'Move a node’s replicas and chunks to other nodes, and remove it from the cluster',
     details: [
-      'It adds the node to spec.drainedNodes, and the operator drains it as in a scale-down. The operator refuses when that would cost redundancy or when there is no space; status tells the reason. Pod and volume stay until undrain.',
+      'Adds the node to spec.drainedNodes, and the operator drains it as in a scale-down. The operator rejects ' +
+        'the drain if it would reduce redundancy or the other nodes lack disk space; kubectl shortlink status shows ' +
+        'the reason. The pod and its volume are retained until you run undrain.',
     ],
     list: 'drainedNodes',
     isListed: true,
-    done: (pod) => `${pod} will be drained; status shows what it waits for`,
+    done: (pod) => `${pod} will be drained; run kubectl shortlink status to see progress`,
   },
   {
     path: 'undrain',
-    summary: 'Cancel the drain of a node; one that has left already joins again with an empty volume',
+    summary: 'Cancel a drain, or rejoin a drained node with an empty volume',
     details: [],
     list: 'drainedNodes',
     isListed: false,
-    done: (pod) => `${pod} will stay in the cluster, or join again`,
+    done: (pod) => `${pod} will stay in the cluster, or rejoin it`,
   },
   {
     path: 'fence',
-    summary: 'Fence a node: stop its process, but keep its pod and volume, so that you can examine them',
+    summary: 'Stop a node’s process, but keep its pod and volume for inspection',
     details: [
-      'It adds the node to spec.fencedNodes. Other nodes take over its leaderships at once, and its replicas and chunks after ring.outAfter.',
+      'Adds the node to spec.fencedNodes. Other nodes take over leadership immediately, and its replicas and ' +
+        'chunks after ring.outAfter.',
     ],
     list: 'fencedNodes',
     isListed: true,
@@ -54,11 +57,11 @@ const wishes: readonly Wish[] = [
   },
   {
     path: 'unfence',
-    summary: 'Let a fenced node run again',
+    summary: 'Restart a fenced node',
     details: [],
     list: 'fencedNodes',
     isListed: false,
-    done: (pod) => `${pod} will run again`,
+    done: (pod) => `${pod} will be unfenced`,
   },
 ];
 
@@ -71,7 +74,7 @@ const nodeListCommand = (connect: Connect, wish: Wish) =>
     summary: wish.summary,
     details: [
       ...wish.details,
-      'If you keep the object in Git, change the field there, or the next sync will undo this command.',
+      'If you manage the resource with GitOps, change the field in Git, or the next sync will undo this command.',
     ],
     args: [nodeArgument],
     flags: {
@@ -95,7 +98,7 @@ const nodeListCommand = (connect: Connect, wish: Wish) =>
         return { cluster: cluster.metadata.name, node: pod, isChanged, [wish.list]: cluster.spec[wish.list] };
       });
       printResult(io, flags.output, result, () =>
-        result.isChanged ? wish.done(result.node) : `${result.node} is in that state already; nothing was changed`,
+        result.isChanged ? wish.done(result.node) : `${result.node} is already in that state; nothing was changed`,
       );
     },
   });

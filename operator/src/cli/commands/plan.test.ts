@@ -85,10 +85,10 @@ describe('a file with a ShortLinkCluster', () => {
   });
 
   it.each([
-    ['{name: My Links}', 'metadata.name: "My Links" is not a name'],
-    ['{name: my.links}', 'metadata.name: "my.links" is not a name'],
+    ['{name: My Links}', 'metadata.name: "My Links" is invalid'],
+    ['{name: my.links}', 'metadata.name: "my.links" is invalid'],
     [`{name: ${'a'.repeat(41)}}`, 'at most 40 characters'],
-    ['{name: links, namespace: Team A}', 'metadata.namespace: "Team A" is not a name'],
+    ['{name: links, namespace: Team A}', 'metadata.namespace: "Team A" is invalid'],
   ])('is refused with a name that Kubernetes does not take: %s', async (metadata, message) => {
     const path = join(folder, 'named.yaml');
     writeFileSync(path, written(metadata));
@@ -163,17 +163,17 @@ describe('kubectl shortlink plan', () => {
     const forbid = (plural: string) => new KubeError(`${plural} is forbidden`, { status: 403, reason: 'Forbidden' });
     eve.kube = withoutPermissions(scene.kubectl, ['nodes', 'storageclasses', 'secrets'], forbid);
     const { warnings, steps } = JSON.parse((await eve.run('plan -o json')).out) as Printed;
-    expect(warnings.join()).toContain('you have no permission to list nodes');
+    expect(warnings.join()).toContain('you do not have permission to list nodes');
     expect(steps).toEqual([]);
     const blind = new PluginRig(scene);
     blind.kube = withoutPermissions(scene.kubectl, ['statefulsets'], forbid);
     expect(await blind.run('plan')).toMatchObject({
       exitCode: 1,
       out: '',
-      err: expect.stringContaining('you have no permission for that'),
+      err: expect.stringContaining('permission denied'),
     });
     eve.clusterApi = { ...eve.clusterApi, report: () => Promise.reject(new ClusterError('refused', false)) };
     const silent = JSON.parse((await eve.run('plan -o json')).out) as Printed;
-    expect(silent.warnings.join()).toContain('0 of 3 nodes answer');
+    expect(silent.warnings.join()).toContain('0 of 3 nodes responded');
   });
 });

@@ -16,18 +16,17 @@ import { clusterArgument, kubeFlags, outputFlags } from '../session/flags.ts';
 import { withSession } from '../session/session.ts';
 import type { Connect, Session } from '../session/session.ts';
 
-const summary = 'Show what the operator would do: its steps in order, each with its reason and its precondition';
+const summary = 'Preview the operator’s steps, with their reasons and preconditions';
 const order =
-  'The plan comes from the planner of the operator. The operator does the first step and then plans again, so later steps may still change.';
-const rules =
-  'Only the API server checks the CEL rules: kubectl apply --dry-run=server -f FILE tells whether it accepts the file.';
+  'This command uses the operator’s planner. The operator plans again after each step, so later steps may change.';
+const rules = 'CEL validation rules are not checked. To check them, run kubectl apply --dry-run=server -f FILE.';
 
 /** The command `shortlink plan`, which works without a Kubernetes. */
 const filePlanCommand = command({
   path: ['plan'],
   summary,
   details: [
-    'It plans the creation of a new cluster. To plan changes of an existing one, use kubectl shortlink plan.',
+    'Plans the creation of a new cluster. To plan changes to an existing cluster, use kubectl shortlink plan.',
     order,
     rules,
   ],
@@ -38,7 +37,7 @@ const filePlanCommand = command({
       required: true,
       path: true,
       short: 'f',
-      help: 'File with a ShortLinkCluster; - is standard input.',
+      help: 'ShortLinkCluster manifest, or - for standard input.',
     },
     ...outputFlags,
   },
@@ -54,7 +53,7 @@ const filePlanCommand = command({
 export const shortlinkPlan: Program = {
   name: 'shortlink',
   version,
-  headline: 'shortlink plan — what the operator would do.',
+  headline: 'shortlink plan — preview the operator’s steps.',
   commands: [filePlanCommand],
 };
 
@@ -63,20 +62,21 @@ export const planCommand = (connect: Connect) =>
     path: ['plan'],
     summary,
     details: [
-      'Without a file, it plans for the cluster as it is. With a file, it shows what applying that file would change, or create.',
+      'Without a file, the plan is for the cluster’s current spec. With a file, it shows what applying the file ' +
+        'would change or create.',
       order,
       rules,
     ],
     args: [clusterArgument],
     flags: {
-      file: { kind: 'string', path: true, short: 'f', help: 'File with a ShortLinkCluster; - is standard input.' },
+      file: { kind: 'string', path: true, short: 'f', help: 'ShortLinkCluster manifest, or - for standard input.' },
       ...kubeFlags,
       ...outputFlags,
     },
     run: async ({ flags, args, io }) => {
       const { file } = flags;
       if (file !== undefined && args.cluster !== undefined)
-        throw new CliError('usage', 'give the name of a cluster or a file, but not both');
+        throw new CliError('usage', 'specify either a cluster name or a file, but not both');
       const written = file === undefined ? undefined : readClusterFile(file);
       const plan = await withSession(connect, namespaceOf(flags, written), async (session, signal) => {
         return written === undefined
@@ -94,7 +94,7 @@ function namespaceOf<F extends { readonly namespace: string | undefined }>(
 ): F {
   const own = written?.metadata.namespace;
   if (own !== undefined && flags.namespace !== undefined && own !== flags.namespace)
-    throw new CliError('usage', `the file is for namespace ${own}, and --namespace says ${flags.namespace}`);
+    throw new CliError('usage', `namespace ${own} in the file does not match --namespace ${flags.namespace}`);
   return { ...flags, namespace: flags.namespace ?? own };
 }
 

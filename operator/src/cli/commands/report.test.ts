@@ -147,10 +147,10 @@ describe('report', () => {
     });
     const path = join(folder, 'eve');
     const { err } = await eve.run(`report -f ${path}`);
-    expect(err).toContain('left out: nodes: nodes is forbidden');
-    expect(err).toContain('you have no permission to read Secret s3');
+    expect(err).toContain('skipped:nodes: nodes is forbidden');
+    expect(err).toContain('you do not have permission to read Secret s3');
     expect(readFileSync(join(path, 'README.txt'), 'utf8')).toContain(
-      'its values were only removed where they look like secrets',
+      'its values were redacted only where they look like secrets',
     );
     const log = readFileSync(join(path, 'logs', 'links-0.log'), 'utf8');
     expect(log).toBe('password=[removed] Bearer [removed]\n');

@@ -19,9 +19,11 @@ const folderMode = 0o700;
 export const reportCommand = (connect: Connect) =>
   command({
     path: ['report'],
-    summary: 'Collect the state and the logs of a cluster in one archive, without the value of any Secret',
+    summary: 'Collect a cluster’s state and logs in a support bundle, with secrets redacted',
     details: [
-      'The archive has objects, status, plan, events, reports of the nodes, and logs. Values of the Secrets that the cluster and its pods name are removed everywhere, and so is everything that looks like a secret. What you have no permission to read is noted and left out.',
+      'The bundle contains resources, status, the plan, events, node reports and logs. Values of Secrets ' +
+        'referenced by the cluster or its pods are redacted, as is any text that looks like a secret. Items that ' +
+        'you do not have permission to read are skipped and listed.',
     ],
     args: [clusterArgument],
     flags: {
@@ -29,19 +31,21 @@ export const reportCommand = (connect: Connect) =>
         kind: 'string',
         path: true,
         short: 'f',
-        help: 'File or folder to write: an archive if the name ends in .tar.gz or .tgz, otherwise a new folder. By default, an archive in the current folder, named after the cluster and the time.',
+        help:
+          'Output path: an archive if it ends in .tar.gz or .tgz, otherwise a new directory. Defaults to an archive ' +
+          'in the current directory, named after the cluster and the time.',
       },
       lines: {
         kind: 'int',
         default: 5000,
         min: 0,
         max: 1_000_000,
-        help: 'Number of last lines of each log; 0: no logs.',
+        help: 'Number of recent lines to include per log; 0 omits logs.',
       },
       'operator-namespace': {
         kind: 'string',
         default: 'shortlink-system',
-        help: 'Namespace of the operator, for its log.',
+        help: 'Namespace from which to collect the operator’s logs.',
       },
       ...kubeFlags,
       timeout: { ...kubeFlags.timeout, default: 300_000 },
@@ -59,12 +63,12 @@ export const reportCommand = (connect: Connect) =>
         write(file, files, nowMs);
         return { file, entries: [...files.keys()], warnings };
       });
-      for (const warning of result.warnings) io.err(`left out: ${warning}`);
+      for (const warning of result.warnings) io.err(`skipped: ${warning}`);
       printResult(
         io,
         flags.output,
         result,
-        () => `${result.file}: ${result.entries.length} files; check it before you send it to others`,
+        () => `${result.file}: ${result.entries.length} files; review the contents before sharing`,
       );
     },
   });

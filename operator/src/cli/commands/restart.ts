@@ -21,15 +21,17 @@ const pollMs = 1000;
 export const restartCommand = (connect: Connect) =>
   command({
     path: ['restart'],
-    summary: 'Restart all nodes, one after the other, without a failed request',
+    summary: 'Perform a rolling restart of all nodes',
     details: [
-      `It writes spec.podTemplate.metadata.annotations["${restartAnnotation}"]; the operator then replaces the pods as in a rolling update: it transfers leaderships first, waits for each pod, and takes the leader of the meta group last. With --wait, the command ends when every pod has been replaced and is ready.`,
+      `Sets spec.podTemplate.metadata.annotations["${restartAnnotation}"], which triggers a rolling update. The ` +
+        'operator transfers leadership before it replaces a pod, waits for each pod to become ready, and restarts ' +
+        'the meta group leader last. With --wait, the command exits when every pod has been replaced and is ready.',
     ],
     args: [clusterArgument],
     flags: {
       wait: { kind: 'bool', default: false, help: 'Wait until every pod has been replaced and is ready.' },
       // A flag of its own, since 60 s are the released default of --timeout, and one pod may need as long.
-      'wait-timeout': { ...kubeFlags.timeout, default: 3_600_000, help: 'How long --wait waits.' },
+      'wait-timeout': { ...kubeFlags.timeout, default: 3_600_000, help: 'Timeout for --wait.' },
       ...kubeFlags,
       ...outputFlags,
     },
@@ -52,16 +54,17 @@ export const restartCommand = (connect: Connect) =>
       printResult(io, flags.output, result, () =>
         flags.wait
           ? `the nodes of ${result.cluster} have restarted`
-          : `the nodes of ${result.cluster} will restart one by one; status shows the progress`,
+          : `the nodes of ${result.cluster} will restart one by one; run kubectl shortlink status to see progress`,
       );
-      if (result.paused) io.err('the operator is paused: nothing happens until spec.paused is false');
+      if (result.paused) io.err('reconciliation is paused; set spec.paused to false to start the restart');
     },
   });
 
 function refuseToWait({ metadata, spec }: ShortLinkCluster): void {
-  if (spec.suspend) throw new CliError('conflict', `${metadata.name} is suspended: its nodes do not run`);
+  if (spec.suspend)
+    throw new CliError('conflict', `${metadata.name} is suspended; set spec.suspend to false to start its nodes`);
   if (spec.paused)
-    throw new CliError('conflict', `${metadata.name} is paused: no pod is replaced until spec.paused is false`);
+    throw new CliError('conflict', `${metadata.name} is paused; set spec.paused to false to allow a restart`);
 }
 
 async function withinLimit(
@@ -72,7 +75,7 @@ async function withinLimit(
 ): Promise<void> {
   const limit = new AbortController();
   const cancel = clock.after(limitMs, () => {
-    const message = `the pods were not replaced within ${limitMs} ms; status tells why, and --wait-timeout sets another limit`;
+    const message = `the pods were not replaced within ${limitMs} ms; check kubectl shortlink status, or increase --wait-timeout`;
     limit.abort(new CliError('unavailable', message));
   });
   try {
@@ -94,7 +97,7 @@ async function waitForPods(
     const upgrading = status?.conditions?.find(({ type }) => type === 'Upgrading');
     const isSeen = (upgrading?.observedGeneration ?? 0) >= generation;
     if (isSeen && upgrading?.status === 'False') break;
-    io.rewrite?.(`restarting: ${isSeen ? (upgrading?.message ?? '') : 'the operator has not started it yet'}`);
+    io.rewrite?.(`restarting: ${isSeen ? (upgrading?.message ?? '') : 'waiting for the operator'}`);
     await sleep(session.clock, pollMs, signal);
   }
   clearProgress(io);

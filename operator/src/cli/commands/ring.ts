@@ -2,6 +2,7 @@
 import { command } from '@shortlink/common/cli/command.ts';
 import { renderPairs, renderTable } from '@shortlink/common/cli/table.ts';
 import type { ClusterState } from '../../plan/observed.ts';
+import { sizeText } from '../../plan/texts.ts';
 import { askCluster } from '../cluster/ask-cluster.ts';
 import { findCluster } from '../cluster/find-cluster.ts';
 import { printResult } from '../output/print.ts';
@@ -12,9 +13,11 @@ import type { Connect } from '../session/session.ts';
 export const ringCommand = (connect: Connect) =>
   command({
     path: ['ring'],
-    summary: 'Show the ring as the nodes see it now: the state and the data of each node, and why no data moves',
+    summary: 'Show ring membership, data placement and rebalancing state',
     details: [
-      'The command asks the nodes, not the operator. ALIVE, SUSPECT and DOWN follow from the heartbeats that the leader of the meta group receives. OUT means that other nodes take over the data of the node. While the brake is on, no data moves.',
+      'Queries the nodes directly. The meta group leader marks nodes ALIVE, SUSPECT or DOWN based on their ' +
+        'heartbeats. When a node is OUT, other nodes take over its data. Rebalancing is paused while the brake is ' +
+        'on. Use --output json for exact byte counts.',
     ],
     args: [clusterArgument],
     flags: { ...kubeFlags, ...outputFlags },
@@ -49,7 +52,8 @@ function ringText({ epoch, operatorEpoch, brake, chunks, nodes }: ReturnType<typ
     brake: brake ?? 'off',
     chunks: `${chunks.total}, ${chunks.underReplicated} under-replicated, ${chunks.moving} moving`,
   });
-  const rows = nodes.map((node) => [
+  const sorted = nodes.toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+  const rows = sorted.map((node) => [
     node.name,
     node.id,
     node.zone,
@@ -57,8 +61,8 @@ function ringText({ epoch, operatorEpoch, brake, chunks, nodes }: ReturnType<typ
     String(node.replicas),
     String(node.shardsLed),
     String(node.chunksHeld ?? ''),
-    String(node.chunkBytes ?? ''),
-    String(node.diskFreeBytes ?? ''),
+    node.chunkBytes === undefined ? '' : sizeText(node.chunkBytes),
+    node.diskFreeBytes === undefined ? '' : sizeText(node.diskFreeBytes),
     node.storeProblem ?? '',
   ]);
   const head = [

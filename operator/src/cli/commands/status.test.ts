@@ -27,7 +27,7 @@ describe('status', () => {
     expect(out).toMatch(/^NODE +ID +ZONE +STATE +READY +LEADS/m);
     expect(out).toMatch(/^links-2 +node-\d +zone-a +ALIVE +yes +\d/m);
     expect(out).toMatch(/^SHARD +LEADER +VOTERS +LEARNERS\n1 +links-\d +3 +0$/m);
-    expect(out).toContain('All conditions are good.');
+    expect(out).toContain('All conditions are healthy.');
   });
 
   it('gives programs all of it, and takes flags as kubectl does', async () => {
@@ -123,14 +123,14 @@ describe('status', () => {
     const { out, err, exitCode } = await eve.run('status links');
     expect({ exitCode, err }).toEqual({
       exitCode: 0,
-      err: expect.stringContaining('you have no permission to list pods'),
+      err: expect.stringContaining('you do not have permission to list pods'),
     });
     expect(out).toMatch(/^links-2 +node-/m);
     eve.kube = withoutPermissions(scene.kubectl, ['shortlinkclusters'], forbidden);
     const refused = await eve.run('status links');
     expect(refused).toMatchObject({
       exitCode: 1,
-      err: expect.stringContaining('you have no permission for that: shortlinkclusters'),
+      err: expect.stringContaining('permission denied: shortlinkclusters'),
     });
   });
 
@@ -153,11 +153,11 @@ describe('status', () => {
   it('lists the existing clusters when a name is wrong', async () => {
     expect(await rig.run('status lnks')).toMatchObject({
       exitCode: 3,
-      err: 'kubectl shortlink: namespace default has no ShortLinkCluster lnks; there is links',
+      err: 'kubectl shortlink: namespace default has no ShortLinkCluster lnks; available clusters: links',
     });
     expect(await rig.run('status -n kube-system')).toMatchObject({
       exitCode: 3,
-      err: expect.stringContaining('-n chooses another namespace'),
+      err: expect.stringContaining('-n to select another namespace'),
     });
   });
 

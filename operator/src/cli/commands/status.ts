@@ -16,17 +16,17 @@ import type { Connect, Session } from '../session/session.ts';
 export const statusCommand = (connect: Connect) =>
   command({
     path: ['status'],
-    summary:
-      'Show the state of a cluster: nodes, shards, ring, chunks, uploads, the current step and what it waits for',
+    summary: 'Show a cluster’s nodes, shards, ring, chunks, uploads and current operation',
     details: [
-      'It combines what the operator last reported with the present state of the pods. With -A, or without a name if there are several clusters, it prints one line for each.',
+      'Combines the operator’s last reported status with the current pod state. Prints one line per cluster with ' +
+        '-A, or if the namespace has several clusters and you name none.',
     ],
     args: [clusterArgument],
     flags: { ...kubeFlags, ...allNamespacesFlag, ...outputFlags },
     run: async ({ flags, args, io }) => {
       const isAll = flags['all-namespaces'];
       if (isAll && args.cluster !== undefined)
-        throw new CliError('usage', 'give the name of a cluster or --all-namespaces, but not both');
+        throw new CliError('usage', 'specify either a cluster name or --all-namespaces, but not both');
       await withSession(connect, flags, async (session, signal) => {
         const all =
           args.cluster === undefined ? await listClusters(session, isAll ? undefined : session.namespace, signal) : [];
@@ -37,11 +37,11 @@ export const statusCommand = (connect: Connect) =>
             operatorSilentSince: silentSince ?? null,
           }));
           printResult(io, flags.output, views, () =>
-            views.length === 0 ? 'there is no ShortLinkCluster in any namespace' : listText(views),
+            views.length === 0 ? 'no ShortLinkCluster found in any namespace' : listText(views),
           );
           if (silentSince !== undefined)
             io.err(
-              `no operator has reported since ${silentSince}, so all of this may be old: does its Deployment run?`,
+              `no operator has reported since ${silentSince}, so this status may be stale; check the operator’s Deployment`,
             );
           return;
         }
@@ -55,7 +55,7 @@ export const statusCommand = (connect: Connect) =>
 
 async function viewOf(session: Session, cluster: ShortLinkCluster, signal: AbortSignal) {
   const pods = await podsOf(session, cluster, signal);
-  const notes = pods === undefined ? ['you have no permission to list pods: their state is left out'] : [];
+  const notes = pods === undefined ? ['you do not have permission to list pods, so pod state is omitted'] : [];
   const silentSince = await operatorSilentSince(session, cluster, pods, signal);
   return { view: { ...statusView(cluster, pods), operatorSilentSince: silentSince ?? null }, notes };
 }

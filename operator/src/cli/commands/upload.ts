@@ -19,9 +19,10 @@ const pollMs = 1000;
 export const uploadCommand = (connect: Connect) =>
   command({
     path: ['upload'],
-    summary: 'Upload all data that only the nodes have to the object store',
+    summary: 'Upload all hot data to the object store',
     details: [
-      `It sets the annotation ${uploadAnnotation}; the operator then gives the order. With --wait, the command ends when all of the data is in the object store.`,
+      `Sets the annotation ${uploadAnnotation}, which makes the operator start an upload. With --wait, the ` +
+        'command exits when all of the data is in the object store.',
     ],
     args: [clusterArgument],
     flags: {
@@ -36,7 +37,9 @@ export const uploadCommand = (connect: Connect) =>
         return flags.wait ? waitForUpload(session, requested, io, signal) : { requestedAt: requested.at };
       });
       printResult(io, flags.output, upload, () =>
-        flags.wait ? `uploaded at ${upload.completedAt ?? ''}` : 'the upload was requested; status shows the progress',
+        flags.wait
+          ? `uploaded at ${upload.completedAt ?? ''}`
+          : 'the upload was requested; run kubectl shortlink status to see progress',
       );
     },
   });
@@ -67,12 +70,10 @@ async function request(session: Session, name: string | undefined, signal: Abort
 function refuseWithoutStore({ metadata, spec }: ShortLinkCluster): void {
   if (spec.objectStore === undefined)
     throw new CliError('conflict', `${metadata.name} has no object store: set spec.objectStore first`);
-  if (spec.suspend) throw new CliError('conflict', `${metadata.name} is suspended: its nodes do not run`);
+  if (spec.suspend)
+    throw new CliError('conflict', `${metadata.name} is suspended; set spec.suspend to false to start its nodes`);
   if (spec.paused)
-    throw new CliError(
-      'conflict',
-      `${metadata.name} is paused: the operator gives no orders until spec.paused is false`,
-    );
+    throw new CliError('conflict', `${metadata.name} is paused; set spec.paused to false to allow an upload`);
 }
 
 async function waitForUpload(
@@ -89,7 +90,7 @@ async function waitForUpload(
       clearProgress(io);
       return upload;
     }
-    const waits = isOurs ? `${upload.pendingShards ?? '?'} shards to go` : 'the operator has not started it yet';
+    const waits = isOurs ? `${upload.pendingShards ?? '?'} shards remaining` : 'waiting for the operator';
     io.rewrite?.(`uploading: ${waits}`);
     await sleep(session.clock, pollMs, signal);
   }

@@ -10,7 +10,7 @@ export function statusText(view: StatusView): string {
   const parts = [renderPairs(summaryOf(view)), nodesTable(view), shardsTable(view)];
   const bad = view.badConditions.map(({ type, status, reason, message }) => [type, status, reason, message]);
   parts.push(
-    bad.length === 0 ? 'All conditions are good.' : renderTable(['condition', 'is', 'reason', 'message'], bad),
+    bad.length === 0 ? 'All conditions are healthy.' : renderTable(['condition', 'is', 'reason', 'message'], bad),
   );
   return parts.filter((part) => part !== '').join('\n\n');
 }
@@ -42,7 +42,7 @@ function summaryOf(view: StatusView): Record<string, string | undefined> {
     operator:
       view.operatorSilentSince === null
         ? undefined
-        : `has not reported since ${view.operatorSilentSince}: only what is said of pods is new. Does its Deployment run?`,
+        : `has not reported since ${view.operatorSilentSince}; only pod state is current. Check the operator’s Deployment.`,
     ready: readyText(view),
     image: view.image === null ? undefined : `${view.image}${version === null ? '' : ` (version ${version})`}`,
     id: view.clusterID ?? undefined,
@@ -83,7 +83,7 @@ function uploadText({ upload }: StatusView): string | undefined {
   const { reason, requestedAt, completedAt, pendingShards, nextScheduleTime } = upload;
   const last =
     completedAt === undefined
-      ? `running since ${requestedAt ?? '?'}, ${pendingShards ?? '?'} shards to go`
+      ? `running since ${requestedAt ?? '?'}, ${pendingShards ?? '?'} shards remaining`
       : `complete at ${completedAt}`;
   const parts = requestedAt === undefined && completedAt === undefined ? [] : [`${reason ?? 'last'}: ${last}`];
   return [...parts, ...(nextScheduleTime === undefined ? [] : [`next at ${nextScheduleTime}`])].join('; ');
@@ -132,7 +132,7 @@ function shardsTable({ shards, shardCount, shardsWithoutLeader }: StatusView): s
     .slice(0, shownShards)
     .map(({ id, leader, voters, learners }) => [String(id), leader ?? 'NONE', cell(voters), cell(learners)]);
   const table = renderTable(['shard', 'leader', 'voters', 'learners'], rows);
-  const more = shardCount > rows.length ? [`… ${shardCount - rows.length} more; --output json has all of them`] : [];
+  const more = shardCount > rows.length ? [`… ${shardCount - rows.length} more; use --output json to list all`] : [];
   const sick =
     shardsWithoutLeader.length === 0 ? [] : [`${counted(shardsWithoutLeader.length, 'shard')} without a leader`];
   return [table, ...more, ...sick].join('\n');

@@ -28,7 +28,7 @@ export interface LivePlan {
  * Shown while the cluster has no settled image: the default image is an option of the operator, which is not known
  * here.
  */
-const unsettledImage = '(image of the operator’s installation)';
+const unsettledImage = '(the operator’s default image)';
 
 /** Plans the creation of a cluster that does not exist yet. */
 export function planFromNothing(cluster: ShortLinkCluster): Plan {
@@ -97,7 +97,7 @@ async function readSecretsOrWarn({ kube, clock, pki }: Session, cluster: ShortLi
     if (!isForbidden(error)) throw error;
     const name = objectNames(cluster.metadata.name).adminToken;
     const tokens: KubeObject = { apiVersion: 'v1', kind: 'Secret', metadata: { name } };
-    const warning = 'you have no permission to read Secrets: the plan assumes that they are correct';
+    const warning = 'you do not have permission to read Secrets; the plan assumes that they are valid';
     return { secrets: { ...noSecrets(cluster), tokens }, certificates: undefined, warnings: [warning] };
   }
 }
@@ -111,11 +111,11 @@ async function viewOrWarn(
   if (pods.length === 0) return { ...emptyView, warnings: [] };
   try {
     const view = await viewCluster(session.clusterApiOf(cluster, pods, signal), pods, new Map(), signal);
-    const warning = `${view.answers.length} of ${pods.length} nodes answer, and none of them reaches the leader of the meta group`;
+    const warning = `${view.answers.length} of ${pods.length} nodes responded, and none can reach the meta group leader`;
     return { ...view, warnings: view.state === undefined ? [warning] : [] };
   } catch (error) {
     if (!isForbidden(error)) throw error;
-    const warning = `you have no permission to ask the nodes (${error.message}): the plan assumes that none answers`;
+    const warning = `you do not have permission to query the nodes (${error.message}); the plan assumes that they are unreachable`;
     return { ...emptyView, warnings: [warning] };
   }
 }

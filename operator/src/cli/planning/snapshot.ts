@@ -39,8 +39,8 @@ export async function readSnapshot(
       const isUnknownKind = error instanceof KubeError && error.status === 404;
       const mayLack = isForbidden(error) && !resource.namespaced;
       if (!mayLack && !isUnknownKind) throw error;
-      if (mayLack) warnings.push(`you have no permission to list ${resource.plural}: the plan is made without them`);
-      return new ReadOnce(resource, [], isUnknownKind ? `Kubernetes knows no ${resource.kind}` : undefined);
+      if (mayLack) warnings.push(`you do not have permission to list ${resource.plural}; the plan ignores them`);
+      return new ReadOnce(resource, [], isUnknownKind ? `the ${resource.kind} CRD is not installed` : undefined);
     }
   };
   const listed = [pods, claims, ...ownedAndWatched];

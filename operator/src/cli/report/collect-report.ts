@@ -116,10 +116,10 @@ function readme({ metadata }: ShortLinkCluster, { clock }: Session, warnings: re
   return [
     `ShortLinkCluster ${metadata.namespace ?? ''}/${metadata.name}, ${new Date(clock.nowMs()).toISOString()}`,
     '',
-    'Made by kubectl shortlink report. Values of Secrets, texts that look like secrets and all values of environment',
-    'variables are removed. Check it before you send it to others: it may contain URLs of links.',
+    'Created by kubectl shortlink report. Secret values, text that looks like a secret and the values of environment',
+    'variables are redacted. Review the report before sharing it, because it may contain link URLs.',
     '',
-    warnings.length === 0 ? 'Nothing is missing.' : 'What is missing or uncertain:',
+    warnings.length === 0 ? 'Nothing is missing.' : 'Omissions and warnings:',
     ...warnings.map((warning) => `- ${warning}`),
     '',
   ].join('\n');

@@ -39,7 +39,7 @@ export async function readKnownSecrets(
     } catch (error) {
       if (!isForbidden(error)) throw error;
       warnings.push(
-        `you have no permission to read Secret ${one}: its values were only removed where they look like secrets`,
+        `you do not have permission to read Secret ${one}; its values were redacted only where they look like secrets`,
       );
     }
   }

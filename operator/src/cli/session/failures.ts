@@ -31,9 +31,9 @@ function kubeText({ status, message }: KubeError): string {
     case 0:
       return `${message}; check whether kubectl cluster-info works, or choose another cluster with --context`;
     case 401:
-      return `the API server does not accept your credentials (${message}): log in again, and check kubectl auth whoami`;
+      return `the API server rejected your credentials (${message}); log in again, and check kubectl auth whoami`;
     case 403:
-      return `you have no permission for that: ${message}; docs/operations/kubectl-plugin.md lists the rights that each command needs`;
+      return `permission denied: ${message}; see docs/operations/kubectl-plugin.md for the permissions that each command requires`;
     case 404:
       return `${message}; if the kind ShortLinkCluster is unknown, install the operator and its CRD first`;
     default:

@@ -7,29 +7,29 @@ export type Output = (typeof outputs)[number];
 
 /** Flags of every command that prints a result. */
 export const outputFlags = {
-  output: { kind: 'enum', values: outputs, default: 'text', short: 'o', help: 'Format of the result.' },
+  output: { kind: 'enum', values: outputs, default: 'text', short: 'o', help: 'Output format.' },
 } as const satisfies OptionTable;
 
 /** Flags of every command that talks to Kubernetes, named like those of kubectl. */
 export const kubeFlags = {
-  namespace: { kind: 'string', short: 'n', help: 'Namespace; by default the one of the context.' },
-  context: { kind: 'string', help: 'Context of the kubeconfig; by default the current one.' },
+  namespace: { kind: 'string', short: 'n', help: 'Namespace. Defaults to the context’s namespace.' },
+  context: { kind: 'string', help: 'Kubeconfig context. Defaults to the current context.' },
   kubeconfig: {
     kind: 'string',
     path: true,
-    help: 'File with the address of Kubernetes and your credentials; by default KUBECONFIG, or ~/.kube/config.',
+    help: 'Path to the kubeconfig file. Defaults to KUBECONFIG, or ~/.kube/config.',
   },
-  timeout: { kind: 'durationMs', default: 60_000, min: 1, max: 86_400_000, help: 'Time limit for the whole command.' },
+  timeout: { kind: 'durationMs', default: 60_000, min: 1, max: 86_400_000, help: 'Timeout for the entire command.' },
 } as const satisfies OptionTable;
 
 export const allNamespacesFlag = {
-  'all-namespaces': { kind: 'bool', default: false, short: 'A', help: 'Show the clusters of all namespaces.' },
+  'all-namespaces': { kind: 'bool', default: false, short: 'A', help: 'List clusters in all namespaces.' },
 } as const satisfies OptionTable;
 
 export const clusterArgument = {
   name: 'cluster',
   optional: true,
-  help: 'name of the ShortLinkCluster; may be left out if the namespace has only one',
+  help: 'ShortLinkCluster name; optional if the namespace has only one',
 } as const;
 
 /** Flags of commands that name a node. */

@@ -53,10 +53,7 @@ export async function withSession<T>(
   const stopping = new AbortController();
   const cancel = session.clock.after(flags.timeout, () => {
     stopping.abort(
-      new CliError(
-        'unavailable',
-        `the command did not finish within ${flags.timeout} ms; --timeout sets another limit`,
-      ),
+      new CliError('unavailable', `the command did not finish within ${flags.timeout} ms; increase --timeout`),
     );
   });
   try {

@@ -56,7 +56,7 @@ test('a failure is tried again with back-off, until it succeeds', async () => {
   expect(metrics.value('controller_runtime_reconcile_total{c,error}')).toBe(3);
   expect(metrics.observed('controller_runtime_reconcile_time_seconds{c}')).toHaveLength(4);
   expect(queue.failures('a')).toBe(0);
-  expect(logger.lines).toEqual(Array.from({ length: 3 }, () => 'warn reconciling failed; it will be retried'));
+  expect(logger.lines).toEqual(Array.from({ length: 3 }, () => 'warn reconciliation failed; retrying'));
 });
 
 test('Retry-After of the API server is respected', async () => {

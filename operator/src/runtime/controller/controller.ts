@@ -107,7 +107,7 @@ export class Controller {
     if (error instanceof TerminalError) {
       queue.forget(key);
       metrics.add('controller_runtime_terminal_reconcile_errors_total', 1, { controller: name });
-      logger.error('reconciling failed; it is not retried before something changes', {
+      logger.error('reconciliation failed; not retrying until a resource changes', {
         controller: name,
         key,
         error,
@@ -115,7 +115,7 @@ export class Controller {
       return;
     }
     queue.retry(key, error instanceof KubeError ? error.retryAfterMs : undefined);
-    logger.warn('reconciling failed; it will be retried', {
+    logger.warn('reconciliation failed; retrying', {
       controller: name,
       key,
       failures: queue.failures(key),

@@ -118,7 +118,7 @@ export class EventRecorder {
     this.#queue.forget(key);
     this.#series.delete(key);
     this.#count('dropped');
-    this.#options.logger.warn('an event could not be written', { error });
+    this.#options.logger.warn('failed to record an event', { error });
   }
 
   #bucketOf({ regarding }: EventInput): TokenBucket {

@@ -80,7 +80,7 @@ export class InformerFeed {
     } catch (error) {
       const resource = this.#resource.plural;
       this.#metrics.add('shortlink_operator_informer_listener_errors_total', 1, { resource });
-      this.#logger.error('a listener threw on a change, which is a bug', { resource, error });
+      this.#logger.error('internal error in an informer event handler', { resource, error });
     }
   }
 }

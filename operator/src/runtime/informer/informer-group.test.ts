@@ -17,7 +17,7 @@ test('a process is not ready before its caches are complete, nor when they are s
   };
   rig.api.endWatches(new Error('ECONNRESET'));
   await rig.clock.advance(121_000);
-  expect(group.problem()).toBe('widgets are as they were 121 s ago: the API server does not answer');
+  expect(group.problem()).toBe('the cache of widgets has been stale for 121 s: the API server is not responding');
   rig.api.before = () => {};
   await rig.clock.advance(30_000);
   rig.api.bookmark(widgets);

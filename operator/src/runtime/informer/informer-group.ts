@@ -41,7 +41,10 @@ export class InformerGroup {
     for (const { hasSynced, resource, staleMs } of this.#informers) {
       if (!hasSynced) return `${resource.plural} have not been listed yet`;
       if (staleMs > maxStaleMs) {
-        return `${resource.plural} are as they were ${Math.round(staleMs / 1000)} s ago: the API server does not answer`;
+        return (
+          `the cache of ${resource.plural} has been stale for ${Math.round(staleMs / 1000)} s: the API server is ` +
+          'not responding'
+        );
       }
     }
     return undefined;

@@ -165,7 +165,7 @@ export class Informer {
       guard.stop();
     }
     if (events === 0 && clock.monotonicMs() - startMs < shortestWatchMs) {
-      throw new Error('the server ended the watch too early');
+      throw new Error('the server closed the watch prematurely');
     }
     this.#isFresh();
     this.#progress();
@@ -214,7 +214,7 @@ export class Informer {
     const askedMs = failure instanceof KubeError ? (failure.retryAfterMs ?? 0) : 0;
     const waitMs = isFirst && reason !== 'error' ? 0 : Math.max(backoffMs, Math.min(askedMs, 30_000));
     const say = reason === 'error' ? 'warn' : 'info';
-    logger[say]('watching objects failed; the informer will retry', {
+    logger[say]('watch failed; retrying', {
       resource: resource.plural,
       reason,
       waitMs,

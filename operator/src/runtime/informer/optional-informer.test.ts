@@ -65,7 +65,7 @@ test('a kind that is not known is not followed, and asked about now and then', a
   rig = optionalRig(() => false);
   await settle();
   expect(rig.isSettled()).toBe(true);
-  expect(rig.informer.absence).toBe('Kubernetes knows no Widget of test.dev/v1');
+  expect(rig.informer.absence).toBe('the Widget CRD (test) is not installed.dev/v1');
   expect(rig.informer.list()).toEqual([]);
   await rig.clock.advance(60 * minuteMs);
   expect(rig.questions()).toBeGreaterThan(8);
@@ -86,7 +86,7 @@ test('it is followed from when it is known until it no longer is', async () => {
   expect(rig.informer.get({ namespace: 'ns', name: 'a' })).toMatchObject({ metadata: { name: 'a' } });
   isServed = false;
   await rig.clock.advance(6 * minuteMs);
-  expect(rig.informer.absence).toContain('knows no Widget');
+  expect(rig.informer.absence).toContain('Widget CRD');
   expect(rig.informer.list()).toEqual([]);
   expect(rig.api.watchers).toBe(0);
 });
@@ -105,7 +105,7 @@ test('a server that does not answer is asked again soon, and no caller waits for
   fails = false;
   await rig.clock.advance(minuteMs);
   expect(rig.informer.absence).toBeUndefined();
-  expect(rig.logger.lines).toEqual(['warn could not find out whether Kubernetes knows a kind']);
+  expect(rig.logger.lines).toEqual(['warn API discovery failed']);
 });
 
 test('one that may not be read is absent, and its list is tried for ever', async () => {

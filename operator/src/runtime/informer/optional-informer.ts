@@ -45,7 +45,7 @@ export class OptionalInformer {
   get absence(): string | undefined {
     const { kind, plural, apiVersion } = this.resource;
     if (this.#informer?.hasSynced === true) return undefined;
-    if (this.#isServed === false) return `Kubernetes knows no ${kind} of ${apiVersion}`;
+    if (this.#isServed === false) return `the ${kind} CRD (${apiVersion}) is not installed`;
     return `the ${plural} of ${apiVersion} have not been listed yet`;
   }
 
@@ -78,7 +78,7 @@ export class OptionalInformer {
         this.#isServed = await this.#options.discovery.serves(this.resource, signal);
         if (this.#isServed) this.#follow(following.signal);
         else {
-          following.abort(new Error(`the API server does not know ${this.resource.plural} any more`));
+          following.abort(new Error(`the API server no longer serves ${this.resource.plural}`));
           following = new AbortController();
           this.#informer = undefined;
           this.#settle.resolve();
@@ -86,7 +86,7 @@ export class OptionalInformer {
       } catch (error) {
         if (signal.aborted) break;
         waitMs = afterFailureMs;
-        logger.warn('could not find out whether Kubernetes knows a kind', { kind: this.resource.kind, error });
+        logger.warn('API discovery failed', { kind: this.resource.kind, error });
       }
       await sleep(clock, jittered(waitMs, random), signal).catch(() => {});
     }

@@ -150,7 +150,7 @@ describe('a leader', () => {
     const record = { holder: 'thief', durationSeconds: 15, acquireTime: '', renewTime: 'x', transitions: 1 };
     rig.api.put(leases, leaseObject(leaseKey, record, undefined));
     await rig.clock.advance(2500);
-    expect(one.lost).toEqual(['thief holds the lease now']);
+    expect(one.lost).toEqual(['the lease is now held by thief']);
   });
 
   test('recreates a deleted lease, and continues its count', async () => {

@@ -104,9 +104,10 @@ export class Elector {
     try {
       const result = await this.#lease.acquireOrRenew(signal);
       if (result.outcome === 'held') this.#held(result.sinceMs);
-      else if (this.#state === 'leading' && result.holder !== '') this.#lose(`${result.holder} holds the lease now`);
+      else if (this.#state === 'leading' && result.holder !== '')
+        this.#lose(`the lease is now held by ${result.holder}`);
     } catch (error) {
-      if (!signal.aborted) logger.warn('requesting the lease failed; it will be retried', { lease: lease.name, error });
+      if (!signal.aborted) logger.warn('lease request failed; retrying', { lease: lease.name, error });
     }
     // Candidates spread out like those of client-go (JitterFactor 1.2). A holder deviates only a little, since its
     // deadline is near.
@@ -124,7 +125,7 @@ export class Elector {
     if (this.#state !== 'waiting') return;
     this.#state = 'leading';
     metrics.set('leader_election_master_status', 1, { name: lease.name });
-    logger.info('this process leads now', { lease: lease.name, transitions: this.#lease.transitions });
+    logger.info('acquired leadership', { lease: lease.name, transitions: this.#lease.transitions });
     onElected({
       signal: this.#ended.signal,
       holds: () => this.isLeader(),
@@ -163,12 +164,15 @@ export class Elector {
   async #release(): Promise<void> {
     const { lease, logger } = this.#options;
     const wasLeading = this.isLeader();
-    if (this.#state !== 'ended') this.#end(new Error('this process stops'));
+    if (this.#state !== 'ended') this.#end(new Error('the operator is shutting down'));
     if (!wasLeading) return;
     try {
       await this.#lease.release(new AbortController().signal);
     } catch (error) {
-      logger.warn('the lease was not released; others have to wait until it expires', { lease: lease.name, error });
+      logger.warn('failed to release the lease; other replicas must wait for it to expire', {
+        lease: lease.name,
+        error,
+      });
     }
   }
 }

@@ -119,7 +119,7 @@ export class LeaseClient {
 
   async #call<T>(signal: AbortSignal, run: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const { clock, requestTimeoutMs } = this.#options;
-    return withDeadline(clock, signal, { timeoutMs: requestTimeoutMs, what: 'a request for the lease' }, run);
+    return withDeadline(clock, signal, { timeoutMs: requestTimeoutMs, what: 'the lease request' }, run);
   }
 }
 

@@ -170,7 +170,7 @@ describe('after a write', () => {
     await rig.clock.advance(1);
     expect(expectations.awaited('owner')).toBeUndefined();
     expect(rig.metrics.value('shortlink_operator_expectation_timeouts_total{c}')).toBe(1);
-    expect(rig.logger.lines).toContain('warn the cache did not show a write in time; reconciling without it');
+    expect(rig.logger.lines).toContain('warn timed out waiting for a write to appear in the cache; reconciling anyway');
   });
 });
 
@@ -179,7 +179,7 @@ describe('after a deletion', () => {
     const network = cutOff();
     await rig.clock.advance(0);
     await deleteIt();
-    expect(expectations.awaited('owner')?.what).toBe('the end of widgets ns/a');
+    expect(expectations.awaited('owner')?.what).toBe('the deletion of widgets ns/a');
     network.back();
     await rig.clock.advance(2000);
     expect(expectations.awaited('owner')).toBeUndefined();

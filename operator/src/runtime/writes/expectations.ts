@@ -93,7 +93,7 @@ export class Expectations {
         continue;
       }
       metrics.add('shortlink_operator_expectation_timeouts_total', 1, { controller });
-      logger.warn('the cache did not show a write in time; reconciling without it', {
+      logger.warn('timed out waiting for a write to appear in the cache; reconciling anyway', {
         controller,
         key,
         write: write.what,

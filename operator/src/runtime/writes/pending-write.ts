@@ -43,7 +43,8 @@ export class PendingWrite {
   }
 
   get what(): string {
-    const verb = this.#goal === undefined ? 'a write of' : this.#goal.resourceVersion === undefined ? 'the end of' : '';
+    const verb =
+      this.#goal === undefined ? 'a write of' : this.#goal.resourceVersion === undefined ? 'the deletion of' : '';
     return `${verb} ${this.resource.plural} ${keyText(this.target)}`.trim();
   }
 
