@@ -19,9 +19,13 @@ import {
 } from '../../node/src/core/lifecycle/records-codec.ts';
 import { answerFromDedupRow, encodeDedupRow } from '../../node/src/core/statemachine/dedup-row.ts';
 import { decodeEntry, encodeEntry } from '../../node/src/core/statemachine/entry-codec.ts';
+import { decodeAttributes, encodeAttributes } from '../../node/src/core/statemachine/rows/attribute-block.ts';
 import { decodeIndexRow, encodeIndexRow } from '../../node/src/core/statemachine/rows/index-row.ts';
 import { decodeKvValue, encodeKvValue } from '../../node/src/core/statemachine/rows/kv-row.ts';
+import { decodeVersion, encodeVersion } from '../../node/src/core/statemachine/rows/link-history.ts';
+import type { LinkVersion } from '../../node/src/core/statemachine/rows/link-history.ts';
 import { decodeLinkRow, encodeDeadLink, encodeLiveLink } from '../../node/src/core/statemachine/rows/link-row.ts';
+import { decodeRecordRow, encodeRecordRow, recordTombstone } from '../../node/src/core/statemachine/rows/record-row.ts';
 import {
   decodeShardState,
   encodeShardState,
@@ -50,6 +54,7 @@ const entry = fc.record({
   commands: fc.array(loggedCommand, { maxLength: 4 }),
 });
 
+const attributes = { title: 'Café', tags: ['a', 'b'], notes: 'one\ntwo' };
 const remembered = createLink('abc');
 const sha256Of = (bytes: Uint8Array): Uint8Array => createHash('sha256').update(bytes).digest();
 const manifest = { kind: 'cluster', version: 1, clusterId: 'c', map: mapOf(formed({ nodes: 2, shards: 2 })) } as const;
@@ -94,9 +99,32 @@ export const targets: readonly Target[] = [
     name: 'link-row',
     samples: [
       ...plausibleLinks(24).map(encodeLiveLink),
+      ...plausibleLinks(3).map((link) => encodeLiveLink({ ...link, ...attributes })),
       encodeDeadLink({ reason: 'expired', timeMs: 5, revision: 300 }),
     ],
     parse: (bytes) => decodeLinkRow('abc', bytes),
+    errors: ['DecodeError'],
+  },
+  codecTarget('link-attributes', {
+    values: [attributes, { tags: [] }],
+    encode: encodeAttributes,
+    decode: decodeAttributes,
+  }),
+  codecTarget<LinkVersion>('link-version', {
+    values: plausibleLinks(3).map((link) => ({
+      timeMs: 5,
+      revision: 300,
+      action: 'deleted',
+      actor: 'ada',
+      link: { ...link, ...attributes },
+    })),
+    encode: encodeVersion,
+    decode: decodeVersion,
+  }),
+  {
+    name: 'record-row',
+    samples: [encodeRecordRow({ value: utf8('value'), revision: 300, expiresAtMs: 9000 }), recordTombstone(300)],
+    parse: decodeRecordRow,
     errors: ['DecodeError'],
   },
   {

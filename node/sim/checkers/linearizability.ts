@@ -125,6 +125,7 @@ function effectOf(state: KeyState, kind: HistoryKind, input: OperationInput): Ef
       return missing === undefined
         ? { result: 'ok', next: kind === 'link' ? dead : null }
         : { result: missing, next: state };
+    case 'restore':
     case 'put':
       return { result: 'ok', next: input.value };
     case 'cas':

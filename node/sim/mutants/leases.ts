@@ -27,6 +27,11 @@ const fewEditors = {
 
 export const leaseMutants: readonly Mutant[] = [
   broken({
+    name: 'a restore does not wait for leases',
+    knownFrom: 'invariant L-I1: every command that changes a link must be known to the leases',
+    source: [{ file: 'core/statemachine/changed-links.ts', from: "case 'restoreLink':", to: '' }],
+  }),
+  broken({
     name: 'changes wait for no lease',
     knownFrom: 'invariant L-I1: a change waits for every replica with a lease',
     source: [{ file: engine, from: 'Math.max(before, grantor.ackedByHolders(nowMs))', to: 'Number.POSITIVE_INFINITY' }],

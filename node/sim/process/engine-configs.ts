@@ -68,7 +68,7 @@ export function engineConfig({
     supportedLevel: newestLevel,
     levelSoakMs: 20_000,
     tickMs,
-    historyMs: 24 * 3_600_000,
+    historyMs: 3650 * 24 * 3_600_000,
     stateHashIntervalEntries: 20,
     slowTicks: hasProductionTicks ? 5 : 10,
     collectTicks: hasProductionTicks ? options['expiry.collectIntervalMs'].default / tickMs : 50,

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { metaShardId } from '@shortlink/common/ids.ts';
+import { recordLevel } from '@shortlink/common/levels.ts';
 import type { ChunkEvent } from '../../src/engine/cold/base/chunk-context.ts';
+import { ShardMachine } from '../../src/engine/machines/shard-machine.ts';
 import { hotRowsOf, storedRowsOf } from '../checkers/hot-tier.ts';
 import { checkLinearizability } from '../checkers/linearizability.ts';
 import { Violations } from '../checkers/violations.ts';
@@ -185,7 +187,13 @@ function usersOf(
   const users = [
     workload,
     streams,
-    new Visitors({ ...connections, popularity, workload, firstProcess: firstVisitor }),
+    new Visitors({
+      ...connections,
+      popularity,
+      workload,
+      firstProcess: firstVisitor,
+      hasHistory: () => recordsHistory(cluster),
+    }),
     new ExpiringLinks({ cluster, violations, isWanted: profile.hasExpiringLinks }),
     new KeyWriters({ ...connections, firstProcess: firstWriter, thinkMs, isWanted: profile.hasKeyWriters }),
     new StaleReaders({ ...connections, isWanted: profile.hasStaleReaders && areClocksRight }),
@@ -355,4 +363,10 @@ function describeCluster(cluster: Cluster): string {
       return `\n${name} ${engine.nodeId} at ${process.clock.nowMs()} waits for ${engine.health().waitingFor ?? 'nothing'}, map ${engine.volume.map?.epoch}: ${replicas.join(', ')}`;
     })
     .join('');
+}
+
+function recordsHistory(cluster: Cluster): boolean {
+  const isRaised = (shard: number): boolean =>
+    cluster.replicasOf(shard).some(({ machine }) => machine instanceof ShardMachine && machine.level >= recordLevel);
+  return cluster.newestMap()?.shards.every(({ id }) => isRaised(id)) ?? false;
 }

@@ -2,7 +2,7 @@
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Gateway } from '../process/gateway.ts';
 import type { SimNode } from '../process/sim-node.ts';
-import type { History, OperationOutput, Position } from '../world/history.ts';
+import type { History, OperationInput, OperationOutput, Position } from '../world/history.ts';
 import type { World } from '../world/world.ts';
 import type { Workload } from './workload.ts';
 
@@ -22,6 +22,8 @@ export interface VisitorsOptions {
   readonly gatewayOf: (node: SimNode) => Gateway | undefined;
   readonly history: History;
   readonly workload: Pick<Workload, 'edit'>;
+  /** Whether every shard records link history. */
+  readonly hasHistory: () => boolean;
   /** The number of the first editor among the processes of the history; the visitors follow. */
   readonly firstProcess: number;
 }
@@ -34,6 +36,8 @@ interface Visit {
 
 /** After this many changes a new link takes the place of an old one, so that the history of each can be checked. */
 const changesPerLink = 60;
+/** The share of changes that the editor undoes. */
+const mistakeChance = 0.2;
 
 /**
  * Simulates popular links: each has an editor who changes it all the time, and a visitor at each node follows them again
@@ -64,15 +68,26 @@ export class Visitors {
   }
 
   async #edit(editor: number): Promise<void> {
-    const { world, workload, firstProcess, popularity } = this.#options;
+    const { world, workload, firstProcess, popularity, hasHistory } = this.#options;
     const random = world.random(`editor ${editor}`);
+    const edit = async (change: OperationInput): Promise<boolean> => {
+      if (change.f !== 'create') await world.sleep(random.int(2 * popularity.editEveryUs));
+      return !this.#isStopped && workload.edit(firstProcess + editor, change, random);
+    };
     for (let links = 0; !this.#isStopped; links++) {
       const key = `${random.pick(['a', 'h', 'r', 'z'])}popular${editor}-${links}`;
-      let isKnown = await workload.edit(firstProcess + editor, { f: 'create', key }, random);
+      let value = `https://example.com/${key}`;
+      let isKnown = await edit({ f: 'create', key, value });
       this.#codes[editor] = key;
-      for (let changes = 0; isKnown && changes < changesPerLink && !this.#isStopped; changes++) {
-        await world.sleep(random.int(2 * popularity.editEveryUs));
-        if (!this.#isStopped) isKnown = await workload.edit(firstProcess + editor, { f: 'update', key }, random);
+      for (let changes = 0; isKnown && changes < changesPerLink; changes++) {
+        const update = { f: 'update', key, value: `https://example.com/${key}/${changes}` } as const;
+        if (hasHistory() && random.chance(mistakeChance)) {
+          const mistake = random.pick<OperationInput>([update, { f: 'delete', key }]);
+          isKnown = (await edit(mistake)) && (await edit({ f: 'restore', key, value }));
+        } else {
+          isKnown = await edit(update);
+          value = update.value;
+        }
       }
     }
   }

@@ -137,12 +137,9 @@ export class Workload {
   }
 
   /** Changes a link that only this client changes. Returns false if the outcome is unknown. */
-  async edit(client: number, change: { readonly f: 'create' | 'update'; readonly key: string }, random: SimRandom) {
+  async edit(client: number, change: OperationInput, random: SimRandom): Promise<boolean> {
     this.#started++;
-    const operation = this.#options.history.call('link', client, {
-      ...change,
-      value: `https://example.com/${this.#values++}`,
-    });
+    const operation = this.#options.history.call('link', client, change);
     await this.#finish(operation, this.#pickNode(random), random);
     return operation.output !== undefined;
   }
@@ -335,6 +332,9 @@ export class Workload {
         return { result: 'ok' };
       case 'update':
         await gateway.updateLink(key, input.value, idempotencyKey);
+        return { result: 'ok' };
+      case 'restore':
+        await gateway.restoreLink(key, idempotencyKey);
         return { result: 'ok' };
       case 'delete': {
         if (kind === 'kv') return { result: (await gateway.deleteKey(utf8(key), idempotencyKey)) ? 'ok' : 'absent' };

@@ -9,6 +9,8 @@ export type OperationInput =
   | { readonly f: 'create'; readonly key: string; readonly value: string }
   /** Links only. It fails unless the link exists. */
   | { readonly f: 'update'; readonly key: string; readonly value: string }
+  /** Links only. It undoes the last update or deletion, before which the link had `value`. */
+  | { readonly f: 'restore'; readonly key: string; readonly value: string }
   | { readonly f: 'put'; readonly key: string; readonly value: string }
   /** If `from` is null, the key must be absent. */
   | { readonly f: 'cas'; readonly key: string; readonly from: string | null; readonly to: string };

@@ -316,7 +316,7 @@ export class ShardMachine implements Machine {
   #prepareContext(): PrepareContext | undefined {
     const shardRange = this.#options.range();
     const { random, scope } = this.#options;
-    const historyMs = this.#options.level() >= recordLevel ? this.#options.historyMs : 0;
+    const historyMs = Math.max(this.level, this.#options.level()) >= recordLevel ? this.#options.historyMs : 0;
     return shardRange === undefined
       ? undefined
       : { reader: this.#reader, state: this.#state, scope, shardRange, random, historyMs };

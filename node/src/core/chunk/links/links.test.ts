@@ -33,6 +33,12 @@ describe('the value of a link row', () => {
     );
   });
 
+  it('is split into columns when it has attributes', () => {
+    const value = Uint8Array.of(1, 128, 5, 0, 9, 0, 1, 0x61, 1, 0x62, 3, 1, 1, 0x74);
+    expect(decodeLinkRow('x', value)).toMatchObject({ link: { url: 'b', title: 't' } });
+    expect(splitLinkValue(value)).toMatchObject({ url: utf8('b'), attributes: Uint8Array.of(1, 1, 0x74) });
+  });
+
   it('is not split unless its parts restore the same bytes', () => {
     const known = Uint8Array.of(1, 0, 5, 0, 9, 0, 1, 0x61, 1, 0x62);
     expect(splitLinkValue(known)).toMatchObject({ kind: 'live', createRevision: 5, createdAtMs: 9 });

@@ -7,6 +7,7 @@ import type { Namespace } from '../../statemachine/rows/keys.ts';
 import { encodeKvValue } from '../../statemachine/rows/kv-row.ts';
 import { encodeDeadLink, encodeLiveLink } from '../../statemachine/rows/link-row.ts';
 import type { Link } from '../../statemachine/rows/link.ts';
+import { attributes } from '../../statemachine/testing/record-arbitraries.ts';
 import type { ChunkRow } from '../format/chunk-row.ts';
 import { sortedRows } from './chunks.ts';
 
@@ -110,13 +111,15 @@ const link: fc.Arbitrary<Link> = fc
     expiresAtMs: fc.option(number, { nil: undefined }),
     disabled: fc.boolean(),
     createRevision: number,
+    fields: fc.oneof(fc.constant({}), attributes),
     changes: fc.oneof(fc.constant(0), small),
   })
   .filter(
     (one) => Number.isSafeInteger(one.createdAtMs + one.age) && Number.isSafeInteger(one.createRevision + one.changes),
   )
-  .map(({ age, changes, ...one }) => ({
+  .map(({ age, changes, fields, ...one }) => ({
     ...one,
+    ...fields,
     updatedAtMs: one.createdAtMs + age,
     revision: one.createRevision + changes,
   }));
