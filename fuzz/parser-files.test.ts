@@ -34,7 +34,7 @@ function fuzzed(): ReadonlySet<string> {
   const found = new Set<string>();
   const visit = (file: string): void => {
     for (const { target, isInside } of importsOf(file, readSource(file))) {
-      const leadsOn = parsers.has(target) || isTest(target) || target.includes('/statemachine/commands/');
+      const leadsOn = parsers.has(target) || isTest(target) || /\/statemachine\/(?:commands|reads)\//.test(target);
       if (!isInside || !leadsOn || found.has(target)) continue;
       found.add(target);
       visit(target);

@@ -29,7 +29,7 @@ export interface Methods {
     readonly code: string;
     readonly consistency?: HeaderOptions['consistency'];
   }, options?: CallOptions) => Promise<Link>;
-  /** Update a link. Omitted fields keep their values. */
+  /** Update a link. Omitted fields keep their values. Null removes an optional field, and a list is replaced as a whole. */
   readonly updateLink: (input: {
     /** The short code. Slashes may be written as / or %2F. */
     readonly code: string;
@@ -37,13 +37,35 @@ export interface Methods {
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
     readonly body: Loose<LinkChanges>;
   }, options?: CallOptions) => Promise<Link>;
-  /** Delete a link. The code is not reused unless the cluster policy allows it. */
+  /** Delete a link. The link can be restored from the trash. Its code is not reused unless the cluster policy allows it. */
   readonly deleteLink: (input: {
     /** The short code. Slashes may be written as / or %2F. */
     readonly code: string;
     readonly ifRevision?: HeaderOptions['ifRevision'];
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
   }, options?: CallOptions) => Promise<void>;
+  /** List the versions of a link. Also works for a deleted or expired link, until its history expires. */
+  readonly linkHistory: (input: {
+    /** The short code. */
+    readonly code: string;
+    readonly consistency?: HeaderOptions['consistency'];
+  }, options?: CallOptions) => Promise<LinkHistory>;
+  /** Restore a deleted link or an earlier version. The link keeps its code, creator and creation time. An expiry in the past is not restored. */
+  readonly restoreLink: (input: {
+    readonly ifRevision?: HeaderOptions['ifRevision'];
+    readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
+    readonly body: Loose<LinkRestore>;
+  }, options?: CallOptions) => Promise<Link>;
+  /** List deleted and expired links. */
+  readonly listTrash: (input?: {
+    /** Only the links of this creator. */
+    readonly creatorId?: string | undefined;
+    /** Maximum page size. Any page may be shorter. */
+    readonly limit?: number | undefined;
+    /** The cursor returned with the previous page. */
+    readonly cursor?: string | undefined;
+    readonly consistency?: HeaderOptions['consistency'];
+  }, options?: CallOptions) => Promise<TrashPage>;
   /** Search or list all links. A link must match every parameter that is given. Members see only their own links. */
   readonly searchLinks: (input?: {
     /** Words, or their beginnings, in the code, URL, title, tags or notes. */
@@ -267,6 +289,12 @@ export interface Change {
     /** Null removes the expiry. */
     readonly expiresAt?: string | null;
     readonly disabled?: boolean;
+    /** A display name for the link. */
+    readonly title?: string | null;
+    /** Labels for filtering, stored in lower case. */
+    readonly tags?: ReadonlyArray<string> | null;
+    /** Free-form notes. */
+    readonly notes?: string | null;
     /** The required revision. */
     readonly ifRevision?: number;
   };
@@ -515,6 +543,12 @@ export interface Link {
   readonly disabled: boolean;
   /** Increases with every change. The ETag contains it. */
   readonly revision: number;
+  /** A display name for the link. */
+  readonly title?: string;
+  /** Labels for filtering, stored in lower case. */
+  readonly tags?: ReadonlyArray<string>;
+  /** Free-form notes. */
+  readonly notes?: string;
 }
 
 export interface LinkChanges {
@@ -522,12 +556,42 @@ export interface LinkChanges {
   /** Null removes the expiry. */
   readonly expiresAt?: string | null;
   readonly disabled?: boolean;
+  /** A display name for the link. */
+  readonly title?: string | null;
+  /** Labels for filtering, stored in lower case. */
+  readonly tags?: ReadonlyArray<string> | null;
+  /** Free-form notes. */
+  readonly notes?: string | null;
+}
+
+export interface LinkHistory {
+  readonly versions: ReadonlyArray<LinkVersion>;
 }
 
 export interface LinkPage {
   readonly links: ReadonlyArray<Link>;
   /** Cursor for the next page; null on the last page. */
   readonly cursor: string | null;
+}
+
+export interface LinkRestore {
+  readonly code: string;
+  /** The version to restore. By default, the last change is undone. */
+  readonly revision?: number;
+  /** Overrides If-Match. 0 requires that the link is deleted or expired. */
+  readonly ifRevision?: number;
+}
+
+export interface LinkVersion {
+  /** An expiry can have the same revision as the version before it. */
+  readonly revision: number;
+  readonly at: string;
+  readonly action: "created" | "updated" | "deleted" | "expired" | "restored";
+  /** The name of the token that made the change, if it was recorded. */
+  readonly actor?: string;
+  /** The fields that differ from the previous version. */
+  readonly changed: ReadonlyArray<string>;
+  readonly link: Link;
 }
 
 export interface Message {
@@ -580,6 +644,12 @@ export interface NewLink {
   readonly codeLength?: number;
   readonly expiresAt?: string | null;
   readonly creatorId?: string;
+  /** A display name for the link. */
+  readonly title?: string | null;
+  /** Labels for filtering, stored in lower case. */
+  readonly tags?: ReadonlyArray<string> | null;
+  /** Free-form notes. */
+  readonly notes?: string | null;
 }
 
 export interface NewLinks {
@@ -837,6 +907,35 @@ export interface Token {
 
 export interface Transfer {
   readonly toNodeId: string;
+}
+
+export interface TrashPage {
+  readonly links: ReadonlyArray<TrashedLink>;
+  /** Omitted on the last page. */
+  readonly nextCursor?: string;
+}
+
+export interface TrashedLink {
+  readonly code: string;
+  /** The destination, normalized as browsers do (WHATWG URL). */
+  readonly url: string;
+  readonly creatorId: string;
+  readonly createdAt: string;
+  readonly updatedAt: string;
+  readonly expiresAt: string | null;
+  readonly disabled: boolean;
+  /** Increases with every change. The ETag contains it. */
+  readonly revision: number;
+  /** A display name for the link. */
+  readonly title?: string;
+  /** Labels for filtering, stored in lower case. */
+  readonly tags?: ReadonlyArray<string>;
+  /** Free-form notes. */
+  readonly notes?: string;
+  readonly removedAt: string;
+  readonly reason: "deleted" | "expired";
+  /** The name of the token that made the change, if it was recorded. */
+  readonly removedBy?: string;
 }
 
 export interface UpkeepJob {

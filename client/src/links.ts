@@ -36,6 +36,26 @@ export class Links {
     await this.#api.deleteLink({ code, ifRevision });
   }
 
+  /** Returns the versions of a live, deleted or expired link, newest first. */
+  async history(code: string): Promise<readonly Api.LinkVersion[]> {
+    return (await this.#api.linkHistory({ code })).versions;
+  }
+
+  /** Restores the version with `revision`. By default, undoes the last change, which may be a deletion. */
+  async restore(code: string, options: Omit<Api.LinkRestore, 'code'> = {}): Promise<Link> {
+    return this.#api.restoreLink({ body: { code, ...options } });
+  }
+
+  /** Lists the deleted and expired links that can be restored, most recently removed first. */
+  async *trash(creatorId?: string): AsyncGenerator<Api.TrashedLink> {
+    let cursor: string | undefined;
+    do {
+      const page = await this.#api.listTrash({ creatorId, cursor });
+      yield* page.links;
+      cursor = page.nextCursor;
+    } while (cursor !== undefined);
+  }
+
   /** Lists a creator's links in creation order. */
   async *list(creatorId: string): AsyncGenerator<Link> {
     let cursor: string | undefined;

@@ -12,20 +12,30 @@ export interface AttributeSpec {
   readonly kind: 'line' | 'text' | 'labels';
   /** Of the text, or of each label, in UTF-8. */
   readonly maxBytes: number;
+  /** The name of the CLI flag. */
+  readonly flag: string;
   readonly description: string;
 }
 
 /** In tag order. */
 export const linkAttributes = {
-  title: { tag: 1, level: recordLevel, kind: 'line', maxBytes: 512, description: 'A display name for the link.' },
+  title: {
+    tag: 1,
+    level: recordLevel,
+    kind: 'line',
+    maxBytes: 512,
+    flag: 'title',
+    description: 'A display name for the link.',
+  },
   tags: {
     tag: 2,
     level: recordLevel,
     kind: 'labels',
     maxBytes: 64,
+    flag: 'tag',
     description: 'Labels for filtering, stored in lower case.',
   },
-  notes: { tag: 3, level: recordLevel, kind: 'text', maxBytes: 4096, description: 'Free-form notes.' },
+  notes: { tag: 3, level: recordLevel, kind: 'text', maxBytes: 4096, flag: 'notes', description: 'Free-form notes.' },
 } as const satisfies Record<string, AttributeSpec>;
 
 export const maxLabels = 20;

@@ -5,6 +5,7 @@ import { chunkOperations } from './chunks.ts';
 import { clusterOperations } from './cluster.ts';
 import { discoveryOperations } from './discovery.ts';
 import { keyOperations } from './keys.ts';
+import { linkHistoryOperations } from './link-history.ts';
 import { linkOperations } from './links.ts';
 import { searchOperations } from './search.ts';
 import { streamOperations } from './streams.ts';
@@ -13,6 +14,7 @@ import { tokenOperations } from './tokens.ts';
 /** Every operation of the HTTP API, by operation ID. */
 export const operations = {
   ...linkOperations,
+  ...linkHistoryOperations,
   ...searchOperations,
   ...keyOperations,
   ...changeOperations,

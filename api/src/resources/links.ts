@@ -2,6 +2,7 @@
 // Operations on short links.
 import { limits } from '@shortlink/common/limits.ts';
 import { z } from 'zod';
+import { attributeChangeFields, attributeFields } from '../link-attributes.ts';
 import { operation } from '../operation.ts';
 import { permissionsForNewLink, read, write } from '../permissions.ts';
 import {
@@ -30,6 +31,7 @@ export const link = z
     expiresAt: timestamp.nullable(),
     disabled: z.boolean(),
     revision: revision.min(1),
+    ...attributeFields,
   })
   .meta({ id: 'Link' });
 
@@ -44,6 +46,7 @@ export const newLink = z
     }),
     expiresAt: timestampMs.nullish(),
     creatorId: creatorId.optional(),
+    ...attributeChangeFields,
   })
   .meta({ id: 'NewLink' });
 
@@ -52,6 +55,7 @@ export const linkChanges = z
     url: url.optional(),
     expiresAt: timestampMs.nullish().describe('Null removes the expiry.'),
     disabled: z.boolean().optional(),
+    ...attributeChangeFields,
   })
   .meta({ id: 'LinkChanges', minProperties: 1 });
 
@@ -135,7 +139,7 @@ export const linkOperations = {
     ...byCode,
     method: 'PATCH',
     summary: 'Update a link',
-    description: 'Omitted fields keep their values.',
+    description: 'Omitted fields keep their values. Null removes an optional field, and a list is replaced as a whole.',
     headers: ['ifRevision', 'idempotencyKey'],
     body: linkChanges,
     response: { status: 200, description: 'The updated link.', schema: link, headers: etag },
@@ -145,7 +149,7 @@ export const linkOperations = {
     ...byCode,
     method: 'DELETE',
     summary: 'Delete a link',
-    description: 'The code is not reused unless the cluster policy allows it.',
+    description: 'The link can be restored from the trash. Its code is not reused unless the cluster policy allows it.',
     headers: ['ifRevision', 'idempotencyKey'],
     response: { status: 204, description: 'The link was deleted.' },
     permissions: ({ code }) => [write('code', code)],

@@ -93,7 +93,7 @@ export const answerMutants: readonly Mutant[] = [
     breaks: 'revisions',
     source: [
       {
-        file: 'core/statemachine/reads/specs/kv-reads.ts',
+        file: 'core/statemachine/reads/kv-reads.ts',
         from: "{ kind: 'kv', row: readKey(tiers, operation.key),",
         to: "{ kind: 'kv', row: ((row) => row && { ...row, revision: state.revision })(readKey(tiers, operation.key)),",
       },

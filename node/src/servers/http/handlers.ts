@@ -23,6 +23,7 @@ import { JsonText } from './handler.ts';
 import type { Handlers } from './handler.ts';
 import { keyHandlers } from './key-handlers.ts';
 import { linkHandlers } from './link-handlers.ts';
+import { linkHistoryHandlers } from './link-history-handlers.ts';
 import { liveLocation } from './live-location.ts';
 import type { LiveTarget } from './live-location.ts';
 import { searchHandlers } from './search-handlers.ts';
@@ -48,6 +49,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
   let document: JsonText | undefined;
   return {
     ...linkHandlers(services.links),
+    ...linkHistoryHandlers(services.links),
     ...searchHandlers(services.search),
     ...keyHandlers(services.kv),
     ...changeHandlers(services.changes),

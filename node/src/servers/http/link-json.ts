@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
+import { attributesOf } from '@shortlink/common/link-attributes.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 
 /** Makes the JSON object of a link, as all answers have it. */
@@ -13,5 +14,6 @@ export function linkJson(link: Link) {
     expiresAt: link.expiresAtMs === undefined ? null : formatTimestamp(link.expiresAtMs),
     disabled: link.disabled,
     revision: link.revision,
+    ...attributesOf(link),
   };
 }

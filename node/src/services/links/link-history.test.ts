@@ -148,5 +148,7 @@ it.each(['live', 'deleted', 'expired'])("reports another creator's %s link as no
     );
   };
   expect(new Set(await outcomes('bo'))).toEqual(new Set(['notFound']));
+  for (const creatorId of [undefined, 'ada'])
+    expect(await links.trash({ limit: 9, creatorId }, { ...options, ifCreator: 'bo' })).toEqual({ removals: [] });
   expect(await outcomes('ada')).not.toContain('notFound');
 });

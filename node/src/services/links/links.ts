@@ -45,7 +45,7 @@ export interface LinksService {
   /** Returns the versions of a live, deleted or expired link, newest first. */
   history(code: string, options: QueryOptions & OwnerRestriction): Promise<readonly HistoryEntry[]>;
   restore(code: string, options: RestoreOptions): Promise<Link>;
-  trash(query: TrashQuery, options: QueryOptions): Promise<TrashPage>;
+  trash(query: TrashQuery, options: QueryOptions & OwnerRestriction): Promise<TrashPage>;
 }
 
 export function newLinksService(dependencies: ServiceDependencies, policy: LinkPolicy): LinksService {

@@ -14,6 +14,7 @@ import { currentMap } from '../shared/find-shard.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { timeLeft } from '../shared/time-left.ts';
 import { checkCreatorId, checkLimit } from './link-fields.ts';
+import type { OwnerRestriction } from './link-fields.ts';
 import { historyRequirement } from './link-history.ts';
 import type { CreateContext } from './new-links.ts';
 
@@ -35,13 +36,19 @@ const roundsMax = 16;
 const readMinLinks = 50;
 const timeBytes = 8;
 
-export async function listTrash(context: CreateContext, query: TrashQuery, options: QueryOptions): Promise<TrashPage> {
-  const { creatorId, limit, cursor } = query;
+export async function listTrash(
+  context: CreateContext,
+  query: TrashQuery,
+  options: QueryOptions & OwnerRestriction,
+): Promise<TrashPage> {
+  const { ifCreator } = options;
+  const { creatorId = ifCreator, limit, cursor } = query;
   if (creatorId !== undefined) checkCreatorId(creatorId);
   checkLimit(limit);
   const start = cursor === undefined ? undefined : positionOf(cursor);
   let before = start;
   await requireLevel(context, historyRequirement, options);
+  if (ifCreator !== undefined && creatorId !== ifCreator) return { removals: [], cursor: undefined };
   const sinceMs = Math.max(0, Math.floor(context.clock.nowMs() - (context.policy.historyMs ?? Infinity)));
   const left = timeLeft(context.clock, options);
   const removals: LinkVersion[] = [];

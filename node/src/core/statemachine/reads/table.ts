@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lists all reads and results. To add one, declare its type in `reads.ts`, specify it in `specs`, and add a line here.
+// Lists all reads and results. To add one, declare its type in `reads.ts`, write its `ReadSpec`, and add a line here.
 import { assert } from '@shortlink/common/assert.ts';
+import { changedRowsRead, changedRowsResult, changesRead, changesResult } from './change-reads.ts';
+import { linkHistoryRead, linkHistoryResult, trashRead, trashResult } from './history-reads.ts';
+import { kvGetRead, kvRangeRead, kvRangeResult, kvResult } from './kv-reads.ts';
+import { linkRangeRead, linkRangeResult } from './link-range-reads.ts';
+import { goneResult, linkRead, linkResult, linksRead, linksResult } from './link-reads.ts';
 import type { ReadSpec, ResultSpec } from './read-spec.ts';
 import type { ReadOp, ReadOpOf, ReadResult, ReadResultOf } from './reads.ts';
-import { changedRowsRead, changedRowsResult, changesRead, changesResult } from './specs/change-reads.ts';
-import { linkHistoryRead, linkHistoryResult, trashRead, trashResult } from './specs/history-reads.ts';
-import { kvGetRead, kvRangeRead, kvRangeResult, kvResult } from './specs/kv-reads.ts';
-import { linkRangeRead, linkRangeResult } from './specs/link-range-reads.ts';
-import { goneResult, linkRead, linkResult, linksRead, linksResult } from './specs/link-reads.ts';
-import { recordRead, recordsRead, recordsResult } from './specs/record-reads.ts';
-import { coldResult, lifecycleRead, lifecycleResult, notFoundResult } from './specs/shard-reads.ts';
-import { streamRead, streamReadResult, streamsRead, streamsResult } from './specs/stream-reads.ts';
+import { recordRead, recordsRead, recordsResult } from './record-reads.ts';
+import { coldResult, lifecycleRead, lifecycleResult, notFoundResult } from './shard-reads.ts';
+import { streamRead, streamReadResult, streamsRead, streamsResult } from './stream-reads.ts';
 
 const reads: { readonly [Type in ReadOp['type']]: ReadSpec<ReadOpOf<Type>> } = {
   link: linkRead,

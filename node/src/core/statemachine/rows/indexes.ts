@@ -2,7 +2,6 @@
 // Lists the secondary indexes of links and records. Apply maintains them, and a rebuild derives them, from these tables.
 import { utf8 } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
-import type { StateRow } from '../state/state-reader.ts';
 import { encodeIndexRow, indexTombstone } from './index-row.ts';
 import { creatorIndexSuffix, expiryIndexSuffix, linkSuffix, namespaces } from './keys.ts';
 import type { Namespace } from './keys.ts';
@@ -15,7 +14,7 @@ import type { RecordRow } from './record-row.ts';
 export interface IndexSpec<Source> {
   readonly namespace: Namespace;
   /** Returns the key suffix and value of the source's entry; undefined if it has none. */
-  entryOf(source: Source): StateRow | undefined;
+  entryOf(source: Source): { readonly key: Uint8Array; readonly value: Uint8Array } | undefined;
   tombstone(revision: Revision): Uint8Array;
   /** Whether every change of the source writes the entry again, even under the same key. */
   readonly isRewritten: boolean;

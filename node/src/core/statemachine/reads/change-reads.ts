@@ -5,8 +5,8 @@ import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { watchReadLevel } from '@shortlink/common/levels.ts';
-import { readTexts, writeTexts } from '../../../lifecycle/fields-codec.ts';
-import { pointNamespaces, shardStateKey } from '../../rows/keys.ts';
+import { readTexts, writeTexts } from '../../lifecycle/fields-codec.ts';
+import { pointNamespaces, shardStateKey } from '../rows/keys.ts';
 import {
   readFlag,
   readList,
@@ -16,12 +16,12 @@ import {
   writeList,
   writeOptional,
   writeOptionalNumber,
-} from '../../rows/wire-fields.ts';
-import { decodeShardState } from '../../state/shard-state.ts';
-import type { ChangedPoint } from '../change-log.ts';
-import { readChangedRows } from '../changed-rows.ts';
-import type { ReadContext, ReadSpec, ResultSpec } from '../read-spec.ts';
-import type { ChangedRow, ReadOp, ReadOpOf, ReadResult, ReadResultOf } from '../reads.ts';
+} from '../rows/wire-fields.ts';
+import { decodeShardState } from '../state/shard-state.ts';
+import type { ChangedPoint } from './change-log.ts';
+import { readChangedRows } from './changed-rows.ts';
+import type { ReadContext, ReadSpec, ResultSpec } from './read-spec.ts';
+import type { ChangedRow, ReadOp, ReadOpOf, ReadResult, ReadResultOf } from './reads.ts';
 
 export const changesRead: ReadSpec<ReadOpOf<'changes'>> = {
   number: 6,

@@ -4,14 +4,14 @@ import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { fitsUtf8 } from '@shortlink/common/bytes.ts';
 import { firstLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { linkSuffix, namespaces } from '../../rows/keys.ts';
-import { decodeLinkRow, isExpired } from '../../rows/link-row.ts';
-import { readDeadReason, readLink, writeDeadReason, writeLink } from '../../rows/link.ts';
-import { readList, readOptionalNumber, readPositive, writeList, writeOptionalNumber } from '../../rows/wire-fields.ts';
-import { listLinks } from '../list-links.ts';
-import type { ReadSpec, ResultSpec } from '../read-spec.ts';
-import type { ReadOpOf, ReadResultOf } from '../reads.ts';
-import { getRow } from '../tiers.ts';
+import { linkSuffix, namespaces } from '../rows/keys.ts';
+import { decodeLinkRow, isExpired } from '../rows/link-row.ts';
+import { readDeadReason, readLink, writeDeadReason, writeLink } from '../rows/link.ts';
+import { readList, readOptionalNumber, readPositive, writeList, writeOptionalNumber } from '../rows/wire-fields.ts';
+import { listLinks } from './list-links.ts';
+import type { ReadSpec, ResultSpec } from './read-spec.ts';
+import type { ReadOpOf, ReadResultOf } from './reads.ts';
+import { getRow } from './tiers.ts';
 
 export const linkRead: ReadSpec<ReadOpOf<'link'>> = {
   number: 1,

@@ -3,12 +3,12 @@
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { recordLevel } from '@shortlink/common/levels.ts';
-import { decodeVersion, encodeVersion } from '../../rows/link-history.ts';
-import type { LinkVersion } from '../../rows/link-history.ts';
-import { readList, readOptional, readPositive, writeList, writeOptional } from '../../rows/wire-fields.ts';
-import { listTrash, readHistory } from '../read-history.ts';
-import type { ReadSpec, ResultSpec } from '../read-spec.ts';
-import type { ReadOpOf, ReadResultOf } from '../reads.ts';
+import { decodeVersion, encodeVersion } from '../rows/link-history.ts';
+import type { LinkVersion } from '../rows/link-history.ts';
+import { readList, readOptional, readPositive, writeList, writeOptional } from '../rows/wire-fields.ts';
+import { listTrash, readHistory } from './read-history.ts';
+import type { ReadSpec, ResultSpec } from './read-spec.ts';
+import type { ReadOpOf, ReadResultOf } from './reads.ts';
 
 export const linkHistoryRead: ReadSpec<ReadOpOf<'linkHistory'>> = {
   number: 13,

@@ -2,8 +2,8 @@
 // Specifies the reads of a stream's messages and of stream names.
 import { textOrUndefined } from '@shortlink/common/bytes.ts';
 import { watchReadLevel } from '@shortlink/common/levels.ts';
-import { decodeStreamHead, encodeStreamHead } from '../../rows/stream-head.ts';
-import { streamPoint } from '../../rows/stream-keys.ts';
+import { decodeStreamHead, encodeStreamHead } from '../rows/stream-head.ts';
+import { streamPoint } from '../rows/stream-keys.ts';
 import {
   readFlag,
   readList,
@@ -13,11 +13,11 @@ import {
   writeFlag,
   writeOptional,
   writeOptionalNumber,
-} from '../../rows/wire-fields.ts';
-import { listStreams } from '../list-stream-names.ts';
-import type { ReadSpec, ResultSpec } from '../read-spec.ts';
-import { readStream } from '../read-stream.ts';
-import type { ReadOpOf, ReadResultOf } from '../reads.ts';
+} from '../rows/wire-fields.ts';
+import { listStreams } from './list-stream-names.ts';
+import type { ReadSpec, ResultSpec } from './read-spec.ts';
+import { readStream } from './read-stream.ts';
+import type { ReadOpOf, ReadResultOf } from './reads.ts';
 
 export const streamRead: ReadSpec<ReadOpOf<'stream'>> = {
   number: 7,

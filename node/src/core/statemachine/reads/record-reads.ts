@@ -3,8 +3,8 @@
 import { prefixEnd } from '@shortlink/common/bytes.ts';
 import { recordLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { namespaces } from '../../rows/keys.ts';
-import { decodeRecordRow, recordIdOf, unexpired } from '../../rows/record-row.ts';
+import { namespaces } from '../rows/keys.ts';
+import { decodeRecordRow, recordIdOf, unexpired } from '../rows/record-row.ts';
 import {
   readList,
   readOptional,
@@ -13,10 +13,10 @@ import {
   writeList,
   writeOptional,
   writeOptionalNumber,
-} from '../../rows/wire-fields.ts';
-import type { ReadSpec, ResultSpec } from '../read-spec.ts';
-import type { ReadOpOf, ReadResultOf, RecordEntry } from '../reads.ts';
-import { getRow, scanRows } from '../tiers.ts';
+} from '../rows/wire-fields.ts';
+import type { ReadSpec, ResultSpec } from './read-spec.ts';
+import type { ReadOpOf, ReadResultOf, RecordEntry } from './reads.ts';
+import { getRow, scanRows } from './tiers.ts';
 
 export const recordRead: ReadSpec<ReadOpOf<'record'>> = {
   number: 11,

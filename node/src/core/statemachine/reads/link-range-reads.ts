@@ -3,13 +3,13 @@
 import { fromUtf8, keyAfter } from '@shortlink/common/bytes.ts';
 import { recordLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { linkSuffix, namespaces } from '../../rows/keys.ts';
-import { decodeLinkRow, isExpired } from '../../rows/link-row.ts';
-import { readLink, writeLink } from '../../rows/link.ts';
-import { readList, readOptional, readPositive, writeList, writeOptional } from '../../rows/wire-fields.ts';
-import type { ReadSpec, ResultSpec } from '../read-spec.ts';
-import type { ReadOpOf, ReadResultOf } from '../reads.ts';
-import { scanRows } from '../tiers.ts';
+import { linkSuffix, namespaces } from '../rows/keys.ts';
+import { decodeLinkRow, isExpired } from '../rows/link-row.ts';
+import { readLink, writeLink } from '../rows/link.ts';
+import { readList, readOptional, readPositive, writeList, writeOptional } from '../rows/wire-fields.ts';
+import type { ReadSpec, ResultSpec } from './read-spec.ts';
+import type { ReadOpOf, ReadResultOf } from './reads.ts';
+import { scanRows } from './tiers.ts';
 
 export const linkRangeRead: ReadSpec<ReadOpOf<'linkRange'>> = {
   number: 10,

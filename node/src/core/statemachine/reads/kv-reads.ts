@@ -12,10 +12,10 @@ import {
   writeFlag,
   writeList,
   writeOptional,
-} from '../../rows/wire-fields.ts';
-import { readKey, readRange } from '../read-range.ts';
-import type { ReadSpec, ResultSpec } from '../read-spec.ts';
-import type { KvRow, ReadOpOf, ReadResultOf } from '../reads.ts';
+} from '../rows/wire-fields.ts';
+import { readKey, readRange } from './read-range.ts';
+import type { ReadSpec, ResultSpec } from './read-spec.ts';
+import type { KvRow, ReadOpOf, ReadResultOf } from './reads.ts';
 
 export const kvGetRead: ReadSpec<ReadOpOf<'kvGet'>> = {
   number: 3,

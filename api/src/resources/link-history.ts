@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+// Operations on the history of links and on the trash.
+import { limits } from '@shortlink/common/limits.ts';
+import { z } from 'zod';
+import { operation } from '../operation.ts';
+import { read, write } from '../permissions.ts';
+import { cursor, natural, pageLimit, revision, timestamp } from '../schemas.ts';
+import { link, linkCode } from './links.ts';
+
+const actor = z.string().optional().describe('The name of the token that made the change, if it was recorded.');
+
+const linkVersion = z
+  .object({
+    revision: revision.describe('An expiry can have the same revision as the version before it.'),
+    at: timestamp,
+    action: z.enum(['created', 'updated', 'deleted', 'expired', 'restored']),
+    actor,
+    changed: z.array(z.string()).describe('The fields that differ from the previous version.'),
+    link,
+  })
+  .meta({ id: 'LinkVersion', description: 'A change and the resulting link. A removal shows the last live state.' });
+
+const trashedLink = link
+  .extend({ removedAt: timestamp, reason: z.enum(['deleted', 'expired']), removedBy: actor })
+  .meta({ id: 'TrashedLink' });
+
+export const linkHistoryOperations = {
+  linkHistory: operation({
+    method: 'GET',
+    path: '/api/v1/links:history',
+    tag: 'links',
+    summary: 'List the versions of a link',
+    description: 'Also works for a deleted or expired link, until its history expires.',
+    parameters: { code: z.string().describe('The short code.') },
+    headers: ['consistency'],
+    response: {
+      status: 200,
+      description: `Up to ${limits.historyMaxVersions} versions, newest first.`,
+      schema: z.object({ versions: z.array(linkVersion) }).meta({ id: 'LinkHistory' }),
+    },
+    errors: ['notFound', 'gone', 'preconditionFailed'],
+    access: 'api',
+    permissions: ({ code }) => [read('code', code)],
+  }),
+  restoreLink: operation({
+    method: 'POST',
+    path: '/api/v1/links:restore',
+    tag: 'links',
+    summary: 'Restore a deleted link or an earlier version',
+    description: 'The link keeps its code, creator and creation time. An expiry in the past is not restored.',
+    headers: ['ifRevision', 'idempotencyKey'],
+    body: z
+      .strictObject({
+        code: linkCode,
+        revision: natural.optional().describe('The version to restore. By default, the last change is undone.'),
+        ifRevision: natural.optional().describe('Overrides If-Match. 0 requires that the link is deleted or expired.'),
+      })
+      .meta({ id: 'LinkRestore' }),
+    response: {
+      status: 200,
+      description: 'The restored link.',
+      schema: link,
+      headers: { ETag: 'The revision of the link.' },
+    },
+    errors: ['notFound', 'gone'],
+    access: 'api',
+    permissions: ({ body }) => [write('code', body.code)],
+  }),
+  listTrash: operation({
+    method: 'GET',
+    path: '/api/v1/links:trash',
+    tag: 'links',
+    summary: 'List deleted and expired links',
+    parameters: {
+      creatorId: z.string().optional().describe('Only the links of this creator.'),
+      limit: pageLimit(1, limits.listMaxLinks),
+      cursor,
+    },
+    headers: ['consistency'],
+    response: {
+      status: 200,
+      description: 'A page of links that can be restored, most recently removed first.',
+      schema: z
+        .object({
+          links: z.array(trashedLink),
+          nextCursor: z.string().optional().describe('Omitted on the last page.'),
+        })
+        .meta({ id: 'TrashPage' }),
+    },
+    errors: ['preconditionFailed'],
+    access: 'api',
+    permissions: ({ creatorId }) => [creatorId === undefined ? read('links', 'all') : read('creatorId', creatorId)],
+  }),
+};
