@@ -96,13 +96,15 @@ export const leaseMutants: readonly Mutant[] = [
   broken({
     name: 'a lease runs from the grant',
     knownFrom: 'invariant L-I8: a lease runs from the moment of the ask',
-    source: [{ file: holder, from: 'endMs: askedMs + durationMs - earlyMs', to: 'endMs: askedMs + 2 * durationMs' }],
+    source: [
+      { file: holder, from: 'endMs: askedMs + durationMs - driftMarginMs', to: 'endMs: askedMs + 2 * durationMs' },
+    ],
   }),
   {
     name: 'a replica that had a lease is up to date',
     knownFrom: 'invariant L-I7: a stale answer has every write of before the time that its age names',
     breaks: 'stale answers',
-    source: [{ file: engine, from: 'clock.monotonicMs() - this.#shownEndMs + leaseLengthMs - earlyMs', to: '0' }],
+    source: [{ file: engine, from: 'clock.monotonicMs() - this.#shownEndMs + leaseLengthMs - driftMarginMs', to: '0' }],
     mutation: { profile: busyShard(['isolate'], { clients: 1, thinkMs: 1_000, hasStaleReaders: true }) },
   },
   {

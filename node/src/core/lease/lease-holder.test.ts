@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { LeaseHolder } from './lease-holder.ts';
 import type { LeaseGrant } from './lease-message.ts';
-import { renewIntervalMs, earlyMs } from './lease-times.ts';
+import { renewIntervalMs, driftMarginMs } from './lease-times.ts';
 
 const term = 3;
 
@@ -17,7 +17,7 @@ it('a lease counts from the moment of the ask, ends early, and begins when its i
   holder.settled(9, 1100);
   expect(holder.lease(1100)).toBeUndefined();
   holder.settled(10, 1200);
-  expect(holder.lease(1200)).toEqual({ number: 1, endMs: 1000 + 2000 - earlyMs });
+  expect(holder.lease(1200)).toEqual({ number: 1, endMs: 1000 + 2000 - driftMarginMs });
   expect(holder.lease(2600)).toBeUndefined();
 });
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { LeaseGrant } from './lease-message.ts';
-import { renewIntervalMs, earlyMs } from './lease-times.ts';
+import { renewIntervalMs, driftMarginMs } from './lease-times.ts';
 
 /** An active lease. */
 export interface Lease {
@@ -69,7 +69,7 @@ export class LeaseHolder {
     this.#asks.delete(ask);
     if (durationMs === 0) return isFirst;
     this.#lastGranted = ask;
-    this.#pending.push({ lastIndex, ask, endMs: askedMs + durationMs - earlyMs });
+    this.#pending.push({ lastIndex, ask, endMs: askedMs + durationMs - driftMarginMs });
     if (this.#pending.length > remembered) this.#pending.shift();
     return false;
   }

@@ -8,10 +8,10 @@ export const leaseLengthMs = 2_000;
  * Holders expire their leases this much early to allow for clock drift. NTP can slew a clock by 8.3% in either
  * direction (chrony's `maxslewrate`), so two clocks can differ in rate by 18%.
  */
-export const earlyMs = leaseLengthMs * 0.2;
+export const driftMarginMs = leaseLengthMs * 0.2;
 
 /** How often a replica renews its lease. */
 export const renewIntervalMs = 400;
 
 /** A replica that delays a change for this long cannot renew its lease until it catches up. */
-export const patienceMs = 200;
+export const slowReplicaMs = 200;

@@ -12,9 +12,9 @@ import type { LifecycleView } from './view.ts';
 import { missingHolders } from './when-to-retire.ts';
 
 /** Returns the generations and the key range that the chunks cover together. Needs at least one chunk. */
-export function hullOf(chunks: readonly ChunkRecord[]): ChunkPlace {
+export function combinedRangeOf(chunks: readonly ChunkRecord[]): ChunkPlace {
   const [first, ...rest] = chunks;
-  if (first === undefined) throw new Error('hullOf needs at least one chunk');
+  if (first === undefined) throw new Error('combinedRangeOf needs at least one chunk');
   let { firstGeneration, lastGeneration } = first;
   let { firstKey, lastKey } = first.object;
   for (const { object, ...chunk } of rest) {
@@ -43,7 +43,7 @@ export function mergeProblem(
   const names = new Set(event.inputs);
   const inputs = chunks.filter(({ object }) => names.has(object.name));
   if (inputs.length < names.size) return 'stale';
-  const hull = hullOf(inputs);
+  const hull = combinedRangeOf(inputs);
   // CL-I9: the outputs cover the generations of all inputs, and may hold any key of the range that the inputs span.
   const isBetween = (chunk: ChunkRecord): boolean =>
     !names.has(chunk.object.name) && shareGenerations(chunk, hull) && shareKeys(chunk.object, hull.object);
@@ -79,7 +79,7 @@ export function mergedProblem(
   if (pending?.id !== event.merge || pending.result !== undefined) return 'late';
   const there = inputs.filter((input) => input !== undefined);
   if (there.length < inputs.length) return 'stale';
-  const hull = hullOf(there).object;
+  const hull = combinedRangeOf(there).object;
   const isInside = (output: ChunkObject): boolean =>
     compareBytes(hull.firstKey, output.firstKey) <= 0 && compareBytes(output.lastKey, hull.lastKey) <= 0;
   const isBehind = (output: ChunkObject, before: ChunkObject | undefined): boolean =>
@@ -127,7 +127,7 @@ export function mergedChunks(
   outputs: NonNullable<MergeRecord['result']>['outputs'],
   addedVersion: number,
 ): ChunkRecord[] {
-  const { firstGeneration, lastGeneration } = hullOf(inputs);
+  const { firstGeneration, lastGeneration } = combinedRangeOf(inputs);
   const deepest = Math.max(...inputs.map(({ level }) => level));
   // Rewriting a single chunk repairs a lost object; it is not a merge level.
   const level = inputs.length === 1 ? deepest : deepest + 1;
@@ -150,7 +150,7 @@ export function nothingOlder(
   inputs: readonly ChunkRecord[],
   chunks: readonly ChunkRecord[],
 ): (key: Uint8Array) => boolean {
-  const { firstGeneration } = hullOf(inputs);
+  const { firstGeneration } = combinedRangeOf(inputs);
   const older = runsOf(chunks.filter((chunk) => chunk.lastGeneration < firstGeneration));
   return (key) => older.every((run) => candidateOf(run, key) === undefined);
 }

@@ -10,7 +10,7 @@ import { EarlierLeases } from '../../core/lease/earlier-leases.ts';
 import { LeaseGrantor } from '../../core/lease/lease-grantor.ts';
 import { LeaseHolder } from '../../core/lease/lease-holder.ts';
 import type { LeaseRequest, LeaseMessage } from '../../core/lease/lease-message.ts';
-import { earlyMs, leaseLengthMs, patienceMs } from '../../core/lease/lease-times.ts';
+import { driftMarginMs, leaseLengthMs, slowReplicaMs } from '../../core/lease/lease-times.ts';
 import type { Entry, LogIndex } from '../../core/raft/model/types.ts';
 import type { RawNode } from '../../core/raft/raw-node.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -105,7 +105,7 @@ export class ReplicaLeases {
     const { clock } = this.#tools;
     const hadLease = this.#shownEndMs > 0;
     // Leadership was confirmed at that time, and all earlier writes are applied locally.
-    if (hadLease) return Math.max(0, clock.monotonicMs() - this.#shownEndMs + leaseLengthMs - earlyMs);
+    if (hadLease) return Math.max(0, clock.monotonicMs() - this.#shownEndMs + leaseLengthMs - driftMarginMs);
     // Fall back to comparing the wall clocks of two nodes.
     return Math.max(0, clock.nowMs() - this.#replica.machine.status().timeMs);
   }
@@ -174,7 +174,7 @@ export class ReplicaLeases {
     if (!machine.hasLeases) return;
     if (this.#grantor !== undefined && role === 'leader') {
       if (!this.#takesLeases()) return;
-      const endMs = this.#grantor.authorityEndMs(nowMs) - earlyMs;
+      const endMs = this.#grantor.authorityEndMs(nowMs) - driftMarginMs;
       if (!raw.isReconfiguring) this.#holder.takeOwn(endMs, lastIndex);
     } else if (lead !== 0 && lead !== this.#replica.replicaId && machine.appliedIndex > 0) {
       if (this.#holder.isDue(hardState.term, nowMs)) this.#ask(lead, hardState.term, nowMs);
@@ -325,7 +325,7 @@ export class ReplicaLeases {
     if (target !== undefined && acked < target) return false;
     this.#targets.delete(replica);
     const change = this.#changes.firstAfter(this.#released);
-    const keepsWaiting = change !== undefined && acked < change && nowMs - this.#waitingSinceMs >= patienceMs;
+    const keepsWaiting = change !== undefined && acked < change && nowMs - this.#waitingSinceMs >= slowReplicaMs;
     if (acked >= this.#releasedAtTick.before && !keepsWaiting) return true;
     this.#targets.set(replica, keepsWaiting ? raw.basicStatus().lastIndex : this.#released);
     return false;

@@ -21,9 +21,9 @@ interface Round {
    * Retention by shard time. The wall clock must not free rows, because an entry with an earlier time may still raise a
    * limit.
    */
-  readonly lasting: RetainedRows;
+  readonly retained: RetainedRows;
   /** Retention by the leader's wall clock at `beganMs`. */
-  readonly lastingByClock: RetainedRows;
+  readonly retainedByClock: RetainedRows;
   readonly beganMs: number;
 }
 
@@ -51,8 +51,8 @@ export class StreamSweep {
   begin(shardTimeMs: number, nowMs: number): void {
     this.#round ??= {
       gte: emptyBytes,
-      lasting: new RetainedRows(shardTimeMs),
-      lastingByClock: new RetainedRows(nowMs),
+      retained: new RetainedRows(shardTimeMs),
+      retainedByClock: new RetainedRows(nowMs),
       beganMs: nowMs,
     };
   }
@@ -78,8 +78,8 @@ function readPage(tier: HotTier, round: Round, found: Findings, isIdle: boolean)
   const { rows, more } = hotScan(tier, namespaces.stream, { gte: round.gte, lt: undefined, ...pageSize });
   for (const { key, value } of rows) {
     const row = { key: concatBytes(namespace, key), value };
-    if (round.lasting.remainderOf(row) === undefined) found.keys.push(key);
-    else if (isIdle && round.lastingByClock.remainderOf(row) === undefined) found.waitsForTime = true;
+    if (round.retained.remainderOf(row) === undefined) found.keys.push(key);
+    else if (isIdle && round.retainedByClock.remainderOf(row) === undefined) found.waitsForTime = true;
     found.rows++;
     found.bytes += key.length + value.length;
   }

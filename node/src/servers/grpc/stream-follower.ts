@@ -16,7 +16,7 @@ import { countAnswer, publicError } from './call-context.ts';
 import type { GrpcContext, OpenStream } from './call-context.ts';
 import { statusOf } from './grpc-errors.ts';
 import { decodeMessage, encodeMessage } from './raw-service.ts';
-import { newsFields, notFoundStream, startOf } from './stream-messages.ts';
+import { updateFields, notFoundStream, startOf } from './stream-messages.ts';
 
 type Call = ServerWritableStream<Buffer, Buffer>;
 
@@ -113,7 +113,7 @@ function encodeNews(news: StreamUpdate): Buffer {
   const own = JSON.stringify([news.position.first, news.gone]);
   const known = encodedPages.get(news.page);
   if (known?.own === own) return known.bytes;
-  const response = create(FollowResponseSchema, { ...newsFields(news), isClosed: isLast(news) });
+  const response = create(FollowResponseSchema, { ...updateFields(news), isClosed: isLast(news) });
   const bytes = encodeMessage(FollowResponseSchema, response);
   encodedPages.set(news.page, { own, bytes });
   return bytes;

@@ -72,7 +72,7 @@ export function startOf({ position, fromNumber }: Pick<ReadRequest, 'position' |
 }
 
 /** Returns the fields shared by Read and Follow responses. */
-export function newsFields({ page, gone, position }: StreamUpdate) {
+export function updateFields({ page, gone, position }: StreamUpdate) {
   const fields = {
     messages: page.messages.map(messageOf),
     nextNumber: BigInt(page.next),

@@ -31,7 +31,7 @@ import type { RawHandlers } from './raw-service.ts';
 import { followStream } from './stream-follower.ts';
 import {
   appendOf,
-  newsFields,
+  updateFields,
   notFoundStream,
   retentionMessage,
   retentionOf,
@@ -97,7 +97,7 @@ function readHandlers(
       );
       const { head, isAtEnd } = news.page;
       uses.note(stream, head, actor);
-      return create(ReadResponseSchema, { ...newsFields(news), isAtEnd, isClosed: head.isClosed });
+      return create(ReadResponseSchema, { ...updateFields(news), isAtEnd, isClosed: head.isClosed });
     }),
     getStream: unary(context, method.getStream, async ({ stream }, timeoutMs) => {
       const head = await streams.head(stream, { timeoutMs, consistency: 'linearizable' });

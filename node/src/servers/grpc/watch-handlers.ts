@@ -17,7 +17,7 @@ import { errorMessage, statusOf } from './grpc-errors.ts';
 import { rightsForWatch } from './method-permissions.ts';
 import { decodeMessage, encodeMessage } from './raw-service.ts';
 import type { RawHandlers } from './raw-service.ts';
-import { Turns } from './turns.ts';
+import { TaskQueue } from './task-queue.ts';
 import { nothingAsked } from './values.ts';
 import { eventMessages, interestOf } from './watch-message.ts';
 
@@ -41,7 +41,7 @@ class WatchStream implements OpenStream {
   readonly #call: ServerDuplexStream<Buffer, Buffer>;
   readonly #watches: WatchService;
   readonly #open = new Map<bigint, OpenWatch>();
-  readonly #turns: Turns;
+  readonly #turns: TaskQueue;
   readonly #credentials: Credentials;
   readonly #look: NodeJS.Timeout;
   #watchedBytes = 0;
@@ -55,7 +55,7 @@ class WatchStream implements OpenStream {
     this.#context = context;
     this.#call = call;
     this.#watches = watches;
-    this.#turns = new Turns(context.limits.watchEventsMaxBytes);
+    this.#turns = new TaskQueue(context.limits.watchEventsMaxBytes);
     this.#credentials = credentialsOfCall(call.metadata, call);
     this.#look = setInterval(() => {
       this.#endStuck();

@@ -5,7 +5,7 @@ import type { BatchRow } from '../../core/statemachine/reads/reads.ts';
 import { decodeBatch, messagesOf } from '../../core/statemachine/rows/stream-batch.ts';
 import type { StreamHead } from '../../core/statemachine/rows/stream-head.ts';
 import { changedRetention, firstKept, marksAfter } from '../../core/statemachine/rows/stream-retention.ts';
-import type { Retention, StreamMark } from '../../core/statemachine/rows/stream-retention.ts';
+import type { Retention, RetentionSample } from '../../core/statemachine/rows/stream-retention.ts';
 
 /** Resolves with the batches starting at a message, or with none once the time budget is spent. */
 export type ReadBatches = (from: number) => Promise<readonly BatchRow[]>;
@@ -19,14 +19,14 @@ export async function resampleMarks(
   head: StreamHead,
   wanted: Retention,
   read: ReadBatches,
-): Promise<readonly StreamMark[]> {
+): Promise<readonly RetentionSample[]> {
   const retention = changedRetention(head.retention, wanted);
   const isLower = (limit: 'seconds' | 'bytes'): boolean =>
     (retention[limit] ?? Infinity) < (head.retention[limit] ?? Infinity);
   if (!isLower('seconds') && !isLower('bytes')) return [];
   const first = firstKept({ ...head, retention }, head.usedMs);
   let replayed: StreamHead = { ...head, retention, first, marks: [] };
-  let found: readonly StreamMark[] = [];
+  let found: readonly RetentionSample[] = [];
   for await (const end of batchEnds(read, first, head.next)) {
     const before = { ...replayed, first: firstKept(replayed, end.timeMs) };
     replayed = { ...before, marks: marksAfter(before, end) };
@@ -37,13 +37,13 @@ export async function resampleMarks(
   return found;
 }
 
-function endingWith(marks: readonly StreamMark[], known: StreamMark): readonly StreamMark[] {
+function endingWith(marks: readonly RetentionSample[], known: RetentionSample): readonly RetentionSample[] {
   const earlierBytes = known.bytes - (marks.at(-1)?.bytes ?? 0);
   return marks.map((mark) => ({ ...mark, bytes: Math.max(0, mark.bytes + earlierBytes) }));
 }
 
 /** Yields each batch's end number, time and size. */
-async function* batchEnds(read: ReadBatches, first: number, next: number): AsyncGenerator<StreamMark> {
+async function* batchEnds(read: ReadBatches, first: number, next: number): AsyncGenerator<RetentionSample> {
   for (let from = first; from < next;) {
     const batches = await read(from).catch((error: unknown) => {
       if (error instanceof ServiceError) return [];

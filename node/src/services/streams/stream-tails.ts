@@ -7,7 +7,7 @@ import { streamHeadKey, streamPoint, streamPointRow } from '../../core/statemach
 import type { CancelTimer, Timers } from '../../ports/clock.ts';
 import type { Shards } from '../../ports/shards.ts';
 import { currentMap, shardOfKey } from '../shared/find-shard.ts';
-import type { Follower, ShardFeed } from '../watch/shard-feed.ts';
+import type { Subscriber, ShardFeed } from '../watch/shard-feed.ts';
 import type { ShardFeeds } from '../watch/shard-feeds.ts';
 import { pageFrom } from './stream-page.ts';
 import type { StreamPage } from './stream-page.ts';
@@ -92,7 +92,7 @@ function isAgeing(head: StreamHead): boolean {
 }
 
 /** State shared by all readers of a stream. */
-class StreamTail implements Follower {
+class StreamTail implements Subscriber {
   readonly started: Promise<void>;
   readonly feed: ShardFeed;
   readers = 0;

@@ -26,7 +26,7 @@ export type Change =
     };
 
 /** The maximum row bytes per event, which stay in memory until the client reads them. */
-const toldMaxBytes = 128 * 1024;
+const eventMaxBytes = 128 * 1024;
 
 export function pointOfCode(code: string): PointRow {
   return { namespace: namespaces.link, suffix: utf8(code) };
@@ -62,8 +62,8 @@ export function sizeOfChange(change: Change): number {
 }
 
 /** Returns the longest prefix of `changes` that fits in one event. */
-export function fitting(changes: readonly Change[]): readonly Change[] {
+export function limitToEvent(changes: readonly Change[]): readonly Change[] {
   let bytes = 0;
-  const end = changes.findIndex((change, i) => (bytes += sizeOfChange(change)) > toldMaxBytes && i > 0);
+  const end = changes.findIndex((change, i) => (bytes += sizeOfChange(change)) > eventMaxBytes && i > 0);
   return end < 0 ? changes : changes.slice(0, end);
 }

@@ -64,7 +64,7 @@ export class InterestTable<Member> {
    * Returns all creator watchers if a changed link's creator is unknown. The link may be theirs, or it may have a code
    * that they must not see (W-I2).
    */
-  leftInDoubt(points: readonly ChangedPoint[]): ReadonlySet<Member> {
+  possiblyAffected(points: readonly ChangedPoint[]): ReadonlySet<Member> {
     const isUnknown = ({ namespace, owners }: ChangedPoint): boolean =>
       namespace === namespaces.link && owners === undefined;
     if (!this.hasCreators || !points.some(isUnknown)) return new Set();

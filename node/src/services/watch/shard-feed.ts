@@ -28,7 +28,7 @@ export interface FeedTools {
 }
 
 /** A subscriber to one shard's feed. */
-export interface Follower {
+export interface Subscriber {
   /** Reports that a watched item may have changed after an index. */
   note(id: string, point: PointRow, after: number): void;
   /** Reports that anything may have changed: the log was compacted, or a link's creator is unknown. */
@@ -50,11 +50,11 @@ const pageMaxBytes = 128 * 1024;
 export class ShardFeed {
   readonly shard: ShardId;
   readonly #tools: FeedTools;
-  readonly #followers = new InterestTable<Follower>();
+  readonly #followers = new InterestTable<Subscriber>();
   readonly #reads: SharedReads;
   readonly #coldReads: ColdReads;
-  readonly #log: SharedLog<Follower>;
-  readonly #states: SharedStates<Follower>;
+  readonly #log: SharedLog<Subscriber>;
+  readonly #states: SharedStates<Subscriber>;
   #position: number | undefined;
   /** The shard revision at `position`, valid while `isWhole`. */
   #revision: Revision = 0;
@@ -86,11 +86,11 @@ export class ShardFeed {
     return this.#isWhole && this.#revision >= this.#readRevision;
   }
 
-  follow(interest: ShardInterest, follower: Follower): void {
+  follow(interest: ShardInterest, follower: Subscriber): void {
     this.#followers.add(interest, follower);
   }
 
-  unfollow(interest: ShardInterest, follower: Follower): void {
+  unfollow(interest: ShardInterest, follower: Subscriber): void {
     this.#followers.remove(interest, follower);
   }
 
@@ -105,7 +105,7 @@ export class ShardFeed {
   }
 
   /** The maximum number of rows per `read`. */
-  get roomForPoints(): number {
+  get batchLimit(): number {
     return this.#reads.room;
   }
 
@@ -138,14 +138,14 @@ export class ShardFeed {
   }
 
   /** Resolves with the changes that a subscriber missed between `index` and joining this feed. */
-  async missedBy(follower: Follower, index: number): Promise<Missed> {
+  async missedBy(follower: Subscriber, index: number): Promise<Missed> {
     return this.#log.missedBy(follower, index);
   }
 
   /**
    * Resolves with a consistent snapshot of a subscriber's changes after `index`; undefined if it would be too large.
    */
-  async stateFor(follower: Follower, index: number): Promise<ExactState | undefined> {
+  async stateFor(follower: Subscriber, index: number): Promise<ExactState | undefined> {
     return this.#states.stateFor(follower, index);
   }
 
@@ -220,7 +220,7 @@ export class ShardFeed {
     this.#position = index;
     this.#revision = revision;
     this.#isWhole = isWhole;
-    const lost = points === undefined ? this.#followers.members : this.#followers.leftInDoubt(points);
+    const lost = points === undefined ? this.#followers.members : this.#followers.possiblyAffected(points);
     for (const follower of lost) follower.lose();
     for (const point of points ?? []) {
       const id = pointId(point);

@@ -4,11 +4,11 @@ import { utf8 } from '@shortlink/common/bytes.ts';
 import type { PointRow } from '../../core/statemachine/rows/keys.ts';
 import { pointId } from '../../core/statemachine/rows/point-id.ts';
 import { streamHeadKey, streamPointRow } from '../../core/statemachine/rows/stream-keys.ts';
-import { changeOfRow, fitting, pointOfCode } from './changes.ts';
+import { changeOfRow, limitToEvent, pointOfCode } from './changes.ts';
 import type { Change } from './changes.ts';
 import type { ShardInterest } from './interest.ts';
 import { nameAt, placeOfRevision, rangeAfter, revisionAt } from './listing-place.ts';
-import type { Follower, ShardFeed } from './shard-feed.ts';
+import type { Subscriber, ShardFeed } from './shard-feed.ts';
 import type { ExactState } from './shared-states.ts';
 import { matchesPattern, prefixOfPattern } from './stream-pattern.ts';
 
@@ -37,7 +37,7 @@ const pendingMaxBytes = 64 * 1024;
 /** The approximate overhead of a map entry, excluding its key. */
 const entryBytes = 64;
 /** Limits a page of stream names, because reading their heads delays other watches. */
-const toldMaxStreams = 256;
+const pageMaxStreams = 256;
 const start: ListingPlace = { done: 0, after: undefined };
 /** The position before anything is sent. No read returns index 0, because a shard first applies its leader's entry. */
 export const notBegun: ShardPosition = { index: 0, listing: start };
@@ -47,7 +47,7 @@ export const notBegun: ShardPosition = { index: 0, listing: start };
  * meantime become pending and are sent again. Once nothing is pending, the client's state is exact at the feed's
  * position (W-I1).
  */
-export class ShardWatch implements Follower {
+export class ShardWatch implements Subscriber {
   readonly feed: ShardFeed;
   readonly #interest: ShardInterest;
   readonly #wake: () => void;
@@ -182,13 +182,13 @@ export class ShardWatch implements Follower {
   }
 
   async #tellPending(): Promise<readonly Change[]> {
-    const taken = [...this.#pending.entries()].slice(0, this.feed.roomForPoints);
+    const taken = [...this.#pending.entries()].slice(0, this.feed.batchLimit);
     for (const [id] of taken) {
       this.#pending.delete(id);
       this.#pendingBytes -= id.length + entryBytes;
     }
     try {
-      const changes = fitting(await this.feed.read(taken.map(([, { point }]) => point)));
+      const changes = limitToEvent(await this.feed.read(taken.map(([, { point }]) => point)));
       for (const [id, noted] of taken.slice(changes.length)) this.#notePoint(id, noted);
       if (this.#pending.size === 0) this.#told = this.#behind ?? Math.max(this.#told, this.feed.position);
       return changes.map((change) => this.#asWatched(change));
@@ -230,8 +230,8 @@ export class ShardWatch implements Follower {
   async #list({ done, after }: ListingPlace): Promise<readonly Change[]> {
     const { points, ranges } = this.#interest;
     if (done < points.length) {
-      const some = points.slice(done, done + this.feed.roomForPoints);
-      const changes = fitting(await this.feed.read(some));
+      const some = points.slice(done, done + this.feed.batchLimit);
+      const changes = limitToEvent(await this.feed.read(some));
       this.#listed({ done: done + changes.length, after: undefined });
       return changes;
     }
@@ -250,7 +250,9 @@ export class ShardWatch implements Follower {
     const creatorId = creators[place];
     if (creatorId !== undefined) {
       const { links, nextRevision } = await this.feed.linksOf(creatorId, revisionAt(after));
-      const changes = fitting(links.map((link) => ({ kind: 'link', code: link.code, link, revision: link.revision })));
+      const changes = limitToEvent(
+        links.map((link) => ({ kind: 'link', code: link.code, link, revision: link.revision })),
+      );
       const next = changes.length < links.length ? links[changes.length - 1]?.createRevision : nextRevision;
       this.#listed(next === undefined ? { done: done + 1, after: undefined } : { done, after: placeOfRevision(next) });
       return changes;
@@ -261,8 +263,8 @@ export class ShardWatch implements Follower {
       return [];
     }
     const page = await this.feed.streamsFrom(prefixOfPattern(pattern), nameAt(after));
-    const found = page.names.filter((name) => matchesPattern(pattern, name)).slice(0, toldMaxStreams);
-    const next = found.length === toldMaxStreams ? found.at(-1) : page.next;
+    const found = page.names.filter((name) => matchesPattern(pattern, name)).slice(0, pageMaxStreams);
+    const next = found.length === pageMaxStreams ? found.at(-1) : page.next;
     const changes = await this.feed.read(found.map((name) => streamPointRow(streamHeadKey(name))));
     // The page may end with a stream that this client must not see, so the token holds the last name sent (W-I3).
     const last = found.at(-1);

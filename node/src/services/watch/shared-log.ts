@@ -59,7 +59,7 @@ export class SharedLog<Member> {
     const served = this.#waiting.filter(isServed);
     this.#waiting = this.#waiting.filter((one) => !isServed(one));
     const missed = points && this.#divide(new Set(served.map(({ member }) => member)), points);
-    const inDoubt = this.#members.leftInDoubt(points ?? []);
+    const inDoubt = this.#members.possiblyAffected(points ?? []);
     for (const { member, outcome } of served) {
       const isKnown = missed !== undefined && !inDoubt.has(member);
       outcome.resolve({ index, points: isKnown ? (missed.get(member) ?? new Map<string, PointRow>()) : undefined });

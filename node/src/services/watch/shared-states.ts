@@ -63,7 +63,7 @@ export class SharedStates<Member> {
 
   #divide(served: readonly Waiting<Member>[], { index, rows }: ShardChanges): ReadonlyMap<Member, ExactState> {
     const told = new Map(served.map(({ member }) => [member, new Set<Change>()]));
-    for (const member of this.#members.leftInDoubt(rows.map(({ point }) => point))) told.delete(member);
+    for (const member of this.#members.possiblyAffected(rows.map(({ point }) => point))) told.delete(member);
     for (const { point, change } of rows) {
       this.#members.each(point, pointId(point), (member) => {
         if (change === undefined) told.delete(member);

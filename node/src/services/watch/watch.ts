@@ -7,7 +7,7 @@
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { CancelTimer } from '../../ports/clock.ts';
 import type { Random } from '../../ports/random.ts';
-import { fitting } from './changes.ts';
+import { limitToEvent } from './changes.ts';
 import type { Change } from './changes.ts';
 import type { FeedTools } from './shard-feed.ts';
 import type { ShardWatch } from './shard-watch.ts';
@@ -191,7 +191,7 @@ export class Watch {
     const states = await Promise.all(this.#parts.map(async (part) => ({ part, state: await part.exactState() })));
     const exactAt = new Map(states.flatMap(({ part, state }) => (state ? [[part, state.index] as const] : [])));
     const changes = states.flatMap(({ state }) => state?.changes ?? []);
-    if (exactAt.size < states.length || fitting(changes).length < changes.length) return undefined;
+    if (exactAt.size < states.length || limitToEvent(changes).length < changes.length) return undefined;
     this.#exactAt = exactAt;
     return changes.length > 0 ? this.#tell(changes) : undefined;
   }

@@ -11,14 +11,14 @@ import { decodeProducer } from '../../statemachine/rows/stream-producer.ts';
 import type { ChunkRow } from '../format/chunk-row.ts';
 
 /** Retention bounds taken from the stream's newest head in the merge. */
-interface Lasting {
+interface RetentionBounds {
   /** Messages with lower numbers are gone. */
   readonly first: number;
   /** Producer rows from earlier incarnations of the stream are dropped. */
   readonly incarnation: number;
 }
 
-const everything: Lasting = { first: 0, incarnation: 0 };
+const everything: RetentionBounds = { first: 0, incarnation: 0 };
 
 /**
  * Consumes the newest version of each row in key order, so a stream's head arrives before its other rows. The first
@@ -55,7 +55,7 @@ export class RetainedRows {
     return batchNumberOf(row.key) < first ? messagesFrom(first, row) : row;
   }
 
-  #judge(value: Uint8Array): Lasting {
+  #judge(value: Uint8Array): RetentionBounds {
     const head = decodeStreamHead(value);
     const living = headAt(head, this.#asOfMs);
     if (living === undefined) return { first: head.next, incarnation: head.incarnation + 1 };

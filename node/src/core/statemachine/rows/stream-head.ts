@@ -4,7 +4,7 @@ import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter, varintSize } from '@shortlink/common/byte-writer.ts';
 import type { Deletions, DeletionSpan } from './stream-deletions.ts';
 import { firstKept } from './stream-retention.ts';
-import type { LeftOut, Retention, StreamMark } from './stream-retention.ts';
+import type { LeftOut, Retention, RetentionSample } from './stream-retention.ts';
 import { expectVersion } from './wire-fields.ts';
 
 /** Settings fixed when the stream is created. */
@@ -41,7 +41,7 @@ export interface StreamHead {
   readonly rewinds: readonly Rewind[];
   readonly retention: Retention;
   /** Retention samples, oldest first. The last one is at the stream's end. Empty without an age or size limit. */
-  readonly marks: readonly StreamMark[];
+  readonly marks: readonly RetentionSample[];
   /** Undefined until an individual message is deleted. */
   readonly deletions?: Deletions | undefined;
   /** For a hidden stream, the message that owns its parts. Undefined until that message is committed. */
@@ -124,7 +124,7 @@ export function decodeStreamHead(bytes: Uint8Array): StreamHead {
   const contentType = reader.text();
   const found = new Map<number, Uint8Array>();
   const rewinds: Rewind[] = [];
-  const marks: StreamMark[] = [];
+  const marks: RetentionSample[] = [];
   while (reader.remaining > 0) {
     const tag = reader.varint();
     if (tag === tags.mark) marks.push(readMark(reader));
@@ -203,12 +203,12 @@ function readOwner(value: Uint8Array): PartsOwner {
 }
 
 /** Every append rewrites all samples, so this avoids allocating an array for each. */
-export function writeMark(writer: ByteWriter, { number, timeMs, bytes }: StreamMark): void {
+export function writeMark(writer: ByteWriter, { number, timeMs, bytes }: RetentionSample): void {
   writer.varint(varintSize(number) + varintSize(timeMs) + varintSize(bytes));
   writer.varint(number).varint(timeMs).varint(bytes);
 }
 
-export function readMark(reader: ByteReader): StreamMark {
+export function readMark(reader: ByteReader): RetentionSample {
   const length = reader.varint();
   const end = reader.offset + length;
   const mark = { number: reader.varint(), timeMs: reader.varint(), bytes: reader.varint() };

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { firstKept, heldBytes, marksAfter, marksWithout, numbersAfterRewind } from './stream-retention.ts';
-import type { Retention, StreamMark } from './stream-retention.ts';
+import type { Retention, RetentionSample } from './stream-retention.ts';
 
 const appends = fc.array(
   fc.record({ count: fc.integer({ min: 1, max: 5 }), afterMs: fc.nat(3000), bytes: fc.integer({ min: 1, max: 50 }) }),
@@ -15,7 +15,7 @@ it('what a limit allows is kept, and the rest goes a sixteenth of the limit late
   fc.assert(
     fc.property(appends, limits, fc.nat(100_000), (all, retention, waitMs) => {
       const messages: { readonly number: number; readonly timeMs: number; readonly endBytes: number }[] = [];
-      let marks: readonly StreamMark[] = [];
+      let marks: readonly RetentionSample[] = [];
       let [first, next, timeMs, total] = [1, 1, 1000, 0];
       const head = () => ({ first, next, rewinds: [], retention, marks });
       for (const { count, afterMs, bytes } of all) {
@@ -52,7 +52,7 @@ it('a stream knows what it holds: exactly while nothing is gone, and otherwise n
   fc.assert(
     fc.property(steps, (all) => {
       const sizes: number[] = [];
-      let marks: readonly StreamMark[] = [];
+      let marks: readonly RetentionSample[] = [];
       let first = 1;
       for (const { bytes, cut } of all) {
         const next = sizes.push(bytes) + 1;

@@ -11,7 +11,7 @@ export interface Retention {
 }
 
 /** The messages before `number` were appended by `timeMs` and total `bytes`, including trimmed ones. */
-export interface StreamMark {
+export interface RetentionSample {
   readonly number: number;
   readonly timeMs: number;
   readonly bytes: number;
@@ -41,14 +41,15 @@ interface Kept {
   /** Where numbering stopped at each restore from backup, newest first. */
   readonly rewinds: readonly LeftOut[];
   readonly retention: Retention;
-  readonly marks: readonly StreamMark[];
+  readonly marks: readonly RetentionSample[];
 }
 
 /** Returns the first retained message number at the given time. */
 export function firstKept({ first, next, rewinds, retention, marks }: Kept, timeMs: number): number {
   const { messages, seconds = Infinity, bytes = Infinity } = retention;
   const total = marks.at(-1)?.bytes ?? 0;
-  const isOver = (mark: StreamMark): boolean => mark.timeMs + 1000 * seconds <= timeMs || total - mark.bytes >= bytes;
+  const isOver = (mark: RetentionSample): boolean =>
+    mark.timeMs + 1000 * seconds <= timeMs || total - mark.bytes >= bytes;
   const byMarks = marks.findLast(isOver)?.number ?? first;
   return Math.max(first, byMarks, messages === undefined ? first : numberBack(next, rewinds, messages));
 }
@@ -72,9 +73,9 @@ function numberBack(next: number, rewinds: Kept['rewinds'], count: number): numb
  */
 export function marksAfter(
   { retention, marks, first }: Kept,
-  end: StreamMark,
+  end: RetentionSample,
   maxBytes = Infinity,
-): readonly StreamMark[] {
+): readonly RetentionSample[] {
   const { seconds = Infinity, bytes = Infinity } = retention;
   const [before, last] = [marks.at(-2), marks.at(-1)];
   const added = { ...end, bytes: (last?.bytes ?? 0) + end.bytes };
@@ -90,19 +91,26 @@ export function marksAfter(
 }
 
 /** Drops trimmed samples except the last, which records how much has been trimmed. */
-export function neededMarks(marks: readonly StreamMark[], first: number): readonly StreamMark[] {
+export function neededMarks(marks: readonly RetentionSample[], first: number): readonly RetentionSample[] {
   const needed = marks.slice(Math.max(0, lastGone(marks, first)));
   return needed.length > marksMax ? needed.toSpliced(1, needed.length - marksMax) : needed;
 }
 
 /** Replaces the samples in the range of `closer` with those denser samples. */
-export function marksWith(marks: readonly StreamMark[], closer: readonly StreamMark[]): readonly StreamMark[] {
+export function marksWith(
+  marks: readonly RetentionSample[],
+  closer: readonly RetentionSample[],
+): readonly RetentionSample[] {
   const [from, to] = [closer[0]?.number ?? 0, closer.at(-1)?.number ?? 0];
   return [...marks.filter(({ number }) => number < from), ...closer, ...marks.filter(({ number }) => number > to)];
 }
 
 /** Adjusts the samples for the deletion of one message. */
-export function marksWithout(marks: readonly StreamMark[], number: number, bytes: number): readonly StreamMark[] {
+export function marksWithout(
+  marks: readonly RetentionSample[],
+  number: number,
+  bytes: number,
+): readonly RetentionSample[] {
   return marks.map((mark) => (mark.number > number ? { ...mark, bytes: Math.max(0, mark.bytes - bytes) } : mark));
 }
 
@@ -112,7 +120,7 @@ export function heldBytes({ first, marks }: Pick<Kept, 'first' | 'marks'>): numb
 }
 
 /** Returns the index of the last sample with no retained message before it, or -1. */
-function lastGone(marks: readonly StreamMark[], first: number): number {
+function lastGone(marks: readonly RetentionSample[], first: number): number {
   return marks.findLastIndex(({ number }) => number <= first);
 }
 

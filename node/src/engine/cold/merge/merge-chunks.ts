@@ -4,7 +4,7 @@ import { generationsOfMerge } from '../../../core/chunk/tail/chunk-properties.ts
 import { outputBytes } from '../../../core/lifecycle/choose-merge.ts';
 import type { MergePolicy } from '../../../core/lifecycle/choose-merge.ts';
 import type { Merged } from '../../../core/lifecycle/merge-events.ts';
-import { hullOf } from '../../../core/lifecycle/merge-rules.ts';
+import { combinedRangeOf } from '../../../core/lifecycle/merge-rules.ts';
 import { isBalanced } from '../../../core/lifecycle/row-balance.ts';
 import type { ChunkFormat } from '../../../core/lifecycle/types.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
@@ -50,7 +50,7 @@ async function buildOutputs(
 ): Promise<Merged> {
   const { record, clusterId, shard, policy, format } = job;
   const rows = new MergedRows(context, job);
-  const { firstGeneration, lastGeneration: generation } = hullOf(rows.inputs);
+  const { firstGeneration, lastGeneration: generation } = combinedRangeOf(rows.inputs);
   const generations = generationsOfMerge(firstGeneration, generation);
   const writer = new OutputWriter(context, {
     names: { generation, index: record.id, term: record.term },

@@ -19,13 +19,13 @@ import { pageOf } from '../stream-page.ts';
 import type { StreamPage } from '../stream-page.ts';
 
 /** The TTL of parts that no message references yet. */
-export const unnamedSeconds = 3600;
+export const uncommittedTtlSeconds = 3600;
 /** Long enough for an upload to survive a leader change. */
 const timeoutMs = 30_000;
 const pageMaxBytes = 1024 * 1024;
 const settings: StreamSettings = {
   contentType: 'application/octet-stream',
-  ttlSeconds: unnamedSeconds,
+  ttlSeconds: uncommittedTtlSeconds,
   expiresAtMs: undefined,
   startsClosed: false,
 };

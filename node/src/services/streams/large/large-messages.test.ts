@@ -13,7 +13,7 @@ import { StreamJanitor } from '../maintenance/stream-janitor.ts';
 import { newStreamService } from '../streams.ts';
 import type { Append, StreamService } from '../streams.ts';
 import type { Pieces } from './cut-parts.ts';
-import { unnamedSeconds } from './hidden-streams.ts';
+import { uncommittedTtlSeconds } from './hidden-streams.ts';
 import { newLargeMessages } from './large-messages.ts';
 import type { LargeMessages } from './large-messages.ts';
 
@@ -125,7 +125,7 @@ it('the parts of a node that has died are freed after an hour', async () => {
     })(),
   );
   await expect.poll(() => shards.storedBytes, patiently).toBeGreaterThan(1.9 * mib);
-  shards.nowMs += 1000 * (unnamedSeconds - 1);
+  shards.nowMs += 1000 * (uncommittedTtlSeconds - 1);
   await janitor.round();
   expect(shards.storedBytes).toBeGreaterThan(1.9 * mib);
   shards.nowMs += 1000;

@@ -24,7 +24,7 @@ export interface PartsTools extends ServiceDependencies {
 
 export const partBytes = 256 * 1024;
 /** An upload buffers at most this many parts, plus one. */
-const underWayMax = 8;
+const inFlightMax = 8;
 
 /** Writes all parts. On failure, the caller must free the parts already written. */
 export async function writeParts(
@@ -84,7 +84,7 @@ class PartsOnTheirWay {
     this.#underWay.add(work);
     // The first part creates the stream.
     if (number === 1) await work;
-    else if (this.#underWay.size >= underWayMax) await Promise.race(this.#underWay);
+    else if (this.#underWay.size >= inFlightMax) await Promise.race(this.#underWay);
   }
 
   async settled(): Promise<void> {

@@ -77,7 +77,7 @@ export const appendStream: CommandSpec<AppendStream> = {
 };
 
 /** The existing state that an append builds on. */
-interface Ground {
+interface PriorState {
   /** Undefined if the append creates the stream. */
   readonly living: StreamHead | undefined;
   /** The previous stream with this name. */
@@ -86,19 +86,19 @@ interface Ground {
 }
 
 function apply(context: ApplyContext, command: AppendStream): CommandResult {
-  const ground = findGround(context, command);
-  if ('kind' in ground) return ground;
+  const prior = loadPriorState(context, command);
+  if ('kind' in prior) return prior;
   const { name, messages, parts, maxBytes } = command;
   const { timeMs } = context.state;
-  const base = ground.living ?? newHead(ground.former, command, timeMs);
+  const base = prior.living ?? newHead(prior.former, command, timeMs);
   const count = countOfMessages(messages);
   const head = count === 0 ? base : continued(base, command);
-  if (!hasNumbersFor(head, count)) return streamResult('noNumbers', ground.living);
+  if (!hasNumbersFor(head, count)) return streamResult('noNumbers', prior.living);
   const unmet = unmetCondition(command, head);
   // Report the number that would be assigned. After a rebuild, it differs from the stream's end.
-  if (unmet !== undefined) return streamResult(unmet, unmet === 'expected' ? head : ground.living);
+  if (unmet !== undefined) return streamResult(unmet, unmet === 'expected' ? head : prior.living);
   const violation = validateMessages(command, base, timeMs);
-  if (violation !== undefined) return streamResult(violation, ground.living);
+  if (violation !== undefined) return streamResult(violation, prior.living);
   const bytes = messages.length + (parts?.bytes ?? 0);
   const revision = nextRevision(context);
   if (count > 0) addBatch(context, name, { number: head.next, batch: encodeBatch(timeMs, messages) }, revision);
@@ -110,14 +110,14 @@ function apply(context: ApplyContext, command: AppendStream): CommandResult {
     order: command.order ?? head.order,
     marks: count === 0 ? head.marks : marksAfter(head, { number: head.next + count, timeMs, bytes }, maxBytes),
   };
-  putHead(context, name, { head: after, wasLiving: ground.living !== undefined }, revision);
+  putHead(context, name, { head: after, wasLiving: prior.living !== undefined }, revision);
   const { epoch = 0, sequence = 0 } = command.producer ?? {};
-  if (command.producer !== undefined) remember(context, command, { head: after, known: ground.known, revision });
+  if (command.producer !== undefined) remember(context, command, { head: after, known: prior.known, revision });
   return streamResult('done', after, { first: head.next, epoch, sequence });
 }
 
 /** Loads the rows that an append depends on, or returns a result if there is nothing to write. */
-function findGround(context: ApplyContext, command: AppendStream): Ground | CommandResult {
+function loadPriorState(context: ApplyContext, command: AppendStream): PriorState | CommandResult {
   const { name, create, producer } = command;
   const found = findHead(context, name, command.cold);
   if (found === 'lookAgain') return { kind: 'lookAgain' };

@@ -10,7 +10,7 @@ import { readMark, writeMark } from '../../rows/stream-head.ts';
 import type { StreamHead } from '../../rows/stream-head.ts';
 import { streamBatchKey, streamHeadKey, streamPoint, streamPointRow } from '../../rows/stream-keys.ts';
 import { changedRetention, firstKept, marksWith, marksWithout, neededMarks } from '../../rows/stream-retention.ts';
-import type { Retention, StreamMark } from '../../rows/stream-retention.ts';
+import type { Retention, RetentionSample } from '../../rows/stream-retention.ts';
 import {
   readName,
   readOptional,
@@ -49,7 +49,7 @@ export interface ChangeStream {
   readonly text: string | undefined;
   /** An undefined limit is left unchanged; 0 removes the limit. */
   readonly retention: Retention;
-  readonly marks?: readonly StreamMark[];
+  readonly marks?: readonly RetentionSample[];
   readonly cold?: ColdLookupResult | undefined;
   readonly coldBatch?: ColdLookupResult | undefined;
 }
@@ -159,7 +159,7 @@ function read(reader: ByteReader): ChangeStream {
     coldBatch: readColdLookup(reader),
   };
   if (command.action !== 'keepMarked') return command;
-  const marks: StreamMark[] = [];
+  const marks: RetentionSample[] = [];
   for (let left = reader.varint(); left > 0; left--) marks.push(readMark(reader));
   return { ...command, marks };
 }

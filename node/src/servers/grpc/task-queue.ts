@@ -11,7 +11,7 @@ const guessShare = 1 / 8;
  * Runs tasks in FIFO order, limiting concurrency so that their estimated results fit in `maxBytes`. A task that cannot
  * deliver its result applies backpressure to later tasks.
  */
-export class Turns {
+export class TaskQueue {
   readonly #maxBytes: number;
   readonly #waiting: ((heldBytes: number) => void)[] = [];
   #heldBytes = 0;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, it } from 'vitest';
-import { Turns } from './turns.ts';
+import { TaskQueue } from './task-queue.ts';
 
 /** Work that ends when the test says so. */
 function newWork() {
@@ -18,7 +18,7 @@ async function settled(): Promise<void> {
 }
 
 it('does one piece after the other while results are large, and many at once when they are small', async () => {
-  const turns = new Turns(10_000);
+  const turns = new TaskQueue(10_000);
   const large = [newWork(), newWork(), newWork()];
   for (const { run } of large) void turns.run(run);
   await settled();
@@ -37,7 +37,7 @@ it('does one piece after the other while results are large, and many at once whe
 });
 
 it('goes on after a failure, which is that of the work alone', async () => {
-  const turns = new Turns(1);
+  const turns = new TaskQueue(1);
   const [bad, good] = [newWork(), newWork()];
   const failed = turns.run(bad.run);
   const done = turns.run(good.run);
