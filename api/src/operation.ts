@@ -11,6 +11,7 @@ export const tags = {
   keys: 'An ordered key-value store.',
   changes: 'Transactions over a link, a key and streams.',
   streams: 'Streams and their messages. Use the live listener to subscribe to them.',
+  access: 'API keys and browser sessions.',
   tokens: 'Short-lived signed tokens.',
   cluster: 'Nodes, shards and replicas.',
   admin: 'Cluster administration.',

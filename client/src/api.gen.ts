@@ -197,6 +197,42 @@ export interface Methods {
     /** The token ID. */
     readonly id: string;
   }, options?: CallOptions) => Promise<void>;
+  /** Create an API key. Only this response contains the token. A retry with the same idempotency key returns the same key with an additional token. The node must have authentication enabled. */
+  readonly createApiKey: (input: {
+    readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
+    readonly body: Loose<NewApiKey>;
+  }, options?: CallOptions) => Promise<CreatedApiKey>;
+  /** List API keys. */
+  readonly listApiKeys: (input?: {
+    /** Maximum page size. */
+    readonly limit?: number | undefined;
+    /** The nextCursor of the previous page. */
+    readonly cursor?: string | undefined;
+  }, options?: CallOptions) => Promise<ApiKeyPage>;
+  /** Get an API key. */
+  readonly getApiKey: (input: {
+    /** The key ID. */
+    readonly id: string;
+  }, options?: CallOptions) => Promise<ApiKey>;
+  /** Change the expiry of an API key. */
+  readonly updateApiKey: (input: {
+    /** The key ID. */
+    readonly id: string;
+    readonly body: Loose<ApiKeyChanges>;
+  }, options?: CallOptions) => Promise<ApiKey>;
+  /** Revoke an API key. Permanently invalidates the key, its sessions and its signed tokens. The key stays listed for 30 days. */
+  readonly revokeApiKey: (input: {
+    /** The key ID. */
+    readonly id: string;
+  }, options?: CallOptions) => Promise<void>;
+  /** Identify the caller. Works with any credential, not only with a session cookie. */
+  readonly getSession: (input?: Record<string, never>, options?: CallOptions) => Promise<Session>;
+  /** Sign in. Exchanges a token for a session cookie that lasts 12 hours. This request, and every request that uses the cookie, must be same-origin and send `X-Shortlink-Session: 1`. */
+  readonly createSession: (input: {
+    readonly body: Loose<NewSession>;
+  }, options?: CallOptions) => Promise<Session>;
+  /** Sign out. */
+  readonly deleteSession: (input?: Record<string, never>, options?: CallOptions) => Promise<void>;
   /** Get the cluster status. */
   readonly getCluster: (input?: Record<string, never>, options?: CallOptions) => Promise<Cluster>;
   /** Raise the feature level. This cannot be undone. */
@@ -267,6 +303,32 @@ export interface Methods {
   readonly getChunkJob: (input?: Record<string, never>, options?: CallOptions) => Promise<UpkeepJob>;
   /** Get the OpenAPI document. */
   readonly getDescription: (input?: Record<string, never>, options?: CallOptions) => Promise<Document>;
+}
+
+export interface ApiKey {
+  readonly id: string;
+  readonly name: string;
+  /** `custom` means that individual grants apply. */
+  readonly role: "viewer" | "member" | "editor" | "admin" | "custom";
+  readonly grants?: ReadonlyArray<string>;
+  readonly creatorId: string;
+  readonly status: "active" | "expired" | "revoked";
+  readonly createdAt: string;
+  readonly createdBy: string;
+  readonly expiresAt?: string;
+  readonly revokedAt?: string;
+  /** Updated about once an hour. */
+  readonly lastUsedAt?: string;
+}
+
+export interface ApiKeyChanges {
+  /** A past time expires the key now. Null removes the expiry. */
+  readonly expiresAt: string | null;
+}
+
+export interface ApiKeyPage {
+  readonly apiKeys: ReadonlyArray<ApiKey>;
+  readonly nextCursor?: string;
 }
 
 export type BatchResult = {
@@ -437,6 +499,23 @@ export interface CollectedObject {
   readonly standing: "garbage" | "orphan";
   /** Null: it was, or would be, deleted. age: it was in use recently. manifest: the latest manifest still lists it. */
   readonly waitsFor: "age" | "manifest" | null;
+}
+
+export interface CreatedApiKey {
+  readonly id: string;
+  readonly name: string;
+  /** `custom` means that individual grants apply. */
+  readonly role: "viewer" | "member" | "editor" | "admin" | "custom";
+  readonly grants?: ReadonlyArray<string>;
+  readonly creatorId: string;
+  readonly status: "active" | "expired" | "revoked";
+  readonly createdAt: string;
+  readonly createdBy: string;
+  readonly expiresAt?: string;
+  readonly revokedAt?: string;
+  /** Updated about once an hour. */
+  readonly lastUsedAt?: string;
+  readonly token: string;
 }
 
 export interface DigestVote {
@@ -636,6 +715,18 @@ export interface MessagePage {
   };
 }
 
+export interface NewApiKey {
+  /** The person or program. It appears in link history. */
+  readonly name: string;
+  /** viewer: reads all links. member: manages only its own links. editor: manages all links. admin: full access. */
+  readonly role?: "viewer" | "member" | "editor" | "admin";
+  /** Individual grants instead of a role, such as `read stream=news.*`. */
+  readonly grants?: ReadonlyArray<string>;
+  /** The creator of links made with this key. Defaults to the name. Members with the same creator share links. */
+  readonly creatorId?: string;
+  readonly expiresAt?: string | null;
+}
+
 export interface NewLink {
   readonly url: string;
   /** Generated if omitted. */
@@ -654,6 +745,11 @@ export interface NewLink {
 
 export interface NewLinks {
   readonly links: ReadonlyArray<NewLink>;
+}
+
+export interface NewSession {
+  /** An API key or a static token. */
+  readonly token: string;
 }
 
 export interface NewToken {
@@ -806,6 +902,18 @@ export interface SearchPage {
   readonly complete: boolean;
 }
 
+export interface Session {
+  /** False if the node runs without authentication, so that everyone is an admin. */
+  readonly authentication: boolean;
+  readonly name: string;
+  /** `custom` means that individual grants apply. */
+  readonly role: "viewer" | "member" | "editor" | "admin" | "custom";
+  readonly scope?: "api" | "admin";
+  /** The default creator of new links. */
+  readonly creatorId?: string;
+  readonly expiresAt?: string;
+}
+
 export interface Shard {
   readonly id: number;
   /** The first routing key, in hexadecimal. */
@@ -903,6 +1011,8 @@ export interface Token {
   readonly expiresAt: string;
   /** Time until expiry, for clients with an inaccurate clock. */
   readonly ttlSeconds: number;
+  /** Grants that probably do not match what was intended. */
+  readonly warnings?: ReadonlyArray<string>;
 }
 
 export interface Transfer {

@@ -15,6 +15,8 @@ export interface SignedToken {
   readonly expiresAt: string;
   /** The token's lifetime when it was issued. */
   readonly ttlSeconds: number;
+  /** Grants that probably do not match what was intended. */
+  readonly warnings?: readonly string[];
 }
 
 /** A token is renewed after this fraction of its lifetime. */

@@ -14,8 +14,8 @@ import { CredentialsFile } from '../../node/src/adapters/object-store/s3-credent
 import { queryTerms } from '../../node/src/adapters/search/terms.ts';
 import { loadConfig } from '../../node/src/config/load.ts';
 import { options } from '../../node/src/config/options.ts';
-import { parseAdminToken, parseTokens } from '../../node/src/servers/auth/authenticator.ts';
 import { readSignedToken, signToken } from '../../node/src/servers/auth/signed-token.ts';
+import { parseAdminToken, parseTokens } from '../../node/src/servers/auth/tokens-file.ts';
 import { messagesOf } from '../../node/src/servers/live/streams/messages.ts';
 import { RequestReader } from '../../node/src/servers/redirect/request-reader.ts';
 import { contentTypeOf } from '../../node/src/servers/shared/content-type.ts';
@@ -57,7 +57,7 @@ const signedToken = signToken(generateKeyPairSync('ed25519').privateKey, {
   name: 'page',
   issuerId: 'line:page',
   grants: ['watch code=hello'],
-  endsAtMs: 1_800_000_000_000,
+  expiresAtMs: 1_800_000_000_000,
 });
 const sha256 = (bytes: Uint8Array): Uint8Array => createHash('sha256').update(bytes).digest();
 const watched = new Uint8Array(16);

@@ -3,7 +3,7 @@
 import { decodeText } from '@shortlink/common/decode-text.ts';
 import { readTogether } from './adapters/system/file-snapshot.ts';
 import type { Config } from './config/options.ts';
-import { parseAdminToken, parseTokens } from './servers/auth/authenticator.ts';
+import { parseAdminToken, parseTokens } from './servers/auth/tokens-file.ts';
 import { parseTls } from './threads/tls-files.ts';
 import type { TlsPart, TlsRules } from './threads/tls-files.ts';
 

@@ -60,7 +60,7 @@ export class ClientListeners {
       maintenance: chunks?.connectMaintenance(),
       search: this.#search?.query,
     });
-    services.onMap((map) => access.signed.keys.useMap(map));
+    access.attach(services);
     this.#config = config;
     this.#startWorkers = () => startWorkers(config, dependencies);
     this.#startJanitor = () => services.newStreamJanitor(onError);
@@ -68,6 +68,8 @@ export class ClientListeners {
       ...services,
       authenticator: access.authenticator,
       signed: access.signed,
+      allowedHosts: config.auth.allowedHosts,
+      strictHostCheck: config.auth.strictHostCheck,
       metrics,
       timeoutMs: config.request.timeoutMs,
       idleTimeoutMs: config.connections.idleTimeoutMs,

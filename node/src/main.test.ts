@@ -44,7 +44,7 @@ async function run(flags: readonly string[]): Promise<{ readonly code: unknown; 
 describe('a node that cannot start says why in one sentence', () => {
   it.each([
     ['a file for its folder', () => ['--data.dir', join(folder, 'text')], /cannot use data directory/],
-    ['tokens that are none', () => ['--auth.tokensFile', join(folder, 'text')], /tokens file: line 1 is not/],
+    ['tokens that are none', () => ['--auth.tokensFile', join(folder, 'text')], /tokens file: line 1 must/],
     ['a folder for a file', () => ['--node.fenceFile', folder], /cannot read .*: EISDIR/],
     [
       'certificates that are none',

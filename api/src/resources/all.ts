@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { apiKeyOperations, sessionOperations } from './access.ts';
 import { changeOperations } from './changes.ts';
 import { chunkJobOperations } from './chunk-jobs.ts';
 import { chunkOperations } from './chunks.ts';
@@ -20,6 +21,8 @@ export const operations = {
   ...changeOperations,
   ...streamOperations,
   ...tokenOperations,
+  ...apiKeyOperations,
+  ...sessionOperations,
   ...clusterOperations,
   ...chunkOperations,
   ...chunkJobOperations,

@@ -28,6 +28,7 @@ const token = z
     token: z.string().optional().describe('Omitted if the token is in the cookie.'),
     expiresAt: timestamp,
     ttlSeconds: z.int().describe('Time until expiry, for clients with an inaccurate clock.'),
+    warnings: z.array(z.string()).optional().describe('Grants that probably do not match what was intended.'),
   })
   .meta({ id: 'Token' });
 

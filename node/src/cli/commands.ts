@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import type { Program } from '@shortlink/common/cli/program-description.ts';
 import { version } from '../telemetry/version.ts';
 import { addNodeCommand } from './commands/add-node.ts';
+import { apiKeyCreate, apiKeyExpire, apiKeyList, apiKeyRevoke, whoamiCommand } from './commands/api-key.ts';
 import { changeCommand } from './commands/change.ts';
 import { chunkDump, chunkInspect, chunkVerify } from './commands/chunk-file.ts';
 import { chunkGcCommand } from './commands/chunk-gc.ts';
@@ -54,6 +55,11 @@ export const shortlink: Program = {
     streamTrim,
     streamConfigure,
     streamDelete,
+    apiKeyCreate,
+    apiKeyList,
+    apiKeyExpire,
+    apiKeyRevoke,
+    whoamiCommand,
     infoCommand,
     pingCommand,
     transferCommand,

@@ -60,7 +60,7 @@ export function checkPublicUrl(text: string): string | undefined {
   return 'not an ASCII http or https URL without credentials, query or fragment, such as https://go.example.com';
 }
 
-function checkHost(text: string): string | undefined {
+export function checkHost(text: string): string | undefined {
   return /^[\p{L}\p{N}][\p{L}\p{M}\p{N}.-]{0,252}(?::\d{1,5})?$/u.test(text) ? undefined : 'not host or host:port';
 }
 

@@ -2,6 +2,7 @@
 // Defines the options of a node, with their defaults, limits and descriptions.
 import type { Nested, OptionTable, RawValues, Values } from '@shortlink/common/options.ts';
 import { checkListenAddress, checkNamedAddress, checkOptionalAddress, checkReachableAddress } from './addresses.ts';
+import { authOptions } from './auth-options.ts';
 import { chunkOptions } from './chunk-options.ts';
 import { linkOptions } from './link-options.ts';
 import { liveOptions } from './live-options.ts';
@@ -284,29 +285,7 @@ export const options = {
     default: '',
     help: 'PEM file with the private key for tls.api.certFile.',
   },
-  'auth.tokensFile': {
-    kind: 'string',
-    path: true,
-    default: '',
-    help:
-      'File that lists API tokens and their scopes. Reloaded when it changes. Authentication is disabled unless ' +
-      'this option, auth.adminTokenFile or auth.clientCaFile is set.',
-  },
-  'auth.adminTokenFile': {
-    kind: 'string',
-    path: true,
-    default: '',
-    help:
-      'File, such as a mounted Secret, that contains one plaintext token with the admin scope. Works with or ' +
-      'without auth.tokensFile.',
-  },
-  'auth.clientCaFile': {
-    kind: 'string',
-    path: true,
-    default: '',
-    help: 'PEM file with a CA whose client certificates the APIs accept.',
-  },
-
+  ...authOptions,
   ...objectStoreOptions,
   ...chunkOptions,
   ...streamOptions,

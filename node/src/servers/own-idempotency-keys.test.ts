@@ -19,7 +19,7 @@ async function start() {
   const put = async (token: string, key: string, value = 'v') =>
     api.ask('PUT', `/api/v1/keys/${key}`, { token, headers, body: { value } });
   const sign = (grants: readonly string[], ttlMs = 60_000): string =>
-    api.signed.keys.sign({ ...forApp, grants, endsAtMs: Date.now() + ttlMs });
+    api.signed.keys.sign({ ...forApp, grants, expiresAtMs: Date.now() + ttlMs });
   return { ...api, put, sign };
 }
 

@@ -8,11 +8,14 @@ import { openTokenKey } from '../adapters/system/token-key.ts';
 import { WatchedFiles } from '../adapters/system/watched-files.ts';
 import type { FollowEvents } from '../adapters/system/watched-files.ts';
 import type { Config } from '../config/options.ts';
-import { newAuthenticator, parseAdminToken, parseTokens } from '../servers/auth/authenticator.ts';
+import { newAuthenticator } from '../servers/auth/authenticator.ts';
 import type { Authenticator } from '../servers/auth/authenticator.ts';
 import type { TokenEntry } from '../servers/auth/credentials.ts';
+import type { StoredCredentials } from '../servers/auth/principal-resolver.ts';
 import type { SignedTokens } from '../servers/auth/principals.ts';
 import { TokenKeys } from '../servers/auth/token-keys.ts';
+import { parseAdminToken, parseTokens } from '../servers/auth/tokens-file.ts';
+import type { Services } from './services.ts';
 import { followTls } from './tls-files.ts';
 
 /** The certificate that a port shows to clients. It follows its files. */
@@ -27,18 +30,20 @@ export interface ServerCertificate {
 /** How clients of the APIs are authenticated, and the certificates that the APIs show them. */
 export interface ClientAccess {
   readonly authenticator: Authenticator;
-  /** Its keys must be told each cluster map. */
   readonly signed: SignedTokens;
   /** For `api.address` and `grpc.address`; undefined when they speak plain text. */
   readonly certificate: ServerCertificate | undefined;
   /** For `api.tlsAddress` and `grpc.tlsAddress`; undefined when there are no such ports. */
   readonly tlsCertificate: ServerCertificate | undefined;
+  /** Connects authentication to the cluster, which holds signing keys, API keys and sessions. */
+  attach(services: Pick<Services, 'apiKeys' | 'sessions' | 'onMap'>): void;
   stop(): void;
 }
 
 /** @throws Error when a file cannot be used */
 export function openClientAccess(config: Config, logger: Logger): ClientAccess {
   const tokens = followTokens(config, {
+    onWarning: (message) => logger.warn({}, message),
     onChange: (entries) => logger.info({ tokens: entries.length }, 'reloaded API tokens'),
     onTrouble: (error) => logger.error({ err: error }, 'cannot reload API tokens; keeping the previous tokens'),
   });
@@ -51,11 +56,21 @@ export function openClientAccess(config: Config, logger: Logger): ClientAccess {
   const certificate = acceptsCertificates ? show(tls.peer) : undefined;
   const tlsCertificate = tls.api.certFile === '' ? undefined : show(tls.api);
   const signed = { keys: new TokenKeys(() => openTokenKey(config.data.dir)), clock: systemClock };
+  let stored: StoredCredentials | undefined;
   return {
-    authenticator: newAuthenticator(tokens === undefined ? undefined : () => tokens.value, acceptsCertificates, signed),
+    authenticator: newAuthenticator(
+      tokens === undefined ? undefined : () => tokens.value,
+      acceptsCertificates,
+      signed,
+      () => stored,
+    ),
     signed,
     certificate,
     tlsCertificate,
+    attach: (services) => {
+      stored = services;
+      services.onMap((map) => signed.keys.useMap(map));
+    },
     stop: () => {
       tokens?.stop();
       certificate?.stop();
@@ -102,10 +117,14 @@ function showCertificate<P extends 'ca' | 'cert' | 'key'>(
  */
 function followTokens(
   { auth: { tokensFile, adminTokenFile } }: Config,
-  events: FollowEvents<readonly TokenEntry[]>,
+  events: FollowEvents<readonly TokenEntry[]> & { readonly onWarning: (message: string) => void },
 ): WatchedFiles<readonly TokenEntry[]> | undefined {
   const sources = [
-    { path: tokensFile, parse: parseTokens, isOptional: adminTokenFile !== '' },
+    {
+      path: tokensFile,
+      parse: (text: string) => parseTokens(text, events.onWarning),
+      isOptional: adminTokenFile !== '',
+    },
     { path: adminTokenFile, parse: (text: string) => [parseAdminToken(text)], isOptional: false },
   ].filter(({ path }) => path !== '');
   if (sources.length === 0) return undefined;

@@ -35,7 +35,7 @@ root.run(async () => {
   parts.defer(() => access.stop());
   const services = newServices(config, shares, { engine, coldTier, maintenance: undefined });
   const { watches, streams, largeMessages, streamTails: tails } = services;
-  services.onMap((map) => access.signed.keys.useMap(map));
+  access.attach(services);
   const onError = (error: unknown): void =>
     logger.error({ err: error }, 'watch or stream request failed with an internal error');
   const random = new SystemRandom();
@@ -72,6 +72,8 @@ root.run(async () => {
       routes,
       authenticator: access.authenticator,
       origins: config.live.origins,
+      allowedHosts: config.auth.allowedHosts,
+      strictHostCheck: config.auth.strictHostCheck,
       maxConnections,
       idleTimeoutMs: config.connections.idleTimeoutMs,
       tls: certificate?.tls,

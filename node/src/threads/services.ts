@@ -10,6 +10,8 @@ import type { ClusterMap } from '../core/cluster/cluster-map.ts';
 import { RemoteMaintenance } from '../engine/client/maintenance-channel.ts';
 import { remoteSearch } from '../engine/client/remote-search.ts';
 import type { SearchEndpoint } from '../ports/search-index.ts';
+import { ApiKeys } from '../services/access/api-keys.ts';
+import { Sessions } from '../services/access/sessions.ts';
 import { newChunkService } from '../services/admin/chunks.ts';
 import type { ChunkService } from '../services/admin/chunks.ts';
 import { newMaintenanceService } from '../services/admin/maintenance-service.ts';
@@ -43,6 +45,8 @@ import { portChannel, soon } from './port-channel.ts';
 export interface Services {
   readonly links: LinksService;
   readonly search: SearchService;
+  readonly apiKeys: ApiKeys;
+  readonly sessions: Sessions;
   readonly kv: KvService;
   readonly changes: ChangeService;
   readonly watches: WatchService;
@@ -100,6 +104,8 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
   return {
     links: newLinksService(dependencies, policy),
     search: newSearchService(dependencies, config.search.enabled ? newIndexRouter(dependencies, indexes) : undefined),
+    apiKeys: new ApiKeys(dependencies),
+    sessions: new Sessions(dependencies),
     kv: newKvService(dependencies),
     changes: newChangeService(dependencies, policy),
     watches: newWatchService(followed, feeds),

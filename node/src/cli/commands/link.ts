@@ -8,15 +8,12 @@ import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { clientOf } from '../client/api-client.ts';
 import { apiOf, checkHeaderValue, clientFlags, readFlags } from '../client/client-flags.ts';
+import { expiryFlags, expiryOf } from '../client/expiry-flags.ts';
 import { AnswerAge } from '../output/answer-age.ts';
 import { linkListText, linkText } from '../output/link-text.ts';
 import { printResult } from '../output/print-result.ts';
 
 const codeArgument = { name: 'code', help: 'the code of the link' } as const;
-const expiryFlags = {
-  'expires-at': { kind: 'string', unit: 'TIME', help: 'When the link expires, as RFC 3339: 2030-01-31T00:00:00Z.' },
-  'expires-in': { kind: 'durationMs', min: 1, max: 100 * 365 * 86_400_000, help: 'Time until the link expires: 90d.' },
-} as const;
 const mutationFlags = {
   'idempotency-key': {
     kind: 'string',
@@ -167,16 +164,4 @@ function codeOf({ code }: { readonly code: string }): string {
   if (code === '' || code.split('/').some(isDotSegment))
     throw new CliError('notFound', `link "${code}" does not exist`);
   return code;
-}
-
-function expiryOf(flags: { 'expires-at': string | undefined; 'expires-in': number | undefined }): string | undefined {
-  const { 'expires-at': at, 'expires-in': inMs } = flags;
-  if (at !== undefined && inMs !== undefined)
-    throw new CliError('usage', 'give --expires-at or --expires-in, not both');
-  if (inMs !== undefined) return new Date(Date.now() + inMs).toISOString();
-  // `date --rfc-3339` writes a space for the T, and `date -Ins` a comma for the point. Nodes of release 0.1 refuse both.
-  return at
-    ?.trim()
-    .replace(/^(\d{4}-\d\d-\d\d) +(?=\d)/, '$1T')
-    .replace(',', '.');
 }

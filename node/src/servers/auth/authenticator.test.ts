@@ -3,7 +3,8 @@ import { createHash } from 'node:crypto';
 import type { Permission } from '@shortlink/api/permissions.ts';
 import { expect, test } from 'vitest';
 import { exposureProblem } from '../shared/listen.ts';
-import { newAuthenticator, parseAdminToken, parseTokens } from './authenticator.ts';
+import { newAuthenticator } from './authenticator.ts';
+import { parseAdminToken, parseTokens } from './tokens-file.ts';
 
 const hash = (token: string) => createHash('sha256').update(token).digest('hex');
 const file = `# tokens\napi ${hash('a')} the app\r\n\nadmin ${hash('b').toUpperCase()} root # on call\n`;
@@ -32,7 +33,7 @@ test.each([
   `live ${hash('a')} x | watch key=%`,
 ])('%j is refused by its line number alone', (line) => {
   expect(() => parseTokens(`# first\n${line}`)).toThrow(
-    'tokens file: line 2 is not "api|admin sha256hex name" or "limited',
+    'tokens file: line 2 must have the form "api|admin sha256hex name" or "limited',
   );
 });
 
@@ -67,7 +68,7 @@ test('the tokens that count are those of the moment', () => {
 });
 
 test.each(['', ' \n', 'two words', 'a\nb', 'ü'])('%j is no admin token', (text) => {
-  expect(() => parseAdminToken(text)).toThrow('does not hold one token');
+  expect(() => parseAdminToken(text)).toThrow('must contain one token');
 });
 
 test('a client certificate opens both scopes where they are accepted', () => {
@@ -121,4 +122,11 @@ test.each(['limited', 'live'])('a token of scope %s is for its grants alone', (s
   ];
   expect([new Set(granted), new Set(refused)]).toEqual([new Set([true]), new Set([false])]);
   expect(authenticator.authenticate(credentials, 'api').kind).toBe('forbidden');
+});
+
+test('a tokens file with wildcards that cannot match loads with warnings', () => {
+  const warnings: string[] = [];
+  const line = `limited ${'0'.repeat(64)} page | watch code=*, read stream=news/*, read stream=news.*, read key=%2A`;
+  expect(parseTokens(line, (warning) => warnings.push(warning))).toHaveLength(1);
+  expect(warnings).toEqual([expect.stringContaining('code=*'), expect.stringContaining('news/*')]);
 });

@@ -1,133 +1,104 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides whether a token or a client certificate permits a request to the APIs.
-import { createHash } from 'node:crypto';
-import { scopes } from '@shortlink/api/permissions.ts';
+// How authentication works. A listener collects a request's credentials, and the authenticator resolves them to a
+// principal, which has either a scope or a list of grants. There are five kinds of credential:
+//
+// - Client certificates and static tokens are checked against local files, so they work without quorum.
+// - API keys and sessions are replicated records. `load` reads them into a cache.
+// - Signed tokens are JWTs, verified with the public keys in the cluster map.
+//
+// Sessions and signed tokens depend on a parent credential, which is looked up on every check, so revoking the parent
+// revokes them too. All checks after `load` are synchronous. Long-lived requests repeat them every `recheckMs`, which is
+// how a revocation closes subscriptions.
 import type { Permission, Scope } from '@shortlink/api/permissions.ts';
-import { limits } from '@shortlink/common/limits.ts';
+import type { ServiceError } from '@shortlink/common/errors.ts';
+import { freshMs } from '../../services/access/record-cache.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
-import { callerOf } from './authorization.ts';
+import { callerOf, hasScope, missingGrant, missingPermission, missingScope, missingToken } from './authorization.ts';
 import type { Credentials, TokenEntry } from './credentials.ts';
-import { parseGrants } from './grants.ts';
-import { holderOfAll, newHolders } from './principals.ts';
+import { PrincipalResolver } from './principal-resolver.ts';
+import type { StoredCredentials } from './principal-resolver.ts';
+import { scopedPrincipal } from './principals.ts';
 import type { Principal, SignedTokens } from './principals.ts';
 
-export type AuthResult =
-  | { readonly kind: 'granted'; readonly actor: Caller }
-  /** `hasEnded`: the token was good, and a new one mends it. */
-  | { readonly kind: 'unauthenticated'; readonly hasEnded?: true }
-  | { readonly kind: 'forbidden' };
+type Rejection =
+  /** `isExpired`: the client can fix this by renewing its signed token. */
+  | { readonly kind: 'unauthenticated'; readonly isExpired?: true }
+  | { readonly kind: 'forbidden'; readonly missing: Scope | Permission };
+
+export type AuthResult = { readonly kind: 'granted'; readonly actor: Caller } | Rejection;
 
 export interface Authenticator {
-  /** False: every request is allowed, so the listeners must be bound to the loopback. */
+  /** If false, every request is allowed, so the listeners must bind to loopback addresses. */
   readonly isConfigured: boolean;
-  authenticate(credentials: Credentials, wanted: Scope): AuthResult;
-  /** Decides whether the client may do all of this. */
-  authorize(credentials: Credentials, wanted: readonly Permission[]): AuthResult;
-  /** Undefined: the credentials do not count. */
+  /**
+   * Call this before the other methods. Returns undefined if the credentials depend on no stored record.
+   * @throws ServiceError unavailable
+   */
+  load(credentials: Credentials): Promise<void> | undefined;
+  authenticate(credentials: Credentials, required: Scope): AuthResult;
+  /** Checks that the client has all of these permissions. The caller must then apply `actor.owner`. */
+  authorize(credentials: Credentials, required: readonly Permission[]): AuthResult;
+  /** Returns undefined if the credentials are invalid or expired. */
   principalOf(credentials: Credentials): Principal | undefined;
 }
 
-const maxTokens = 1000;
-const idBytes = 16;
-
-/** How often somebody looks whether a right still counts that goes on. With the second that a changed file may take, it ends within 5 s. */
+/** Together with the time to notice a changed file or record, this closes a revoked subscription within 5 s. */
 export const recheckMs = 2000;
-/** Every client where no authentication is configured. */
+/** Every client of a node without authentication. */
 export const anonymousCaller: Caller = { name: 'anonymous' };
 
-/**
- * Reads a tokens file: one `scope sha256hex name` a line, and with the scope `limited` also `| grants`. `#` starts a comment.
- * @throws Error that names the line, never its content.
- */
-export function parseTokens(text: string): readonly TokenEntry[] {
-  const entries: TokenEntry[] = [];
-  for (const [i, line] of text.split(/\r?\n/).entries()) {
-    const content = line.replace(/#.*$/, '').trim();
-    if (content === '') continue;
-    const entry = parseLine(content);
-    if (entry === undefined)
-      throw new Error(
-        `tokens file: line ${i + 1} is not "api|admin sha256hex name" or "limited sha256hex name | watch code=hello, read stream=news.*"`,
-      );
-    entries.push(entry);
-  }
-  if (entries.length > maxTokens) throw new Error(`tokens file: more than ${maxTokens} tokens`);
-  return entries;
-}
-
-function parseLine(line: string): TokenEntry | undefined {
-  const [, scope = '', hex = '', rest = ''] =
-    /^(api|admin|limited|live)\s+([0-9a-fA-F]{64})\s+(\S.*)$/.exec(line) ?? [];
-  const hash = Buffer.from(hex, 'hex');
-  if (isScope(scope)) return { scope, hash, ...namesOfLine(rest) };
-  // `live` is an older word for `limited`.
-  const [, name, text = ''] = /^([^|]*[^|\s])\s*\|(.*)$/.exec(rest) ?? [];
-  const grants = parseGrants(text);
-  return name === undefined || grants === undefined
-    ? undefined
-    : { scope: 'limited', hash, ...namesOfLine(name), grants };
-}
-
-export function namesOfLine(name: string): Pick<TokenEntry, 'name' | 'id'> {
-  const hash = createHash('sha256').update(name).digest().subarray(0, idBytes);
-  return { name: shortened(name), id: `line:${hash.toString('base64url')}` };
-}
-
-/** Cuts off what the log does not keep of a name. */
-function shortened(name: string): string {
-  const bytes = new Uint8Array(limits.tokenNameMaxBytes);
-  return name.slice(0, new TextEncoder().encodeInto(name, bytes).read);
-}
-
-/**
- * Reads a file that holds one token of scope admin, such as a key of a mounted Secret.
- * @throws Error that says what is wrong, never with the content.
- */
-export function parseAdminToken(text: string): TokenEntry {
-  const token = text.trim();
-  if (!/^[\x21-\x7e]{1,512}$/.test(token))
-    throw new Error('the file of the admin token does not hold one token of 1 to 512 visible ASCII characters');
-  return { scope: 'admin', hash: createHash('sha256').update(token).digest(), name: 'admin token', id: 'admin-token' };
-}
-
-function isScope(text: string | undefined): text is Scope {
-  return scopes.some((scope) => scope === text);
-}
-
-/**
- * `tokens` returns the tokens that are valid now; undefined: no tokens are configured. An empty list refuses every token. Without `signed`,
- * no signed token counts.
- */
+/** `tokens` returns the current static tokens. Without it and without certificates, authentication is disabled. */
 export function newAuthenticator(
   tokens: (() => readonly TokenEntry[]) | undefined,
   acceptsCertificates = false,
   signed?: SignedTokens,
+  stored: () => StoredCredentials | undefined = () => undefined,
 ): Authenticator {
   if (tokens === undefined && !acceptsCertificates) {
-    const anonymous = { kind: 'granted', actor: anonymousCaller } as const;
-    const holder = holderOfAll({ name: anonymousCaller.name, id: 'anonymous' });
+    const granted = { kind: 'granted', actor: anonymousCaller } as const;
+    const principal = scopedPrincipal({ name: anonymousCaller.name, id: 'anonymous' }, 'admin');
     return {
       isConfigured: false,
-      authenticate: () => anonymous,
-      authorize: () => anonymous,
-      principalOf: () => holder,
+      load: () => undefined,
+      authenticate: () => granted,
+      authorize: () => granted,
+      principalOf: () => principal,
     };
   }
-  const principalOf = newHolders({ tokens: tokens ?? (() => []), acceptsCertificates, signed });
-  const decide = (credentials: Credentials, isEnough: (holder: Principal) => boolean): AuthResult => {
-    const holder = principalOf(credentials);
-    if (holder === undefined) return { kind: 'unauthenticated' };
-    if (holder.hasEnded) return { kind: 'unauthenticated', hasEnded: true };
-    return isEnough(holder) ? { kind: 'granted', actor: callerOf(holder) } : { kind: 'forbidden' };
+  const resolver = new PrincipalResolver({ tokens: tokens ?? (() => []), acceptsCertificates, signed, stored });
+  const decide = (
+    credentials: Credentials,
+    findMissing: (principal: Principal) => Scope | Permission | undefined,
+  ): AuthResult => {
+    const principal = resolver.resolve(credentials);
+    if (principal === undefined) return { kind: 'unauthenticated' };
+    if (principal.isExpired) return { kind: 'unauthenticated', isExpired: true };
+    const missing = findMissing(principal);
+    return missing === undefined ? { kind: 'granted', actor: callerOf(principal) } : { kind: 'forbidden', missing };
   };
   return {
     isConfigured: true,
-    authenticate: (credentials, wanted) =>
-      decide(credentials, ({ scope }) => scope === 'admin' || (scope === 'api' && wanted === 'api')),
-    authorize: (credentials, wanted) => decide(credentials, ({ may }) => wanted.every(may)),
+    load: (credentials) => resolver.load(credentials),
+    authenticate: (credentials, scope) => decide(credentials, (one) => (hasScope(one, scope) ? undefined : scope)),
+    authorize: (credentials, required) => decide(credentials, (one) => missingPermission(one, required)),
     principalOf: (credentials) => {
-      const holder = principalOf(credentials);
-      return holder?.hasEnded === true ? undefined : holder;
+      const principal = resolver.resolve(credentials);
+      return principal?.isExpired === true ? undefined : principal;
     },
   };
+}
+
+/** Reloads the records of a long-lived request until the returned function is called. `onError` must end the request. */
+export function keepLoaded(
+  authenticator: Authenticator,
+  credentials: Credentials,
+  onError: (error: unknown) => void,
+): () => void {
+  const timer = setInterval(() => void authenticator.load(credentials)?.catch(onError), freshMs).unref();
+  return () => clearInterval(timer);
+}
+
+export function errorOfRejection(rejection: Rejection): ServiceError {
+  if (rejection.kind === 'unauthenticated') return missingToken();
+  return typeof rejection.missing === 'string' ? missingScope(rejection.missing) : missingGrant(rejection.missing);
 }

@@ -10,20 +10,36 @@ export function hasScope({ scope }: Principal, required: Scope): boolean {
   return scope === 'admin' || scope === required;
 }
 
+/** Returns the first required permission that the principal lacks. */
+export function missingPermission({ may, owner }: Principal, required: readonly Permission[]): Permission | undefined {
+  // An owner may address any link, because the services hide those of other creators. Watches have no such filter.
+  const isOwnerRequest = ({ action, item }: Permission): boolean =>
+    owner !== undefined &&
+    action !== 'watch' &&
+    (item === 'code' || item === 'links') &&
+    may({ action, item: 'owner', value: owner });
+  return required.find((permission) => !may(permission) && !isOwnerRequest(permission));
+}
+
 /** @throws ServiceError forbidden, naming the first missing grant */
 export function requirePermissions(principal: Principal, required: readonly Permission[]): void {
-  const missing = required.find((permission) => !principal.may(permission));
+  const missing = missingPermission(principal, required);
   if (missing !== undefined) throw missingGrant(missing);
 }
 
 /** A principal without a scope gets its own idempotency key space, so it cannot probe or consume other clients' keys. */
-export function callerOf({ name, id, scope, owner }: Principal): Caller {
-  return { name, keySpace: scope === undefined ? id : undefined, owner };
+export function callerOf({ name, id, scope, owner, creatorId }: Principal): Caller {
+  return { name, keySpace: scope === undefined ? id : undefined, owner, creatorId };
+}
+
+export function authenticationDisabled(feature: string): ServiceError {
+  const message = `${feature} require authentication; start the nodes with auth.adminTokenFile or auth.tokensFile`;
+  return new ServiceError('preconditionFailed', message);
 }
 
 export function missingToken(): ServiceError {
   const message =
-    'the token is missing, invalid, expired or revoked; send a valid one as "Authorization: Bearer TOKEN"';
+    'the token is missing, invalid, expired or revoked; send a valid token as "Authorization: Bearer TOKEN"';
   return new ServiceError('unauthenticated', message);
 }
 
@@ -32,5 +48,10 @@ export function missingScope(scope: Scope): ServiceError {
 }
 
 export function missingGrant(permission: Permission): ServiceError {
+  if (permission.item === 'range')
+    return new ServiceError(
+      'forbidden',
+      `the token lacks a "${permission.action} prefix=" grant that covers the range`,
+    );
   return new ServiceError('forbidden', `the token lacks the grant "${formatGrant(permission)}"`);
 }

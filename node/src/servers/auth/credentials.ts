@@ -1,22 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
-// Names what clients show, and what the tokens file says of a token.
+// What a client presents, and the static tokens that it is checked against.
 import type { Permission, Scope } from '@shortlink/api/permissions.ts';
 
 export interface TokenEntry {
-  /** `limited`: only what `grants` has. */
+  /** `limited`: only `grants` apply. */
   readonly scope: Scope | 'limited';
   readonly grants?: readonly Permission[];
-  /** SHA-256 of the token: the file does not give the token away. */
+  /** The token's SHA-256 hash. */
   readonly hash: Buffer;
-  /** For people and for the log, which keeps it with what the token writes. */
+  /** Recorded in the Raft log with each write. Long names are truncated. */
   readonly name: string;
-  /** What signed tokens belong to. Names may collide; this is the same only for lines with the same whole name. */
+  /** Derived from the full name. Signed tokens and sessions refer to it. */
   readonly id: string;
 }
 
 export interface Credentials {
-  /** The value of the header or metadata field `authorization`. */
+  /** The `authorization` header or metadata field. */
   readonly authorization: string | undefined;
-  /** The client presented a certificate that the configured CA has signed. */
+  /** Whether the client presented a certificate signed by the configured CA. */
   readonly hasClientCertificate: boolean;
+  /** The session cookie of a request that passed the CSRF check. A bearer token takes precedence. */
+  readonly session?: string | undefined;
+}
+
+/** Returns undefined for other schemes, such as the Basic credentials that a browser sends to a proxy. */
+export function bearerTokenOf(authorization: string | undefined): string | undefined {
+  return /^Bearer +(.+)$/i.exec(authorization ?? '')?.[1];
 }

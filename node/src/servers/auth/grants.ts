@@ -1,60 +1,100 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides what a token may do that is not for everything: each grant names an action and what it is for.
+// Parses grants such as `read stream=news.*`, and decides which permissions they cover.
 import { keyText } from '@shortlink/api/permissions.ts';
 import type { Permission } from '@shortlink/api/permissions.ts';
 import { prefixEnd } from '@shortlink/common/bytes.ts';
-import { coversPattern } from '../../services/watch/stream-pattern.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { coversPattern, patternProblem } from '../../services/watch/stream-pattern.ts';
 
-const form = /^(?:(read|watch|write) (code|creatorId|key|prefix|stream)|(append) (stream))=(\S*)$/;
+const form = /^(append|read|watch|write) (code|creatorId|key|links|owner|prefix|stream)=(\S*)$/;
+const linkItems: ReadonlySet<Permission['item']> = new Set(['code', 'creatorId', 'links', 'owner']);
 
-/** Reads grants such as `watch code=hello, read stream=news.*`. Values are percent-encoded where they must be. Undefined: there is a mistake. */
+/** Parses a comma-separated list. Returns undefined if any grant is invalid. */
 export function parseGrants(text: string): readonly Permission[] | undefined {
-  const rights = text.split(',').map(parseGrant);
-  return rights.every((right) => right !== undefined) ? rights : undefined;
+  const grants = text.split(',').map(parseGrant);
+  return grants.every((grant) => grant !== undefined) ? grants : undefined;
 }
 
-/** Reads one grant. Undefined: there is a mistake. */
+/** The value may be percent-encoded. Returns undefined if the grant is invalid. */
 export function parseGrant(text: string): Permission | undefined {
-  const [, verb, object, append, stream, encoded = ''] = form.exec(text.trim()) ?? [];
-  const action = (verb ?? append) as Permission['action'] | undefined;
-  const item = (object ?? stream) as Permission['item'] | undefined;
-  if (action === undefined || item === undefined) return undefined;
+  const [, action, item, encoded] = form.exec(text.trim()) ?? [];
+  if (encoded === undefined || (action === 'append' && item !== 'stream')) return undefined;
+  if ((item === 'links' && encoded !== 'all') || (item === 'owner' && encoded === '')) return undefined;
   try {
     const value = decodeURIComponent(encoded);
-    const isKey = item === 'key' || item === 'prefix';
-    return { action, item, value: isKey ? Buffer.from(value).toString('latin1') : value };
+    return { action, item, value: item === 'key' || item === 'prefix' ? keyText(value) : value } as Permission;
   } catch {
     return undefined;
   }
 }
 
-export function isGranted(grants: readonly Permission[], wanted: Permission): boolean {
-  return grants.some((grant) => includes(grant.action, wanted.action) && covers(grant, wanted));
+/** Parses the `grants` field of a request. @throws ServiceError invalid */
+export function checkGrants(texts: readonly string[]): readonly Permission[] {
+  const grants = texts.map((text, i) => {
+    const grant = parseGrant(text);
+    if (grant !== undefined) return grant;
+    const field = `grants[${i}]`;
+    throw new ServiceError('invalid', `${field} must be a grant such as "watch code=hello" or "read links=all"`, {
+      field,
+    });
+  });
+  const problem = ownerProblem(grants);
+  if (problem !== undefined) throw new ServiceError('invalid', problem, { field: 'grants' });
+  return grants;
 }
 
-function includes(granted: Permission['action'], wanted: Permission['action']): boolean {
+/** Explains why a valid grant probably does not cover what its author intended. */
+export function grantWarning(text: string): string | undefined {
+  const [grant, , item, encoded = ''] = form.exec(text.trim()) ?? [];
+  if (item === 'stream') return patternProblem(encoded);
+  if (!encoded.includes('*')) return undefined;
+  const instead = item === 'key' || item === 'prefix' ? 'prefix= without "*"' : 'links=all or owner=ID';
+  return `"*" is not a wildcard in "${grant}"; use ${instead}, or %2A for a literal asterisk`;
+}
+
+/** Returns the creator to whose links these grants restrict a token. */
+export function ownerOf(grants: readonly Permission[]): string | undefined {
+  return grants.find(({ item }) => item === 'owner')?.value;
+}
+
+/** An owner restricts every link operation of the token, so other grants on links could not take effect. */
+export function ownerProblem(grants: readonly Permission[]): string | undefined {
+  const owner = ownerOf(grants);
+  const conflicts = ({ item, value }: Permission): boolean =>
+    linkItems.has(item) && (item !== 'owner' || value !== owner);
+  if (owner === undefined || !grants.some(conflicts)) return undefined;
+  return 'an owner grant cannot be combined with another owner, or with code, creatorId or links grants';
+}
+
+export function isGranted(grants: readonly Permission[], required: Permission): boolean {
+  return grants.some((grant) => includes(grant.action, required.action) && covers(grant, required));
+}
+
+function includes(granted: Permission['action'], required: Permission['action']): boolean {
   return (
-    granted === wanted || (granted === 'read' && wanted === 'watch') || (granted === 'write' && wanted === 'append')
+    granted === required ||
+    (granted === 'read' && required === 'watch') ||
+    (granted === 'write' && required === 'append')
   );
 }
 
 function covers(grant: Permission, { item, value, end }: Permission): boolean {
+  if (grant.item === 'links') return linkItems.has(item);
+  if (grant.item === 'owner' && item === 'creatorId') return grant.value === value;
   if (grant.item === 'prefix' && (item === 'key' || item === 'prefix')) return value.startsWith(grant.value);
   if (grant.item === 'prefix' && item === 'range') return value.startsWith(grant.value) && endsWithin(grant.value, end);
   if (grant.item !== item) return false;
-  if (grant.value === value) return true;
-  return item === 'stream' && coversPattern(grant.value, value);
+  return grant.value === value || (item === 'stream' && coversPattern(grant.value, value));
 }
 
-/** Whether all keys before `end` that are not before the prefix begin with it. */
+/** Whether a range that starts inside the prefix also ends inside it. */
 function endsWithin(prefix: string, end: string | undefined): boolean {
-  const prefixEnds = prefixEnd(Buffer.from(prefix, 'latin1'));
-  return prefixEnds === undefined || (end !== undefined && end <= keyText(prefixEnds));
+  const limit = prefixEnd(Buffer.from(prefix, 'latin1'));
+  return limit === undefined || (end !== undefined && end <= keyText(limit));
 }
 
-/** Returns a grant that would give this permission. */
+/** The inverse of `parseGrant`. */
 export function formatGrant({ action, item, value }: Permission): string {
-  const isKey = item === 'key' || item === 'prefix' || item === 'range';
-  const text = (isKey ? Buffer.from(value, 'latin1').toString() : value).replace(/[\s,#%]/g, encodeURIComponent);
-  return item === 'range' ? `${action} prefix=PREFIX_OF_THE_RANGE` : `${action} ${item}=${text}`;
+  const text = item === 'key' || item === 'prefix' ? Buffer.from(value, 'latin1').toString() : value;
+  return `${action} ${item}=${text.replace(/[\s,#%]/g, encodeURIComponent)}`;
 }

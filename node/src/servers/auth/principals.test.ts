@@ -3,11 +3,12 @@ import { createHash, generateKeyPairSync } from 'node:crypto';
 import type { Permission } from '@shortlink/api/permissions.ts';
 import { expect, test } from 'vitest';
 import { testKeys } from '../testing/api-fixture.ts';
-import { namesOfLine, newAuthenticator, parseAdminToken, parseTokens } from './authenticator.ts';
+import { newAuthenticator } from './authenticator.ts';
 import type { AuthResult } from './authenticator.ts';
 import { issuerOf, issueToken } from './issue-token.ts';
 import { publicKeyText } from './signed-token.ts';
 import { TokenKeys } from './token-keys.ts';
+import { identityOf, parseAdminToken, parseTokens } from './tokens-file.ts';
 
 const hash = (token: string): string => createHash('sha256').update(token).digest('hex');
 const minuteMs = 60_000;
@@ -18,10 +19,10 @@ function fixture(keys = testKeys()) {
   const signed = { keys, clock };
   const authenticator = newAuthenticator(() => parseTokens(file.text), false, signed);
   const of = (token: string) => ({ authorization: `Bearer ${token}`, hasClientCertificate: false });
-  const issue = (asker: string, grants: readonly string[], ttlSeconds = 900) => {
-    const holder = authenticator.principalOf(of(asker));
-    if (holder === undefined) throw new Error('the asker has no token that counts');
-    return issueToken(signed, holder, { grants, ttlSeconds });
+  const issue = (caller: string, grants: readonly string[], ttlSeconds = 900) => {
+    const principal = authenticator.principalOf(of(caller));
+    if (principal === undefined) throw new Error('the caller has no token that counts');
+    return issueToken(signed, principal, { grants, ttlSeconds });
   };
   const ask = (token: string, ...wanted: readonly Permission[]): AuthResult =>
     authenticator.authorize(of(token), wanted);
@@ -35,19 +36,19 @@ test('a signed token has its grants, the name of its issuer, and no scope', () =
   const { issue, ask, authenticator, of } = fixture();
   const { token } = issue('a', ['read prefix=colour/']);
   expect(ask(token, colour)).toMatchObject({ kind: 'granted', actor: { name: 'shop' } });
-  expect(ask(token, shape)).toEqual({ kind: 'forbidden' });
-  expect(authenticator.authenticate(of(token), 'api')).toEqual({ kind: 'forbidden' });
+  expect(ask(token, shape)).toMatchObject({ kind: 'forbidden' });
+  expect(authenticator.authenticate(of(token), 'api')).toMatchObject({ kind: 'forbidden' });
 });
 
-test('nobody gives away more than they have, neither rights nor time', () => {
+test('nobody gives away more than they have, neither permissions nor time', () => {
   const { issue } = fixture();
-  expect(() => issue('b', ['read prefix=colour/', 'read key=shape'])).toThrow('you may not do all');
-  const { token, endsAtMs } = issue('b', ['read prefix=colour/'], 60);
-  expect(() => issue(token, ['read stream=news.*'])).toThrow('you may not do all');
-  expect(issue(token, ['read prefix=colour/red'], 900).endsAtMs).toBe(endsAtMs);
+  expect(() => issue('b', ['read prefix=colour/', 'read key=shape'])).toThrow('exceeds your permissions');
+  const { token, expiresAtMs } = issue('b', ['read prefix=colour/'], 60);
+  expect(() => issue(token, ['read stream=news.*'])).toThrow('exceeds your permissions');
+  expect(issue(token, ['read prefix=colour/red'], 900).expiresAtMs).toBe(expiresAtMs);
 });
 
-test('it ends by its time, and with the rights of its issuer', () => {
+test('it ends by its time, and with the permissions of its issuer', () => {
   const { issue, ask, clock, file } = fixture();
   const { token } = issue('b', ['read prefix=colour/']);
   clock.now += 14 * minuteMs;
@@ -57,7 +58,7 @@ test('it ends by its time, and with the rights of its issuer', () => {
   file.text = `limited ${hash('c')} page | read prefix=`;
   expect(ask(token, colour).kind).toBe('granted');
   clock.now += minuteMs;
-  expect(ask(token, colour)).toEqual({ kind: 'unauthenticated', hasEnded: true });
+  expect(ask(token, colour)).toEqual({ kind: 'unauthenticated', isExpired: true });
   clock.now += 24 * 60 * minuteMs;
   expect(ask(token, colour)).toEqual({ kind: 'unauthenticated' });
   file.text = '';
@@ -72,8 +73,8 @@ test('it ends with the key of its node, also within a request', () => {
   expect(authenticator.authorize(credentials, [colour]).kind).toBe('unauthenticated');
   expect(authenticator.principalOf(credentials)).toBeUndefined();
   expect(() =>
-    issueToken(signed, { ...fixtureHolder, endsAtMs: 0 }, { grants: ['read key=a'], ttlSeconds: 1 }),
-  ).toThrow('the cluster map does not have the key');
+    issueToken(signed, { ...fixturePrincipal, expiresAtMs: 0 }, { grants: ['read key=a'], ttlSeconds: 1 }),
+  ).toThrow('not in the cluster map');
 });
 
 test('a token of an unknown key may do nothing, and counts as ended until a day after its end', () => {
@@ -82,10 +83,10 @@ test('a token of an unknown key may do nothing, and counts as ended until a day 
   const forged = `${token.slice(0, -86)}${'A'.repeat(86)}`;
   expect(ask(forged)).toEqual({ kind: 'unauthenticated' });
   signed.keys.useKeys([]);
-  expect(ask(token)).toEqual({ kind: 'unauthenticated', hasEnded: true });
+  expect(ask(token)).toEqual({ kind: 'unauthenticated', isExpired: true });
   expect(ask(token.slice(1))).toEqual({ kind: 'unauthenticated' });
   clock.now += 24 * 60 * minuteMs;
-  expect(ask(token)).toEqual({ kind: 'unauthenticated', hasEnded: true });
+  expect(ask(token)).toEqual({ kind: 'unauthenticated', isExpired: true });
   clock.now += 15 * minuteMs;
   expect(ask(token)).toEqual({ kind: 'unauthenticated' });
 });
@@ -95,11 +96,11 @@ test.each([0, 1, 2])('a token that was exchanged from node to node ends with the
   const publicKeys = privateKeys.map(publicKeyText);
   const nodes = privateKeys.map((key) => fixture(new TokenKeys(() => key)));
   for (const { signed } of nodes) signed.keys.useKeys(publicKeys);
-  const token = nodes.reduce((asker, { issue }) => issue(asker, ['read prefix=colour/']).token, 'a');
+  const token = nodes.reduce((caller, { issue }) => issue(caller, ['read prefix=colour/']).token, 'a');
   for (const { signed, ask } of nodes) {
     expect(ask(token, colour).kind).toBe('granted');
     signed.keys.useKeys(publicKeys.toSpliced(removed, 1));
-    expect(ask(token, colour)).toEqual({ kind: 'unauthenticated', hasEnded: true });
+    expect(ask(token, colour)).toEqual({ kind: 'unauthenticated', isExpired: true });
   }
 });
 
@@ -124,16 +125,23 @@ test.each([
   expect(authenticator.authorize(credentials, [colour])).toEqual({ kind: 'unauthenticated' });
 });
 
-const fixtureHolder = { name: 'shop', id: 'line:a', keys: [], scope: 'api', may: () => true, hasEnded: false } as const;
+const fixturePrincipal = {
+  name: 'shop',
+  id: 'line:a',
+  keys: [],
+  scope: 'api',
+  may: () => true,
+  isExpired: false,
+} as const;
 
 test.each([
-  [['read key=a', 'fly'], 900, 'grants[1] is no grant'],
+  [['read key=a', 'fly'], 900, 'grants[1] must be a grant'],
   [Array.from({ length: 100 }, (_, i) => `read key=${'x'.repeat(30)}${i}`), 900, 'more than 4000 characters'],
 ])('a wish beyond the limits is refused in words: %#', (grants, ttlSeconds, message) => {
   expect(() => fixture().issue('a', grants, ttlSeconds)).toThrow(message);
 });
 
-test('rights are checked again without a walk through all tokens, and end with their line', () => {
+test('permissions are checked again without a walk through all tokens, and end with their line', () => {
   const { issue, signed, of, file } = fixture();
   const clients = [of('a'), of(issue('a', ['read prefix=colour/']).token)];
   let looks = 0;
@@ -156,10 +164,12 @@ test('rights are checked again without a walk through all tokens, and end with t
 test('a denied token is refused for good, in an open request too, with those that it has asked for and no others', () => {
   const { issue, ask, signed, authenticator, of } = fixture();
   const grants = ['read prefix=colour/'];
-  const [{ id, token, endsAtMs }, neighbour] = [issue('a', grants), issue('a', grants)];
+  const [{ id, token, expiresAtMs }, neighbour] = [issue('a', grants), issue('a', grants)];
   const open = of(issue(token, grants).token);
   expect(authenticator.authorize(open, [colour]).kind).toBe('granted');
-  signed.keys.useDenials([{ issuer: issuerOf(namesOfLine('shop')), ids: [id], issuedUpToMs: 0, endsAtMs }]);
+  signed.keys.useRevocations([
+    { issuer: issuerOf(identityOf('shop')), ids: [id], issuedUpToMs: 0, endsAtMs: expiresAtMs },
+  ]);
   expect(ask(token, colour)).toEqual({ kind: 'unauthenticated' });
   expect(authenticator.authorize(open, [colour])).toEqual({ kind: 'unauthenticated' });
   expect(ask(neighbour.token, colour).kind).toBe('granted');
@@ -168,10 +178,10 @@ test('a denied token is refused for good, in an open request too, with those tha
 test('a full list ends the older tokens of its issuer, which new ones mend', () => {
   const { issue, ask, signed, clock } = fixture();
   const grants = ['read prefix=colour/'];
-  const [{ token, endsAtMs }, ofOther] = [issue('a', grants), issue('b', grants)];
+  const [{ token, expiresAtMs }, ofOther] = [issue('a', grants), issue('b', grants)];
   const issuedUpToMs = clock.now++;
   const exchanged = issue(token, grants).token;
-  signed.keys.useDenials([{ issuer: issuerOf(namesOfLine('shop')), ids: [], issuedUpToMs, endsAtMs }]);
-  for (const old of [token, exchanged]) expect(ask(old, colour)).toEqual({ kind: 'unauthenticated', hasEnded: true });
+  signed.keys.useRevocations([{ issuer: issuerOf(identityOf('shop')), ids: [], issuedUpToMs, endsAtMs: expiresAtMs }]);
+  for (const old of [token, exchanged]) expect(ask(old, colour)).toEqual({ kind: 'unauthenticated', isExpired: true });
   for (const good of [ofOther, issue('a', grants, 5)]) expect(ask(good.token, colour).kind).toBe('granted');
 });

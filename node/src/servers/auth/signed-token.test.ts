@@ -9,7 +9,7 @@ const claims = {
   name: 'Ann’s page',
   issuerId: 'line:a',
   grants: ['watch code=hello', 'read stream=news.*'],
-  endsAtMs: 1_800_000_000_000,
+  expiresAtMs: 1_800_000_000_000,
 };
 const token = signToken(privateKey, claims);
 const knowsAll = () => true;
@@ -22,7 +22,7 @@ test('what was signed is read again', () => {
       { action: 'watch', item: 'code', value: 'hello' },
       { action: 'read', item: 'stream', value: 'news.*' },
     ],
-    endsAtMs: 1_800_000_000_000,
+    expiresAtMs: 1_800_000_000_000,
     issuerId: 'line:a',
     keys: [publicKeyText(privateKey)],
   });

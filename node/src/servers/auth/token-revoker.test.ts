@@ -2,11 +2,11 @@
 import { denialLimits, formatTokenId } from '@shortlink/common/token-id.ts';
 import { expect, test } from 'vitest';
 import { issuerOf } from './issue-token.ts';
-import { holderOfAll } from './principals.ts';
+import { scopedPrincipal } from './principals.ts';
 import type { Principal } from './principals.ts';
 import { TokenRevoker } from './token-revoker.ts';
 
-const admin = holderOfAll({ name: 'root', id: 'line:root' });
+const admin = scopedPrincipal({ name: 'root', id: 'line:root' }, 'admin');
 const shop: Principal = { ...admin, name: 'shop', id: 'line:shop', scope: 'api' };
 const idOf = (issuedAtMs: number): string =>
   formatTokenId({ issuer: issuerOf(shop), issuedAtMs, endsAtMs: 900_000 }, 'r'.repeat(12));
@@ -16,25 +16,25 @@ function fixture() {
   const batches: (readonly string[])[] = [];
   const clock = { nowMs: () => 0, monotonicMs: () => 0 };
   const revoker = new TokenRevoker({ denyTokens: async (ids) => void batches.push(ids) }, clock);
-  return { batches, deny: async (asker: Principal, id: string) => revoker.deny(asker, id, 1000) };
+  return { batches, revoke: async (caller: Principal, id: string) => revoker.revoke(caller, id, 1000) };
 }
 
 test('a token is denied by its issuer, an admin and itself, and by nobody else', async () => {
-  const { deny, batches } = fixture();
+  const { revoke, batches } = fixture();
   for (const other of [page(2), { ...shop, id: 'line:other' }])
-    await expect(deny(other, idOf(1))).rejects.toMatchObject({ kind: 'forbidden' });
-  await Promise.all([shop, admin, page(1)].map(async (asker) => deny(asker, idOf(1))));
+    await expect(revoke(other, idOf(1))).rejects.toMatchObject({ kind: 'forbidden' });
+  await Promise.all([shop, admin, page(1)].map(async (caller) => revoke(caller, idOf(1))));
   expect(batches).toEqual([[idOf(1)], [idOf(1)], [idOf(1)]]);
 });
 
 test.each(['', 'a.b', idOf(1e12)])('no node has issued %j', async (id) => {
-  await expect(fixture().deny(admin, id)).rejects.toMatchObject({ kind: 'invalid' });
+  await expect(fixture().revoke(admin, id)).rejects.toMatchObject({ kind: 'invalid' });
 });
 
 test('pages that sign out together change the map once, and too many do not keep their server from denying', async () => {
-  const { deny, batches } = fixture();
-  const waiting = Array.from({ length: denialLimits.idsOfIssuer }, async (_, i) => deny(page(i), idOf(i)));
-  await expect(deny(page(999), idOf(999))).rejects.toMatchObject({ kind: 'overloaded' });
-  await Promise.all([...waiting, deny(shop, idOf(999))]);
+  const { revoke, batches } = fixture();
+  const waiting = Array.from({ length: denialLimits.idsOfIssuer }, async (_, i) => revoke(page(i), idOf(i)));
+  await expect(revoke(page(999), idOf(999))).rejects.toMatchObject({ kind: 'overloaded' });
+  await Promise.all([...waiting, revoke(shop, idOf(999))]);
   expect(batches.map(({ length }) => length)).toEqual([denialLimits.idsOfIssuer, 1]);
 });

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides who may deny a signed token, and sends denials to the meta group in batches.
+// Decides who may revoke a signed token, and sends revocations to the meta group in batches.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { denialLimits, parseTokenId, signedTokenLimits } from '@shortlink/common/token-id.ts';
@@ -14,14 +14,14 @@ interface Batch {
 }
 
 /** Each batch makes a new cluster map, which every node stores. */
-const gatherMs = 500;
-/** The longest life of a token, and as much again for the clock of the node that has signed it. */
+const batchDelayMs = 500;
+/** The maximum TTL, doubled to allow for clock skew on the signing node. */
 const aheadMaxMs = 2 * signedTokenLimits.maxTtlSeconds * 1000;
 
 export class TokenRevoker {
   readonly #admin: Pick<AdminService, 'denyTokens'>;
   readonly #clock: Clock;
-  /** By who asks, so that pages fill neither the batch of their server nor those of others. */
+  /** One batch per caller, so that pages cannot fill their backend's batch or anyone else's. */
   readonly #batches = new Map<string, Batch>();
 
   constructor(admin: Pick<AdminService, 'denyTokens'>, clock: Clock) {
@@ -29,18 +29,18 @@ export class TokenRevoker {
     this.#clock = clock;
   }
 
-  /** Resolves when the meta group has committed the denial. @throws ServiceError */
-  async deny(asker: Principal, id: string, timeoutMs: number): Promise<void> {
+  /** Resolves when the meta group has committed the revocation. @throws ServiceError */
+  async revoke(caller: Principal, id: string, timeoutMs: number): Promise<void> {
     const token = parseTokenId(id);
     if (token === undefined || Math.max(token.issuedAtMs, token.endsAtMs) > this.#clock.nowMs() + aheadMaxMs)
-      throw new ServiceError('invalid', 'this is not the id of a signed token', { field: 'id' });
-    const isSigned = asker.signedId !== undefined;
-    const may = isSigned ? asker.signedId === id : asker.scope === 'admin' || token.issuer === issuerOf(asker);
-    if (!may) throw new ServiceError('forbidden', 'a token is denied by itself, by its issuer or by an admin');
-    const key = `${isSigned} ${asker.id}`;
-    const batch = this.#batches.get(key) ?? this.#open(key, asker.name, timeoutMs);
+      throw new ServiceError('invalid', 'id must be the ID that was returned with the signed token', { field: 'id' });
+    const isSigned = caller.signedId !== undefined;
+    const isAllowed = isSigned ? caller.signedId === id : caller.scope === 'admin' || token.issuer === issuerOf(caller);
+    if (!isAllowed) throw new ServiceError('forbidden', 'only the token itself, its issuer or an admin can revoke it');
+    const key = `${isSigned} ${caller.id}`;
+    const batch = this.#batches.get(key) ?? this.#open(key, caller.name, timeoutMs);
     if (batch.ids.size >= denialLimits.idsOfIssuer)
-      throw new ServiceError('overloaded', 'too many tokens are being denied; try again');
+      throw new ServiceError('overloaded', 'too many tokens are being revoked; try again');
     batch.ids.add(id);
     await batch.done;
   }
@@ -48,7 +48,7 @@ export class TokenRevoker {
   #open(key: string, name: string, timeoutMs: number): Batch {
     const ids = new Set<string>();
     const send = async (): Promise<void> => {
-      await sleep(gatherMs);
+      await sleep(batchDelayMs);
       this.#batches.delete(key);
       await this.#admin.denyTokens([...ids], this.#clock.nowMs(), { timeoutMs, actor: { name } });
     };

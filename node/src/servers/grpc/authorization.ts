@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-// Refuses gRPC calls without a valid token or client certificate, and requests that are not for the grants of a token.
+// Authenticates gRPC calls, and checks each request against the grants of a token that has no scope.
 import { ServerInterceptingCall } from '@grpc/grpc-js';
 import type { Metadata, ServerInterceptingCallInterface, ServerInterceptor } from '@grpc/grpc-js';
 import type { Scope } from '@shortlink/api/permissions.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
-import { anonymousCaller, recheckMs } from '../auth/authenticator.ts';
-import type { Authenticator } from '../auth/authenticator.ts';
+import { anonymousCaller, errorOfRejection, keepLoaded, recheckMs } from '../auth/authenticator.ts';
+import type { Authenticator, AuthResult } from '../auth/authenticator.ts';
 import type { Credentials } from '../auth/credentials.ts';
 import { asPublicError, statusOf } from './grpc-errors.ts';
-import { methodRights } from './method-permissions.ts';
+import { methodPermissions } from './method-permissions.ts';
 
 /** The clients of open calls. */
 const actors = new WeakMap<Metadata, Caller>();
@@ -19,8 +19,8 @@ export function actorOf({ metadata }: { readonly metadata: Metadata }): Caller {
 }
 
 /**
- * Refuses calls without permission before their messages are read. `scopeOf` returns the scope that a service needs, by its
- * full name; undefined: it needs no token.
+ * Rejects unauthorized calls before their messages are read. `scopeOf` returns the scope that a service requires, given
+ * its full name, or undefined if the service is public.
  */
 export function authorization(
   authenticator: Authenticator,
@@ -31,30 +31,47 @@ export function authorization(
     if (scope === undefined || !authenticator.isConfigured) return new ServerInterceptingCall(call);
     const guard = new CallGuard(authenticator, { scope, path });
     let timer: NodeJS.Timeout | undefined;
-    const stop = (): void => clearInterval(timer);
-    const isRefused = (refusal: ServiceError | undefined): boolean => {
-      if (refusal !== undefined) call.sendStatus(statusOf(refusal));
-      return refusal !== undefined;
+    let stopLoading: (() => void) | undefined;
+    let isStopped = false;
+    const stop = (): void => {
+      isStopped = true;
+      clearInterval(timer);
+      stopLoading?.();
+    };
+    const reject = (error: unknown): void => {
+      stop();
+      call.sendStatus(statusOf(asPublicError(error)));
+    };
+    const isRejected = (error: ServiceError | undefined): boolean => {
+      if (error !== undefined) reject(error);
+      return error !== undefined;
     };
     return new ServerInterceptingCall(call, {
       start: (next) => {
         next({
           onReceiveMetadata: (metadata, proceed) => {
             guard.credentials = credentialsOfCall(metadata, call);
-            if (isRefused(guard.refusal())) return;
-            actors.set(metadata, guard.actor);
-            // A right can be lost while a stream goes on.
-            if (responseStream) timer = setInterval(() => isRefused(guard.refusal()) && stop(), recheckMs).unref();
-            proceed(metadata);
+            const admit = (): void => {
+              if (isStopped || isRejected(guard.check())) return;
+              actors.set(metadata, guard.actor ?? anonymousCaller);
+              // A permission can be revoked while a stream is open.
+              if (responseStream) timer = setInterval(() => isRejected(guard.check()), recheckMs).unref();
+              proceed(metadata);
+            };
+            const loading = authenticator.load(guard.credentials);
+            if (loading === undefined) return admit();
+            stopLoading = keepLoaded(authenticator, guard.credentials, reject);
+            // grpc-js delivers no message until the metadata has been passed on.
+            loading.then(admit).catch(reject);
           },
           onReceiveMessage: (message: Buffer, proceed) => {
-            if (isRefused(guard.refusalByNow() ?? guard.refusalOfRequest(message))) return;
-            // Later parts of one long request need nothing by themselves.
+            if (isRejected(guard.recheck() ?? guard.checkRequest(message))) return;
+            // Later parts of one long request need no permission of their own.
             if (!requestStream || !responseStream) guard.request ??= message;
             proceed(message);
           },
           onReceiveHalfClose: (proceed) => {
-            if (!isRefused(guard.refusalByNow())) proceed();
+            if (!isRejected(guard.recheck())) proceed();
           },
           onCancel: stop,
         });
@@ -79,14 +96,14 @@ export function credentialsOfCall(
 }
 
 class CallGuard {
-  /** Known once it was not refused. */
-  actor: Caller = anonymousCaller;
+  /** Set by the first successful check. Handlers keep it for the whole call. */
+  actor: Caller | undefined;
   credentials: Credentials = { authorization: undefined, hasClientCertificate: false };
-  /** The only request of the call, or its first part; undefined before it has come, and where there are many. */
+  /** The only request of the call, or its first part; undefined until it arrives, and for bidirectional streams. */
   request: Uint8Array | undefined;
   readonly #authenticator: Authenticator;
   readonly #scope: Scope;
-  readonly #rightsFor: ReturnType<(typeof methodRights)['get']>;
+  readonly #permissionsFor: ReturnType<(typeof methodPermissions)['get']>;
   /** The client has no scope, so each request needs a grant. */
   #isLimited = false;
   #checkedAtMs = 0;
@@ -94,42 +111,38 @@ class CallGuard {
   constructor(authenticator: Authenticator, { scope, path }: { readonly scope: Scope; readonly path: string }) {
     this.#authenticator = authenticator;
     this.#scope = scope;
-    this.#rightsFor = methodRights.get(path);
+    this.#permissionsFor = methodPermissions.get(path);
   }
 
-  /** Returns why the call must not go on. */
-  refusal(): ServiceError | undefined {
+  /** Returns the error that must end the call, if any. */
+  check(): ServiceError | undefined {
     this.#checkedAtMs = performance.now();
     const full = this.#authenticator.authenticate(this.credentials, this.#scope);
     this.#isLimited = full.kind === 'forbidden';
-    const result = this.#isLimited ? this.#authenticator.authorize(this.credentials, []) : full;
-    if (result.kind !== 'granted') return noToken();
-    this.actor = result.actor;
-    if (this.#isLimited && this.#rightsFor === undefined)
-      return new ServiceError('forbidden', `a token of scope ${this.#scope} is needed`);
-    return this.request === undefined ? undefined : this.refusalOfRequest(this.request);
+    const hasGrants = this.#isLimited && this.#permissionsFor !== undefined;
+    const error = this.#accept(hasGrants ? this.#authenticator.authorize(this.credentials, []) : full);
+    if (error !== undefined) return error;
+    return this.request === undefined ? undefined : this.checkRequest(this.request);
   }
 
-  /** The same for a client that takes its time to send: a right can be lost meanwhile. */
-  refusalByNow(): ServiceError | undefined {
-    return performance.now() - this.#checkedAtMs < recheckMs ? undefined : this.refusal();
+  /** Repeats the check for a slow client, whose token may have been revoked since. */
+  recheck(): ServiceError | undefined {
+    return performance.now() - this.#checkedAtMs < recheckMs ? undefined : this.check();
   }
 
-  refusalOfRequest(request: Uint8Array): ServiceError | undefined {
+  checkRequest(request: Uint8Array): ServiceError | undefined {
     if (!this.#isLimited) return undefined;
     try {
-      const rights = this.#rightsFor?.(request);
-      const { kind } = this.#authenticator.authorize(this.credentials, rights ?? []);
-      if (kind === 'unauthenticated') return noToken();
-      return kind === 'granted' && rights !== undefined
-        ? undefined
-        : new ServiceError('forbidden', 'the token is not for this');
+      return this.#accept(this.#authenticator.authorize(this.credentials, this.#permissionsFor?.(request) ?? []));
     } catch (error) {
       return asPublicError(error);
     }
   }
-}
 
-export function noToken(): ServiceError {
-  return new ServiceError('unauthenticated', 'send the metadata authorization: Bearer and a valid token');
+  #accept(result: AuthResult): ServiceError | undefined {
+    if (result.kind !== 'granted') return errorOfRejection(result);
+    this.actor ??= result.actor;
+    if (this.actor.owner === result.actor.owner) return undefined;
+    return new ServiceError('unavailable', "the token's owner grant changed; start a new call");
+  }
 }

@@ -83,8 +83,8 @@ export function linksHandlers(context: GrpcContext, links: LinksService): RawHan
       encode: encodeReadResponse,
       encodeError: (requestId, error) => encodeReadResponse(requestId, { case: 'error', value: errorMessage(error) }),
       start: ({ read }, exchange) => {
-        const { timeoutMs } = exchange;
-        if (read.case === 'get') settle(readLink(links, read.value, timeoutMs).then(readOutcome), exchange);
+        const { timeoutMs, actor } = exchange;
+        if (read.case === 'get') settle(readLink(links, read.value, timeoutMs, actor).then(readOutcome), exchange);
         else settle(readOther(calls, read, timeoutMs), exchange);
       },
     }),
@@ -147,12 +147,12 @@ function linksCalls(links: LinksService) {
       const options = { timeoutMs, actor, idempotencyKey: textOf(request.idempotencyKey) };
       return links.createBatch(rows, options);
     },
-    get: async (request: GetLinkRequest, timeoutMs: number) => {
-      const { value: link, ageField } = await readLink(links, request, timeoutMs);
+    get: async (request: GetLinkRequest, timeoutMs: number, actor: Caller) => {
+      const { value: link, ageField } = await readLink(links, request, timeoutMs, actor);
       return create(GetLinkResponseSchema, { link: linkMessage(link), ...ageField });
     },
     update: async (request: UpdateLinkRequest, timeoutMs: number, actor: Caller) => {
-      const options = { timeoutMs, actor, idempotencyKey: textOf(request.idempotencyKey) };
+      const options = { timeoutMs, actor, idempotencyKey: textOf(request.idempotencyKey), ifCreator: actor.owner };
       const link = await links.update(request.code, changesOf(request), options);
       return create(UpdateLinkResponseSchema, { link: linkMessage(link) });
     },
@@ -161,6 +161,7 @@ function linksCalls(links: LinksService) {
         timeoutMs,
         actor,
         idempotencyKey: textOf(idempotencyKey),
+        ifCreator: actor.owner,
         ifRevision: numberOf(ifRevision, 'if_revision'),
       };
       return create(DeleteLinkResponseSchema, { revision: BigInt(await links.delete(code, options)) });
@@ -210,6 +211,6 @@ async function readOther(calls: LinksCalls, read: OtherRead, timeoutMs: number):
   throw nothingAsked('read');
 }
 
-async function readLink(links: LinksService, { code, consistency }: GetLinkRequest, timeoutMs: number) {
-  return readAs({ consistency, timeoutMs }, async (options) => links.get(code, options));
+async function readLink(links: LinksService, { code, consistency }: GetLinkRequest, timeoutMs: number, actor: Caller) {
+  return readAs({ consistency, timeoutMs }, async (options) => links.get(code, { ...options, ifCreator: actor.owner }));
 }

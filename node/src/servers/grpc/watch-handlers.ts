@@ -8,13 +8,13 @@ import type { AddWatch, WatchResponse, WatchService as WatchContract } from '@sh
 import { stuckAfterMs } from '../../services/watch/watch.ts';
 import type { Watch } from '../../services/watch/watch.ts';
 import type { WatchService } from '../../services/watch/watches.ts';
-import { recheckMs } from '../auth/authenticator.ts';
+import { errorOfRejection, recheckMs } from '../auth/authenticator.ts';
 import type { Credentials } from '../auth/credentials.ts';
-import { credentialsOfCall, noToken } from './authorization.ts';
+import { credentialsOfCall } from './authorization.ts';
 import { countAnswer, publicError } from './call-context.ts';
 import type { GrpcContext, OpenStream } from './call-context.ts';
 import { errorMessage, statusOf } from './grpc-errors.ts';
-import { rightsForWatch } from './method-permissions.ts';
+import { permissionsForWatch } from './method-permissions.ts';
 import { decodeMessage, encodeMessage } from './raw-service.ts';
 import type { RawHandlers } from './raw-service.ts';
 import { TaskQueue } from './task-queue.ts';
@@ -129,11 +129,8 @@ class WatchStream implements OpenStream {
 
   /** The token may have expired or been revoked since the last check. */
   #refusalOf(request: AddWatch): ServiceError | undefined {
-    const { kind } = this.#context.authenticator.authorize(this.#credentials, rightsForWatch(request));
-    if (kind === 'granted') return undefined;
-    return kind === 'forbidden'
-      ? new ServiceError('forbidden', 'the token does not have permission for this watch')
-      : noToken();
+    const result = this.#context.authenticator.authorize(this.#credentials, permissionsForWatch(request));
+    return result.kind === 'granted' ? undefined : errorOfRejection(result);
   }
 
   /** Closes the watches whose permissions were revoked. The others continue. */

@@ -2,16 +2,19 @@
 // Serves the HTTP API: handles CORS, finds the operation, authenticates the caller and passes the request to `invoke`.
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { SecureContextOptions, TlsOptions } from 'node:tls';
+import { lenientOperations } from '@shortlink/api/released.ts';
 import { operations } from '@shortlink/api/resources/all.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { HostPort } from '@shortlink/common/host-port.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
-import type { Authenticator } from '../auth/authenticator.ts';
 import { missingToken } from '../auth/authorization.ts';
+import type { Credentials } from '../auth/credentials.ts';
 import type { Principal } from '../auth/principals.ts';
 import { apiCorsHeaders, preflightHeaders } from '../shared/cors.ts';
 import { withDeadline } from '../shared/deadline.ts';
 import { endResponse } from '../shared/end-response.ts';
+import { checkHost, checkOrigin } from '../shared/host-check.ts';
+import type { HostPolicy } from '../shared/host-check.ts';
 import { HttpListener } from '../shared/http-listener.ts';
 import { requestTarget } from '../shared/request-target.ts';
 import { HttpError, problemAnswer } from './error-body.ts';
@@ -22,11 +25,11 @@ import { invoke } from './invoke.ts';
 import type { ApiResponse } from './invoke.ts';
 import { credentialsOf } from './request-credentials.ts';
 import { newRouter } from './router.ts';
+import { sessionTokenOf } from './session-cookie.ts';
 
-export interface ApiServerOptions extends ApiServices {
+export interface ApiServerOptions extends ApiServices, HostPolicy {
   /** The `live.origins` option. Pages from these origins may call the API if authentication is configured. */
   readonly origins?: readonly string[] | undefined;
-  readonly authenticator: Authenticator;
   readonly metrics: MetricsSink;
   /** Deadline for a request, counted from the arrival of its headers. */
   readonly timeoutMs: number;
@@ -110,15 +113,27 @@ export class ApiServer {
       return { status: 204, headers: preflightHeaders(methods, message.headers) };
     const { path, query } = requestTarget(message.url ?? '/');
     const match = this.#route(message.method ?? '', path);
-    const principal = match.operation.access === 'public' ? undefined : this.#authenticate(message, isPage);
-    const request = { ...match, message, query, principal, timeoutMs: this.#options.timeoutMs };
+    if (this.#options.strictHostCheck === true || !lenientOperations.has(match.id)) this.#checkHost(message);
+    const credentials = {
+      ...credentialsOf(message, message.headers.authorization, isPage),
+      session: sessionTokenOf(message.headers),
+    };
+    const authenticate = async (): Promise<Principal> => this.#authenticate(credentials);
+    const request = { ...match, message, query, authenticate, timeoutMs: this.#options.timeoutMs };
     return invoke(request, this.#handlers[match.id as keyof typeof operations]);
   }
 
-  #authenticate(message: IncomingMessage, isPage: boolean): Principal {
-    const principal = this.#options.authenticator.principalOf(
-      credentialsOf(message, message.headers.authorization, isPage),
-    );
+  /** Without authentication, nothing else keeps other web sites out. */
+  #checkHost({ headers }: IncomingMessage): void {
+    if (this.#options.authenticator.isConfigured) return;
+    checkHost(this.#options, headers);
+    checkOrigin(this.#options, headers);
+  }
+
+  async #authenticate(credentials: Credentials): Promise<Principal> {
+    const { authenticator } = this.#options;
+    await authenticator.load(credentials);
+    const principal = authenticator.principalOf(credentials);
     if (principal === undefined) throw missingToken();
     return principal;
   }

@@ -11,10 +11,13 @@ import type { LinksService } from '../../services/links/links.ts';
 import type { SearchService } from '../../services/search/search.ts';
 import type { StreamService } from '../../services/streams/streams.ts';
 import { TtlRefresher } from '../../services/streams/ttl-refresher.ts';
+import type { Authenticator } from '../auth/authenticator.ts';
+import type { StoredCredentials } from '../auth/principal-resolver.ts';
 import type { SignedTokens } from '../auth/principals.ts';
 import { TokenRevoker } from '../auth/token-revoker.ts';
 import { requestHead } from '../shared/public-url.ts';
 import { requestTarget } from '../shared/request-target.ts';
+import { apiKeyHandlers } from './api-key-handlers.ts';
 import { changeHandlers } from './change-handlers.ts';
 import { chunkHandlers } from './chunk-handlers.ts';
 import { chunkJobHandlers } from './chunk-job-handlers.ts';
@@ -27,10 +30,12 @@ import { linkHistoryHandlers } from './link-history-handlers.ts';
 import { liveLocation } from './live-location.ts';
 import type { LiveTarget } from './live-location.ts';
 import { searchHandlers } from './search-handlers.ts';
+import { sessionHandlers } from './session-handlers.ts';
 import { streamHandlers } from './stream-handlers.ts';
 import { tokenHandlers } from './token-handlers.ts';
 
-export interface ApiServices {
+export interface ApiServices extends StoredCredentials {
+  readonly authenticator: Authenticator;
   readonly links: LinksService;
   readonly search: SearchService;
   readonly kv: KvService;
@@ -55,6 +60,8 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     ...changeHandlers(services.changes),
     ...streamHandlers(streams, new TtlRefresher(streams, signed.clock)),
     ...tokenHandlers(signed, new TokenRevoker(admin, signed.clock)),
+    ...apiKeyHandlers(services.apiKeys, services.authenticator),
+    ...sessionHandlers(services.sessions, services.authenticator),
     ...clusterHandlers(admin),
     ...chunkHandlers(services.chunks),
     ...chunkJobHandlers(services.maintenance),

@@ -20,8 +20,8 @@ import type { RouteMatch } from './router.ts';
 export interface ApiRequest extends RouteMatch {
   readonly message: IncomingMessage;
   readonly query: string;
-  /** Undefined only for public operations. */
-  readonly principal: Principal | undefined;
+  /** @throws ServiceError unauthenticated or unavailable */
+  readonly authenticate: () => Promise<Principal>;
   readonly timeoutMs: number;
 }
 
@@ -37,9 +37,11 @@ export async function invoke(
   request: ApiRequest,
   handle: (input: never, context: Context) => Promise<unknown>,
 ): Promise<ApiResponse> {
-  const { operation, message, principal, timeoutMs } = request;
-  const limited = limitedPrincipal(request);
+  const { operation, message, timeoutMs } = request;
+  const admitted = await admit(request);
   const body = operation.body && (await readJsonBody(message));
+  // The token may have been revoked while the body was arriving.
+  const { principal, limited } = body === undefined ? admitted : await admit(request);
   const input: InputOf<Operation> = {
     ...parametersOf(request),
     body: operation.body && validate(operation.body, body?.value, operation.bodyName),
@@ -64,13 +66,17 @@ export async function invoke(
   return { status, headers, text: value instanceof JsonText ? value.text : JSON.stringify(value) };
 }
 
-/** Returns the principal if it lacks the operation's scope, so that its grants decide. */
-function limitedPrincipal({ operation, principal }: ApiRequest): Principal | undefined {
+/** Authenticates the caller. `limited` is the principal if it lacks the operation's scope, so that its grants decide. */
+async function admit({
+  operation,
+  authenticate,
+}: ApiRequest): Promise<{ readonly principal?: Principal; readonly limited?: Principal }> {
   const { access } = operation;
-  if (access === 'public' || access === 'authenticated') return undefined;
-  if (principal !== undefined && hasScope(principal, access)) return undefined;
-  if (principal === undefined || operation.permissions === undefined) throw missingScope(access);
-  return principal;
+  if (access === 'public') return {};
+  const principal = await authenticate();
+  if (access === 'authenticated' || hasScope(principal, access)) return { principal };
+  if (operation.permissions === undefined) throw missingScope(access);
+  return { principal, limited: principal };
 }
 
 function parametersOf({ id, operation, pathValues, query }: ApiRequest): Record<string, unknown> {

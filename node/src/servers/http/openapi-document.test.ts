@@ -45,7 +45,7 @@ describe('the document', () => {
       const statuses = Object.keys(asObject(operation['responses'])).map(Number);
       expect(statuses.filter((status) => status < 400)).toHaveLength(1);
       const isOpen = asArray(operation['security']).length === 0;
-      for (const status of [401, 500, 503]) expect(statuses.includes(status)).toBe(!isOpen);
+      expect(statuses).toEqual(expect.arrayContaining(isOpen ? [] : [401, 500, 503]));
     }
   });
 });

@@ -293,7 +293,7 @@ describe('the code keeps what the document says', () => {
   test('signed tokens', async () => {
     const body = { grants: ['watch code=c'] };
     await expectAnswer('issueToken', 422, { body: { grants: ['fly'] } });
-    const token = api.signed.keys.sign({ ...forApp, ...body, endsAtMs: Date.now() + 60_000 });
+    const token = api.signed.keys.sign({ ...forApp, ...body, expiresAtMs: Date.now() + 60_000 });
     await expectAnswer('issueToken', 403, { token, body: { grants: ['write code=c'] } });
     await expectAnswer('issueToken', 200, { token, body: { ...body, cookie: true } });
     const path = deniedPath;

@@ -65,3 +65,8 @@ test.each([
   const response = await api.ask('POST', '/api/v1/tokens', { body: { grants: ['watch code=a'], [field]: value } });
   expect(response).toMatchObject({ status: 422, body: { field } });
 });
+
+test('warns about a grant that cannot match', async () => {
+  const response = await api.ask('POST', '/api/v1/tokens', { body: { grants: ['watch code=*'] } });
+  expect(response).toMatchObject({ status: 200, body: { warnings: [expect.stringContaining('links=all')] } });
+});

@@ -4,6 +4,7 @@ import type { Json, OutputOf } from '@shortlink/api/operation.ts';
 import type { newToken, tokenOperations } from '@shortlink/api/resources/tokens.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { defined } from '@shortlink/common/assert.ts';
+import { grantWarning } from '../auth/grants.ts';
 import { issueToken } from '../auth/issue-token.ts';
 import type { SignedTokens } from '../auth/principals.ts';
 import type { TokenRevoker } from '../auth/token-revoker.ts';
@@ -29,11 +30,13 @@ export function respondWithToken(
   const issued = issueToken(signed, defined(principal, 'principal'), request);
   const nowMs = signed.clock.nowMs();
   if (request.cookie) setHeader('set-cookie', tokenCookie(issued, { ...requestHead(message), nowMs }));
+  const warnings = request.grants.flatMap((grant) => grantWarning(grant) ?? []);
   return {
     token: request.cookie ? undefined : issued.token,
     id: issued.id,
-    expiresAt: formatTimestamp(issued.endsAtMs),
-    ttlSeconds: Math.floor((issued.endsAtMs - nowMs) / 1000),
+    expiresAt: formatTimestamp(issued.expiresAtMs),
+    ttlSeconds: Math.floor((issued.expiresAtMs - nowMs) / 1000),
+    warnings: warnings.length === 0 ? undefined : warnings,
   };
 }
 
@@ -44,6 +47,6 @@ export async function revokeToken(
   { principal, message, setHeader }: TokenContext,
   timeoutMs: number,
 ): Promise<void> {
-  await revoker.deny(defined(principal, 'principal'), id, timeoutMs);
+  await revoker.revoke(defined(principal, 'principal'), id, timeoutMs);
   if (principal?.signedId === id) setHeader('set-cookie', noTokenCookie(requestHead(message)));
 }

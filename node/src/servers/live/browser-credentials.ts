@@ -1,26 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the tokens of a request to the listener `live`: browsers cannot give an `EventSource` a header.
-import type { IncomingMessage } from 'node:http';
+// Finds and checks the tokens of a request to the live listener. An EventSource cannot set headers, so a token may also
+// arrive in the query or in a cookie.
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Permission } from '@shortlink/api/permissions.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
+import { errorOfRejection, keepLoaded } from '../auth/authenticator.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
+import { bearerTokenOf } from '../auth/credentials.ts';
 import type { Credentials } from '../auth/credentials.ts';
 import { credentialsOf } from '../http/request-credentials.ts';
 import { mayUseCookies } from '../shared/cors.ts';
 import { tokenOfCookie } from '../shared/token-cookie.ts';
 
-/** The token was good, and the client may have a new one soon. */
-export class EndedToken extends ServiceError {}
+/** An EventSource should retry: its page may renew the token, or the API key may become verifiable again. */
+export class TemporaryAuthError extends ServiceError {}
 
-/** The token of the header, or else those of the query and of the cookie: an `EventSource` keeps its first query for ever. */
+/** Without a bearer header, both the query and the cookie count, because an EventSource never updates its query. */
 export function browserCredentials(
   message: IncomingMessage,
   query: string,
   origins: readonly string[],
 ): readonly Credentials[] {
   const { headers } = message;
-  if (headers.authorization !== undefined) return [credentialsOf(message, headers.authorization)];
+  if (bearerTokenOf(headers.authorization) !== undefined) return [credentialsOf(message, headers.authorization)];
   const cookie = mayUseCookies(origins, headers) ? tokenOfCookie(headers) : undefined;
   const tokens = [new URLSearchParams(query).get('access_token') ?? undefined, cookie];
   const given = tokens.filter((token) => token !== undefined);
@@ -28,18 +31,36 @@ export function browserCredentials(
   return given.map((token) => credentialsOf(message, `Bearer ${token}`));
 }
 
-/** Returns the client by the token that is for all of this. @throws ServiceError when none is */
+/** Loads the API keys behind the credentials, and keeps them current until the response closes. @throws ServiceError */
+export async function loadWhileOpen(
+  authenticator: Authenticator,
+  credentials: readonly Credentials[],
+  response: ServerResponse,
+): Promise<void> {
+  for (const one of credentials) {
+    const loading = authenticator.load(one);
+    if (loading === undefined) continue;
+    await loading.catch((error: unknown) => {
+      throw error instanceof ServiceError ? new TemporaryAuthError(error.kind, error.message) : error;
+    });
+    if (!response.destroyed)
+      response.once(
+        'close',
+        keepLoaded(authenticator, one, () => response.destroy()),
+      );
+  }
+}
+
+/** Returns the caller of the first credential that has all the permissions. @throws ServiceError if none has */
 export function checkAny(
   authenticator: Authenticator,
   credentials: readonly Credentials[],
-  wanted: readonly Permission[],
+  required: readonly Permission[],
 ): Caller {
-  const results = credentials.map((one) => authenticator.authorize(one, wanted));
-  const granted = results.find(({ kind }) => kind === 'granted');
-  if (granted?.kind === 'granted') return granted.actor;
-  if (results.some((result) => result.kind === 'unauthenticated' && result.hasEnded === true))
-    throw new EndedToken('unauthenticated', 'the token has ended');
-  if (results.some(({ kind }) => kind === 'forbidden'))
-    throw new ServiceError('forbidden', 'the token is not for this');
-  throw new ServiceError('unauthenticated', 'send Authorization: Bearer and a valid token');
+  const results = credentials.map((one) => authenticator.authorize(one, required));
+  const granted = results.find((result) => result.kind === 'granted');
+  if (granted !== undefined) return granted.actor;
+  if (results.some((result) => result.kind === 'unauthenticated' && result.isExpired === true))
+    throw new TemporaryAuthError('unauthenticated', 'the token has expired');
+  throw errorOfRejection(results.find((result) => result.kind === 'forbidden') ?? { kind: 'unauthenticated' });
 }

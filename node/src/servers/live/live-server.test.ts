@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { createHash } from 'node:crypto';
 import { afterEach, expect, it } from 'vitest';
-import { parseTokens } from '../auth/authenticator.ts';
+import { parseTokens } from '../auth/tokens-file.ts';
 import { startLive } from './testing/live-fixture.ts';
 
 let live: Awaited<ReturnType<typeof startLive>>;

@@ -13,13 +13,15 @@ import { HttpError, problemAnswer } from '../http/error-body.ts';
 import { contentEncodingProblem } from '../shared/body-encoding.ts';
 import { corsHeaders, originsWithoutTokens, preflightHeaders } from '../shared/cors.ts';
 import { endResponse } from '../shared/end-response.ts';
+import { checkHost } from '../shared/host-check.ts';
+import type { HostPolicy } from '../shared/host-check.ts';
 import { HttpListener } from '../shared/http-listener.ts';
 import { requestTarget } from '../shared/request-target.ts';
-import { browserCredentials, checkAny, EndedToken } from './browser-credentials.ts';
+import { browserCredentials, checkAny, loadWhileOpen, TemporaryAuthError } from './browser-credentials.ts';
 import { comeBack, isEventSource } from './event-source.ts';
 import type { LiveRoute } from './live-route.ts';
 
-export interface LiveServerOptions {
+export interface LiveServerOptions extends HostPolicy {
   readonly routes: readonly LiveRoute[];
   readonly authenticator: Authenticator;
   /** Origins allowed by CORS; `*` allows all. */
@@ -84,6 +86,8 @@ export class LiveServer {
     for (const [name, value] of Object.entries(common)) response.setHeader(name, value);
     if (this.#draining.signal.aborted) response.setHeader('connection', 'close');
     try {
+      if (!authenticator.isConfigured && this.#options.strictHostCheck === true)
+        checkHost(this.#options, message.headers);
       const { origin, 'sec-fetch-site': site } = message.headers;
       // Comparing Origin with Host would admit DNS rebinding. Browsers send Sec-Fetch-Site only to HTTPS and loopback URLs.
       const isForeign =
@@ -99,8 +103,7 @@ export class LiveServer {
     } catch (error) {
       if (!(error instanceof ServiceError) && !(error instanceof HttpError)) onError(error);
       if (response.headersSent) response.destroy();
-      else if (error instanceof EndedToken && isEventSource(message))
-        // The page may be about to renew its cookie.
+      else if (error instanceof TemporaryAuthError && isEventSource(message))
         comeBack(response, { reason: error.message, retryMs: endedRetryMs });
       else await this.#sendProblem(message, response, error);
     }
@@ -125,6 +128,8 @@ export class LiveServer {
     }
     const { authenticator, origins } = this.#options;
     const credentials = browserCredentials(message, query, origins);
+    await loadWhileOpen(authenticator, credentials, response);
+    if (response.destroyed) return;
     const wanted: Permission[] = [];
     const check = (): Caller => checkAny(authenticator, credentials, wanted);
     const demand = (...rights: readonly Permission[]): Caller => {

@@ -50,7 +50,7 @@ test('the cookie counts when the token of the query has ended; without one, a br
   const accept = { accept: 'text/event-stream', origin: app };
   const query = `key=k&access_token=${live.issue(['watch key=k'], Date.now() - 1000)}`;
   const later = await ask({ query, headers: accept });
-  expect([later.status, await later.text()]).toEqual([200, ': the token has ended\nretry: 3000\n\n']);
+  expect([later.status, await later.text()]).toEqual([200, ': the token has expired\nretry: 3000\n\n']);
   expect((await ask({ query })).status).toBe(401);
   const cookie = `shortlink-token=${live.issue(['watch key=k'], Date.now() + hourMs)}`;
   const answer = await ask({ query, headers: { ...accept, cookie } });

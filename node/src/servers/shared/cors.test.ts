@@ -27,8 +27,8 @@ it('recognizes a same-origin page behind a proxy that replaces Host', () => {
 it('sets a cross-site cookie only over HTTPS', () => {
   const headers: Record<string, string> = { 'sec-fetch-site': 'cross-site' };
   const target = { header: (name: string) => headers[name], isTls: false, nowMs: 0 };
-  expect(() => tokenCookie({ token: 't', endsAtMs: 1 }, target)).toThrow('use HTTPS');
+  expect(() => tokenCookie({ token: 't', expiresAtMs: 1 }, target)).toThrow('use HTTPS');
   expect(noTokenCookie(target)).toContain('Max-Age=0');
   headers['x-forwarded-proto'] = 'https';
-  expect(tokenCookie({ token: 't', endsAtMs: 1 }, target)).toContain('Secure; SameSite=None');
+  expect(tokenCookie({ token: 't', expiresAtMs: 1 }, target)).toContain('Secure; SameSite=None');
 });

@@ -30,7 +30,7 @@ export function apiCorsHeaders(
   return { vary: 'Origin', 'access-control-allow-origin': origin, 'access-control-expose-headers': exposed };
 }
 
-function isNamed(origins: readonly string[], origin: string): boolean {
+export function isNamed(origins: readonly string[], origin: string): boolean {
   return !origin.includes('*') && origins.some((allowed) => matchesOrigin(allowed, origin));
 }
 

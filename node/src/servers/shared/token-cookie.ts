@@ -15,7 +15,7 @@ export interface CookieTarget extends RequestHead {
 }
 
 /** Returns the `Set-Cookie` value for a token. @throws ServiceError invalid if the browser would discard the cookie */
-export function tokenCookie({ token, endsAtMs }: Omit<IssuedToken, 'id'>, target: CookieTarget): string {
+export function tokenCookie({ token, expiresAtMs }: Omit<IssuedToken, 'id'>, target: CookieTarget): string {
   if (isCrossSite(target) && !isSecure(target))
     throw new ServiceError(
       'invalid',
@@ -23,7 +23,7 @@ export function tokenCookie({ token, endsAtMs }: Omit<IssuedToken, 'id'>, target
       { field: 'cookie' },
     );
   // The cookie outlives the token, so that an EventSource with an expired token is asked to retry instead of failing.
-  return setCookie(token, endsAtMs + rememberedMs - target.nowMs, target);
+  return setCookie(token, expiresAtMs + rememberedMs - target.nowMs, target);
 }
 
 /** Returns a `Set-Cookie` value that deletes the cookie. */
@@ -43,7 +43,7 @@ function setCookie(value: string, maxAgeMs: number, request: RequestHead): strin
 }
 
 /** An HTTPS page implies an HTTPS request even without forwarding headers, because browsers block mixed content. */
-function isSecure(request: RequestHead): boolean {
+export function isSecure(request: RequestHead): boolean {
   return isHttps(request) || request.header('origin')?.startsWith('https:') === true;
 }
 
@@ -51,7 +51,11 @@ function isCrossSite({ header }: RequestHead): boolean {
   return header('sec-fetch-site') === 'cross-site';
 }
 
-export function tokenOfCookie({ cookie = '' }: IncomingHttpHeaders): string | undefined {
+export function tokenOfCookie(headers: IncomingHttpHeaders): string | undefined {
+  return readCookie(headers, cookieName);
+}
+
+export function readCookie({ cookie = '' }: IncomingHttpHeaders, name: string): string | undefined {
   const pairs = cookie.split(';').map((pair) => pair.trim());
-  return pairs.find((pair) => pair.startsWith(`${cookieName}=`))?.slice(cookieName.length + 1);
+  return pairs.find((pair) => pair.startsWith(`${name}=`))?.slice(name.length + 1);
 }

@@ -3,6 +3,8 @@ import { createHash, generateKeyPairSync } from 'node:crypto';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { systemTimers } from '../../adapters/system/system-timers.ts';
 import type { ChunkMaintenance } from '../../ports/chunk-maintenance.ts';
+import { ApiKeys } from '../../services/access/api-keys.ts';
+import { Sessions } from '../../services/access/sessions.ts';
 import { newChunkService } from '../../services/admin/chunks.ts';
 import { newMaintenanceService } from '../../services/admin/maintenance-service.ts';
 import { newAdminService } from '../../services/admin/nodes.ts';
@@ -18,13 +20,15 @@ import { memorySearch } from '../../services/testing/memory-search.ts';
 import { ShardFeeds } from '../../services/watch/shard-feeds.ts';
 import { newWatchService } from '../../services/watch/watches.ts';
 import { noMetrics } from '../../telemetry/sink.ts';
-import { namesOfLine, newAuthenticator } from '../auth/authenticator.ts';
+import { newAuthenticator } from '../auth/authenticator.ts';
 import type { TokenEntry } from '../auth/credentials.ts';
 import { parseGrants } from '../auth/grants.ts';
 import { publicKeyText } from '../auth/signed-token.ts';
 import { TokenKeys } from '../auth/token-keys.ts';
+import { identityOf } from '../auth/tokens-file.ts';
+import type { ApiServerOptions } from '../http/api-server.ts';
 import { ApiServer } from '../http/api-server.ts';
-import type { LiveTarget } from '../http/live-location.ts';
+import { checkResponse } from './check-response.ts';
 import { FakeMaintenance } from './fake-maintenance.ts';
 
 const linkPolicy = {
@@ -41,17 +45,17 @@ const pageGrants =
 /** A token that is for its grants alone. */
 export function pageEntry(grants = pageGrants): TokenEntry {
   const hash = createHash('sha256').update(pageToken).digest();
-  return { scope: 'limited', hash, ...namesOfLine('page'), grants: parseGrants(grants) ?? [] };
+  return { scope: 'limited', hash, ...identityOf('page'), grants: parseGrants(grants) ?? [] };
 }
 
 export const testTokens: readonly TokenEntry[] = [
-  { scope: 'api', hash: createHash('sha256').update(apiToken).digest(), ...namesOfLine('app') },
-  { scope: 'admin', hash: createHash('sha256').update(adminToken).digest(), ...namesOfLine('root') },
+  { scope: 'api', hash: createHash('sha256').update(apiToken).digest(), ...identityOf('app') },
+  { scope: 'admin', hash: createHash('sha256').update(adminToken).digest(), ...identityOf('root') },
   pageEntry(),
 ];
 
 /** What a token says that was signed for the app. */
-export const forApp = { id: 'of-the-app', name: 'app', issuerId: namesOfLine('app').id } as const;
+export const forApp = { id: 'of-the-app', name: 'app', issuerId: identityOf('app').id } as const;
 
 /** Keys of a cluster with one node. */
 export function testKeys(): TokenKeys {
@@ -75,8 +79,15 @@ export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkMain
   const followed = { ...dependencies, clock: systemClock, timers: systemTimers };
   const feeds = new ShardFeeds(followed);
   const streams = newStreamService(dependencies);
+  const stored = { apiKeys: new ApiKeys(dependencies), sessions: new Sessions(dependencies) };
   return {
-    authenticator: newAuthenticator(() => testTokens, false, signed),
+    ...stored,
+    authenticator: newAuthenticator(
+      () => testTokens,
+      false,
+      signed,
+      () => stored,
+    ),
     signed,
     maintenance: newMaintenanceService(jobs),
     links: newLinksService(dependencies, linkPolicy),
@@ -116,23 +127,19 @@ export interface Answer {
 }
 
 /** An HTTP API on a free port of the loopback. */
-export async function startApi(
-  options: {
-    readonly timeoutMs?: number;
-    readonly idleTimeoutMs?: number;
-    readonly hasObjectStore?: boolean;
-    readonly live?: LiveTarget;
-  } = {},
-): Promise<ApiFixture> {
-  const services = fakeServices(options.hasObjectStore);
+export async function startApi({
+  hasObjectStore,
+  ...options
+}: Partial<ApiServerOptions> & { readonly hasObjectStore?: boolean } = {}): Promise<ApiFixture> {
+  const services = fakeServices(hasObjectStore);
   const errors: unknown[] = [];
   const server = new ApiServer({
     ...services,
-    live: options.live,
     metrics: noMetrics,
-    timeoutMs: options.timeoutMs ?? 5000,
-    idleTimeoutMs: options.idleTimeoutMs ?? 60_000,
+    timeoutMs: 5000,
+    idleTimeoutMs: 60_000,
     onError: (error) => errors.push(error),
+    ...options,
   });
   const { port } = await server.listen({ host: '127.0.0.1', port: 0 });
   const origin = `http://127.0.0.1:${port}`;
@@ -151,7 +158,9 @@ export async function startApi(
         : { body: typeof init.body === 'string' ? init.body : JSON.stringify(init.body) }),
     });
     const text = await response.text();
-    return { status: response.status, headers: response.headers, body: text === '' ? undefined : JSON.parse(text) };
+    const body: unknown = text === '' ? undefined : JSON.parse(text);
+    if (response.ok && body !== undefined) checkResponse(method, path, body);
+    return { status: response.status, headers: response.headers, body };
   };
   return { ...services, server, errors, origin, ask };
 }

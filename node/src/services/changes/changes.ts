@@ -107,14 +107,19 @@ function commandOf(context: CreateContext, asked: readonly Change[], keyed: Keye
 }
 
 /** Returns the command that does this by itself. Its fingerprint says what was asked for. */
-function partOf(context: CreateContext, asked: Change, { ifCreator }: OwnerRestriction): ChangePart {
+function partOf(context: CreateContext, asked: Change, { ifCreator, actor }: Keyed & OwnerRestriction): ChangePart {
   switch (asked.type) {
     case 'createLink':
       if (asked.link.code === undefined)
         throw new ServiceError('invalid', 'a link created in a transaction must specify a code', {
           field: 'code',
         });
-      return createLinkCommand(context, checkNewLink(context, asked.link), requestKey(undefined, context.random), 0);
+      return createLinkCommand(
+        context,
+        checkNewLink(context, asked.link, actor),
+        requestKey(undefined, context.random),
+        0,
+      );
     case 'updateLink':
       return updateCommand(context, asked.code, asked.changes, { ifCreator });
     case 'deleteLink':

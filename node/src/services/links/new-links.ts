@@ -8,7 +8,7 @@ import type { CreateLink } from '../../core/statemachine/commands/links/create-l
 import type { CreateLinks } from '../../core/statemachine/commands/links/create-links.ts';
 import { encodeAttributes } from '../../core/statemachine/rows/attribute-block.ts';
 import { writeNewLink } from '../../core/statemachine/rows/new-link-rows.ts';
-import type { ServiceDependencies } from '../shared/dependencies.ts';
+import type { Caller, ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap } from '../shared/find-shard.ts';
 import { requestKey, rowDedup, writeOptionalNumber, writeOptionalText } from '../shared/idempotency-keys.ts';
 import type { RequestKey } from '../shared/idempotency-keys.ts';
@@ -29,8 +29,8 @@ export interface CheckedLink extends Omit<NewLink, LinkAttributeName> {
 }
 
 /** @throws ServiceError invalid */
-export function checkNewLink({ policy, clock }: CreateContext, link: NewLink): CheckedLink {
-  const { code, codeLength, expiresAtMs, creatorId } = link;
+export function checkNewLink({ policy, clock }: CreateContext, link: NewLink, actor?: Caller): CheckedLink {
+  const { code, codeLength, expiresAtMs, creatorId = actor?.creatorId } = link;
   const url = checkUrl(link.url, policy.destinations);
   if (code !== undefined) checkNewCode(code);
   if (codeLength !== undefined) checkCodeLength(codeLength);

@@ -97,7 +97,7 @@ function checkRequests(context: CreateContext, requests: readonly CreateRequest[
     try {
       // Throws before the cluster has formed.
       currentMap(context.shards);
-      const link = checkNewLink(context, asked);
+      const link = checkNewLink(context, asked, actor);
       if (link.code === undefined && idempotencyKey === undefined && link.attributes === undefined) {
         checked.push({ index, link, actor });
       } else {

@@ -24,6 +24,8 @@ export interface Caller {
   readonly keySpace?: string | undefined;
   /** Set if the client may access only the links of this creator. */
   readonly owner?: string | undefined;
+  /** The creator of new links that name none. */
+  readonly creatorId?: string | undefined;
 }
 
 export interface WriteOptions extends CallOptions {

@@ -2,8 +2,7 @@
 import { Client, credentials, Metadata } from '@grpc/grpc-js';
 import type { ChannelCredentials, ClientDuplexStream, ServiceError as GrpcError } from '@grpc/grpc-js';
 import { noMetrics } from '../../../telemetry/sink.ts';
-import { newAuthenticator } from '../../auth/authenticator.ts';
-import { adminToken, apiToken, fakeServices, testTokens } from '../../testing/api-fixture.ts';
+import { adminToken, apiToken, fakeServices } from '../../testing/api-fixture.ts';
 import { GrpcServer } from '../grpc-server.ts';
 import type { GrpcServerOptions } from '../grpc-server.ts';
 
@@ -28,7 +27,6 @@ export async function startGrpc({ channel, ...options }: FixtureOptions = {}): P
   const clock = { aheadMs: 0 };
   const server = new GrpcServer({
     ...services,
-    authenticator: newAuthenticator(() => testTokens),
     metrics: noMetrics,
     clock: { nowMs: () => Date.now() + clock.aheadMs, monotonicMs: () => performance.now() + clock.aheadMs },
     timeoutMs: 5000,

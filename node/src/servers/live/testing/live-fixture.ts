@@ -35,7 +35,7 @@ export async function startLive(options: LiveFixtureOptions = {}) {
   });
   const { signed } = services;
   const tokens = options.isOpen === true ? undefined : (options.tokens ?? (() => testTokens));
-  const authenticator = newAuthenticator(tokens, false, signed);
+  const authenticator = newAuthenticator(tokens, false, signed, () => services);
   const origins = options.origins ?? ['*'];
   const access = { authenticator, signed, origins, revoker: new TokenRevoker(services.admin, signed.clock) };
   const server = new LiveServer({
@@ -57,7 +57,7 @@ export async function startLive(options: LiveFixtureOptions = {}) {
     metrics,
     url,
     /** Returns a signed token for these grants. */
-    issue: (grants: readonly string[], endsAtMs: number) => signed.keys.sign({ ...forApp, grants, endsAtMs }),
+    issue: (grants: readonly string[], expiresAtMs: number) => signed.keys.sign({ ...forApp, grants, expiresAtMs }),
     ask: async (query: string, init: RequestInit = {}) =>
       fetch(`${url}?${query}`, { ...init, headers: { ...asApp, ...init.headers } }),
     watch: async (query: string, headers: Readonly<Record<string, string>> = {}) =>

@@ -13,7 +13,7 @@ import { systemTimers } from '../adapters/system/system-timers.ts';
 import { formed, mapOf, run } from '../core/cluster/testing/maps.ts';
 import { newAuthenticator } from './auth/authenticator.ts';
 import { issueToken } from './auth/issue-token.ts';
-import { holderOfAll } from './auth/principals.ts';
+import { scopedPrincipal } from './auth/principals.ts';
 import { startGrpc, withToken } from './grpc/testing/grpc-fixture.ts';
 import type { GrpcFixture } from './grpc/testing/grpc-fixture.ts';
 import { LiveServer } from './live/live-server.ts';
@@ -37,12 +37,14 @@ async function start() {
       { timeoutMs: 5000 },
     );
   await append('one');
-  const app = holderOfAll({ name: forApp.name, id: forApp.issuerId });
+  const app = scopedPrincipal({ name: forApp.name, id: forApp.issuerId }, 'admin');
   const issue = () => issueToken(signed, app, { grants: ['read stream=a', 'watch stream=a'], ttlSeconds: 900 });
   const [denied, other] = [issue(), issue()];
   const deny = (): void => {
     const raised = run(formed({ nodes: 1, shards: 1 }), { type: 'raiseLevel', to: signedTokenLevel, members: ['n0'] });
-    signed.keys.useDenials(mapOf(run(raised, { type: 'denyTokens', ids: [denied.id], nowMs: 0 })).deniedTokens ?? []);
+    signed.keys.useRevocations(
+      mapOf(run(raised, { type: 'denyTokens', ids: [denied.id], nowMs: 0 })).deniedTokens ?? [],
+    );
     vi.advanceTimersByTime(5000);
   };
   return { grpc, authenticator, append, deny, denied: denied.token, other: other.token };

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, test } from 'vitest';
+import { apiWith } from '../testing/test-api.ts';
+import { clientOf } from './api-client.ts';
+
+test("reports a node's reason, such as a full disk, even if another node is unreachable", async () => {
+  const stop = new AbortController();
+  const full = { status: 503, body: { title: 'Node overloaded', detail: 'the disk is full' } };
+  // The Age header ends the call in its second round, after both nodes have failed once.
+  const nodes = [await apiWith(full, { ...full, headers: { age: '1' } }), await apiWith('drop')];
+  const endpoints = nodes.map(({ url }) => url);
+  const client = clientOf({
+    endpoints,
+    token: undefined,
+    timeoutMs: 60_000,
+    signal: stop.signal,
+    onAge: () => stop.abort(),
+  });
+  await expect(client.deleteLink({ code: 'a' })).rejects.toMatchObject({
+    exit: 'unavailable',
+    message: 'Node overloaded: the disk is full',
+  });
+});
+
+test.each([200, 404])('does not mistake status %d from another server for a result', async (status) => {
+  const client = clientOf({ endpoints: [(await apiWith({ status })).url], token: undefined, timeoutMs: 60_000 });
+  await expect(client.deleteLink({ code: 'a' })).rejects.toMatchObject({
+    exit: 'failed',
+    message: expect.stringContaining('--api'),
+  });
+});

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+// Manages API keys (`shortlink api-key …`) and shows the caller's identity (`shortlink whoami`).
+import type { ApiKey } from '@shortlink/client/api.gen.ts';
+import { command } from '@shortlink/common/cli/command.ts';
+import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import { renderPairs, renderTable } from '@shortlink/common/cli/table.ts';
+import { roles, rolesHelp } from '@shortlink/common/roles.ts';
+import { signedTokenLimits } from '@shortlink/common/token-id.ts';
+import { clientOf } from '../client/api-client.ts';
+import { apiOf, clientFlags } from '../client/client-flags.ts';
+import { expiryFlags, expiryOf } from '../client/expiry-flags.ts';
+import { cells } from '../output/cells.ts';
+import { printResult } from '../output/print-result.ts';
+
+const idArgument = { name: 'id', help: 'key ID, as shown by api-key list' } as const;
+
+export const apiKeyCreate = command({
+  path: ['api-key', 'create'],
+  summary: 'Create an API key and print its token once',
+  args: [{ name: 'name', help: 'the person or program that will use the key' }],
+  flags: {
+    role: { kind: 'string', unit: 'ROLE', help: rolesHelp },
+    grants: {
+      kind: 'list',
+      default: [],
+      maxItems: signedTokenLimits.maxGrants,
+      unit: 'GRANT,GRANT',
+      help: 'Individual grants instead of a role, such as "read stream=news.*".',
+    },
+    'creator-id': {
+      kind: 'string',
+      verbatim: true,
+      help: 'Creator of the links made with this key. Defaults to NAME.',
+    },
+    ...expiryFlags,
+    ...clientFlags,
+  },
+  run: async ({ flags, args, io }) => {
+    const role = roles.find((one) => one === flags.role);
+    const grants = flags.grants.length === 0 ? undefined : flags.grants;
+    if (role !== flags.role || (role === undefined) === (grants === undefined))
+      throw new CliError('usage', `specify either --role (${roles.join(', ')}) or --grants`);
+    const body = { name: args.name, role, grants, creatorId: flags['creator-id'], expiresAt: expiryOf(flags) };
+    const key = await clientOf(apiOf(flags)).createApiKey({ body });
+    printResult(io, flags.output, key, () => `${keyText(key)}\n\nCopy the token now. It cannot be shown again.`);
+  },
+});
+
+export const apiKeyList = command({
+  path: ['api-key', 'list'],
+  summary: 'List API keys',
+  args: [],
+  flags: clientFlags,
+  run: async ({ flags, io }) => {
+    const client = clientOf(apiOf(flags));
+    const apiKeys: ApiKey[] = [];
+    let cursor: string | undefined;
+    do {
+      const page = await client.listApiKeys({ cursor });
+      apiKeys.push(...page.apiKeys);
+      cursor = page.nextCursor;
+    } while (cursor !== undefined);
+    apiKeys.sort((a, b) => a.createdAt.localeCompare(b.createdAt));
+    printResult(io, flags.output, { apiKeys }, () =>
+      renderTable(
+        ['id', 'name', 'role', 'creator', 'status', 'expires', 'last used'],
+        apiKeys.map((key) =>
+          cells(key.id, key.name, key.role, key.creatorId, key.status, key.expiresAt, key.lastUsedAt),
+        ),
+      ),
+    );
+  },
+});
+
+export const apiKeyExpire = command({
+  path: ['api-key', 'expire'],
+  summary: 'Expire an API key now, or change when it expires',
+  details: ['Without flags, the key expires immediately. Unlike revocation, this can be undone with a later expiry.'],
+  args: [idArgument],
+  flags: { ...expiryFlags, 'no-expiry': { kind: 'bool', default: false, help: 'Remove the expiry.' }, ...clientFlags },
+  run: async ({ flags, args, io }) => {
+    const at = expiryOf(flags);
+    if (flags['no-expiry'] && at !== undefined)
+      throw new CliError('usage', '--no-expiry cannot be combined with --expires-at or --expires-in');
+    // The node replaces a past time with its own current time, so this machine's clock does not matter.
+    const expiresAt = flags['no-expiry'] ? null : (at ?? new Date(0).toISOString());
+    const key = await clientOf(apiOf(flags)).updateApiKey({ id: idOf(args), body: { expiresAt } });
+    printResult(io, flags.output, key, () => keyText(key));
+  },
+});
+
+export const apiKeyRevoke = command({
+  path: ['api-key', 'revoke'],
+  summary: 'Permanently revoke an API key, with its sessions and signed tokens',
+  args: [idArgument],
+  flags: clientFlags,
+  run: async ({ flags, args, io }) => {
+    const id = idOf(args);
+    await clientOf(apiOf(flags)).revokeApiKey({ id });
+    printResult(io, flags.output, { id }, () => `revoked ${id}`);
+  },
+});
+
+export const whoamiCommand = command({
+  path: ['whoami'],
+  summary: 'Show the name and role of your token',
+  args: [],
+  flags: clientFlags,
+  run: async ({ flags, io }) => {
+    const session = await clientOf(apiOf(flags)).getSession();
+    printResult(io, flags.output, session, () =>
+      renderPairs({ ...session, authentication: session.authentication ? 'enabled' : 'disabled' }),
+    );
+  },
+});
+
+/** Also accepts a whole token, such as one found in a leak, and keeps its secret out of the URL. @throws CliError */
+function idOf(args: { readonly id: string }): string {
+  const id = /^(?:slk_)?([0-9a-f]{16})(?:_\w+)?$/.exec(args.id.trim())?.[1];
+  if (id === undefined) throw new CliError('usage', 'ID must be 16 hexadecimal digits; see shortlink api-key list');
+  return id;
+}
+
+function keyText(key: ApiKey): string {
+  return renderPairs({ ...key, grants: key.grants?.join(', ') });
+}

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { OptionTable } from '@shortlink/common/options.ts';
+import { checkHost } from './link-options.ts';
+
+/** Options that control who may use the APIs. */
+export const authOptions = {
+  'auth.tokensFile': {
+    kind: 'string',
+    path: true,
+    default: '',
+    help:
+      'File that lists API tokens and their scopes. Reloaded when it changes. Authentication is disabled unless ' +
+      'this option, auth.adminTokenFile or auth.clientCaFile is set.',
+  },
+  'auth.adminTokenFile': {
+    kind: 'string',
+    path: true,
+    default: '',
+    help:
+      'File, such as a mounted Secret, that contains one plaintext token with the admin scope. Works with or ' +
+      'without auth.tokensFile.',
+  },
+  'auth.clientCaFile': {
+    kind: 'string',
+    path: true,
+    default: '',
+    help: 'PEM file with a CA whose client certificates the APIs accept.',
+  },
+  'auth.allowedHosts': {
+    kind: 'list',
+    default: [],
+    maxItems: 64,
+    unit: 'host',
+    check: checkHost,
+    help: 'Host names accepted by a node without authentication, in addition to localhost and IP addresses. Prevents DNS rebinding.',
+  },
+  'auth.strictHostCheck': {
+    kind: 'bool',
+    default: false,
+    help: 'Apply auth.allowedHosts to every HTTP API and live route. By default, the routes of release 0.2 are exempt.',
+  },
+} as const satisfies OptionTable;

@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+// Resolves each kind of credential to its principal.
+import { hash } from 'node:crypto';
+import type { ApiKey, ApiKeys } from '../../services/access/api-keys.ts';
+import { idOfToken } from '../../services/access/secrets.ts';
+import type { Sessions } from '../../services/access/sessions.ts';
+import { bearerTokenOf } from './credentials.ts';
+import type { Credentials, TokenEntry } from './credentials.ts';
+import { limitedPrincipal, rememberedMs, scopedPrincipal } from './principals.ts';
+import type { Principal, SignedTokens } from './principals.ts';
+import { apiKeyPrefix, principalOfApiKey } from './roles.ts';
+import type { SignedToken } from './signed-token.ts';
+
+export interface StoredCredentials {
+  readonly apiKeys: ApiKeys;
+  readonly sessions: Sessions;
+}
+
+interface Sources {
+  /** Returns the static tokens. It must return the same array until they change. */
+  readonly tokens: () => readonly TokenEntry[];
+  readonly acceptsCertificates: boolean;
+  readonly signed: SignedTokens | undefined;
+  readonly stored: () => StoredCredentials | undefined;
+}
+
+interface TokenIndex {
+  readonly entries: readonly TokenEntry[];
+  readonly byHash: ReadonlyMap<string, TokenEntry>;
+  readonly byId: ReadonlyMap<string, readonly TokenEntry[]>;
+}
+
+/** What a bearer token says about itself. Subscriptions are rechecked often, so this is computed once per request. */
+interface Bearer {
+  readonly token: string;
+  readonly hash: string;
+  readonly apiKeyId: string | undefined;
+  /** Set once the signature has been verified. */
+  claims?: SignedToken | undefined;
+}
+
+const certificatePrincipal = scopedPrincipal({ name: 'client certificate', id: 'certificate' }, 'admin');
+
+export class PrincipalResolver {
+  readonly #sources: Sources;
+  readonly #bearers = new WeakMap<Credentials, Bearer>();
+  readonly #keyPrincipals = new WeakMap<ApiKey, Principal>();
+  #index: TokenIndex | undefined;
+
+  constructor(sources: Sources) {
+    this.#sources = sources;
+  }
+
+  /** Reads the records that `resolve` will need. Returns undefined if it needs none. */
+  load(credentials: Credentials): Promise<void> | undefined {
+    const stored = this.#sources.stored();
+    if (stored === undefined || this.#hasCertificate(credentials)) return undefined;
+    const loadKey = (id: string | undefined): Promise<void> | undefined =>
+      id === undefined ? undefined : stored.apiKeys.load(id);
+    const bearer = this.#bearerOf(credentials);
+    if (bearer !== undefined) return loadKey(bearer.apiKeyId ?? apiKeyIdOf(this.#claimsOf(bearer)?.issuerId));
+    const { session } = credentials;
+    if (session === undefined) return undefined;
+    return stored.sessions
+      .load(session)
+      .then(async () => loadKey(apiKeyIdOf(stored.sessions.verify(session)?.parentId)));
+  }
+
+  /** Returns undefined if the credentials are invalid. */
+  resolve(credentials: Credentials): Principal | undefined {
+    if (this.#hasCertificate(credentials)) return certificatePrincipal;
+    const bearer = this.#bearerOf(credentials);
+    if (bearer === undefined)
+      return credentials.session === undefined ? undefined : this.#ofSession(credentials.session);
+    // Only hashes are compared, so timing reveals nothing about a token.
+    const entry = this.#tokenIndex().byHash.get(bearer.hash);
+    if (entry !== undefined) return principalOfEntry(entry);
+    if (bearer.apiKeyId === undefined) return this.#ofSignedToken(bearer);
+    const isValid = this.#sources.stored()?.apiKeys.hasToken(bearer.apiKeyId, bearer.hash) === true;
+    return isValid ? this.#ofApiKey(bearer.apiKeyId) : undefined;
+  }
+
+  #ofApiKey(id: string | undefined): Principal | undefined {
+    const key = id === undefined ? undefined : this.#sources.stored()?.apiKeys.use(id);
+    if (key === undefined) return undefined;
+    if (!this.#keyPrincipals.has(key)) this.#keyPrincipals.set(key, principalOfApiKey(key));
+    return this.#keyPrincipals.get(key);
+  }
+
+  #ofSession(token: string): Principal | undefined {
+    const session = this.#sources.stored()?.sessions.verify(token);
+    if (session === undefined) return undefined;
+    const namesakes = this.#tokenIndex().byId.get(session.parentId);
+    const entry = namesakes?.findLast((one) => session.isParent(one.hash.toString('hex')));
+    const parent = entry === undefined ? this.#ofApiKey(apiKeyIdOf(session.parentId)) : principalOfEntry(entry);
+    return parent && { ...parent, expiresAtMs: Math.min(parent.expiresAtMs, session.expiresAtMs) };
+  }
+
+  #ofSignedToken(bearer: Bearer): Principal | undefined {
+    const { signed } = this.#sources;
+    if (signed === undefined) return undefined;
+    const claims = this.#claimsOf(bearer);
+    if (claims === undefined || !signed.keys.areKnown(claims.keys))
+      return principalOfUnknownSigner(bearer.token, signed);
+    const { id, name, issuerId, keys, grants, expiresAtMs } = claims;
+    const nowMs = signed.clock.nowMs();
+    if (signed.keys.isRevoked(id) || expiresAtMs + rememberedMs <= nowMs) return undefined;
+    const issuers = this.#issuersOf(issuerId);
+    if (issuers.length === 0) return undefined;
+    const own = limitedPrincipal({ name, id: issuerId }, grants);
+    return {
+      ...own,
+      signedId: id,
+      keys,
+      creatorId: own.creatorId ?? issuers[0]?.creatorId,
+      // The issuer may have lost permissions since it requested the token.
+      may: (permission) => own.may(permission) && issuers.some((issuer) => issuer.may(permission)),
+      expiresAtMs,
+      isExpired: expiresAtMs <= nowMs || signed.keys.isBeforeCutoff(id),
+    };
+  }
+
+  /** Static tokens with the same name share an ID, so there can be several. */
+  #issuersOf(id: string): readonly Principal[] {
+    if (id === certificatePrincipal.id) return this.#sources.acceptsCertificates ? [certificatePrincipal] : [];
+    const key = this.#ofApiKey(apiKeyIdOf(id));
+    return key === undefined ? (this.#tokenIndex().byId.get(id) ?? []).map(principalOfEntry) : [key];
+  }
+
+  #hasCertificate({ hasClientCertificate }: Credentials): boolean {
+    return this.#sources.acceptsCertificates && hasClientCertificate;
+  }
+
+  #bearerOf(credentials: Credentials): Bearer | undefined {
+    const known = this.#bearers.get(credentials);
+    if (known !== undefined) return known;
+    const token = bearerTokenOf(credentials.authorization);
+    if (token === undefined) return undefined;
+    const bearer = { token, hash: hash('sha256', token), apiKeyId: idOfToken('slk', token) };
+    this.#bearers.set(credentials, bearer);
+    return bearer;
+  }
+
+  #claimsOf(bearer: Bearer): SignedToken | undefined {
+    return (bearer.claims ??= this.#sources.signed?.keys.read(bearer.token));
+  }
+
+  #tokenIndex(): TokenIndex {
+    const entries = this.#sources.tokens();
+    if (this.#index?.entries !== entries) {
+      const byHash = new Map(entries.map((entry) => [entry.hash.toString('hex'), entry]));
+      this.#index = { entries, byHash, byId: Map.groupBy(entries, ({ id }) => id) };
+    }
+    return this.#index;
+  }
+}
+
+function principalOfEntry(entry: TokenEntry): Principal {
+  return entry.scope === 'limited' ? limitedPrincipal(entry, entry.grants ?? []) : scopedPrincipal(entry, entry.scope);
+}
+
+function apiKeyIdOf(principalId: string | undefined): string | undefined {
+  return principalId?.startsWith(apiKeyPrefix) === true ? principalId.slice(apiKeyPrefix.length) : undefined;
+}
+
+/**
+ * The signing key was replaced, its node was removed, or this node's cluster map is behind. A new token fixes each of
+ * these, so the token is reported as expired.
+ */
+function principalOfUnknownSigner(token: string, { keys, clock }: SignedTokens): Principal | undefined {
+  const expiresAtMs = keys.unverifiedExpiry(token);
+  if (expiresAtMs === undefined || expiresAtMs + rememberedMs <= clock.nowMs()) return undefined;
+  return { ...limitedPrincipal({ name: 'unknown', id: 'unknown' }, []), expiresAtMs, isExpired: true };
+}

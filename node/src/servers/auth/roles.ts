@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+// Roles are presets of grants. Only `admin` is a scope.
+import { read, write } from '@shortlink/api/permissions.ts';
+import type { Permission } from '@shortlink/api/permissions.ts';
+import type { Role } from '@shortlink/common/roles.ts';
+import type { ApiKey } from '../../services/access/api-keys.ts';
+import { parseGrant } from './grants.ts';
+import { limitedPrincipal, scopedPrincipal } from './principals.ts';
+import type { Principal } from './principals.ts';
+
+/** Precedes the key ID in the ID of an API key's principal. */
+export const apiKeyPrefix = 'key:';
+
+const presets: Readonly<Record<Exclude<Role, 'admin'>, (creatorId: string) => readonly Permission[]>> = {
+  viewer: () => [read('links', 'all')],
+  member: (creatorId) => [read('owner', creatorId), write('owner', creatorId)],
+  editor: () => [read('links', 'all'), write('links', 'all')],
+};
+
+export function principalOfApiKey({
+  id,
+  name,
+  role,
+  grants = [],
+  creatorId,
+  expiresAtMs = Infinity,
+}: ApiKey): Principal {
+  const identity = { id: `${apiKeyPrefix}${id}`, name };
+  if (role === 'admin') return { ...scopedPrincipal(identity, 'admin'), creatorId, expiresAtMs };
+  const permissions = role === 'custom' ? grants.flatMap((grant) => parseGrant(grant) ?? []) : presets[role](creatorId);
+  return { ...limitedPrincipal(identity, permissions), creatorId, expiresAtMs };
+}
+
+/** Returns the most privileged role whose permissions the principal has. */
+export function roleOf({ scope, owner = '', may }: Principal): Role | 'custom' {
+  if (scope === 'admin') return 'admin';
+  return (['editor', 'member', 'viewer'] as const).find((role) => presets[role](owner).every(may)) ?? 'custom';
+}

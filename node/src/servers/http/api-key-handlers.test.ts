@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { CreatedApiKey } from '@shortlink/client/api.gen.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { SystemRandom } from '../../adapters/system/system-random.ts';
+import { ApiKeys } from '../../services/access/api-keys.ts';
+import { freshMs, graceMs } from '../../services/access/record-cache.ts';
+import { fakeDependencies } from '../../services/testing/fake-shards.ts';
+import { adminToken, apiToken, startApi } from '../testing/api-fixture.ts';
+import type { Answer, ApiFixture } from '../testing/api-fixture.ts';
+
+let api: ApiFixture;
+beforeEach(async () => void (api = await startApi()));
+afterEach(async () => api.server.close());
+
+const url = 'https://example.com/';
+const options = { timeoutMs: 1000, consistency: 'linearizable' } as const;
+
+async function call(token: string, request: string, body?: unknown, headers = {}): Promise<Answer> {
+  const [method = '', path = ''] = request.split(' ');
+  return api.ask(method, `/api/v1${path}`, { token, body, headers });
+}
+
+async function status(...args: Parameters<typeof call>): Promise<number> {
+  return (await call(...args)).status;
+}
+
+async function newKey(fields: object, headers = {}): Promise<CreatedApiKey> {
+  const response = await call(adminToken, 'POST /api-keys', { name: 'ann', ...fields }, headers);
+  expect(response.status).toBe(201);
+  return response.body as CreatedApiKey;
+}
+
+describe('an API key', () => {
+  test('reveals its token once, and stores only a hash', async () => {
+    const { token, ...key } = await newKey({ role: 'editor' });
+    expect(key).toMatchObject({ name: 'ann', creatorId: 'ann', createdBy: 'root', status: 'active' });
+    expect((await call(adminToken, 'GET /api-keys')).body).toEqual({ apiKeys: [key] });
+    expect(JSON.stringify(await api.apiKeys.get(key.id, options))).not.toContain(token.slice(-32));
+    expect(await status(`${token.slice(0, -8)}00000000`, 'GET /session')).toBe(401);
+    expect((await call(adminToken, `GET /api-keys/${key.id}`)).body).toEqual(key);
+    expect(await status(token, 'GET /session')).toBe(200);
+    expect((await call(adminToken, `GET /api-keys/${key.id}`)).body).toHaveProperty('lastUsedAt');
+  });
+
+  test('is listed page by page', async () => {
+    const ids = [await newKey({ role: 'viewer' }), await newKey({ role: 'viewer' })].map(({ id }) => id).toSorted();
+    expect((await call(adminToken, 'GET /api-keys?limit=1')).body).toMatchObject({ nextCursor: ids[0] });
+    expect((await call(adminToken, `GET /api-keys?cursor=${ids[0]}`)).body).toMatchObject({
+      apiKeys: [{ id: ids[1] }],
+    });
+  });
+
+  test('expires, can be extended, and stays revoked', async () => {
+    const { id, token } = await newKey({ role: 'viewer', expiresAt: new Date(api.shards.nowMs + 500).toISOString() });
+    api.shards.nowMs += 500;
+    expect(await status(token, 'GET /session')).toBe(401);
+    expect(await status(adminToken, `PATCH /api-keys/${id}`, { expiresAt: null })).toBe(200);
+    expect(await status(token, 'GET /session')).toBe(200);
+    expect(await status(adminToken, `DELETE /api-keys/${id}`)).toBe(204);
+    expect(await status(adminToken, `DELETE /api-keys/${id}`)).toBe(204);
+    expect(await status(adminToken, `PATCH /api-keys/${id}`, { expiresAt: null })).toBe(412);
+    expect(await status(token, 'GET /session')).toBe(401);
+  });
+
+  test('is created once by concurrent retries, and every returned token works', async () => {
+    const headers = { 'idempotency-key': 'k' };
+    const keys = await Promise.all([1, 2, 3].map(async () => newKey({ role: 'viewer' }, headers)));
+    expect(new Set(keys.map(({ id }) => id)).size).toBe(1);
+    for (const { token } of keys) expect(await status(token, 'GET /session')).toBe(200);
+    expect(await status(adminToken, 'POST /api-keys', { name: 'ann', role: 'admin' }, headers)).toBe(422);
+  });
+
+  test('stays revoked when its first use races with the revocation', async () => {
+    const { id } = await newKey({ role: 'viewer' });
+    const revoking = api.apiKeys.revoke(id, options);
+    expect(api.apiKeys.use(id)).toBeDefined();
+    await revoking;
+    const { body } = await call(adminToken, `GET /api-keys/${id}`);
+    expect(body).toMatchObject({ status: 'revoked', lastUsedAt: expect.any(String) });
+  });
+
+  test('revoked on another node stops working, and so do its signed tokens', async () => {
+    const { id, token } = await newKey({ role: 'viewer' });
+    const signed = (await call(token, 'POST /tokens', { grants: ['read code=a'] })).body as { token: string };
+    expect(await status(signed.token, 'GET /links/a')).toBe(404);
+    await new ApiKeys({ ...fakeDependencies(api.shards), random: new SystemRandom() }).revoke(id, options);
+    api.shards.nowMs += freshMs;
+    expect([await status(signed.token, 'GET /links/a'), await status(token, 'GET /links/a')]).toEqual([401, 401]);
+  });
+
+  test('outlasts a short outage of its shard, then gets 503 while static tokens still work', async () => {
+    const { token } = await newKey({ role: 'viewer' });
+    for (const shard of [1, 2]) api.shards.failures.set(shard, new ServiceError('unavailable', 'no quorum'));
+    api.shards.nowMs += graceMs - freshMs;
+    expect(await status(token, 'GET /session')).toBe(200);
+    api.shards.nowMs += freshMs;
+    expect([await status(token, 'GET /session'), await status(apiToken, 'GET /session')]).toEqual([503, 200]);
+    api.shards.failures.clear();
+    expect(await status(token, 'GET /session')).toBe(200);
+  });
+
+  test.each([
+    ['role', {}],
+    ['role', { role: 'owner' }],
+    ['role', { role: 'admin', grants: ['read links=all'] }],
+    ['name', { role: 'viewer', name: ' ' }],
+    ['name', { role: 'viewer', name: 'é'.repeat(65) }],
+    ['creatorId', { role: 'member', creatorId: '' }],
+    ['creatorId', { grants: ['read owner=ann'], creatorId: 'bob' }],
+    ['expiresAt', { role: 'viewer', expiresAt: '2001-01-01T00:00:00Z' }],
+    ['grants', { grants: ['write owner=ann', 'read links=all'] }],
+    ['grants', { grants: [`read key=${'k'.repeat(70_000)}`] }],
+    ['grants[0]', { grants: ['read links=some'] }],
+    ['grants[0]', { grants: ['watch code=*'] }],
+    ['grants[0]', { grants: ['read stream=news/*'] }],
+  ])('is rejected for an invalid %s (case %#)', async (field, fields) => {
+    const response = await call(adminToken, 'POST /api-keys', { name: 'ann', ...fields });
+    expect(response).toMatchObject({ status: 422, body: { field } });
+  });
+});
+
+test.each([
+  ['viewer', [200, 403, 403, 403, 403]],
+  ['member', [404, 404, 201, 403, 403]],
+  ['editor', [200, 200, 201, 403, 403]],
+  ['admin', [200, 200, 201, 200, 200]],
+])('the %s role has its documented permissions', async (role, expected) => {
+  await call(apiToken, 'POST /links', { url, code: 'other' });
+  const { token } = await newKey({ role });
+  expect((await call(token, 'GET /session')).body).toMatchObject({ authentication: true, name: 'ann', role });
+  expect([
+    await status(token, 'GET /links/other'),
+    await status(token, 'PATCH /links/other', { disabled: true }),
+    await status(token, 'POST /links', { url }),
+    await status(token, 'GET /keys'),
+    await status(token, 'GET /api-keys'),
+  ]).toEqual(expected);
+});
+
+describe('a member', () => {
+  let token: string;
+  beforeEach(async () => {
+    ({ token } = await newKey({ role: 'member' }));
+    for (const code of ['bob-live', 'bob-gone']) await call(apiToken, 'POST /links', { url, code, creatorId: 'bob' });
+    await call(apiToken, 'DELETE /links/bob-gone');
+  });
+
+  test('owns the links that it creates by any route', async () => {
+    await call(token, 'POST /links', { url, code: 'a' });
+    await call(token, 'POST /links:batch', { links: [{ url }] });
+    await call(token, 'POST /changes', [{ createLink: { url, code: 'b' } }]);
+    expect((await call(token, 'GET /links?creatorId=ann')).body).toHaveProperty('links.length', 3);
+    expect(await status(token, 'PATCH /links/a', { disabled: true })).toBe(200);
+    expect(await status(token, 'DELETE /links/b')).toBe(204);
+  });
+
+  test.each([
+    ['GET /links/CODE'],
+    ['PATCH /links/CODE', { disabled: true }],
+    ['DELETE /links/CODE'],
+    ['POST /changes', [{ updateLink: { code: 'CODE', disabled: true, ifRevision: 99 } }]],
+    ['POST /changes', [{ deleteLink: { code: 'CODE' } }]],
+  ])("cannot tell another creator's link from a missing one: %s", async (request, body?: unknown) => {
+    const seen = new Set<string>();
+    for (const code of ['bob-live', 'bob-gone', 'bob-none']) {
+      const response = await call(
+        token,
+        request.replace('CODE', code),
+        body && JSON.stringify(body).replace('CODE', code),
+      );
+      expect(response.status).toBe(404);
+      seen.add(JSON.stringify(response.body).replaceAll(code, 'CODE'));
+    }
+    expect(seen.size).toBe(1);
+  });
+
+  test.each([
+    ['GET /links?creatorId=bob'],
+    ['POST /links', { url, creatorId: 'bob' }],
+    ['POST /links:batch', { links: [{ url }, { url, creatorId: 'bob' }] }],
+    ['POST /changes', [{ createLink: { url, code: 'a', creatorId: 'bob' } }]],
+    ['POST /tokens', { grants: ['read code=bob-live'] }],
+    ['POST /tokens', { grants: ['read links=all'] }],
+    ['POST /tokens', { grants: ['read owner=bob'] }],
+  ])('is forbidden to %s %j', async (request, body?: unknown) => {
+    expect(await status(token, request, body)).toBe(403);
+  });
+
+  test('passes its restriction on to signed tokens', async () => {
+    await call(token, 'POST /links', { url, code: 'a' });
+    const signed = ((await call(token, 'POST /tokens', { grants: ['read owner=ann'] })).body as { token: string })
+      .token;
+    expect(await status(signed, 'GET /links/a')).toBe(200);
+    expect(await status(signed, 'GET /links/bob-live')).toBe(404);
+    expect(await status(signed, 'DELETE /links/a')).toBe(403);
+  });
+});

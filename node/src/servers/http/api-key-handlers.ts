@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+// Implements the operations on API keys.
+import type { Json } from '@shortlink/api/operation.ts';
+import type { apiKey, apiKeyOperations, newApiKey } from '@shortlink/api/resources/access.ts';
+import { formatTimestamp } from '@shortlink/api/timestamp.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import type { ApiKey, ApiKeys, NewApiKey } from '../../services/access/api-keys.ts';
+import type { Authenticator } from '../auth/authenticator.ts';
+import { authenticationDisabled } from '../auth/authorization.ts';
+import { checkGrants, grantWarning, ownerOf } from '../auth/grants.ts';
+import type { Handlers } from './handler.ts';
+
+export function apiKeyHandlers(apiKeys: ApiKeys, authenticator: Authenticator): Handlers<typeof apiKeyOperations> {
+  const toJson = (key: ApiKey): Json<typeof apiKey> => ({
+    id: key.id,
+    name: key.name,
+    role: key.role,
+    grants: key.grants,
+    creatorId: key.creatorId,
+    status: apiKeys.statusOf(key),
+    createdAt: formatTimestamp(key.createdAtMs),
+    createdBy: key.createdBy,
+    expiresAt: optionalTimestamp(key.expiresAtMs),
+    revokedAt: optionalTimestamp(key.revokedAtMs),
+    lastUsedAt: optionalTimestamp(key.lastUsedAtMs),
+  });
+  return {
+    createApiKey: async ({ body }, { options }) => {
+      // Otherwise anyone could plant an admin key that stays valid once authentication is enabled.
+      if (!authenticator.isConfigured) throw authenticationDisabled('API keys');
+      const { key, token } = await apiKeys.create(newKeyOf(body), options);
+      return { ...toJson(key), token };
+    },
+    listApiKeys: async ({ limit, cursor }, { options }) => {
+      const { keys, next } = await apiKeys.list({ limit, after: cursor }, options);
+      return { apiKeys: keys.map(toJson), nextCursor: next };
+    },
+    getApiKey: async ({ id }, { options }) => toJson(await apiKeys.get(id, options)),
+    updateApiKey: async ({ id, body }, { options }) =>
+      toJson(await apiKeys.setExpiry(id, body.expiresAt ?? undefined, options)),
+    revokeApiKey: async ({ id }, { options }) => apiKeys.revoke(id, options),
+  };
+}
+
+function newKeyOf({ name, role, grants, creatorId, expiresAt }: Json<typeof newApiKey>): NewApiKey {
+  const owner = ownerOf(checkGrants(grants ?? []));
+  for (const [i, warning] of (grants ?? []).map(grantWarning).entries())
+    if (warning !== undefined) throw new ServiceError('invalid', warning, { field: `grants[${i}]` });
+  if (owner !== undefined && creatorId !== undefined && creatorId !== owner)
+    throw new ServiceError('invalid', `creatorId must match the owner in the grants, "${owner}"`, {
+      field: 'creatorId',
+    });
+  return {
+    name,
+    role: role ?? 'custom',
+    grants,
+    creatorId: creatorId ?? owner ?? name,
+    expiresAtMs: expiresAt ?? undefined,
+  };
+}
+
+function optionalTimestamp(ms: number | undefined): string | undefined {
+  return ms === undefined ? undefined : formatTimestamp(ms);
+}

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+// Stops DNS rebinding on nodes without authentication. Such a node listens only on loopback, but a malicious site can
+// point its own domain at 127.0.0.1 and then call the node as a same-origin page. Its requests still carry that domain
+// in the Host header. IP addresses and localhost cannot be rebound, so they are always allowed.
+import type { IncomingHttpHeaders } from 'node:http';
+import { isIP } from 'node:net';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { isFromOtherHost, isNamed } from './cors.ts';
+
+export interface HostPolicy {
+  /** The `auth.allowedHosts` option. */
+  readonly allowedHosts?: readonly string[] | undefined;
+  /** The `auth.strictHostCheck` option: also check the routes of releases 0.1 and 0.2. */
+  readonly strictHostCheck?: boolean | undefined;
+  /** The `live.origins` option. Pages from listed origins pass both checks. */
+  readonly origins?: readonly string[] | undefined;
+}
+
+/** @throws ServiceError forbidden */
+export function checkHost(policy: HostPolicy, { host, origin = '' }: IncomingHttpHeaders): void {
+  if (host === undefined || isNamed(policy.origins ?? [], origin)) return;
+  const name = hostnameOf(host);
+  const cannotRebind = isIP(name.replace(/^\[|\]$/g, '')) !== 0 || /(?:^|\.)localhost$/.test(name);
+  if (cannotRebind || isListed(policy, name)) return;
+  const message = `host "${host}" is not allowed; add it to auth.allowedHosts or enable authentication`;
+  throw new ServiceError('forbidden', message, { field: 'Host' });
+}
+
+/** Rejects foreign pages, which can send a POST without a CORS preflight. @throws ServiceError forbidden */
+export function checkOrigin(policy: HostPolicy, headers: IncomingHttpHeaders): void {
+  const { origin = '' } = headers;
+  if (!isFromOtherHost(headers) || isNamed(policy.origins ?? [], origin)) return;
+  // A proxy may have replaced the Host header of a same-origin request.
+  if (isListed(policy, URL.parse(origin)?.hostname)) return;
+  const message = `origin "${origin}" is not allowed; add its host to auth.allowedHosts or enable authentication`;
+  throw new ServiceError('forbidden', message, { field: 'Origin' });
+}
+
+function isListed({ allowedHosts = [] }: HostPolicy, name: string | undefined): boolean {
+  return allowedHosts.some((allowed) => hostnameOf(allowed) === name);
+}
+
+/** Normalizes case, Unicode and a trailing dot, and drops the port. */
+function hostnameOf(host: string): string {
+  return URL.parse(`http://${host}`)?.hostname.replace(/\.$/, '') ?? '';
+}

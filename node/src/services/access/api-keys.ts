@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+// Creates, lists, expires and revokes API keys. Each key is one replicated record, changed by compare-and-set.
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { recordLevel } from '@shortlink/common/levels.ts';
+import { roles } from '@shortlink/common/roles.ts';
+import type { Role } from '@shortlink/common/roles.ts';
+import { hasFields, isCount, isListOf, isOneOf, isOptional, isText } from '@shortlink/common/shape.ts';
+import { checkCreatorId, checkExpiry } from '../links/link-fields.ts';
+import { newRecordStore } from '../records/records.ts';
+import type { RecordStore } from '../records/records.ts';
+import type { MutationOptions, QueryOptions, ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
+import { clientKey } from '../shared/idempotency-keys.ts';
+import { requireLevel } from '../shared/require-level.ts';
+import { jsonRecords } from './json-records.ts';
+import { RecordCache } from './record-cache.ts';
+import { hashOf, newId, newToken } from './secrets.ts';
+
+export interface NewApiKey {
+  readonly name: string;
+  readonly role: Role | 'custom';
+  /** Only for the `custom` role. */
+  readonly grants?: readonly string[] | undefined;
+  readonly creatorId: string;
+  readonly expiresAtMs?: number | undefined;
+}
+
+export interface ApiKey extends NewApiKey {
+  readonly id: string;
+  /** SHA-256 of each valid token. There is more than one only if the create request was retried. */
+  readonly hashes: readonly string[];
+  readonly createdAtMs: number;
+  readonly createdBy: string;
+  readonly revokedAtMs?: number | undefined;
+  readonly lastUsedAtMs?: number | undefined;
+}
+
+const isApiKey = hasFields<ApiKey>({
+  id: isText,
+  name: isText,
+  role: isOneOf(...roles, 'custom'),
+  grants: isOptional(isListOf(isText)),
+  creatorId: isText,
+  hashes: isListOf(isText),
+  createdAtMs: isCount,
+  createdBy: isText,
+  expiresAtMs: isOptional(isCount),
+  revokedAtMs: isOptional(isCount),
+  lastUsedAtMs: isOptional(isCount),
+});
+
+const revokedRetentionMs = 30 * 24 * 60 * 60_000;
+const lastUseResolutionMs = 60 * 60_000;
+const lastUseTimeoutMs = 5000;
+const retryWindowMs = 10 * 60_000;
+const maxAttempts = 16;
+
+/** All methods that take options throw ServiceError. */
+export class ApiKeys {
+  readonly #dependencies: ServiceDependencies;
+  readonly #store: RecordStore<ApiKey>;
+  readonly #cache: RecordCache<ApiKey>;
+  /** When this thread last tried to record the use of each key. */
+  readonly #useRecordedAtMs = new Map<string, number>();
+
+  constructor(dependencies: ServiceDependencies) {
+    this.#dependencies = dependencies;
+    this.#store = newRecordStore(dependencies, jsonRecords('apiKey', isApiKey));
+    this.#cache = new RecordCache(this.#store, dependencies.clock);
+  }
+
+  /**
+   * A retry cannot return the original token, which is not stored. It adds a token to the same key instead, so whichever
+   * response reaches the client is valid, and one revocation covers them all.
+   */
+  async create(
+    request: NewApiKey,
+    options: MutationOptions,
+  ): Promise<{ readonly key: ApiKey; readonly token: string }> {
+    const dependencies = this.#dependencies;
+    const nowMs = dependencies.clock.nowMs();
+    checkCreatorId(request.creatorId);
+    if (request.expiresAtMs !== undefined) checkExpiry(request.expiresAtMs, nowMs);
+    await requireLevel(dependencies, { level: recordLevel, feature: 'API keys' }, options);
+    const { idempotencyKey, actor } = options;
+    const createdBy = actor?.name ?? '';
+    const id = newId(dependencies, idempotencyKey === undefined ? undefined : clientKey(idempotencyKey, createdBy));
+    const token = newToken(dependencies, 'slk', id);
+    const hash = hashOf(dependencies, token);
+    const key = await this.#modify(id, options, (existing) => {
+      if (existing === undefined) return { ...request, id, hashes: [hash], createdAtMs: nowMs, createdBy };
+      if (isRetry(existing, request, nowMs)) return { ...existing, hashes: [...existing.hashes, hash] };
+      throw new ServiceError(
+        'idempotencyMismatch',
+        `this idempotency key already created API key ${id}; use a new one`,
+      );
+    });
+    return { key, token };
+  }
+
+  async get(id: string, options: QueryOptions): Promise<ApiKey> {
+    return (await this.#store.get(id, options))?.value ?? notFound(id);
+  }
+
+  /** Lists keys in ID order. */
+  async list(
+    query: { readonly after: string | undefined; readonly limit: number },
+    options: QueryOptions,
+  ): Promise<{ readonly keys: readonly ApiKey[]; readonly next: string | undefined }> {
+    const { records, next } = await this.#store.list(query, options);
+    return { keys: records.map(({ value }) => value), next };
+  }
+
+  /** Undefined removes the expiry. A time in the past expires the key now. */
+  async setExpiry(id: string, atMs: number | undefined, options: WriteOptions): Promise<ApiKey> {
+    const nowMs = this.#dependencies.clock.nowMs();
+    if (atMs !== undefined && atMs > nowMs) checkExpiry(atMs, nowMs);
+    return this.#modify(id, options, (key = notFound(id)) => {
+      if (key.revokedAtMs !== undefined)
+        throw new ServiceError('preconditionFailed', `API key ${id} is revoked; create a new key`);
+      return { ...key, expiresAtMs: atMs === undefined ? undefined : Math.max(atMs, nowMs) };
+    });
+  }
+
+  async revoke(id: string, options: WriteOptions): Promise<void> {
+    const nowMs = this.#dependencies.clock.nowMs();
+    await this.#modify(id, options, (key = notFound(id)) => ({ ...key, revokedAtMs: key.revokedAtMs ?? nowMs }));
+  }
+
+  statusOf({ revokedAtMs, expiresAtMs = Infinity }: ApiKey): 'active' | 'expired' | 'revoked' {
+    if (revokedAtMs !== undefined) return 'revoked';
+    return expiresAtMs <= this.#dependencies.clock.nowMs() ? 'expired' : 'active';
+  }
+
+  /** Must precede `hasToken` and `use`. @throws ServiceError unavailable */
+  async load(id: string): Promise<void> {
+    await this.#cache.load(id);
+  }
+
+  /** Returns the key if it is active, and records that it was used. The caller must have verified a credential for it. */
+  use(id: string): ApiKey | undefined {
+    const key = this.#cache.peek(id)?.value;
+    if (key === undefined || this.statusOf(key) !== 'active') return undefined;
+    const nowMs = this.#dependencies.clock.nowMs();
+    if (nowMs - Math.max(key.lastUsedAtMs ?? 0, this.#useRecordedAtMs.get(id) ?? 0) >= lastUseResolutionMs) {
+      this.#useRecordedAtMs.set(id, nowMs);
+      const touch = (current: ApiKey = notFound(id)): ApiKey => ({ ...current, lastUsedAtMs: nowMs });
+      // Best effort: the request neither waits for this write nor fails with it.
+      this.#modify(id, { timeoutMs: lastUseTimeoutMs }, touch).catch(() => undefined);
+    }
+    return key;
+  }
+
+  /** Whether the loaded key has a token with this SHA-256 hash, in hexadecimal. */
+  hasToken(id: string, tokenHash: string): boolean {
+    return this.#cache.peek(id)?.value.hashes.includes(tokenHash) === true;
+  }
+
+  async #modify(
+    id: string,
+    { timeoutMs, actor }: WriteOptions,
+    change: (key: ApiKey | undefined) => ApiKey,
+  ): Promise<ApiKey> {
+    for (let attempt = 0; attempt < maxAttempts; attempt++) {
+      const record = await this.#store.get(id, { timeoutMs, consistency: 'linearizable' });
+      const value = change(record?.value);
+      const expiresAtMs = value.revokedAtMs === undefined ? undefined : value.revokedAtMs + revokedRetentionMs;
+      try {
+        const ifRevision = record?.revision ?? 0;
+        const revision = await this.#store.put(id, value, { timeoutMs, actor, ifRevision, expiresAtMs });
+        this.#cache.set(id, { id, value, revision, expiresAtMs });
+        return value;
+      } catch (error) {
+        if (!(error instanceof ServiceError) || error.kind !== 'preconditionFailed') throw error;
+      }
+    }
+    throw new ServiceError('overloaded', `API key ${id} is being changed concurrently; try again`);
+  }
+}
+
+function isRetry(key: ApiKey, request: NewApiKey, nowMs: number): boolean {
+  const fingerprint = ({ name, role, grants, creatorId, expiresAtMs }: NewApiKey): string =>
+    JSON.stringify([name, role, grants, creatorId, expiresAtMs]);
+  const isRecent = nowMs - key.createdAtMs < retryWindowMs && key.hashes.length < maxAttempts;
+  return isRecent && key.revokedAtMs === undefined && fingerprint(key) === fingerprint(request);
+}
+
+function notFound(id: string): never {
+  throw new ServiceError('notFound', `API key ${id} does not exist`);
+}

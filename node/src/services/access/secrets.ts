@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+// API keys and sessions are tokens of the form PREFIX_ID_SECRET. The ID locates the record, which stores only the
+// token's SHA-256 hash. The secret has 256 random bits, so a slow password hash would add nothing.
+import { toHex, utf8 } from '@shortlink/common/bytes.ts';
+import type { ServiceDependencies } from '../shared/dependencies.ts';
+
+type Prefix = 'slk' | 'sls';
+
+const idBytes = 8;
+const secretBytes = 32;
+const tokenForm = /^(sl[ks])_([0-9a-f]{16})_[0-9a-f]{64}$/;
+
+/** Returns a random ID, or always the same one for a given seed. */
+export function newId({ random, sha256 }: ServiceDependencies, seed?: Uint8Array): string {
+  return toHex(seed === undefined ? random.bytes(idBytes) : sha256(seed).subarray(0, idBytes));
+}
+
+export function newToken({ random }: ServiceDependencies, prefix: Prefix, id: string): string {
+  return `${prefix}_${id}_${toHex(random.bytes(secretBytes))}`;
+}
+
+/** Returns undefined for any other kind of token. */
+export function idOfToken(prefix: Prefix, token: string): string | undefined {
+  const [, found, id] = tokenForm.exec(token) ?? [];
+  return found === prefix ? id : undefined;
+}
+
+export function hashOf({ sha256 }: ServiceDependencies, text: string): string {
+  return toHex(sha256(utf8(text)));
+}

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+// Stores browser sessions. A session has no permissions of its own: it refers to its parent, the API key or static token
+// that signed in, and is valid only while the parent is.
+import { recordLevel } from '@shortlink/common/levels.ts';
+import { hasFields, isText } from '@shortlink/common/shape.ts';
+import { newRecordStore } from '../records/records.ts';
+import type { RecordStore } from '../records/records.ts';
+import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
+import { requireLevel } from '../shared/require-level.ts';
+import { jsonRecords } from './json-records.ts';
+import { RecordCache } from './record-cache.ts';
+import { hashOf, idOfToken, newId, newToken } from './secrets.ts';
+
+export const sessionTtlMs = 12 * 60 * 60_000;
+
+interface SessionRecord {
+  readonly hash: string;
+  readonly parentId: string;
+  /** Binds the session to the parent's secret. It is salted with the session token, so a backup reveals nothing. */
+  readonly parentProof: string;
+}
+
+export interface Session {
+  readonly parentId: string;
+  readonly expiresAtMs: number;
+  /** Whether the token with this SHA-256 hash, in hexadecimal, is the one that signed in. */
+  readonly isParent: (tokenHash: string) => boolean;
+}
+
+const isSessionRecord = hasFields<SessionRecord>({ hash: isText, parentId: isText, parentProof: isText });
+
+export class Sessions {
+  readonly #dependencies: ServiceDependencies;
+  readonly #store: RecordStore<SessionRecord>;
+  readonly #cache: RecordCache<SessionRecord>;
+
+  constructor(dependencies: ServiceDependencies) {
+    this.#dependencies = dependencies;
+    this.#store = newRecordStore(dependencies, jsonRecords('session', isSessionRecord));
+    this.#cache = new RecordCache(this.#store, dependencies.clock);
+  }
+
+  /** @throws ServiceError */
+  async create(
+    parent: { readonly id: string; readonly token: string },
+    { timeoutMs, actor }: WriteOptions,
+  ): Promise<{ readonly token: string; readonly expiresAtMs: number }> {
+    const dependencies = this.#dependencies;
+    await requireLevel(dependencies, { level: recordLevel, feature: 'sessions' }, { timeoutMs });
+    const id = newId(dependencies);
+    const token = newToken(dependencies, 'sls', id);
+    const parentProof = hashOf(dependencies, token + hashOf(dependencies, parent.token));
+    const value = { hash: hashOf(dependencies, token), parentId: parent.id, parentProof };
+    const expiresAtMs = dependencies.clock.nowMs() + sessionTtlMs;
+    await this.#store.put(id, value, { timeoutMs, actor, ifRevision: 0, expiresAtMs });
+    return { token, expiresAtMs };
+  }
+
+  /** Does nothing unless the token belongs to a session. @throws ServiceError */
+  async delete(token: string, { timeoutMs }: WriteOptions): Promise<void> {
+    await this.load(token);
+    const id = idOfToken('sls', token);
+    if (id === undefined || this.verify(token) === undefined) return;
+    await this.#store.delete(id, { timeoutMs });
+    this.#cache.set(id, undefined);
+  }
+
+  /** Must precede `verify`. @throws ServiceError unavailable */
+  async load(token: string): Promise<void> {
+    const id = idOfToken('sls', token);
+    if (id !== undefined) await this.#cache.load(id);
+  }
+
+  /** Returns the session unless the token is wrong or the session has expired. */
+  verify(token: string): Session | undefined {
+    const dependencies = this.#dependencies;
+    const { value, expiresAtMs = 0 } = this.#cache.peek(idOfToken('sls', token) ?? '') ?? {};
+    if (value?.hash !== hashOf(dependencies, token) || expiresAtMs <= dependencies.clock.nowMs()) return undefined;
+    const isParent = (tokenHash: string): boolean => hashOf(dependencies, token + tokenHash) === value.parentProof;
+    return { parentId: value.parentId, expiresAtMs, isParent };
+  }
+}
