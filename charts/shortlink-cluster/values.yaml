@@ -16,6 +16,42 @@ spec:
   storage:
     size: 10Gi
 
+ingress:
+  # IngressClass of both Ingresses. Empty selects the default class.
+  className: ''
+  redirect:
+    # Host name for short links. Setting it creates an Ingress.
+    host: ''
+    # Secret with the certificate for that host. Empty serves plain HTTP.
+    tlsSecretName: ''
+    # Annotations for the redirect Ingress.
+    annotations: {}
+  api:
+    # Host name for the HTTP API, watches, streams and the console. Setting it creates an Ingress.
+    host: ''
+    # Secret with the certificate for that host. Empty uses the controller's default certificate.
+    tlsSecretName: ''
+    # Annotations for the API Ingress.
+    annotations: {}
+
+httpRoute:
+  redirect:
+    # Host name for short links. Setting it creates a Gateway API HTTPRoute.
+    host: ''
+    # Gateways that the redirect route attaches to.
+    parentRefs: []
+    # Annotations for the redirect route.
+    annotations: {}
+  api:
+    # Host name for the HTTP API, watches, streams and the console. Setting it creates an HTTPRoute.
+    host: ''
+    # Gateways that the API route attaches to. Select an HTTPS listener with `sectionName`.
+    parentRefs: []
+    # Annotations for the API route.
+    annotations: {}
+  # Request timeout for watches and streams. `0s` disables it. Use an empty value if the Gateway does not support timeouts.
+  liveTimeout: 0s
+
 test:
   # Image of the `helm test` pod. It must contain the shortlink CLI. Defaults to the node image.
   image: ''

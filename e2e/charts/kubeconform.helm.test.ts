@@ -15,7 +15,7 @@ import { neighbourCrds } from './testing/neighbour-crds.ts';
 
 const helm = await findHelm();
 const conformer = await findConformer();
-const neighbours = await neighbourCrds();
+const neighbours = await neighbourCrds({ 'sigs.k8s.io/gateway-api@v1.2.1': ['config/crd/standard/gateway.networking.k8s.io_httproutes.yaml'] });
 const crds = 'crds' in neighbours ? neighbours.crds : [];
 const missing = [helm, conformer, neighbours].flatMap((one) => ('missing' in one ? [one.missing] : []));
 if (missing.length > 0) process.stderr.write(`kubeconform is skipped: ${missing.join('; ')}\n`);
@@ -66,8 +66,9 @@ describe.skipIf(missing.length > 0)('kubeconform', () => {
   );
 
   it.each(Object.entries(clusterCases))('finds a cluster valid, with the values %s', async (_name, values) => {
-    const results = conform(await cluster.render(values));
-    expect(results).toHaveLength(2);
+    const manifests = await cluster.render(values);
+    const results = conform(manifests);
+    expect(results).toHaveLength(manifests.length);
     expect(results.filter((one) => !one.startsWith('statusValid '))).toEqual([]);
   });
 

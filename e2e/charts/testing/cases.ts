@@ -57,5 +57,16 @@ const full = parse(readFileSync(join(root, 'crds', 'fixtures', 'full.yaml'), 'ut
 export const clusterCases: Readonly<Record<string, Json>> = {
   default: {},
   full: { spec: full.spec },
+  exposed: {
+    ingress: {
+      className: 'public',
+      redirect: { host: 'go.example.com', tlsSecretName: 'go-tls' },
+      api: { host: 'api.example.com', annotations: { 'example.com/body-size': '0' } },
+    },
+    httpRoute: {
+      redirect: { host: 'go.example.com', parentRefs: [{ name: 'public' }] },
+      api: { host: 'api.example.com', parentRefs: [{ name: 'internal', namespace: 'gateways', sectionName: 'https' }] },
+    },
+  },
   kept: { name: 'go', labels: { team: 'links' }, annotations: { 'example.com/owner': 'links' }, keep: true },
 };

@@ -31,11 +31,12 @@ export interface Crd extends Manifest {
 }
 
 /** Returns the definitions, or why they are missing. Go keeps the modules for the next time. */
-export async function neighbourCrds(): Promise<{ readonly crds: readonly Crd[] } | { readonly missing: string }> {
+export async function neighbourCrds(more: typeof files = {}): Promise<{ readonly crds: readonly Crd[] } | { readonly missing: string }> {
+  const all = { ...files, ...more };
   mkdirSync(programs, { recursive: true });
   try {
-    const folders = await Promise.all(Object.keys(files).map(moduleFolder));
-    const paths = Object.values(files).flatMap((names, i) => names.map((name) => join(folders[i] ?? '', name)));
+    const folders = await Promise.all(Object.keys(all).map(moduleFolder));
+    const paths = Object.values(all).flatMap((names, i) => names.map((name) => join(folders[i] ?? '', name)));
     return { crds: paths.map((path) => parse(readFileSync(path, 'utf8')) as Crd) };
   } catch (error) {
     return { missing: `the Go modules of cert-manager and the Prometheus operator are missing: ${String(error)}` };
