@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runs nginx with the configuration from the manual, changing only addresses, file paths and the path prefix.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { userInfo } from 'node:os';
+import { join } from 'node:path';
+import { findOnPath, unpackPackage } from './debian-package.ts';
+import { freePort } from './ports.ts';
+import { root } from './program.ts';
+import { eventually } from './wait.ts';
+
+export interface Nginx extends AsyncDisposable {
+  /** Includes the prefix. */
+  readonly url: string;
+  readonly accessLog: () => string;
+}
+
+interface NginxOptions {
+  /** Contains shortlink.pem and shortlink.key. */
+  readonly folder: string;
+  /** The base port of a three-node cluster. */
+  readonly basePort: number;
+  readonly prefix: string;
+}
+
+const documentedBasePort = 7400;
+
+export async function findNginx(): Promise<{ readonly path: string } | { readonly why: string }> {
+  const path = findOnPath('nginx');
+  if (path !== undefined) return { path };
+  const unpacked = await unpackPackage('nginx');
+  return 'why' in unpacked ? unpacked : { path: join(unpacked.folder, 'usr/sbin/nginx') };
+}
+
+export async function startNginx(program: string, { folder, basePort, prefix }: NginxOptions): Promise<Nginx> {
+  const work = mkdtempSync(join(folder, 'nginx-'));
+  const port = await freePort();
+  const site = readFileSync(join(root, 'docs/operations/nginx.conf'), 'utf8')
+    .replaceAll(/(?<=server 127\.0\.0\.1:)\d+/g, (documented) => String(Number(documented) - documentedBasePort + basePort))
+    .replaceAll('listen 443', `listen 127.0.0.1:${port}`)
+    .replaceAll('/etc/ssl', folder)
+    .replace('/var/log/nginx', work)
+    .replace('location / {', `location ${prefix}/ {`)
+    .replace('prefix "";', `prefix "${prefix}";`);
+  const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${name};`);
+  // Started as root, the workers would switch to a user that cannot read the folder.
+  const user = userInfo().uid === 0 ? 'user root;' : '';
+  writeFileSync(join(work, 'nginx.conf'), `${user} daemon off; pid nginx.pid; events {}\nhttp { access_log off; ${temporary.join(' ')}\n${site}}`);
+  const child = spawn(program, ['-p', work, '-c', 'nginx.conf', '-e', 'stderr'], { stdio: ['ignore', 'ignore', 'pipe'] });
+  let errors = '';
+  child.stderr.on('data', (text: Buffer) => void (errors += text.toString()));
+  const exited = once(child, 'exit');
+  await eventually('nginx to start', () => {
+    if (child.exitCode !== null) throw new Error(`nginx exited: ${errors}`);
+    return existsSync(join(work, 'nginx.pid'));
+  });
+  return {
+    url: `https://127.0.0.1:${port}${prefix}`,
+    accessLog: () => readFileSync(join(work, 'shortlink.log'), 'utf8'),
+    [Symbol.asyncDispose]: async () => {
+      child.kill();
+      await exited;
+    },
+  };
+}
