@@ -9,7 +9,7 @@ let api: ApiFixture;
 let shortlink: Shortlink;
 beforeAll(async () => {
   api = await startApi();
-  // The first node is down: the next one is asked.
+  // The first node is down, so the client must fail over.
   shortlink = connect({ nodes: ['http://127.0.0.1:1', api.origin], token: async () => 'api-token', timeoutMs: 5000 });
 });
 afterAll(async () => api.server.close());
@@ -98,7 +98,7 @@ it('a code or a number is no path', async () => {
     await expect(links.get(code)).rejects.toThrow('relative path segments');
     await expect(links.update(code, { disabled: true })).rejects.toThrow('relative path segments');
   }
-  // Programs without types pass on what their users have typed.
+  // Untyped callers may pass user input through unchecked.
   const number = JSON.parse('"../../../keys/spared"') as number;
   await expect(shortlink.stream('a').deleteMessage(number)).rejects.toMatchObject({ kind: 'invalid' });
   expect(await links.get('spared')).toMatchObject({ disabled: false });

@@ -46,7 +46,7 @@ function connectTo(first: string, options: Partial<ConnectOptions> = {}): Shortl
   return connect({ nodes: [first, up], live: [first, up], ...options });
 }
 
-/** Says how a call stands after this much of the fake time. */
+/** Advances the fake clock and returns the state of the call. */
 async function after(ms: number, call: Promise<unknown>): Promise<string> {
   let outcome = 'waits';
   call.then(

@@ -17,7 +17,7 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-/** Nodes that answer with this status, and a server that numbers its tokens from 1. */
+/** Stubs nodes that return this status, and a backend that numbers its tokens from 1. */
 function start(statusFor: (token: string, node: string) => number, options: Partial<ConnectOptions> = {}) {
   const sent: string[] = [];
   vi.stubGlobal('fetch', async (url: string, { headers }: RequestInit) => {

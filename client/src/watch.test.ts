@@ -18,7 +18,7 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-/** Watches at nodes that give these answers, and after them what the test sends. */
+/** Starts a watch on stub nodes that return these responses, and then whatever the test sends. */
 async function watching(nodes: readonly string[], ...answers: Response[]) {
   const asked: { node: string; from: string | null }[] = [];
   let body: ReadableStreamDefaultController<Uint8Array> | undefined;

@@ -15,7 +15,9 @@ import { neighbourCrds } from './testing/neighbour-crds.ts';
 
 const helm = await findHelm();
 const conformer = await findConformer();
-const neighbours = await neighbourCrds({ 'sigs.k8s.io/gateway-api@v1.2.1': ['config/crd/standard/gateway.networking.k8s.io_httproutes.yaml'] });
+const neighbours = await neighbourCrds({
+  'sigs.k8s.io/gateway-api@v1.2.1': ['config/crd/standard/gateway.networking.k8s.io_httproutes.yaml'],
+});
 const crds = 'crds' in neighbours ? neighbours.crds : [];
 const missing = [helm, conformer, neighbours].flatMap((one) => ('missing' in one ? [one.missing] : []));
 if (missing.length > 0) process.stderr.write(`kubeconform is skipped: ${missing.join('; ')}\n`);

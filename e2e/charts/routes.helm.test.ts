@@ -23,14 +23,22 @@ describe.skipIf('missing' in helm)('Ingress and HTTPRoute', () => {
     expect(await routes({})).toEqual([]);
     expect(await routes({ ingress: null, httpRoute: null })).toEqual([]);
     expect(await routes({ keep: true, ingress: { redirect: { host } } })).toMatchObject([
-      { metadata: { annotations: { 'helm.sh/resource-policy': 'keep' } }, spec: { rules: [{ host, http: { paths: [backend('/', redirectService, 80)] } }] } },
+      {
+        metadata: { annotations: { 'helm.sh/resource-policy': 'keep' } },
+        spec: { rules: [{ host, http: { paths: [backend('/', redirectService, 80)] } }] },
+      },
     ]);
   });
 
-  it.each([['Offered', 80, livePort], ['Required', 443, tlsPorts['tls-live']]])('use the ports of the API Service when TLS is %s', async (api, apiPort, live) => {
+  it.each([
+    ['Offered', 80, livePort],
+    ['Required', 443, tlsPorts['tls-live']],
+  ])('use the ports of the API Service when TLS is %s', async (api, apiPort, live) => {
     const paths = ['/api/v1/watch', '/api/v1/tokens', '/streams'].map((path) => backend(path, apiService, live));
     expect(await routes({ spec: { tls: { api } }, ingress: { api: { host } } })).toMatchObject([
-      { spec: { tls: [{ hosts: [host] }], rules: [{ http: { paths: [...paths, backend('/', apiService, apiPort)] } }] } },
+      {
+        spec: { tls: [{ hosts: [host] }], rules: [{ http: { paths: [...paths, backend('/', apiService, apiPort)] } }] },
+      },
     ]);
   });
 

@@ -37,7 +37,9 @@ export async function startNginx(program: string, { folder, basePort, prefix }: 
   const work = mkdtempSync(join(folder, 'nginx-'));
   const port = await freePort();
   const site = readFileSync(join(root, 'docs/operations/nginx.conf'), 'utf8')
-    .replaceAll(/(?<=server 127\.0\.0\.1:)\d+/g, (documented) => String(Number(documented) - documentedBasePort + basePort))
+    .replaceAll(/(?<=server 127\.0\.0\.1:)\d+/g, (documented) =>
+      String(Number(documented) - documentedBasePort + basePort),
+    )
     .replaceAll('listen 443', `listen 127.0.0.1:${port}`)
     .replaceAll('/etc/ssl', folder)
     .replace('/var/log/nginx', work)
@@ -46,8 +48,13 @@ export async function startNginx(program: string, { folder, basePort, prefix }: 
   const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${name};`);
   // Started as root, the workers would switch to a user that cannot read the folder.
   const user = userInfo().uid === 0 ? 'user root;' : '';
-  writeFileSync(join(work, 'nginx.conf'), `${user} daemon off; pid nginx.pid; events {}\nhttp { access_log off; ${temporary.join(' ')}\n${site}}`);
-  const child = spawn(program, ['-p', work, '-c', 'nginx.conf', '-e', 'stderr'], { stdio: ['ignore', 'ignore', 'pipe'] });
+  writeFileSync(
+    join(work, 'nginx.conf'),
+    `${user} daemon off; pid nginx.pid; events {}\nhttp { access_log off; ${temporary.join(' ')}\n${site}}`,
+  );
+  const child = spawn(program, ['-p', work, '-c', 'nginx.conf', '-e', 'stderr'], {
+    stdio: ['ignore', 'ignore', 'pipe'],
+  });
   let errors = '';
   child.stderr.on('data', (text: Buffer) => void (errors += text.toString()));
   const exited = once(child, 'exit');

@@ -8,11 +8,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { getCACertificates, setDefaultCACertificates } from 'node:tls';
 import { stream as durableStream } from '@durable-streams/client';
-import { connect } from '../../client/src/index.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import { hasOpenssl, makePair } from '@shortlink/common/testing/certificates.ts';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { connect } from '../../client/src/index.ts';
 import { startBrowser } from '../harness/browser.ts';
 import { findNginx, startNginx } from '../harness/nginx.ts';
 import type { Nginx } from '../harness/nginx.ts';
@@ -48,7 +48,10 @@ beforeAll(async () => {
   for (const prefix of prefixes)
     proxies.set(prefix, stack.use(await startNginx(nginx.path, { folder, basePort: cluster.basePort, prefix })));
   for (const { live } of cluster.nodes)
-    await eventually('streams to be enabled', async () => (await fetch(`${live}/streams/first`, { method: 'PUT', headers })).ok);
+    await eventually(
+      'streams to be enabled',
+      async () => (await fetch(`${live}/streams/first`, { method: 'PUT', headers })).ok,
+    );
 }, 120_000);
 afterAll(async () => stack.disposeAsync());
 
@@ -58,7 +61,10 @@ async function signIn(browser: Browser, url: string): Promise<{ readonly page: P
   await page.goto(`${url}/openapi.json`);
   const body = JSON.stringify({ grants: ['read stream=>'], cookie: true });
   const request = { method: 'POST', headers: { ...headers, 'content-type': 'application/json' }, body };
-  const { id } = await page.evaluate(async (init) => (await (await fetch('api/v1/tokens', init)).json()) as { id: string }, request);
+  const { id } = await page.evaluate(
+    async (init) => (await (await fetch('api/v1/tokens', init)).json()) as { id: string },
+    request,
+  );
   const example = /^function subscribe.*?^}/ms.exec(readFileSync(join(root, 'docs/watches.md'), 'utf8'));
   await page.evaluate(`void (globalThis.subscribe = ${defined(example?.[0], 'example')})`);
   return { page, id };
@@ -83,7 +89,9 @@ describe.skipIf(isSkipped).each(prefixes)('behind nginx at "%s/"', (prefix) => {
     expect([created.status, created.headers.get('location')]).toEqual([201, address]);
     expect((await (await fetch(`${address}?access_token=${token}`)).arrayBuffer()).byteLength).toBe(3_000_000);
     let count = 0;
-    for await (const { changes, mark } of client.watch({ links: Array.from({ length: 1000 }, (_, i) => `a-long-code-${i}`) })) {
+    for await (const { changes, mark } of client.watch({
+      links: Array.from({ length: 1000 }, (_, i) => `a-long-code-${i}`),
+    })) {
       count += changes.length;
       if (mark !== undefined) break;
     }
@@ -97,7 +105,11 @@ describe.skipIf(isSkipped).each(prefixes)('behind nginx at "%s/"', (prefix) => {
     const proxied = await fetch(`${url}/console/`);
     expect([proxied.status, await proxied.text()]).toEqual([direct.status, await direct.text()]);
     const link = await client.links.create({ url: `https://example.com/${'a'.repeat(8000)}` });
-    const request = get(new URL(`/${link.code}`, url), { headers: { host: 'go.example.com' }, servername: '', agent: false });
+    const request = get(new URL(`/${link.code}`, url), {
+      headers: { host: 'go.example.com' },
+      servername: '',
+      agent: false,
+    });
     const [response] = (await once(request, 'response')) as [IncomingMessage];
     expect(response.resume().headers.location).toBe(link.url);
   });
@@ -110,7 +122,9 @@ describe.skipIf(isSkipped).each(prefixes)('behind nginx at "%s/"', (prefix) => {
     const name = randomUUID();
     await client.stream(name).append(1);
     await client.stream(name).close();
-    await page.evaluate(`seen = []; source = new EventSource('streams/${name}?offset=-1&live=sse'); source.addEventListener('data', (e) => seen.push(e.data))`);
+    await page.evaluate(
+      `seen = []; source = new EventSource('streams/${name}?offset=-1&live=sse'); source.addEventListener('data', (e) => seen.push(e.data))`,
+    );
     await expect.poll(async () => page.evaluate('[source.readyState, seen]'), patiently).toEqual([2, ['[1]']]);
     expect(await page.evaluate(`fetch('api/v1/tokens/${id}', { method: 'DELETE' }).then((r) => r.status)`)).toBe(204);
     expect(await page.context().cookies()).toEqual([]);
@@ -120,19 +134,33 @@ describe.skipIf(isSkipped).each(prefixes)('behind nginx at "%s/"', (prefix) => {
 /** Starts one consumer of each kind on the stream "log". Returns a function that reports what they have received. */
 async function consume(prefix: string, browser: Browser, signal: AbortSignal): Promise<() => Promise<object>> {
   const { client, url } = through(prefix);
-  const seen = { typed: [] as number[], sse: [] as number[], 'long-poll': [] as number[], watch: 0, errors: [] as unknown[] };
+  const seen = {
+    typed: [] as number[],
+    sse: [] as number[],
+    'long-poll': [] as number[],
+    watch: 0,
+    errors: [] as unknown[],
+  };
   const run = (work: () => Promise<void>): void => void work().catch((error: unknown) => seen.errors.push(error));
   run(async () => {
-    for await (const { messages } of client.stream<number>('log').follow({ signal })) seen.typed.push(...messages.map(({ value }) => value));
+    for await (const { messages } of client.stream<number>('log').follow({ signal }))
+      seen.typed.push(...messages.map(({ value }) => value));
   });
   run(async () => {
     for await (const { changes } of client.watch({ streams: ['log'], signal }))
-      for (const change of changes) if (!change.deleted && change.kind === 'stream') seen.watch = change.value.nextNumber - 1;
+      for (const change of changes)
+        if (!change.deleted && change.kind === 'stream') seen.watch = change.value.nextNumber - 1;
   });
   for (const live of ['sse', 'long-poll'] as const)
     run(async () => {
       const backoffOptions = { initialDelay: 100, maxDelay: 2000, multiplier: 1.3 };
-      const response = await durableStream<number>({ url: `${url}/streams/log`, headers, live, signal, backoffOptions });
+      const response = await durableStream<number>({
+        url: `${url}/streams/log`,
+        headers,
+        live,
+        signal,
+        backoffOptions,
+      });
       response.subscribeJson(({ items }) => void seen[live].push(...items));
       await response.closed;
     });
@@ -143,32 +171,44 @@ async function consume(prefix: string, browser: Browser, signal: AbortSignal): P
   return async () => ({ ...seen, ...(await page.evaluate<object>('seen')) });
 }
 
-it.skipIf(isSkipped)('consumers get each message once through a rolling restart and a full outage', { timeout: 300_000 }, async ({ skip }) => {
-  await using browser = await startBrowser(skip);
-  const stop = new AbortController();
-  onTestFinished(() => stop.abort());
-  const { client, accessLog } = through('');
-  const sent: number[] = [];
-  const append = async (): Promise<unknown> => client.stream('log').append(sent.push(sent.length + 1));
-  await append();
-  const consumers = await Promise.all(prefixes.map(async (prefix) => consume(prefix, browser, stop.signal)));
-  const appendAndReceive = async (): Promise<void> => {
+it.skipIf(isSkipped)(
+  'consumers get each message once through a rolling restart and a full outage',
+  { timeout: 300_000 },
+  async ({ skip }) => {
+    await using browser = await startBrowser(skip);
+    const stop = new AbortController();
+    onTestFinished(() => stop.abort());
+    const { client, accessLog } = through('');
+    const sent: number[] = [];
+    const append = async (): Promise<unknown> => client.stream('log').append(sent.push(sent.length + 1));
     await append();
-    const all = { typed: sent, sse: sent, 'long-poll': sent, browser: sent, watch: sent.length, browserWatch: sent.length };
-    // Less than the 60 s after which a response ends and a buffering proxy would release it.
-    for (const received of consumers) await expect.poll(received, { timeout: 40_000 }).toEqual({ ...all, errors: [] });
-  };
-  await appendAndReceive();
-  for (const node of cluster.nodes) {
-    await Promise.all([node.terminate(), appendAndReceive()]);
+    const consumers = await Promise.all(prefixes.map(async (prefix) => consume(prefix, browser, stop.signal)));
+    const appendAndReceive = async (): Promise<void> => {
+      await append();
+      const all = {
+        typed: sent,
+        sse: sent,
+        'long-poll': sent,
+        browser: sent,
+        watch: sent.length,
+        browserWatch: sent.length,
+      };
+      // Less than the 60 s after which a response ends and a buffering proxy would release it.
+      for (const received of consumers)
+        await expect.poll(received, { timeout: 40_000 }).toEqual({ ...all, errors: [] });
+    };
     await appendAndReceive();
-    node.start();
+    for (const node of cluster.nodes) {
+      await Promise.all([node.terminate(), appendAndReceive()]);
+      await appendAndReceive();
+      node.start();
+      await cluster.ready();
+    }
+    const logged = accessLog().length;
+    await Promise.all(cluster.nodes.map(async (node) => node.terminate()));
+    await eventually('a 502 from nginx', () => accessLog().includes('watch" 502', logged));
+    for (const node of cluster.nodes) node.start();
     await cluster.ready();
-  }
-  const logged = accessLog().length;
-  await Promise.all(cluster.nodes.map(async (node) => node.terminate()));
-  await eventually('a 502 from nginx', () => accessLog().includes('watch" 502', logged));
-  for (const node of cluster.nodes) node.start();
-  await cluster.ready();
-  await appendAndReceive();
-});
+    await appendAndReceive();
+  },
+);

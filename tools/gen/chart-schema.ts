@@ -22,9 +22,20 @@ const texts = { type: 'object', additionalProperties: { type: 'string' } };
 const policies = ['', 'Always', 'IfNotPresent', 'Never'];
 const text = { type: 'string' };
 const host = { type: 'string', maxLength: 253, pattern: '^$|^(\\*\\.)?[a-z0-9]([-a-z0-9.]*[a-z0-9])?$' };
-const parentRef = closed({ group: text, kind: text, namespace: text, name: text, sectionName: text, port: { type: 'integer' } });
+const parentRef = closed({
+  group: text,
+  kind: text,
+  namespace: text,
+  name: text,
+  sectionName: text,
+  port: { type: 'integer' },
+});
 const ingress = closed({ host, tlsSecretName: text, annotations: texts });
-const route = closed({ host, parentRefs: { type: 'array', items: { ...parentRef, required: ['name'] } }, annotations: texts });
+const route = closed({
+  host,
+  parentRefs: { type: 'array', items: { ...parentRef, required: ['name'] } },
+  annotations: texts,
+});
 
 function closed(properties: object): object {
   return { type: 'object', additionalProperties: false, properties };
@@ -50,7 +61,11 @@ export function chartSchema({ properties = {} }: DescribedSchema): Generated {
       keep: { type: 'boolean' },
       spec: jsonSchema(properties['spec'] ?? {}),
       ingress: closed({ className: text, redirect: ingress, api: ingress }),
-      httpRoute: closed({ redirect: route, api: route, liveTimeout: { ...text, pattern: '^([0-9]{1,5}(h|m|s|ms)){0,4}$' } }),
+      httpRoute: closed({
+        redirect: route,
+        api: route,
+        liveTimeout: { ...text, pattern: '^([0-9]{1,5}(h|m|s|ms)){0,4}$' },
+      }),
       test: {
         type: 'object',
         additionalProperties: false,

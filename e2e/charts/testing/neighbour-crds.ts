@@ -31,7 +31,9 @@ export interface Crd extends Manifest {
 }
 
 /** Returns the definitions, or why they are missing. Go keeps the modules for the next time. */
-export async function neighbourCrds(more: typeof files = {}): Promise<{ readonly crds: readonly Crd[] } | { readonly missing: string }> {
+export async function neighbourCrds(
+  more: typeof files = {},
+): Promise<{ readonly crds: readonly Crd[] } | { readonly missing: string }> {
   const all = { ...files, ...more };
   mkdirSync(programs, { recursive: true });
   try {

@@ -7,7 +7,7 @@ import { startLive } from './testing/live-fixture.ts';
 let live: Awaited<ReturnType<typeof startLive>>;
 afterEach(async () => live.server.close());
 
-/** Returns who may read the answer, whether with cookies, and what caches must tell apart. */
+/** Returns the allowed origin, the credentials flag and the Vary header. */
 async function corsOf(origin: string, query = 'key='): Promise<unknown> {
   const { headers } = await live.ask(query, { headers: { origin } });
   return ['access-control-allow-origin', 'access-control-allow-credentials', 'vary'].map((name) => headers.get(name));

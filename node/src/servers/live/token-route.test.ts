@@ -13,7 +13,7 @@ async function ask(init: { readonly headers?: Record<string, string>; readonly q
   return fetch(`${live.url}?${init.query ?? 'key=k'}`, { headers: init.headers ?? {} });
 }
 
-/** Asks for a cookie as a page does, and returns the answer. */
+/** Requests a cookie as a page would. */
 async function askForCookie(origin: string): Promise<Response> {
   return fetch(new URL('/api/v1/tokens', live.url), {
     method: 'POST',

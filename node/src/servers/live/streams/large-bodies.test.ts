@@ -26,7 +26,7 @@ async function bytesOf(name: string): Promise<Buffer> {
   return Buffer.from(await (await fixture.ask('GET', name)).arrayBuffer());
 }
 
-/** Sends the head of a request; the body is for the caller. */
+/** Sends the request headers. The caller writes the body. */
 function open(headers: Readonly<Record<string, string>>): { call: ClientRequest; answer: Promise<IncomingMessage> } {
   const { promise: answer, resolve, reject } = Promise.withResolvers<IncomingMessage>();
   const call = request(`${fixture.url}/a`, { method: 'POST', headers: { ...binary, ...headers } }, resolve);
@@ -110,7 +110,7 @@ it.each([
   const isText = contentType === 'text/plain';
   const seen = isText ? Buffer.from(lines.join('\n')) : Buffer.from(lines.join(''), 'base64');
   expect(seen.equals(isText ? Buffer.from(all.toString().replace(/\r\n?/g, '\n')) : all)).toBe(true);
-  // Only the end of what is in base64 may be padded.
+  // Only the last base64 line may be padded.
   expect(isText || !lines.slice(0, -1).join('').includes('=')).toBe(true);
 });
 

@@ -6,11 +6,11 @@ import type { ClientRequest, IncomingMessage } from 'node:http';
 export interface ReceivedEvent {
   readonly type: string;
   readonly data: unknown;
-  /** The id by which an `EventSource` would go on after this event. */
+  /** The ID from which an EventSource would resume after this event. */
   readonly lastEventId: string;
 }
 
-/** Reads server-sent events as a browser does (HTML standard, §9.2.6), and takes no more from the connection than it is asked for. */
+/** Parses server-sent events like a browser (HTML standard, §9.2.6), reading only on demand. */
 export class EventReader implements Disposable {
   readonly response: IncomingMessage;
   /** Everything that was read, as it was sent. */
@@ -33,7 +33,7 @@ export class EventReader implements Disposable {
     return new EventReader(sent, response, headers['last-event-id'] ?? '');
   }
 
-  /** Resolves with the next event; undefined at the end of the answer. */
+  /** Resolves to the next event, or to undefined at the end of the response. */
   async next(): Promise<ReceivedEvent | undefined> {
     for (;;) {
       const end = this.#unread.indexOf('\n\n');

@@ -19,7 +19,7 @@ interface LiveFixtureOptions {
   readonly isOpen?: boolean;
 }
 
-/** The listener `live` on a free port of the loopback, over a fake cluster of two shards. */
+/** Starts a live server on a free loopback port, backed by a fake cluster with two shards. */
 export async function startLive(options: LiveFixtureOptions = {}) {
   const services = fakeServices();
   const errors: unknown[] = [];

@@ -11,7 +11,7 @@ import { startLive } from '../testing/live-fixture.ts';
 
 const keys = Array.from({ length: 256 }, (_, i) => `k${i}`);
 const valueBytes = 16 * 1024;
-/** All of them are 12 MB, which is more than the buffers of a connection take. */
+/** 12 MB in total, which exceeds the socket buffers. */
 const sweeps = [...'abc'];
 const clients = 8;
 
@@ -24,7 +24,7 @@ function usedBytes(): number {
   return heapUsed + external;
 }
 
-/** Resolves once nothing more becomes free: buffers do some time after the objects that had them. */
+/** Waits until memory use stops falling. Buffers are freed later than the objects that own them. */
 async function leastUsedBytes(): Promise<number> {
   let least = usedBytes();
   for (let same = 0; same < 6; same++) {
@@ -36,7 +36,7 @@ async function leastUsedBytes(): Promise<number> {
   return least;
 }
 
-/** A client that takes the first bytes of its answer, and nothing more until it is told to go on. */
+/** A client that reads the start of the response and then pauses until it is resumed. */
 class StuckClient {
   readonly #socket: Socket;
   #text = '';
@@ -52,7 +52,7 @@ class StuckClient {
     this.#socket.write(`GET ${pathname}${search}&access_token=${apiToken} HTTP/1.0\r\n\r\n`);
   }
 
-  /** Resolves with the first letters of all values that it has at the mark after a key was told. */
+  /** Reads up to the bookmark after a key's change, and returns the first letter of each value. */
   async valuesOnce(key: string): Promise<ReadonlyMap<string, string>> {
     this.#isStuck = false;
     this.#socket.resume();
@@ -70,7 +70,7 @@ class StuckClient {
   }
 }
 
-/** Starts a node with clients that are stuck, while all that they watch has changed several times. */
+/** Starts a node with paused clients, and changes everything they watch several times. */
 async function startStuck(count: number) {
   const live = await startLive();
   const putAll = async (letter: string): Promise<void> => {

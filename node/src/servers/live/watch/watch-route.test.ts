@@ -108,7 +108,7 @@ describe('the id of an event', () => {
     expect([a, b]).toMatchObject([{ data: { id: 'a' } }, { data: { id: 'b' } }]);
     using second = await live.watch('prefix=', { 'last-event-id': b?.lastEventId ?? '' });
     expect((await second.untilMark()).map(({ data }) => data)).toMatchObject([{ id: 'j' }, { id: 'k' }, {}]);
-    // A key that the client has may be deleted while it is away, and a new listing would not tell that.
+    // A key may be deleted while the client is disconnected, and a new listing would not report that.
     await live.kv.delete(utf8('a'), now);
     using third = await live.watch('prefix=', { 'last-event-id': a?.lastEventId ?? '' });
     const [reset, ...told] = await third.untilMark();
