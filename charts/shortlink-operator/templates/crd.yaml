@@ -591,6 +591,33 @@ spec:
                       x-kubernetes-validations:
                         - rule: duration(self) >= duration('100ms') && duration(self) <= duration('24h')
                           message: must be between 100ms and 24h
+                search:
+                  type: object
+                  description: The index behind link search, tag counts and the link list of the console. Requires release 0.3 on the nodes.
+                  default: {}
+                  properties:
+                    enabled:
+                      type: boolean
+                      description: Whether nodes serve searches. The index uses no resources until the first search.
+                      default: true
+                    nodes:
+                      type: array
+                      description: Pods that keep an index. Other pods forward searches to them. If empty, every pod keeps its own.
+                      default: []
+                      maxItems: 64
+                      x-kubernetes-list-type: set
+                      items:
+                        type: string
+                        description: Name of a pod, such as `links-0`.
+                        maxLength: 63
+                        pattern: ^[a-z0-9][a-z0-9-]*-[0-9]+$
+                    maxLinks:
+                      type: integer
+                      format: int32
+                      description: Maximum number of links in the index. Above it, the oldest links are left out and results are marked incomplete.
+                      default: 2000000
+                      minimum: 1
+                      maximum: 100000000
                 redirect:
                   type: object
                   description: Redirect server settings.

@@ -7,6 +7,9 @@ import { connectSearch } from './search-channel.ts';
 import { WorkerThread } from './worker-thread.ts';
 import type { WorkerEvents } from './worker-thread.ts';
 
+/** By default, a scan would grow the young generation to many times the size of a batch. */
+const resourceLimits = { maxYoungGenerationSizeMb: 12 };
+
 /** The main thread's handle on search-thread.ts. */
 export class SearchWorker {
   readonly #connect: () => Omit<SearchThreadData, 'queries'>;
@@ -35,7 +38,7 @@ export class SearchWorker {
     const data: SearchThreadData = { ...this.#connect(), queries: port1 };
     const transfer = [data.engine, data.coldTier, data.queries].filter((port) => port !== undefined);
     const url = new URL('search-thread.ts', import.meta.url);
-    this.#thread = new WorkerThread({ url, name: 'search', data, transfer }, this.#events);
+    this.#thread = new WorkerThread({ url, name: 'search', data, transfer, resourceLimits }, this.#events);
     return connectSearch(port2);
   }
 }

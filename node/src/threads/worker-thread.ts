@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Starts and stops a thread of the node, and ends the process when the thread fails.
 import { MessageChannel, Worker } from 'node:worker_threads';
-import type { MessagePort } from 'node:worker_threads';
+import type { MessagePort, ResourceLimits } from 'node:worker_threads';
 import { isRecord } from '@shortlink/common/cli/json.ts';
 import type { MetricsReport } from '../telemetry/local-metrics.ts';
 import type { ThreadName } from '../telemetry/metrics.ts';
@@ -20,6 +20,7 @@ export interface WorkerPlan<Report> {
   readonly name: ThreadName;
   readonly data: object;
   readonly transfer?: readonly MessagePort[];
+  readonly resourceLimits?: ResourceLimits;
   /** MiB of garbage that may gather before V8 collects it (heap-headroom.ts). By default V8 decides. */
   readonly heapHeadroomMib?: number;
   /** Receives what only this kind of thread reports. */
@@ -34,9 +35,9 @@ export class WorkerThread<Order, Report = never> {
   #stopping = false;
 
   constructor(plan: WorkerPlan<Report>, { onMetrics, onFatal }: WorkerEvents) {
-    const { url, name, data, transfer = [], heapHeadroomMib, onReport } = plan;
+    const { url, name, data, transfer = [], resourceLimits, heapHeadroomMib, onReport } = plan;
     const transferList = [...transfer];
-    const start = (): Worker => new Worker(url, { workerData: data, transferList, name });
+    const start = (): Worker => new Worker(url, { workerData: data, transferList, name, resourceLimits });
     this.#worker = heapHeadroomMib === undefined ? start() : startWithHeapHeadroom(heapHeadroomMib, start);
     this.#worker.on('message', (report: CommonReport | Report) => {
       if (!isCommon(report)) onReport?.(report);

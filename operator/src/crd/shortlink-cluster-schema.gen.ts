@@ -413,6 +413,34 @@ export const shortLinkClusterSchema: Schema = {
             }
           }
         },
+        "search": {
+          "type": "object",
+          "default": {},
+          "properties": {
+            "enabled": {
+              "type": "boolean",
+              "default": true
+            },
+            "nodes": {
+              "type": "array",
+              "default": [],
+              "maxItems": 64,
+              "items": {
+                "type": "string",
+                "pattern": "^[a-z0-9][a-z0-9-]*-[0-9]+$",
+                "maxLength": 63
+              },
+              "x-kubernetes-list-type": "set"
+            },
+            "maxLinks": {
+              "type": "integer",
+              "format": "int32",
+              "default": 2000000,
+              "minimum": 1,
+              "maximum": 100000000
+            }
+          }
+        },
         "redirect": {
           "type": "object",
           "default": {},

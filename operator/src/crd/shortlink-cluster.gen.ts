@@ -46,6 +46,8 @@ export interface ShortLinkClusterSpec {
   readonly ring: RingSpec;
   /** Link validation, code generation and expiry. */
   readonly links: LinksSpec;
+  /** The index behind link search, tag counts and the link list of the console. Requires release 0.3 on the nodes. */
+  readonly search: SearchSpec;
   /** Redirect server settings. */
   readonly redirect: RedirectSpec;
   /** Per-node limits and timeouts. */
@@ -298,6 +300,18 @@ export interface LinksSpec {
    * reclaims its storage.
    */
   readonly expiryInterval: string;
+}
+
+/** The index behind link search, tag counts and the link list of the console. Requires release 0.3 on the nodes. */
+export interface SearchSpec {
+  /** Whether nodes serve searches. The index uses no resources until the first search. */
+  readonly enabled: boolean;
+  /** Pods that keep an index. Other pods forward searches to them. If empty, every pod keeps its own. */
+  readonly nodes: readonly string[];
+  /**
+   * Maximum number of links in the index. Above it, the oldest links are left out and results are marked incomplete.
+   */
+  readonly maxLinks: number;
 }
 
 /** Redirect server settings. */

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+// Searches links and counts tags (`shortlink link search`, `shortlink link tags`).
+import type { Link } from '@shortlink/client/api.gen.ts';
+import { command } from '@shortlink/common/cli/command.ts';
+import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
+import { renderTable } from '@shortlink/common/cli/table.ts';
+import { limits } from '@shortlink/common/limits.ts';
+import { maxLabels } from '@shortlink/common/link-attributes.ts';
+import { clientOf } from '../client/api-client.ts';
+import { apiOf, clientFlags } from '../client/client-flags.ts';
+import { cells } from '../output/cells.ts';
+import { printResult } from '../output/print-result.ts';
+
+const creatorFlag = { kind: 'string', verbatim: true, help: 'Only links of this creator.' } as const;
+const limitFlag = { kind: 'int', min: 1, max: limits.listMaxLinks } as const;
+const incompleteWarning =
+  'warning: results may be incomplete: the search index is being built, is behind, or has exceeded search.maxLinks';
+
+export const linkSearch = command({
+  path: ['link', 'search'],
+  summary: 'Search or list all links, newest first',
+  args: [{ name: 'word', repeated: true, help: 'a word, or its beginning, in the code, URL, title, tags or notes' }],
+  flags: {
+    tag: { kind: 'list', default: [], maxItems: maxLabels, help: 'Only links with all of these tags.' },
+    'creator-id': creatorFlag,
+    url: { kind: 'string', help: 'Only links with exactly this destination.' },
+    disabled: {
+      kind: 'enum',
+      values: ['true', 'false', 'any'],
+      default: 'any',
+      help: 'Only disabled links, or only enabled ones.',
+    },
+    limit: { ...limitFlag, default: 50, help: 'Maximum number of links.' },
+    cursor: { kind: 'string', help: 'Cursor from the previous page.' },
+    all: { kind: 'bool', default: false, help: 'Fetch all matches, in pages of --limit.' },
+    ...clientFlags,
+  },
+  run: async ({ flags, args, io }) => {
+    const { tag, url, limit, 'creator-id': creatorId } = flags;
+    const disabled = flags.disabled === 'any' ? undefined : flags.disabled === 'true';
+    const query = { q: args.word.join(' '), tag, creatorId, url, disabled, limit };
+    const client = clientOf(apiOf(flags));
+    const links: Link[] = [];
+    let { cursor } = flags;
+    let complete = true;
+    do {
+      const page = await client.searchLinks({ ...query, cursor });
+      links.push(...page.links);
+      cursor = page.nextCursor;
+      complete &&= page.complete;
+      if (flags.all) showProgress(io, `${links.length} links`, 0, 0);
+    } while (flags.all && cursor !== undefined);
+    clearProgress(io);
+    printResult(io, flags.output, { links, nextCursor: cursor, complete }, () => resultText(links, cursor));
+    if (!complete) io.err(incompleteWarning);
+  },
+});
+
+export const linkTags = command({
+  path: ['link', 'tags'],
+  summary: 'Count links by tag',
+  args: [],
+  flags: {
+    'creator-id': creatorFlag,
+    limit: { ...limitFlag, default: 100, help: 'Maximum number of tags.' },
+    ...clientFlags,
+  },
+  run: async ({ flags, io }) => {
+    const result = await clientOf(apiOf(flags)).listTags({ creatorId: flags['creator-id'], limit: flags.limit });
+    const rows = result.tags.map(({ tag, count }) => cells(tag, count));
+    printResult(io, flags.output, result, () => renderTable(['tag', 'links'], rows));
+    if (!result.complete) io.err(incompleteWarning);
+  },
+});
+
+function resultText(links: readonly Link[], cursor: string | undefined): string {
+  const rows = links.map(({ code, createdAt, title, tags, url }) =>
+    cells(code, createdAt, title, tags?.join(','), url),
+  );
+  const table = renderTable(['code', 'created', 'title', 'tags', 'url'], rows);
+  return cursor === undefined ? table : `${table}\nmore: --cursor ${cursor}`;
+}

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { adminToken, pageToken, startApi } from '../testing/api-fixture.ts';
+import type { ApiFixture } from '../testing/api-fixture.ts';
+import { asObject } from '../testing/json-schema.ts';
+
+let api: ApiFixture;
+const search = '/api/v1/links:search';
+
+beforeAll(async () => {
+  api = await startApi();
+  for (const name of ['ann', 'bob']) {
+    const link = { code: name, url: `https://${name}.example/`, creatorId: name, tags: ['shared', name] };
+    await api.links.create(link, { timeoutMs: 1000 });
+  }
+});
+afterAll(async () => api.server.close());
+
+test.each([
+  ['', ['bob', 'ann']],
+  ['q=&tag=&creatorId=&url=&cursor=', ['bob', 'ann']],
+  ['q=EXAM+an', ['ann']],
+  ['tag=shared&tag=Ann', ['ann']],
+  ['creatorId=bob', ['bob']],
+  ['url=https://ann.example', ['ann']],
+  ['disabled=true', []],
+  ['limit=1', ['bob']],
+])('?%s returns %j', async (query, codes) => {
+  const { body } = await api.ask('GET', `${search}?${query}`);
+  expect(body).toMatchObject({ links: codes.map((code) => ({ code })), complete: true });
+});
+
+test.each([
+  ['q', 'x'.repeat(1025)],
+  ['tag', 'a&tag='.repeat(20)],
+  ['limit', '0'],
+  ['limit', '1001'],
+  ['disabled', 'maybe'],
+  ['cursor', '!'],
+])('an invalid %s is rejected by name', async (field, value) => {
+  expect(await api.ask('GET', `${search}?${field}=${value}`)).toMatchObject({ status: 422, body: { field } });
+});
+
+test.each([search, '/api/v1/tags'])('%s rejects a token that is limited to single links', async (path) => {
+  expect((await api.ask('GET', path, { token: pageToken })).status).toBe(403);
+});
+
+test('a member sees only their own links and tags, and a viewer sees all', async () => {
+  const keyFor = async (role: string) => {
+    const { body } = await api.ask('POST', '/api/v1/api-keys', { token: adminToken, body: { name: 'ann', role } });
+    return async (path: string) => (await api.ask('GET', path, { token: String(asObject(body)['token']) })).body;
+  };
+  const [asMember, asViewer] = [await keyFor('member'), await keyFor('viewer')];
+  const own = [expect.objectContaining({ code: 'ann' })];
+  expect(await asMember(`${search}?limit=1&creatorId=`)).toEqual({ links: own, complete: true });
+  expect(await asMember(`${search}?creatorId=bob`)).toEqual({ links: [], complete: true });
+  expect(await asMember('/api/v1/tags')).toMatchObject({ tags: ['ann', 'shared'].map((tag) => ({ tag, count: 1 })) });
+  expect(await asViewer('/api/v1/tags?limit=1')).toMatchObject({ tags: [{ tag: 'shared', count: 2 }] });
+});
