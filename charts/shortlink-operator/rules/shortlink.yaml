@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 # Rules for Prometheus. templates/prometheus-rules.yaml puts them into a PrometheusRule, with RUNBOOKS replaced by
 # monitoring.rules.runbookBaseUrl. Each alert has a page in docs/operations/runbooks and tests in e2e/monitoring/rules.
-# Labels: the PodMonitor of a cluster gives namespace, pod and shortlink_cluster; metrics of the operator about a cluster
-# carry cluster_namespace and shortlink_cluster.
+# A cluster's PodMonitor adds the labels namespace, pod and shortlink_cluster. The operator's per-cluster metrics have
+# cluster_namespace and shortlink_cluster.
+# A burst stays in a rate window after it ends, so an alert on sustained failures needs a window of at most half its `for`.
 groups:
   - name: shortlink-recording
     rules:
@@ -43,8 +44,8 @@ groups:
 
   - name: shortlink-requests
     rules:
-      # 99.9 % of redirects in 30 days: 14.4 times the budget for an hour is 2 % of it, 6 times for six hours 5 %. The short
-      # window ends the alert soon after the cause. Less than 10 failures are no outage, however large their share is.
+      # SLO: 99.9% over 30 days. A burn rate of 14.4 for an hour uses 2% of the budget, and 6 for six hours uses 5%. The short
+      # window resolves the alert soon after recovery. Up to 10 failures are ignored, whatever their share.
       - alert: ShortLinkRedirectsFailing
         expr: |-
           shortlink:redirect_errors:ratio_rate1h > 14.4 * 0.001
@@ -54,8 +55,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Redirects of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} fail.
-          description: '{{ $value | humanizePercentage }} of the redirects of the last hour were answered with 503. At this pace the monthly budget of 0.1 % is spent in two days.'
+          summary: Redirects in {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} are failing.
+          description: '{{ $value | humanizePercentage }} of redirects in the last hour returned 503. At this rate, the 30-day error budget of 0.1% is exhausted in about two days or less.'
           runbook_url: RUNBOOKS/ShortLinkRedirectsFailing.md
       - alert: ShortLinkRedirectErrorBudgetBurning
         expr: |-
@@ -66,10 +67,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Redirects of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} fail now and then.
-          description: '{{ $value | humanizePercentage }} of the redirects of the last six hours were answered with 503. At this pace the monthly budget of 0.1 % is spent in five days.'
+          summary: Redirects in {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} are failing intermittently.
+          description: '{{ $value | humanizePercentage }} of redirects in the last six hours returned 503. At this rate, the 30-day error budget of 0.1% is exhausted within five days.'
           runbook_url: RUNBOOKS/ShortLinkRedirectErrorBudgetBurning.md
-      # 99 % within 250 ms.
+      # SLO: 99% within 250 ms.
       - alert: ShortLinkRedirectsSlow
         expr: |-
           shortlink:redirects_slow:ratio_rate1h > 14.4 * 0.01
@@ -79,8 +80,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Redirects of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} are slow.
-          description: '{{ $value | humanizePercentage }} of the redirects of the last hour took longer than 250 ms.'
+          summary: Redirects in {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} are slow.
+          description: '{{ $value | humanizePercentage }} of redirects in the last hour took longer than 250 ms.'
           runbook_url: RUNBOOKS/ShortLinkRedirectsSlow.md
       - alert: ShortLinkRedirectLatencyBudgetBurning
         expr: |-
@@ -91,8 +92,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Redirects of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} are slow now and then.
-          description: '{{ $value | humanizePercentage }} of the redirects of the last six hours took longer than 250 ms.'
+          summary: Redirects in {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} are intermittently slow.
+          description: '{{ $value | humanizePercentage }} of redirects in the last six hours took longer than 250 ms.'
           runbook_url: RUNBOOKS/ShortLinkRedirectLatencyBudgetBurning.md
       - alert: ShortLinkApiErrors
         expr: |-
@@ -102,8 +103,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Requests to the API of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} fail.
-          description: '{{ $value | humanizePercentage }} of the requests of programs fail by no fault of theirs.'
+          summary: API requests to {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} are failing.
+          description: '{{ $value | humanizePercentage }} of API requests are failing with server errors.'
           runbook_url: RUNBOOKS/ShortLinkApiErrors.md
       - alert: ShortLinkWritesRefused
         expr: sum by (namespace, shortlink_cluster) (rate(shortlink_node_proposals_total{result="overloaded"}[5m])) > 0
@@ -111,17 +112,17 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.namespace }}/{{ $labels.shortlink_cluster }} turns writes away.'
-          description: '{{ $value | printf "%.1f" }} writes a second are refused, because more is asked than the disks or the upload to the object store can do.'
+          summary: '{{ $labels.namespace }}/{{ $labels.shortlink_cluster }} is rejecting writes.'
+          description: '{{ $value | printf "%.1f" }} writes per second are rejected because the load exceeds disk or upload throughput.'
           runbook_url: RUNBOOKS/ShortLinkWritesRefused.md
       - alert: ShortLinkStreamsRefused
         expr: sum by (namespace, shortlink_cluster, tier) (rate(shortlink_node_no_room_total{event="stream"}[5m])) > 0
-        for: 5m
+        for: 10m
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.namespace }}/{{ $labels.shortlink_cluster }} takes no more messages of streams.'
-          description: '{{ $value | printf "%.1f" }} appends a second are refused for lack of room ({{ $labels.tier }}). What is left is for links and keys, which are refused next.'
+          summary: '{{ $labels.namespace }}/{{ $labels.shortlink_cluster }} is rejecting stream appends.'
+          description: '{{ $value | printf "%.1f" }} appends per second are rejected because the {{ $labels.tier }} tier is almost full. The remaining space is reserved for links and keys.'
           runbook_url: RUNBOOKS/ShortLinkStreamsRefused.md
       - alert: ShortLinkConnectionsDropped
         expr: sum by (namespace, shortlink_cluster, pod) (rate(shortlink_node_redirect_connections_dropped_total[5m])) > 0
@@ -129,8 +130,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Pod {{ $labels.namespace }}/{{ $labels.pod }} closes connections of visitors at once.
-          description: '{{ $value | printf "%.1f" }} connections a second are dropped, because redirect.maxConnections are open.'
+          summary: Pod {{ $labels.namespace }}/{{ $labels.pod }} is dropping redirect connections.
+          description: '{{ $value | printf "%.1f" }} connections per second are dropped because the connection limit (redirect.maxConnections) has been reached.'
           runbook_url: RUNBOOKS/ShortLinkConnectionsDropped.md
 
   - name: shortlink-consensus
@@ -142,9 +143,9 @@ groups:
           severity: critical
         annotations:
           summary: Shard {{ $labels.shard }} of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} has no leader.
-          description: Nobody can read or write its links. Shard 0 is the meta group, without which nothing is repaired.
+          description: Writes and linearizable reads on this shard fail. Shard 0 is the meta group, which coordinates repairs.
           runbook_url: RUNBOOKS/ShortLinkShardWithoutLeader.md
-      # With two voters it is always so; the condition SizeAdvised says that.
+      # This always holds with two voters, which the SizeAdvised condition reports instead.
       - alert: ShortLinkQuorumAtRisk
         expr: |-
           max by (namespace, shortlink_cluster, shard) (
@@ -155,16 +156,16 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Shard {{ $labels.shard }} of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} can lose no other node.
-          description: Its leader reaches {{ $value }} voters, which is just a majority. The loss of one more stops it.
+          summary: Shard {{ $labels.shard }} of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} is one failure away from losing quorum.
+          description: The leader can reach only {{ $value }} voters, the minimum for quorum.
           runbook_url: RUNBOOKS/ShortLinkQuorumAtRisk.md
       - alert: ShortLinkElections
         expr: max by (namespace, shortlink_cluster, shard) (changes(shortlink_node_raft_term[15m])) > 5
         labels:
           severity: warning
         annotations:
-          summary: Shard {{ $labels.shard }} of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} elects a leader again and again.
-          description: '{{ $value }} new terms in 15 minutes. Each of them is a pause of writes.'
+          summary: Shard {{ $labels.shard }} of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} has frequent leader elections.
+          description: The Raft term changed {{ $value }} times in 15 minutes. Each election pauses writes.
           runbook_url: RUNBOOKS/ShortLinkElections.md
       - alert: ShortLinkReplicaLags
         expr: max by (namespace, shortlink_cluster, pod, shard) (shortlink_node_raft_apply_lag_entries) > 10000
@@ -172,16 +173,16 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Pod {{ $labels.namespace }}/{{ $labels.pod }} does not keep up with shard {{ $labels.shard }}.
-          description: '{{ $value }} committed entries wait to be applied.'
+          summary: The replica of shard {{ $labels.shard }} on pod {{ $labels.namespace }}/{{ $labels.pod }} is lagging.
+          description: '{{ $value }} committed entries are waiting to be applied.'
           runbook_url: RUNBOOKS/ShortLinkReplicaLags.md
       - alert: ShortLinkReplicaDiffers
         expr: min by (namespace, shortlink_cluster, pod, shard) (shortlink_node_replica_healthy) == 0
         labels:
           severity: critical
         annotations:
-          summary: The state of shard {{ $labels.shard }} on pod {{ $labels.namespace }}/{{ $labels.pod }} is not its leader's.
-          description: The replica has stopped to serve. Never ignore it; two replicas that differ are a defect, or a disk that lies.
+          summary: The replica of shard {{ $labels.shard }} on pod {{ $labels.namespace }}/{{ $labels.pod }} has diverged from its leader.
+          description: The replica has stopped serving. Always investigate, because divergence indicates a bug or data corruption.
           runbook_url: RUNBOOKS/ShortLinkReplicaDiffers.md
       - alert: ShortLinkClockOff
         expr: max by (namespace, shortlink_cluster, pod) (shortlink_node_clock_offset_seconds) > 2
@@ -189,8 +190,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The clock of pod {{ $labels.namespace }}/{{ $labels.pod }} and that of another one are far apart.
-          description: They differ by {{ $value | humanizeDuration }}. Beyond clock.maxJumpMs (10 s) a node may not lead any more.
+          summary: Pod {{ $labels.namespace }}/{{ $labels.pod }} reports clock skew.
+          description: Its clock differs from a peer by {{ $value | humanizeDuration }}. A node whose skew exceeds clock.maxJumpMs (10 s by default) cannot be a leader.
           runbook_url: RUNBOOKS/ShortLinkClockOff.md
 
   - name: shortlink-nodes
@@ -201,8 +202,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: A node of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} is not alive.
-          description: 'Nodes that the others have not heard of for so long that they do without them: {{ $value }}.'
+          summary: A node of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} is down.
+          description: 'Nodes marked DOWN or OUT after missing heartbeats: {{ $value }}.'
           runbook_url: RUNBOOKS/ShortLinkNodeNotAlive.md
       - alert: ShortLinkNodeNotScraped
         expr: up{shortlink_cluster!=""} == 0
@@ -210,8 +211,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Pod {{ $labels.namespace }}/{{ $labels.pod }} does not answer Prometheus.
-          description: Nothing is known of this node of {{ $labels.shortlink_cluster }}, and no other alert about it can fire.
+          summary: Prometheus cannot scrape pod {{ $labels.namespace }}/{{ $labels.pod }}.
+          description: No metrics are available from this node of {{ $labels.shortlink_cluster }}, so alerts that depend on them cannot fire.
           runbook_url: RUNBOOKS/ShortLinkNodeNotScraped.md
       - alert: ShortLinkNodeNotReady
         expr: max by (namespace, shortlink_cluster, pod) (shortlink_node_ready) == 0
@@ -220,15 +221,15 @@ groups:
           severity: warning
         annotations:
           summary: Pod {{ $labels.namespace }}/{{ $labels.pod }} is not ready.
-          description: The node runs and cannot answer redirects; its /readyz says what it waits for.
+          description: The node is running but failing its readiness check. See /readyz for the cause.
           runbook_url: RUNBOOKS/ShortLinkNodeNotReady.md
       - alert: ShortLinkNodeRestarting
         expr: max by (namespace, shortlink_cluster, pod) (changes(process_start_time_seconds{shortlink_cluster!=""}[30m])) > 2
         labels:
           severity: warning
         annotations:
-          summary: Pod {{ $labels.namespace }}/{{ $labels.pod }} starts again and again.
-          description: '{{ $value }} restarts in 30 minutes.'
+          summary: Pod {{ $labels.namespace }}/{{ $labels.pod }} is restarting repeatedly.
+          description: The process restarted {{ $value }} times in 30 minutes.
           runbook_url: RUNBOOKS/ShortLinkNodeRestarting.md
       - alert: ShortLinkNodeSick
         expr: max by (namespace, shortlink_cluster, pod) (shortlink_node_heartbeats_withheld) == 1
@@ -236,8 +237,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The disk or the engine of pod {{ $labels.namespace }}/{{ $labels.pod }} is stuck.
-          description: The node sends no heartbeats, so that the others do without it.
+          summary: The disk or engine of pod {{ $labels.namespace }}/{{ $labels.pod }} is stalled.
+          description: The node has stopped sending heartbeats so that other nodes take over.
           runbook_url: RUNBOOKS/ShortLinkNodeSick.md
       - alert: ShortLinkNodesCutOff
         expr: |-
@@ -248,8 +249,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Nodes of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} that live do not reach each other.
-          description: '{{ $value }} connections between nodes are missing although every node is alive.'
+          summary: '{{ $labels.namespace }}/{{ $labels.shortlink_cluster }} has a partial network partition.'
+          description: '{{ $value }} peer connections are down although every node is alive.'
           runbook_url: RUNBOOKS/ShortLinkNodesCutOff.md
       - alert: ShortLinkRingBraked
         expr: max by (namespace, shortlink_cluster) (shortlink_node_ring_braked) == 1
@@ -257,8 +258,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Too many nodes of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} are down at once.
-          description: Nothing is moved or repaired until some of them are back, or until somebody says which are gone.
+          summary: Rebalancing in {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} is paused because too many nodes are down.
+          description: No data is moved or repaired until nodes return or an administrator marks them as permanently lost.
           runbook_url: RUNBOOKS/ShortLinkRingBraked.md
       - alert: ShortLinkSlowDisk
         expr: histogram_quantile(0.99, sum by (namespace, shortlink_cluster, pod, le) (rate(shortlink_node_fsync_seconds_bucket[5m]))) > 0.1
@@ -267,7 +268,7 @@ groups:
           severity: warning
         annotations:
           summary: The disk of pod {{ $labels.namespace }}/{{ $labels.pod }} is slow.
-          description: One of a hundred durable writes takes longer than {{ $value | humanizeDuration }}. Every write waits for a majority of the disks.
+          description: The p99 fsync latency is {{ $value | humanizeDuration }}. Every write waits for an fsync on a majority of replicas.
           runbook_url: RUNBOOKS/ShortLinkSlowDisk.md
       - alert: ShortLinkThreadBlocked
         expr: max by (namespace, shortlink_cluster, pod, thread) (shortlink_node_event_loop_delay_seconds{quantile="0.99", thread=~"main|engine|redirect"}) > 0.25
@@ -275,8 +276,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The {{ $labels.thread }} thread of pod {{ $labels.namespace }}/{{ $labels.pod }} is late.
-          description: What it should do at once waits for {{ $value | humanizeDuration }} and more.
+          summary: The {{ $labels.thread }} thread of pod {{ $labels.namespace }}/{{ $labels.pod }} has high event loop delay.
+          description: The p99 event loop delay is {{ $value | humanizeDuration }}.
           runbook_url: RUNBOOKS/ShortLinkThreadBlocked.md
       - alert: ShortLinkDiskFilling
         expr: |-
@@ -286,8 +287,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The volume of pod {{ $labels.namespace }}/{{ $labels.pod }} will be full within a day.
-          description: At the pace of the last six hours nothing of it will be free tomorrow.
+          summary: The volume of pod {{ $labels.namespace }}/{{ $labels.pod }} is predicted to fill within a day.
+          description: At the rate of the last six hours, the volume will run out of space within 24 hours.
           runbook_url: RUNBOOKS/ShortLinkDiskFilling.md
       - alert: ShortLinkDiskAlmostFull
         expr: shortlink_node_disk_free_bytes / shortlink_node_disk_size_bytes < 0.1
@@ -296,9 +297,9 @@ groups:
           severity: critical
         annotations:
           summary: The volume of pod {{ $labels.namespace }}/{{ $labels.pod }} is almost full.
-          description: '{{ $value | humanizePercentage }} of it are free. A node whose disk is full ends, and does not start again until there is room.'
+          description: Only {{ $value | humanizePercentage }} of the volume is free. If it fills up, the node exits and cannot restart until space is freed.
           runbook_url: RUNBOOKS/ShortLinkDiskAlmostFull.md
-      # A short-lived certificate always ends soon, so it must also be near the end of its lifetime, if the node reports that.
+      # A short-lived certificate always expires soon, so it must also be near the end of its lifetime, if the node reports that.
       - alert: ShortLinkCertificateExpiresSoon
         expr: |-
           min by (namespace, shortlink_cluster, pod) (shortlink_node_tls_certificate_expiry_timestamp_seconds) - time() < 7 * 86400
@@ -310,7 +311,7 @@ groups:
           severity: warning
         annotations:
           summary: The certificate of pod {{ $labels.namespace }}/{{ $labels.pod }} has not been renewed.
-          description: It ends in {{ $value | humanizeDuration }}. Whoever issues it should have replaced it by now.
+          description: The certificate expires in {{ $value | humanizeDuration }}, and its renewal is overdue.
           runbook_url: RUNBOOKS/ShortLinkCertificateExpiresSoon.md
       - alert: ShortLinkCertificateExpires
         expr: |-
@@ -321,8 +322,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The certificate of pod {{ $labels.namespace }}/{{ $labels.pod }} ends within a day.
-          description: It ends in {{ $value | humanizeDuration }}. From then on the node finds no other one.
+          summary: The certificate of pod {{ $labels.namespace }}/{{ $labels.pod }} expires within a day.
+          description: The certificate expires in {{ $value | humanizeDuration }}. The node will then be unable to connect to its peers.
           runbook_url: RUNBOOKS/ShortLinkCertificateExpires.md
 
   - name: shortlink-cold-data
@@ -333,8 +334,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Shard {{ $labels.shard }} of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} is not uploaded as fast as it is written.
-          description: '{{ $value }} generations wait for the object store. At 16 the shard takes no more writes, once chunks.maxHotBytes are on the nodes.'
+          summary: Uploads from shard {{ $labels.shard }} of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} are falling behind.
+          description: '{{ $value }} generations are waiting for upload. At 16, the shard rejects writes if its hot data also exceeds chunks.maxHotBytes.'
           runbook_url: RUNBOOKS/ShortLinkUploadBacklog.md
       - alert: ShortLinkHotTierFull
         expr: max by (namespace, shortlink_cluster, shard) (shortlink_node_generations_waiting) >= 16
@@ -342,8 +343,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Shard {{ $labels.shard }} of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} takes no more writes, or is about to.
-          description: '{{ $value }} generations wait for the object store, and the disks may not hold more than chunks.maxHotBytes of them.'
+          summary: Shard {{ $labels.shard }} of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} is rejecting writes, or soon will.
+          description: '{{ $value }} generations are waiting for upload. Writes are rejected once their size exceeds chunks.maxHotBytes.'
           runbook_url: RUNBOOKS/ShortLinkHotTierFull.md
       - alert: ShortLinkCheckpointOld
         expr: max by (namespace, shortlink_cluster, shard) (shortlink_node_checkpoint_age_seconds) > 900
@@ -351,17 +352,19 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: What was written to shard {{ $labels.shard }} of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} is on the nodes only.
-          description: The newest checkpoint in the object store is {{ $value | humanizeDuration }} old; what came later would be lost with all nodes.
+          summary: Recent writes to shard {{ $labels.shard }} of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} are not backed up.
+          description: The latest checkpoint in the object store is {{ $value | humanizeDuration }} old. Later writes would be lost if all volumes were lost.
           runbook_url: RUNBOOKS/ShortLinkCheckpointOld.md
       - alert: ShortLinkObjectStoreFailing
-        expr: sum by (namespace, shortlink_cluster) (increase(shortlink_node_chunk_failures_total[15m])) > 5
+        expr: |-
+          sum by (namespace, shortlink_cluster) (increase(shortlink_node_chunk_failures_total[15m])) > 5
+          and sum by (namespace, shortlink_cluster) (increase(shortlink_node_chunk_failures_total[5m])) > 0
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: Work on chunks of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} fails.
-          description: '{{ $value | humanize }} pieces of work failed in 15 minutes, and are tried again. Most often the object store does not answer, or refuses.'
+          summary: Chunk operations in {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} are failing.
+          description: '{{ $value | humanize }} operations failed in 15 minutes and will be retried. The usual cause is an object store that is unreachable or rejects requests.'
           runbook_url: RUNBOOKS/ShortLinkObjectStoreFailing.md
       - alert: ShortLinkChunksUnderReplicated
         expr: max by (namespace, shortlink_cluster) (shortlink_node_chunks_under_replicated) > 0
@@ -369,8 +372,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Chunks of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} have too few copies on nodes.
-          description: '{{ $value }} chunks have fewer copies than chunks.redundancy. Each is in the object store all the same.'
+          summary: Chunks of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} are under-replicated.
+          description: '{{ $value }} chunks have fewer local copies than chunks.redundancy. They are still stored in the object store.'
           runbook_url: RUNBOOKS/ShortLinkChunksUnderReplicated.md
       # Each scrub reads all shards, so a later one on any pod replaces the findings, provided that it could read every object.
       - alert: ShortLinkScrubFoundDamage
@@ -387,24 +390,24 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: 'A scrub of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} found objects that are {{ $labels.result }}.'
-          description: '{{ $value }} objects of chunks in the object store are {{ $labels.result }}.'
+          summary: A scrub of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} found {{ $labels.result }} objects.
+          description: '{{ $value }} chunk objects in the object store are {{ $labels.result }}.'
           runbook_url: RUNBOOKS/ShortLinkScrubFoundDamage.md
       - alert: ShortLinkChunkCorrupt
         expr: sum by (namespace, shortlink_cluster, pod) (increase(shortlink_node_chunk_events_total{event="corrupt"}[15m])) > 0
         labels:
           severity: warning
         annotations:
-          summary: Pod {{ $labels.namespace }}/{{ $labels.pod }} read a chunk that is not what was written.
-          description: It is made or copied again by itself. A disk or an object store gives back other bytes than it was given.
+          summary: Pod {{ $labels.namespace }}/{{ $labels.pod }} read a corrupt chunk.
+          description: A disk or the object store returned corrupt data. The chunk is recreated or fetched again automatically.
           runbook_url: RUNBOOKS/ShortLinkChunkCorrupt.md
       - alert: ShortLinkChunkMissing
         expr: sum by (namespace, shortlink_cluster) (increase(shortlink_node_chunk_missing_total[15m])) > 0
         labels:
           severity: critical
         annotations:
-          summary: A chunk of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} is not in the object store.
-          description: The cluster refers to an object that the store says it does not have. Stop whatever deletes objects there.
+          summary: A chunk of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} is missing from the object store.
+          description: An object that the cluster references was not found. Stop any process or lifecycle rule that deletes objects from the bucket.
           runbook_url: RUNBOOKS/ShortLinkChunkMissing.md
       - alert: ShortLinkMergesFallBehind
         expr: max by (namespace, shortlink_cluster, shard) (shortlink_node_chunk_candidates) > 8
@@ -412,10 +415,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Chunks of shard {{ $labels.shard }} of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} are not merged fast enough.
-          description: A lookup may have to ask {{ $value }} chunks; merging should keep it at chunks.maxCandidates (4).
+          summary: Chunk merges in shard {{ $labels.shard }} of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} are falling behind.
+          description: A lookup may read up to {{ $value }} chunks. The target is chunks.maxCandidates (4 by default).
           runbook_url: RUNBOOKS/ShortLinkMergesFallBehind.md
-      # Nodes of release 0.1 do not say what is overdue; for them it is enough that there was garbage all the time.
+      # Release 0.1 does not report overdue garbage, so continuous garbage triggers the alert for its nodes.
       - alert: ShortLinkGarbageStays
         expr: |-
           max by (namespace, shortlink_cluster) (
@@ -430,24 +433,24 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Objects of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} that nothing refers to are not deleted.
-          description: Of {{ $value | humanize1024 }}B of garbage, some should have been deleted hours ago.
+          summary: Garbage collection in {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} is overdue.
+          description: The object store holds {{ $value | humanize1024 }}B of unreferenced objects, some of which should have been deleted hours ago.
           runbook_url: RUNBOOKS/ShortLinkGarbageStays.md
       - alert: ShortLinkNoRoomForCopies
         expr: sum by (namespace, shortlink_cluster, pod) (increase(shortlink_node_chunk_events_total{event="diskFull"}[1h])) > 0
         labels:
           severity: warning
         annotations:
-          summary: Pod {{ $labels.namespace }}/{{ $labels.pod }} has no room for the chunks that it should hold.
-          description: Reads of them go to other nodes or to the object store.
+          summary: Pod {{ $labels.namespace }}/{{ $labels.pod }} has insufficient disk space for chunk copies.
+          description: Reads of these chunks fall back to other nodes or the object store.
           runbook_url: RUNBOOKS/ShortLinkNoRoomForCopies.md
       - alert: ShortLinkSuperseded
         expr: max by (namespace, shortlink_cluster) (shortlink_node_superseded) == 1
         labels:
           severity: critical
         annotations:
-          summary: Another cluster was made of the objects of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }}.
-          description: This one serves what it has and moves nothing to the object store any more. Two clusters now answer for the same links.
+          summary: Another cluster was restored from the objects of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }}.
+          description: This cluster still serves requests but no longer uploads data. Two clusters are now serving the same links.
           runbook_url: RUNBOOKS/ShortLinkSuperseded.md
 
   - name: shortlink-operator
@@ -458,17 +461,19 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: No process of the ShortLink operator leads, or none is seen.
-          description: Clusters go on serving and heal what they can by themselves; nothing is scaled, updated or replaced.
+          summary: The ShortLink operator has no leader or is not being scraped.
+          description: Clusters continue to serve requests and recover from failures, but are not scaled, upgraded or given replacement nodes.
           runbook_url: RUNBOOKS/ShortLinkOperatorNotLeading.md
       - alert: ShortLinkOperatorReconcileErrors
-        expr: sum by (namespace) (increase(controller_runtime_reconcile_errors_total{controller="shortlinkcluster"}[15m])) > 5
+        expr: |-
+          sum by (namespace) (increase(controller_runtime_reconcile_errors_total{controller="shortlinkcluster"}[15m])) > 5
+          and sum by (namespace) (increase(controller_runtime_reconcile_errors_total{controller="shortlinkcluster"}[5m])) > 0
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: The ShortLink operator in {{ $labels.namespace }} fails again and again.
-          description: '{{ $value | humanize }} reconciliations failed in 15 minutes.'
+          summary: The ShortLink operator in {{ $labels.namespace }} is failing to reconcile.
+          description: '{{ $value | humanize }} reconciliations failed in 15 minutes, and failures are continuing.'
           runbook_url: RUNBOOKS/ShortLinkOperatorReconcileErrors.md
       - alert: ShortLinkOperatorStale
         expr: max by (namespace, pod) (shortlink_operator_informer_stale_seconds) > 300
@@ -476,8 +481,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The ShortLink operator {{ $labels.namespace }}/{{ $labels.pod }} hears nothing of Kubernetes.
-          description: Some of what it knows is {{ $value | humanizeDuration }} old.
+          summary: The ShortLink operator {{ $labels.namespace }}/{{ $labels.pod }} has a stale cache.
+          description: The API server last confirmed one of its caches {{ $value | humanizeDuration }} ago.
           runbook_url: RUNBOOKS/ShortLinkOperatorStale.md
       - alert: ShortLinkOperatorStuck
         expr: max by (namespace, pod) (workqueue_longest_running_processor_seconds{controller="shortlinkcluster"}) > 300
@@ -485,8 +490,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The ShortLink operator {{ $labels.namespace }}/{{ $labels.pod }} is stuck with a cluster.
-          description: It has been at work on one cluster for {{ $value | humanizeDuration }}; a minute is the limit.
+          summary: The ShortLink operator {{ $labels.namespace }}/{{ $labels.pod }} has a stuck reconciliation.
+          description: A reconciliation has been running for {{ $value | humanizeDuration }}, although the timeout is one minute.
           runbook_url: RUNBOOKS/ShortLinkOperatorStuck.md
       - alert: ShortLinkClusterNotReady
         expr: |-
@@ -496,8 +501,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ $labels.cluster_namespace }}/{{ $labels.shortlink_cluster }} does not serve all of its links.'
-          description: The condition Ready is not True; its message says why.
+          summary: '{{ $labels.cluster_namespace }}/{{ $labels.shortlink_cluster }} is not ready.'
+          description: Some or all links may be unavailable. See the message of the Ready condition for the cause.
           runbook_url: RUNBOOKS/ShortLinkClusterNotReady.md
       - alert: ShortLinkClusterDegraded
         expr: max by (cluster_namespace, shortlink_cluster) (shortlink_operator_cluster_condition{type="Degraded"}) == 1
@@ -506,7 +511,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.cluster_namespace }}/{{ $labels.shortlink_cluster }} is degraded.'
-          description: It serves, and something is missing or was refused. The message of the condition Degraded says what.
+          description: A component is unavailable, or a change failed or was rejected. See the message of the Degraded condition.
           runbook_url: RUNBOOKS/ShortLinkClusterDegraded.md
       - alert: ShortLinkClusterStuck
         expr: max by (cluster_namespace, shortlink_cluster) (shortlink_operator_cluster_step_seconds) > 3600
@@ -514,8 +519,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The operator has waited for an hour with {{ $labels.cluster_namespace }}/{{ $labels.shortlink_cluster }}.
-          description: 'Its plan has been at the same step for {{ $value | humanizeDuration }}. status.plan.waitingFor says what it waits for.'
+          summary: An operation on {{ $labels.cluster_namespace }}/{{ $labels.shortlink_cluster }} has stalled.
+          description: The plan has been at the same step for {{ $value | humanizeDuration }}. See status.plan.waitingFor for the cause.
           runbook_url: RUNBOOKS/ShortLinkClusterStuck.md
       - alert: ShortLinkClusterCertificatesInvalid
         expr: max by (cluster_namespace, shortlink_cluster) (shortlink_operator_cluster_condition{type="CertificatesValid"}) == 0
@@ -523,8 +528,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The certificates of {{ $labels.cluster_namespace }}/{{ $labels.shortlink_cluster }} are not as they should be.
-          description: The message of the condition CertificatesValid says why.
+          summary: The certificates of {{ $labels.cluster_namespace }}/{{ $labels.shortlink_cluster }} are invalid.
+          description: See the message of the CertificatesValid condition for the cause.
           runbook_url: RUNBOOKS/ShortLinkClusterCertificatesInvalid.md
       - alert: ShortLinkClusterUploadsUnhealthy
         expr: max by (cluster_namespace, shortlink_cluster) (shortlink_operator_cluster_condition{type="UploadsHealthy"}) == 0
@@ -532,6 +537,6 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Uploads of {{ $labels.cluster_namespace }}/{{ $labels.shortlink_cluster }} do not get done.
-          description: The message of the condition UploadsHealthy says why.
+          summary: Uploads from {{ $labels.cluster_namespace }}/{{ $labels.shortlink_cluster }} are not completing.
+          description: See the message of the UploadsHealthy condition for the cause.
           runbook_url: RUNBOOKS/ShortLinkClusterUploadsUnhealthy.md

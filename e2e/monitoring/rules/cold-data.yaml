@@ -19,8 +19,8 @@ tests:
               shard: '1'
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Shard 1 of web/links is not uploaded as fast as it is written.'
-              description: '6 generations wait for the object store. At 16 the shard takes no more writes, once chunks.maxHotBytes are on the nodes.'
+              summary: 'Uploads from shard 1 of web/links are falling behind.'
+              description: '6 generations are waiting for upload. At 16, the shard rejects writes if its hot data also exceeds chunks.maxHotBytes.'
               runbook_url: 'RUNBOOKS/ShortLinkUploadBacklog.md'
   - name: 'ShortLinkUploadBacklog is quiet: one comes and goes'
     interval: 1m
@@ -46,8 +46,8 @@ tests:
               shard: '1'
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Shard 1 of web/links takes no more writes, or is about to.'
-              description: '16 generations wait for the object store, and the disks may not hold more than chunks.maxHotBytes of them.'
+              summary: 'Shard 1 of web/links is rejecting writes, or soon will.'
+              description: '16 generations are waiting for upload. Writes are rejected once their size exceeds chunks.maxHotBytes.'
               runbook_url: 'RUNBOOKS/ShortLinkHotTierFull.md'
   - name: 'ShortLinkHotTierFull is quiet: six wait, which is another alert'
     interval: 1m
@@ -73,8 +73,8 @@ tests:
               shard: '1'
               shortlink_cluster: links
             exp_annotations:
-              summary: 'What was written to shard 1 of web/links is on the nodes only.'
-              description: 'The newest checkpoint in the object store is 1h 30m 0s old; what came later would be lost with all nodes.'
+              summary: 'Recent writes to shard 1 of web/links are not backed up.'
+              description: 'The latest checkpoint in the object store is 1h 30m 0s old. Later writes would be lost if all volumes were lost.'
               runbook_url: 'RUNBOOKS/ShortLinkCheckpointOld.md'
   - name: 'ShortLinkCheckpointOld is quiet: one is taken every ten minutes'
     interval: 1m
@@ -99,9 +99,17 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Work on chunks of web/links fails.'
-              description: '15 pieces of work failed in 15 minutes, and are tried again. Most often the object store does not answer, or refuses.'
+              summary: 'Chunk operations in web/links are failing.'
+              description: '15 operations failed in 15 minutes and will be retried. The usual cause is an object store that is unreachable or rejects requests.'
               runbook_url: 'RUNBOOKS/ShortLinkObjectStoreFailing.md'
+  - name: 'ShortLinkObjectStoreFailing is quiet: a two-minute burst that has ended'
+    interval: 1m
+    input_series:
+      - series: 'shortlink_node_chunk_failures_total{namespace="web", shortlink_cluster="links", pod="links-0"}'
+        values: '0x20 13 26 39x30'
+    alert_rule_test:
+      - { eval_time: 26m, alertname: ShortLinkObjectStoreFailing, exp_alerts: [] }
+      - { eval_time: 32m, alertname: ShortLinkObjectStoreFailing, exp_alerts: [] }
   - name: 'ShortLinkObjectStoreFailing is quiet: two in an hour'
     interval: 1m
     input_series:
@@ -127,8 +135,8 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Chunks of web/links have too few copies on nodes.'
-              description: '7 chunks have fewer copies than chunks.redundancy. Each is in the object store all the same.'
+              summary: 'Chunks of web/links are under-replicated.'
+              description: '7 chunks have fewer local copies than chunks.redundancy. They are still stored in the object store.'
               runbook_url: 'RUNBOOKS/ShortLinkChunksUnderReplicated.md'
   - name: 'ShortLinkChunksUnderReplicated is quiet: while a node is replaced'
     interval: 1m
@@ -158,8 +166,8 @@ tests:
               severity: critical
               shortlink_cluster: links
             exp_annotations:
-              summary: 'A scrub of web/links found objects that are missing.'
-              description: '2 objects of chunks in the object store are missing.'
+              summary: 'A scrub of web/links found missing objects.'
+              description: '2 chunk objects in the object store are missing.'
               runbook_url: 'RUNBOOKS/ShortLinkScrubFoundDamage.md'
   - name: 'ShortLinkScrubFoundDamage is quiet: all are right'
     interval: 1m
@@ -227,8 +235,8 @@ tests:
               severity: critical
               shortlink_cluster: links
             exp_annotations:
-              summary: 'A scrub of web/links found objects that are missing.'
-              description: '2 objects of chunks in the object store are missing.'
+              summary: 'A scrub of web/links found missing objects.'
+              description: '2 chunk objects in the object store are missing.'
               runbook_url: 'RUNBOOKS/ShortLinkScrubFoundDamage.md'
   - name: 'ShortLinkScrubFoundDamage fires: the later scrub could not read everything'
     interval: 1m
@@ -253,8 +261,8 @@ tests:
               severity: critical
               shortlink_cluster: links
             exp_annotations:
-              summary: 'A scrub of web/links found objects that are missing.'
-              description: '2 objects of chunks in the object store are missing.'
+              summary: 'A scrub of web/links found missing objects.'
+              description: '2 chunk objects in the object store are missing.'
               runbook_url: 'RUNBOOKS/ShortLinkScrubFoundDamage.md'
   - name: 'ShortLinkChunkCorrupt fires: one was read'
     interval: 1m
@@ -273,8 +281,8 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Pod web/links-0 read a chunk that is not what was written.'
-              description: 'It is made or copied again by itself. A disk or an object store gives back other bytes than it was given.'
+              summary: 'Pod web/links-0 read a corrupt chunk.'
+              description: 'A disk or the object store returned corrupt data. The chunk is recreated or fetched again automatically.'
               runbook_url: 'RUNBOOKS/ShortLinkChunkCorrupt.md'
   - name: 'ShortLinkChunkCorrupt is quiet: work is done'
     interval: 1m
@@ -301,8 +309,8 @@ tests:
               severity: critical
               shortlink_cluster: links
             exp_annotations:
-              summary: 'A chunk of web/links is not in the object store.'
-              description: 'The cluster refers to an object that the store says it does not have. Stop whatever deletes objects there.'
+              summary: 'A chunk of web/links is missing from the object store.'
+              description: 'An object that the cluster references was not found. Stop any process or lifecycle rule that deletes objects from the bucket.'
               runbook_url: 'RUNBOOKS/ShortLinkChunkMissing.md'
   - name: 'ShortLinkChunkMissing is quiet: none is missing'
     interval: 1m
@@ -328,8 +336,8 @@ tests:
               shard: '1'
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Chunks of shard 1 of web/links are not merged fast enough.'
-              description: 'A lookup may have to ask 20 chunks; merging should keep it at chunks.maxCandidates (4).'
+              summary: 'Chunk merges in shard 1 of web/links are falling behind.'
+              description: 'A lookup may read up to 20 chunks. The target is chunks.maxCandidates (4 by default).'
               runbook_url: 'RUNBOOKS/ShortLinkMergesFallBehind.md'
   - name: 'ShortLinkMergesFallBehind is quiet: four'
     interval: 1m
@@ -354,8 +362,8 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Objects of web/links that nothing refers to are not deleted.'
-              description: 'Of 1GiB of garbage, some should have been deleted hours ago.'
+              summary: 'Garbage collection in web/links is overdue.'
+              description: 'The object store holds 1GiB of unreferenced objects, some of which should have been deleted hours ago.'
               runbook_url: 'RUNBOOKS/ShortLinkGarbageStays.md'
   - name: 'ShortLinkGarbageStays is quiet: it comes and goes'
     interval: 1m
@@ -382,8 +390,8 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Objects of web/links that nothing refers to are not deleted.'
-              description: 'Of 1GiB of garbage, some should have been deleted hours ago.'
+              summary: 'Garbage collection in web/links is overdue.'
+              description: 'The object store holds 1GiB of unreferenced objects, some of which should have been deleted hours ago.'
               runbook_url: 'RUNBOOKS/ShortLinkGarbageStays.md'
   - name: 'ShortLinkGarbageStays is quiet: there is always some, and none is overdue'
     interval: 1m
@@ -420,8 +428,8 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Pod web/links-0 has no room for the chunks that it should hold.'
-              description: 'Reads of them go to other nodes or to the object store.'
+              summary: 'Pod web/links-0 has insufficient disk space for chunk copies.'
+              description: 'Reads of these chunks fall back to other nodes or the object store.'
               runbook_url: 'RUNBOOKS/ShortLinkNoRoomForCopies.md'
   - name: 'ShortLinkNoRoomForCopies is quiet: all were'
     interval: 1m
@@ -446,8 +454,8 @@ tests:
               severity: critical
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Another cluster was made of the objects of web/links.'
-              description: 'This one serves what it has and moves nothing to the object store any more. Two clusters now answer for the same links.'
+              summary: 'Another cluster was restored from the objects of web/links.'
+              description: 'This cluster still serves requests but no longer uploads data. Two clusters are now serving the same links.'
               runbook_url: 'RUNBOOKS/ShortLinkSuperseded.md'
   - name: 'ShortLinkSuperseded is quiet: nobody did'
     interval: 1m

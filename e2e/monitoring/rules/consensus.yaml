@@ -24,7 +24,7 @@ tests:
               shortlink_cluster: links
             exp_annotations:
               summary: 'Shard 1 of web/links has no leader.'
-              description: 'Nobody can read or write its links. Shard 0 is the meta group, without which nothing is repaired.'
+              description: 'Writes and linearizable reads on this shard fail. Shard 0 is the meta group, which coordinates repairs.'
               runbook_url: 'RUNBOOKS/ShortLinkShardWithoutLeader.md'
   - name: 'ShortLinkShardWithoutLeader is quiet: one of them leads'
     interval: 1m
@@ -65,8 +65,8 @@ tests:
               shard: '1'
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Shard 1 of web/links can lose no other node.'
-              description: 'Its leader reaches 2 voters, which is just a majority. The loss of one more stops it.'
+              summary: 'Shard 1 of web/links is one failure away from losing quorum.'
+              description: 'The leader can reach only 2 voters, the minimum for quorum.'
               runbook_url: 'RUNBOOKS/ShortLinkQuorumAtRisk.md'
   - name: 'ShortLinkQuorumAtRisk fires: three of five voters are reached'
     interval: 1m
@@ -85,8 +85,8 @@ tests:
               shard: '1'
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Shard 1 of web/links can lose no other node.'
-              description: 'Its leader reaches 3 voters, which is just a majority. The loss of one more stops it.'
+              summary: 'Shard 1 of web/links is one failure away from losing quorum.'
+              description: 'The leader can reach only 3 voters, the minimum for quorum.'
               runbook_url: 'RUNBOOKS/ShortLinkQuorumAtRisk.md'
   - name: 'ShortLinkQuorumAtRisk is quiet: all of them are'
     interval: 1m
@@ -147,8 +147,8 @@ tests:
               shard: '1'
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Shard 1 of web/links elects a leader again and again.'
-              description: '15 new terms in 15 minutes. Each of them is a pause of writes.'
+              summary: 'Shard 1 of web/links has frequent leader elections.'
+              description: 'The Raft term changed 15 times in 15 minutes. Each election pauses writes.'
               runbook_url: 'RUNBOOKS/ShortLinkElections.md'
   - name: 'ShortLinkElections is quiet: a leader moved twice'
     interval: 1m
@@ -175,8 +175,8 @@ tests:
               shard: '1'
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Pod web/links-0 does not keep up with shard 1.'
-              description: '60000 committed entries wait to be applied.'
+              summary: 'The replica of shard 1 on pod web/links-0 is lagging.'
+              description: '60000 committed entries are waiting to be applied.'
               runbook_url: 'RUNBOOKS/ShortLinkReplicaLags.md'
   - name: 'ShortLinkReplicaLags is quiet: it is worked off'
     interval: 1m
@@ -205,8 +205,8 @@ tests:
               shard: '1'
               shortlink_cluster: links
             exp_annotations:
-              summary: "The state of shard 1 on pod web/links-0 is not its leader's."
-              description: 'The replica has stopped to serve. Never ignore it; two replicas that differ are a defect, or a disk that lies.'
+              summary: 'The replica of shard 1 on pod web/links-0 has diverged from its leader.'
+              description: 'The replica has stopped serving. Always investigate, because divergence indicates a bug or data corruption.'
               runbook_url: 'RUNBOOKS/ShortLinkReplicaDiffers.md'
   - name: 'ShortLinkReplicaDiffers is quiet: all are the same'
     interval: 1m
@@ -232,8 +232,8 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'The clock of pod web/links-0 and that of another one are far apart.'
-              description: 'They differ by 5s. Beyond clock.maxJumpMs (10 s) a node may not lead any more.'
+              summary: 'Pod web/links-0 reports clock skew.'
+              description: 'Its clock differs from a peer by 5s. A node whose skew exceeds clock.maxJumpMs (10 s by default) cannot be a leader.'
               runbook_url: 'RUNBOOKS/ShortLinkClockOff.md'
   - name: 'ShortLinkClockOff is quiet: thirty milliseconds apart'
     interval: 1m

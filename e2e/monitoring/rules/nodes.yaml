@@ -22,8 +22,8 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'A node of web/links is not alive.'
-              description: 'Nodes that the others have not heard of for so long that they do without them: 1.'
+              summary: 'A node of web/links is down.'
+              description: 'Nodes marked DOWN or OUT after missing heartbeats: 1.'
               runbook_url: 'RUNBOOKS/ShortLinkNodeNotAlive.md'
   - name: 'ShortLinkNodeNotAlive fires: one is OUT, and the leader moves'
     interval: 1m
@@ -41,8 +41,8 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'A node of web/links is not alive.'
-              description: 'Nodes that the others have not heard of for so long that they do without them: 1.'
+              summary: 'A node of web/links is down.'
+              description: 'Nodes marked DOWN or OUT after missing heartbeats: 1.'
               runbook_url: 'RUNBOOKS/ShortLinkNodeNotAlive.md'
   - name: 'ShortLinkNodeNotAlive is quiet: all are alive'
     interval: 1m
@@ -84,8 +84,8 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Pod web/links-0 does not answer Prometheus.'
-              description: 'Nothing is known of this node of links, and no other alert about it can fire.'
+              summary: 'Prometheus cannot scrape pod web/links-0.'
+              description: 'No metrics are available from this node of links, so alerts that depend on them cannot fire.'
               runbook_url: 'RUNBOOKS/ShortLinkNodeNotScraped.md'
   - name: 'ShortLinkNodeNotScraped is quiet: it answers'
     interval: 1m
@@ -121,7 +121,7 @@ tests:
               shortlink_cluster: links
             exp_annotations:
               summary: 'Pod web/links-0 is not ready.'
-              description: 'The node runs and cannot answer redirects; its /readyz says what it waits for.'
+              description: 'The node is running but failing its readiness check. See /readyz for the cause.'
               runbook_url: 'RUNBOOKS/ShortLinkNodeNotReady.md'
   - name: 'ShortLinkNodeNotReady is quiet: it starts, which takes two minutes'
     interval: 1m
@@ -147,8 +147,8 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Pod web/links-0 starts again and again.'
-              description: '4 restarts in 30 minutes.'
+              summary: 'Pod web/links-0 is restarting repeatedly.'
+              description: 'The process restarted 4 times in 30 minutes.'
               runbook_url: 'RUNBOOKS/ShortLinkNodeRestarting.md'
   - name: 'ShortLinkNodeRestarting is quiet: an upgrade restarts it once'
     interval: 1m
@@ -183,8 +183,8 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'The disk or the engine of pod web/links-0 is stuck.'
-              description: 'The node sends no heartbeats, so that the others do without it.'
+              summary: 'The disk or engine of pod web/links-0 is stalled.'
+              description: 'The node has stopped sending heartbeats so that other nodes take over.'
               runbook_url: 'RUNBOOKS/ShortLinkNodeSick.md'
   - name: 'ShortLinkNodeSick is quiet: heartbeats leave'
     interval: 1m
@@ -219,8 +219,8 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Nodes of web/links that live do not reach each other.'
-              description: '2 connections between nodes are missing although every node is alive.'
+              summary: 'web/links has a partial network partition.'
+              description: '2 peer connections are down although every node is alive.'
               runbook_url: 'RUNBOOKS/ShortLinkNodesCutOff.md'
   - name: 'ShortLinkNodesCutOff is quiet: the other one is down, which is another alert'
     interval: 1m
@@ -260,8 +260,8 @@ tests:
               severity: critical
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Too many nodes of web/links are down at once.'
-              description: 'Nothing is moved or repaired until some of them are back, or until somebody says which are gone.'
+              summary: 'Rebalancing in web/links is paused because too many nodes are down.'
+              description: 'No data is moved or repaired until nodes return or an administrator marks them as permanently lost.'
               runbook_url: 'RUNBOOKS/ShortLinkRingBraked.md'
   - name: 'ShortLinkRingBraked is quiet: nothing is braked'
     interval: 1m
@@ -292,7 +292,7 @@ tests:
               shortlink_cluster: links
             exp_annotations:
               summary: 'The disk of pod web/links-0 is slow.'
-              description: 'One of a hundred durable writes takes longer than 235ms. Every write waits for a majority of the disks.'
+              description: 'The p99 fsync latency is 235ms. Every write waits for an fsync on a majority of replicas.'
               runbook_url: 'RUNBOOKS/ShortLinkSlowDisk.md'
   - name: 'ShortLinkSlowDisk is quiet: one of a thousand does'
     interval: 1m
@@ -323,8 +323,8 @@ tests:
               shortlink_cluster: links
               thread: engine
             exp_annotations:
-              summary: 'The engine thread of pod web/links-0 is late.'
-              description: 'What it should do at once waits for 600ms and more.'
+              summary: 'The engine thread of pod web/links-0 has high event loop delay.'
+              description: 'The p99 event loop delay is 600ms.'
               runbook_url: 'RUNBOOKS/ShortLinkThreadBlocked.md'
   - name: 'ShortLinkThreadBlocked is quiet: the thread of the chunks is, which may compute for long'
     interval: 1m
@@ -365,8 +365,8 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'The volume of pod web/links-0 will be full within a day.'
-              description: 'At the pace of the last six hours nothing of it will be free tomorrow.'
+              summary: 'The volume of pod web/links-0 is predicted to fill within a day.'
+              description: 'At the rate of the last six hours, the volume will run out of space within 24 hours.'
               runbook_url: 'RUNBOOKS/ShortLinkDiskFilling.md'
   - name: 'ShortLinkDiskFilling is quiet: it stays as it is'
     interval: 1m
@@ -408,7 +408,7 @@ tests:
               shortlink_cluster: links
             exp_annotations:
               summary: 'The volume of pod web/links-0 is almost full.'
-              description: '5% of it are free. A node whose disk is full ends, and does not start again until there is room.'
+              description: 'Only 5% of the volume is free. If it fills up, the node exits and cannot restart until space is freed.'
               runbook_url: 'RUNBOOKS/ShortLinkDiskAlmostFull.md'
   - name: 'ShortLinkDiskAlmostFull is quiet: a fifth is free'
     interval: 1m
@@ -437,7 +437,7 @@ tests:
               shortlink_cluster: links
             exp_annotations:
               summary: 'The certificate of pod web/links-0 has not been renewed.'
-              description: 'It ends in 2d 23h 30m 0s. Whoever issues it should have replaced it by now.'
+              description: 'The certificate expires in 2d 23h 30m 0s, and its renewal is overdue.'
               runbook_url: 'RUNBOOKS/ShortLinkCertificateExpiresSoon.md'
   - name: 'ShortLinkCertificateExpiresSoon is quiet: in a month'
     interval: 1m
@@ -486,7 +486,7 @@ tests:
               shortlink_cluster: links
             exp_annotations:
               summary: 'The certificate of pod web/links-0 has not been renewed.'
-              description: 'It ends in 10h 0m 0s. Whoever issues it should have replaced it by now.'
+              description: 'The certificate expires in 10h 0m 0s, and its renewal is overdue.'
               runbook_url: 'RUNBOOKS/ShortLinkCertificateExpiresSoon.md'
   - name: 'ShortLinkCertificateExpires fires: in ten hours'
     interval: 1m
@@ -503,8 +503,8 @@ tests:
               severity: critical
               shortlink_cluster: links
             exp_annotations:
-              summary: 'The certificate of pod web/links-0 ends within a day.'
-              description: 'It ends in 10h 0m 0s. From then on the node finds no other one.'
+              summary: 'The certificate of pod web/links-0 expires within a day.'
+              description: 'The certificate expires in 10h 0m 0s. The node will then be unable to connect to its peers.'
               runbook_url: 'RUNBOOKS/ShortLinkCertificateExpires.md'
   - name: 'ShortLinkCertificateExpires is quiet: a third of a day is left'
     interval: 1m
@@ -534,8 +534,8 @@ tests:
               severity: critical
               shortlink_cluster: links
             exp_annotations:
-              summary: 'The certificate of pod web/links-0 ends within a day.'
-              description: 'It ends in 1h 0m 0s. From then on the node finds no other one.'
+              summary: 'The certificate of pod web/links-0 expires within a day.'
+              description: 'The certificate expires in 1h 0m 0s. The node will then be unable to connect to its peers.'
               runbook_url: 'RUNBOOKS/ShortLinkCertificateExpires.md'
   - name: 'ShortLinkCertificateExpires is quiet: in two days'
     interval: 1m

@@ -16,8 +16,8 @@ tests:
           - exp_labels:
               severity: critical
             exp_annotations:
-              summary: 'No process of the ShortLink operator leads, or none is seen.'
-              description: 'Clusters go on serving and heal what they can by themselves; nothing is scaled, updated or replaced.'
+              summary: 'The ShortLink operator has no leader or is not being scraped.'
+              description: 'Clusters continue to serve requests and recover from failures, but are not scaled, upgraded or given replacement nodes.'
               runbook_url: 'RUNBOOKS/ShortLinkOperatorNotLeading.md'
   - name: 'ShortLinkOperatorNotLeading fires: it waits for the lease'
     interval: 1m
@@ -33,8 +33,8 @@ tests:
           - exp_labels:
               severity: critical
             exp_annotations:
-              summary: 'No process of the ShortLink operator leads, or none is seen.'
-              description: 'Clusters go on serving and heal what they can by themselves; nothing is scaled, updated or replaced.'
+              summary: 'The ShortLink operator has no leader or is not being scraped.'
+              description: 'Clusters continue to serve requests and recover from failures, but are not scaled, upgraded or given replacement nodes.'
               runbook_url: 'RUNBOOKS/ShortLinkOperatorNotLeading.md'
   - name: 'ShortLinkOperatorNotLeading fires: the operator of something else leads'
     interval: 1m
@@ -48,8 +48,8 @@ tests:
           - exp_labels:
               severity: critical
             exp_annotations:
-              summary: 'No process of the ShortLink operator leads, or none is seen.'
-              description: 'Clusters go on serving and heal what they can by themselves; nothing is scaled, updated or replaced.'
+              summary: 'The ShortLink operator has no leader or is not being scraped.'
+              description: 'Clusters continue to serve requests and recover from failures, but are not scaled, upgraded or given replacement nodes.'
               runbook_url: 'RUNBOOKS/ShortLinkOperatorNotLeading.md'
   - name: 'ShortLinkOperatorNotLeading is quiet: one of two leads'
     interval: 1m
@@ -79,9 +79,17 @@ tests:
               namespace: shortlink-system
               severity: warning
             exp_annotations:
-              summary: 'The ShortLink operator in shortlink-system fails again and again.'
-              description: '15 reconciliations failed in 15 minutes.'
+              summary: 'The ShortLink operator in shortlink-system is failing to reconcile.'
+              description: '15 reconciliations failed in 15 minutes, and failures are continuing.'
               runbook_url: 'RUNBOOKS/ShortLinkOperatorReconcileErrors.md'
+  - name: 'ShortLinkOperatorReconcileErrors is quiet: a two-minute burst that has ended'
+    interval: 1m
+    input_series:
+      - series: 'controller_runtime_reconcile_errors_total{namespace="shortlink-system", pod="shortlink-operator-0", controller="shortlinkcluster"}'
+        values: '0x20 13 26 39x30'
+    alert_rule_test:
+      - { eval_time: 26m, alertname: ShortLinkOperatorReconcileErrors, exp_alerts: [] }
+      - { eval_time: 32m, alertname: ShortLinkOperatorReconcileErrors, exp_alerts: [] }
   - name: 'ShortLinkOperatorReconcileErrors is quiet: one in an hour'
     interval: 1m
     input_series:
@@ -116,8 +124,8 @@ tests:
               pod: shortlink-operator-0
               severity: warning
             exp_annotations:
-              summary: 'The ShortLink operator shortlink-system/shortlink-operator-0 hears nothing of Kubernetes.'
-              description: 'Some of what it knows is 20m 0s old.'
+              summary: 'The ShortLink operator shortlink-system/shortlink-operator-0 has a stale cache.'
+              description: 'The API server last confirmed one of its caches 20m 0s ago.'
               runbook_url: 'RUNBOOKS/ShortLinkOperatorStale.md'
   - name: 'ShortLinkOperatorStale is quiet: a bookmark comes every minute'
     interval: 1m
@@ -142,8 +150,8 @@ tests:
               pod: shortlink-operator-0
               severity: warning
             exp_annotations:
-              summary: 'The ShortLink operator shortlink-system/shortlink-operator-0 is stuck with a cluster.'
-              description: 'It has been at work on one cluster for 20m 0s; a minute is the limit.'
+              summary: 'The ShortLink operator shortlink-system/shortlink-operator-0 has a stuck reconciliation.'
+              description: 'A reconciliation has been running for 20m 0s, although the timeout is one minute.'
               runbook_url: 'RUNBOOKS/ShortLinkOperatorStuck.md'
   - name: 'ShortLinkOperatorStuck is quiet: a second each'
     interval: 1m
@@ -170,8 +178,8 @@ tests:
               severity: critical
               shortlink_cluster: links
             exp_annotations:
-              summary: 'web/links does not serve all of its links.'
-              description: 'The condition Ready is not True; its message says why.'
+              summary: 'web/links is not ready.'
+              description: 'Some or all links may be unavailable. See the message of the Ready condition for the cause.'
               runbook_url: 'RUNBOOKS/ShortLinkClusterNotReady.md'
   - name: 'ShortLinkClusterNotReady fires: nobody knows'
     interval: 1m
@@ -189,8 +197,8 @@ tests:
               severity: critical
               shortlink_cluster: links
             exp_annotations:
-              summary: 'web/links does not serve all of its links.'
-              description: 'The condition Ready is not True; its message says why.'
+              summary: 'web/links is not ready.'
+              description: 'Some or all links may be unavailable. See the message of the Ready condition for the cause.'
               runbook_url: 'RUNBOOKS/ShortLinkClusterNotReady.md'
   - name: 'ShortLinkClusterNotReady is quiet: it serves'
     interval: 1m
@@ -229,7 +237,7 @@ tests:
               shortlink_cluster: links
             exp_annotations:
               summary: 'web/links is degraded.'
-              description: 'It serves, and something is missing or was refused. The message of the condition Degraded says what.'
+              description: 'A component is unavailable, or a change failed or was rejected. See the message of the Degraded condition.'
               runbook_url: 'RUNBOOKS/ShortLinkClusterDegraded.md'
   - name: 'ShortLinkClusterDegraded is quiet: for as long as a pod takes to start'
     interval: 1m
@@ -254,8 +262,8 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'The operator has waited for an hour with web/links.'
-              description: 'Its plan has been at the same step for 1h 50m 0s. status.plan.waitingFor says what it waits for.'
+              summary: 'An operation on web/links has stalled.'
+              description: 'The plan has been at the same step for 1h 50m 0s. See status.plan.waitingFor for the cause.'
               runbook_url: 'RUNBOOKS/ShortLinkClusterStuck.md'
   - name: 'ShortLinkClusterStuck is quiet: an upgrade, some minutes a pod'
     interval: 1m
@@ -280,8 +288,8 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'The certificates of web/links are not as they should be.'
-              description: 'The message of the condition CertificatesValid says why.'
+              summary: 'The certificates of web/links are invalid.'
+              description: 'See the message of the CertificatesValid condition for the cause.'
               runbook_url: 'RUNBOOKS/ShortLinkClusterCertificatesInvalid.md'
   - name: 'ShortLinkClusterCertificatesInvalid is quiet: they are valid'
     interval: 1m
@@ -306,8 +314,8 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Uploads of web/links do not get done.'
-              description: 'The message of the condition UploadsHealthy says why.'
+              summary: 'Uploads from web/links are not completing.'
+              description: 'See the message of the UploadsHealthy condition for the cause.'
               runbook_url: 'RUNBOOKS/ShortLinkClusterUploadsUnhealthy.md'
   - name: 'ShortLinkClusterUploadsUnhealthy is quiet: they get done'
     interval: 1m

@@ -20,8 +20,8 @@ tests:
               severity: critical
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Redirects of web/links fail.'
-              description: '5% of the redirects of the last hour were answered with 503. At this pace the monthly budget of 0.1 % is spent in two days.'
+              summary: 'Redirects in web/links are failing.'
+              description: '5% of redirects in the last hour returned 503. At this rate, the 30-day error budget of 0.1% is exhausted in about two days or less.'
               runbook_url: 'RUNBOOKS/ShortLinkRedirectsFailing.md'
   - name: 'ShortLinkRedirectsFailing is quiet: none fails'
     interval: 1m
@@ -72,8 +72,8 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Redirects of web/links fail now and then.'
-              description: '1% of the redirects of the last six hours were answered with 503. At this pace the monthly budget of 0.1 % is spent in five days.'
+              summary: 'Redirects in web/links are failing intermittently.'
+              description: '1% of redirects in the last six hours returned 503. At this rate, the 30-day error budget of 0.1% is exhausted within five days.'
               runbook_url: 'RUNBOOKS/ShortLinkRedirectErrorBudgetBurning.md'
   - name: 'ShortLinkRedirectErrorBudgetBurning is quiet: one of a thousand fails, which the budget allows'
     interval: 1m
@@ -102,8 +102,8 @@ tests:
               severity: critical
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Redirects of web/links are slow.'
-              description: '33.33% of the redirects of the last hour took longer than 250 ms.'
+              summary: 'Redirects in web/links are slow.'
+              description: '33.33% of redirects in the last hour took longer than 250 ms.'
               runbook_url: 'RUNBOOKS/ShortLinkRedirectsSlow.md'
   - name: 'ShortLinkRedirectsSlow is quiet: one of a hundred does'
     interval: 1m
@@ -143,8 +143,8 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Redirects of web/links are slow now and then.'
-              description: '10% of the redirects of the last six hours took longer than 250 ms.'
+              summary: 'Redirects in web/links are intermittently slow.'
+              description: '10% of redirects in the last six hours took longer than 250 ms.'
               runbook_url: 'RUNBOOKS/ShortLinkRedirectLatencyBudgetBurning.md'
   - name: 'ShortLinkRedirectLatencyBudgetBurning is quiet: five of a hundred do'
     interval: 1m
@@ -175,8 +175,8 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Requests to the API of web/links fail.'
-              description: '10% of the requests of programs fail by no fault of theirs.'
+              summary: 'API requests to web/links are failing.'
+              description: '10% of API requests are failing with server errors.'
               runbook_url: 'RUNBOOKS/ShortLinkApiErrors.md'
   - name: 'ShortLinkApiErrors is quiet: mistakes of the programs do not count'
     interval: 1m
@@ -208,9 +208,17 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'web/links takes no more messages of streams.'
-              description: '0.1 appends a second are refused for lack of room (disk). What is left is for links and keys, which are refused next.'
+              summary: 'web/links is rejecting stream appends.'
+              description: '0.1 appends per second are rejected because the disk tier is almost full. The remaining space is reserved for links and keys.'
               runbook_url: 'RUNBOOKS/ShortLinkStreamsRefused.md'
+  - name: 'ShortLinkStreamsRefused is quiet: a two-minute burst that has ended'
+    interval: 1m
+    input_series:
+      - series: 'shortlink_node_no_room_total{namespace="web", shortlink_cluster="links", pod="links-0", event="stream", tier="disk"}'
+        values: '0x20 13 26 39x30'
+    alert_rule_test:
+      - { eval_time: 26m, alertname: ShortLinkStreamsRefused, exp_alerts: [] }
+      - { eval_time: 32m, alertname: ShortLinkStreamsRefused, exp_alerts: [] }
   - name: 'ShortLinkStreamsRefused is quiet: only links are refused, which is another alert'
     interval: 1m
     input_series:
@@ -236,8 +244,8 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'web/links turns writes away.'
-              description: '0.1 writes a second are refused, because more is asked than the disks or the upload to the object store can do.'
+              summary: 'web/links is rejecting writes.'
+              description: '0.1 writes per second are rejected because the load exceeds disk or upload throughput.'
               runbook_url: 'RUNBOOKS/ShortLinkWritesRefused.md'
   - name: 'ShortLinkWritesRefused is quiet: they were for two minutes'
     interval: 1m
@@ -265,8 +273,8 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Pod web/links-0 closes connections of visitors at once.'
-              description: '0.2 connections a second are dropped, because redirect.maxConnections are open.'
+              summary: 'Pod web/links-0 is dropping redirect connections.'
+              description: '0.2 connections per second are dropped because the connection limit (redirect.maxConnections) has been reached.'
               runbook_url: 'RUNBOOKS/ShortLinkConnectionsDropped.md'
   - name: 'ShortLinkConnectionsDropped is quiet: none is dropped'
     interval: 1m
