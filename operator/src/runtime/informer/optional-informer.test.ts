@@ -65,7 +65,7 @@ test('a kind that is not known is not followed, and asked about now and then', a
   rig = optionalRig(() => false);
   await settle();
   expect(rig.isSettled()).toBe(true);
-  expect(rig.informer.absence).toBe('the Widget CRD (test) is not installed.dev/v1');
+  expect(rig.informer.absence).toBe('the Widget CRD (test.dev/v1) is not installed');
   expect(rig.informer.list()).toEqual([]);
   await rig.clock.advance(60 * minuteMs);
   expect(rig.questions()).toBeGreaterThan(8);
