@@ -30,7 +30,7 @@ const withoutProcesses = {
 const chaiConfig = { truncateThreshold: 600 };
 /** Tests that replace modules with `vi.mock` need a module registry of their own. */
 const mocked = 'node/**/*.mocked.test.ts';
-const alerts = 'e2e/monitoring/rules.e2e.ts';
+const alerts = 'e2e/monitoring/{rules,health-tiles}.e2e.ts';
 
 // `unit` and `operator` are everything that needs no process of its own. `charts` renders charts with Helm and tries their alerts.
 // `object-store` starts real S3 servers and `processes` real nodes, one file after the other, so that their ports and the two cores of CI

@@ -20,7 +20,7 @@ const absent = new Map([
   ['shortlink_node_tls_certificate_expiry_timestamp_seconds', 'the nodes of the test do not use TLS among themselves'],
 ]);
 
-/** Alerts that may expectedAlerts fire during the test. */
+/** Alerts that may fire during the test. */
 const expectedAlerts: readonly string[] = [
   // The pods of the Kubernetes double are no real nodes, so the operator cannot ask for the cluster's status.
   'ShortLinkClusterNotReady',
@@ -59,7 +59,10 @@ function queriesOf(path: string): (readonly [title: string, query: string])[] {
     const [, metric, label] = /^label_values\((.*), (\w+)\)$/.exec(query) ?? [];
     return metric === undefined ? [] : [[`choice of ${label}`, fill(`count by (${label}) (${metric})`)] as const];
   });
-  const shown = panels.flatMap(({ title, targets = [] }) => targets.map(({ expr }) => [title, fill(expr)] as const));
+  // A tile's fallback for missing data would hide a query that matches nothing.
+  const shown = panels.flatMap(({ title, targets = [] }) =>
+    targets.map(({ expr }) => [title, fill(expr.replace(/ or vector\(-1\)$/, ''))] as const),
+  );
   return [...choices, ...shown];
 }
 
@@ -88,6 +91,13 @@ async function use(cluster: TestCluster, codes: readonly string[]): Promise<void
   }
 }
 
+/** Creates a stream, appends to it, and reads one that does not exist. */
+async function useStream(cluster: TestCluster): Promise<void> {
+  const url = `${cluster.node(0).live}/streams/news`;
+  for (const method of ['PUT', 'POST']) await (await fetch(url, { method, body: 'hello' })).arrayBuffer();
+  await (await fetch(`${url}-missing`)).arrayBuffer();
+}
+
 const found = await findPrometheus();
 
 describe.skipIf('why' in found)(`real metrics${'why' in found ? ` (${found.why})` : ''}`, () => {
@@ -105,6 +115,7 @@ describe.skipIf('why' in found)(`real metrics${'why' in found ? ` (${found.why})
       cluster,
       Array.from({ length: 30 }, (_, i) => `a${i}`),
     );
+    await useStream(cluster);
     for (const command of [['ping'], ['shard', 'upload', '--all', '--wait'], ['chunk', 'scrub']]) {
       const { exitCode, err } = await cli(cluster, ...command);
       if (exitCode !== 0) throw new Error(`${command.join(' ')} ended with ${exitCode}: ${err}`);
@@ -141,6 +152,15 @@ describe.skipIf('why' in found)(`real metrics${'why' in found ? ` (${found.why})
       if (error !== undefined || series === 0) wrong.push(`${title}: ${query}: ${error ?? 'no series'}`);
     }
     expect(wrong).toEqual([]);
+  });
+
+  it.each([
+    'shortlink_node_stream_requests_total{operation="manage", outcome="ok"} == 1',
+    'shortlink_node_stream_requests_total{operation="append", outcome="ok"} == 1',
+    'shortlink_node_stream_requests_total{operation="read", outcome="clientError"} == 1',
+    'sum(shortlink_node_stream_requests_open) == 0',
+  ])('stream requests are measured: %s', async (query) => {
+    expect(await prometheus.query(query, time)).toEqual({ series: 1, error: undefined });
   });
 
   it('the metrics that are listed as absent have no series', async () => {

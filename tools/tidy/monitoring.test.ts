@@ -13,6 +13,7 @@ interface Rule {
   readonly alert?: string;
   readonly record?: string;
   readonly expr: string;
+  readonly for?: string;
   readonly labels?: { readonly severity?: string };
   readonly annotations?: Readonly<Record<string, string>>;
 }
@@ -29,6 +30,11 @@ const rules = groups.flatMap((group) => group.rules);
 const alerts = rules.flatMap((rule) => (rule.alert === undefined ? [] : [{ ...rule, alert: rule.alert }]));
 const names = alerts.map(({ alert }) => alert).toSorted();
 const runbooks = 'docs/operations/runbooks';
+
+function minutes(duration: string): number {
+  expect(duration).toMatch(/^\d+[mh]$/);
+  return Number(duration.slice(0, -1)) * (duration.endsWith('h') ? 60 : 1);
+}
 
 describe('each alert', () => {
   test('has a unique name, a severity, a description and the address of its runbook', () => {
@@ -55,6 +61,16 @@ describe('each alert', () => {
       expect(titles, name).toEqual([name, 'Meaning', 'Impact', 'Diagnosis', 'Mitigation']);
       expect(page, name).toMatch(/```sh\n(?:kubectl|sl) /);
     }
+  });
+
+  test('on sustained failures has a rate window that a short burst leaves before the alert fires', () => {
+    const tooWide = alerts.filter(({ expr, for: pending }) => {
+      // Burn-rate alerts are meant to fire for a burst that has used much of the error budget.
+      if (pending === undefined || expr.includes(':ratio_rate')) return false;
+      const windows = [...expr.matchAll(/(?:rate|increase|changes)\([^[]*\[(\w+)\]/g)];
+      return windows.length > 0 && windows.every(([, window = '']) => minutes(window) > minutes(pending) / 2);
+    });
+    expect(tooWide.map(({ alert }) => alert)).toEqual([]);
   });
 
   test('is tested to fire and to stay quiet', () => {
@@ -108,8 +124,9 @@ function matcherProblems(
   return asked.filter((one) => !values.includes(one)).map((one) => `${label} of ${metric} is never ${one}`);
 }
 
+const dashboards = globSync('charts/shortlink-operator/dashboards/*.json', { cwd: root });
+
 describe('each query of Prometheus', () => {
-  const dashboards = globSync('charts/shortlink-operator/dashboards/*.json', { cwd: root });
   const expressions = [
     ...rules.map(({ expr }) => expr),
     ...dashboards.flatMap((path) =>
@@ -133,5 +150,60 @@ describe('each query of Prometheus', () => {
     expect(problemsOf('shortlink_node_ring_nodes{state=~"DOWN|LOST"}')).toEqual([
       'state of shortlink_node_ring_nodes is never LOST',
     ]);
+  });
+});
+
+interface Panel {
+  readonly title: string;
+  readonly type: string;
+  readonly targets?: readonly { readonly expr: string }[];
+}
+
+/** Returns an upper bound on the series that a query yields at one instant, in a cluster of any size. */
+function maxSeries(expression: string): number {
+  const limit = /^(?:topk|bottomk)\((\d+),/.exec(expression)?.[1];
+  if (limit !== undefined) return Number(limit);
+  if (!/\b(?:sum|min|max|avg|count)\b/.test(expression)) return Infinity;
+  const labels = new Map(
+    selectorsOf(expression).flatMap(({ metric }) => Object.entries(definitionOf(metric)?.labels ?? {})),
+  );
+  return [...new Set(groupedLabels(expression))]
+    .filter((label) => label !== 'le')
+    .map((label) => labels.get(label))
+    .reduce((product, values) => product * (typeof values === 'object' ? values.length : Infinity), 1);
+}
+
+test.each([
+  ['sum by (transport, outcome) (shortlink_node_api_requests_total)', 6],
+  ['sum by (pod) (shortlink_node_ready)', Infinity],
+  ['max by (shard) (shortlink_node_hot_bytes)', Infinity],
+  ['shortlink_node_ready', Infinity],
+  ['topk(3, shortlink_node_ready)', 3],
+])('%s has at most %d series', (expression, bound) => {
+  expect(maxSeries(expression)).toBe(bound);
+});
+
+describe.each(dashboards)('%s', (path) => {
+  const [, ...panels] = (JSON.parse(readSource(path)) as { readonly panels: readonly Panel[] }).panels;
+
+  test('starts with a row of tiles that have instant queries and thresholds', () => {
+    const tiles = panels.slice(
+      0,
+      panels.findIndex(({ type }) => type === 'row'),
+    );
+    expect(tiles).not.toEqual([]);
+    for (const tile of tiles) {
+      expect(tile).toMatchObject({ type: 'stat', targets: [{ instant: true }], options: { colorMode: 'background' } });
+      expect(tile).toHaveProperty('fieldConfig.defaults.thresholds.steps.0.color', 'red');
+      expect(tile).toHaveProperty('fieldConfig.defaults.thresholds.steps.1.color', 'green');
+    }
+  });
+
+  test('draws at most ten lines at a time in each graph', () => {
+    const crowded = panels.filter(
+      ({ type, targets = [] }) =>
+        type === 'timeseries' && targets.reduce((sum, { expr }) => sum + maxSeries(expr), 0) > 10,
+    );
+    expect(crowded.map(({ title }) => title)).toEqual([]);
   });
 });

@@ -59,6 +59,16 @@ export const requestMetrics = {
     help: 'HTTP and gRPC API connections dropped because the connection limit was reached.',
   },
 
+  shortlink_node_stream_requests_total: {
+    type: 'counter',
+    labels: { operation: ['read', 'append', 'manage'], outcome: ['ok', 'clientError', 'serverError'] },
+    help: 'Completed stream requests on the live port. The operation manage covers creation and deletion.',
+  },
+  shortlink_node_stream_requests_open: {
+    type: 'gauge',
+    merge: 'sum',
+    help: 'Stream requests in progress on the live port, including consumers that wait for messages.',
+  },
   shortlink_node_watches: {
     type: 'gauge',
     merge: 'sum',

@@ -7,6 +7,7 @@ import { systemTimers } from '../adapters/system/system-timers.ts';
 import { liveAddresses } from '../config/live-addresses.ts';
 import { TokenRevoker } from '../servers/auth/token-revoker.ts';
 import { LiveServer } from '../servers/live/live-server.ts';
+import { meterStreamRoute } from '../servers/live/streams/metered-route.ts';
 import { newStreamRoute } from '../servers/live/streams/stream-route.ts';
 import { signOutRoute, tokenRoute } from '../servers/live/token-route.ts';
 import { watchRoute } from '../servers/live/watch/watch-route.ts';
@@ -56,7 +57,10 @@ root.run(async () => {
     }),
     tokenRoute(tokens),
     signOutRoute(tokens, config.request.timeoutMs),
-    newStreamRoute({ ...tools, streams, largeMessages, tails, timeoutMs: config.request.timeoutMs }),
+    meterStreamRoute(
+      newStreamRoute({ ...tools, streams, largeMessages, tails, timeoutMs: config.request.timeoutMs }),
+      metrics,
+    ),
   ];
   root.reportMetrics(reportIntervalMs);
   const onRefused = (refused: number): void => {

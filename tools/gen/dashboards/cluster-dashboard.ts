@@ -1,50 +1,100 @@
 // SPDX-License-Identifier: Apache-2.0
-import { lines, stat } from './dashboard.ts';
 import type { Dashboard, Row } from './dashboard.ts';
-import { byOperator, ofCluster as c, quantile, rate, share } from './queries.ts';
+import { conditionTimeline, health, highest, lines, lowest } from './panels.ts';
+import { byOperator, ofCluster as c, quantile, rate, share, totalRate } from './queries.ts';
 
-const now: Row = {
-  title: 'Now',
+const ready = `sum(shortlink_node_ready{${c}})`;
+const writable = `max(shortlink_node_writable{${c}}) == 1`;
+const dataLeaders = `shortlink_node_raft_leader{${c}, shard!="0"}`;
+const staleRedirects = `sum(rate(shortlink_node_redirects_total{${c}, result="stale"}[5m]))`;
+
+const overview: Row = {
+  title: 'Health',
   panels: [
-    stat('Nodes that are ready', 'short', `sum(shortlink_node_ready{${c}})`),
-    stat(
+    health(
+      'Ready nodes',
+      'percentunit',
+      `${ready} / (max(shortlink_operator_cluster_pods{${byOperator}, pods="wanted"}) or count(up{${c}}))`,
+      { atLeast: 1, help: 'Share of spec.replicas, or of the scrape targets if the operator is not scraped.' },
+    ),
+    // The range keeps counting a shard after all of its replicas have stopped reporting.
+    health(
       'Shards without a leader',
       'short',
-      `count(sum by (shard) (shortlink_node_raft_leader{${c}}) == 0) or sum(shortlink_node_ready{${c}}) * 0`,
-      '0. Shard 0 is the meta group.',
+      `sum(1 - (max by (shard) (${dataLeaders}) or 0 * max by (shard) (max_over_time(${dataLeaders}[1d]))))`,
+      { below: 1, help: 'Data shards that cannot accept writes. The meta group is not counted.' },
     ),
-    stat('Redirects', 'reqps', `sum(rate(shortlink_node_redirects_total{${c}}[$__rate_interval]))`),
-    stat('Redirects that fail', 'percentunit', share('shortlink_node_redirects_total', c, 'result="unavailable"')),
-    stat('Chunks with too few copies', 'short', `max(shortlink_node_chunks_under_replicated{${c}})`),
-    stat(
-      'Oldest checkpoint',
-      's',
-      `max(shortlink_node_checkpoint_age_seconds{${c}})`,
-      'What would be lost with all nodes.',
+    health('Meta group has a leader', 'bool_yes_no', `max(shortlink_node_raft_leader{${c}, shard="0"})`, {
+      atLeast: 1,
+      help: 'Membership changes and repairs require this leader.',
+    }),
+    health(
+      'Unreachable voters',
+      'short',
+      `max(shortlink_node_raft_voters{${c}} - shortlink_node_raft_voters_connected{${c}}) and ${writable}`,
+      { below: 1, help: 'Voters that the leader cannot reach, in the worst shard.' },
     ),
+    // Requests that a Service without endpoints drops never reach a node's counters.
+    health(
+      'Redirect errors',
+      'percentunit',
+      `(${share('shortlink_node_redirects_total', c, 'result="unavailable"', '5m')}) and ${ready} + ${staleRedirects} > 0`,
+      {
+        below: 0.001,
+        help: 'Share of 503 responses in five minutes. Unavailable if no node is ready or serving stale redirects.',
+      },
+    ),
+    health('Oldest checkpoint', 's', `max(shortlink_node_checkpoint_age_seconds{${c}}) and ${writable}`, {
+      below: 900,
+      disabledIf: `${writable} unless on () shortlink_node_hot_bytes{${c}}`,
+      help: 'Writes since this checkpoint would be lost if all volumes were lost. Requires an object store.',
+    }),
   ],
 };
 
 const redirects: Row = {
   title: 'Redirects',
   panels: [
-    lines('By result', 'reqps', [[rate(`shortlink_node_redirects_total{${c}}`, 'result'), '{{result}}']]),
+    lines('Redirects by result', 'reqps', [[rate(`shortlink_node_redirects_total{${c}}`, 'result'), '{{result}}']]),
     lines(
-      'Time from request to answer',
+      'Redirect latency',
       's',
       [0.5, 0.9, 0.99].map((q) => [
         quantile(q, 'shortlink_node_redirect_seconds', { matchers: c, by: '' }),
         `p${q * 100}`,
       ]),
     ),
-    lines('Answered from memory', 'percentunit', [
+    lines('Link cache hit ratio', 'percentunit', [
       [share('shortlink_node_link_cache_lookups_total', c, 'result="hit"'), 'hits'],
     ]),
-    lines('By pod', 'reqps', [[rate(`shortlink_node_redirects_total{${c}}`, 'pod'), '{{pod}}']]),
-    lines('Open connections', 'short', [[`sum by (pod) (shortlink_node_redirect_connections{${c}})`, '{{pod}}']]),
-    lines('Connections turned away', 'ops', [
-      [rate(`shortlink_node_redirect_connections_dropped_total{${c}}`, 'pod'), '{{pod}}'],
+    highest('Redirects by pod', 'reqps', [rate(`shortlink_node_redirects_total{${c}}`, 'pod'), '{{pod}}']),
+    highest('Open connections', 'short', [`sum by (pod) (shortlink_node_redirect_connections{${c}})`, '{{pod}}']),
+    highest('Dropped connections', 'ops', [
+      rate(`shortlink_node_redirect_connections_dropped_total{${c}}`, 'pod'),
+      '{{pod}}',
     ]),
+  ],
+};
+
+const leases: Row = {
+  title: 'Read leases',
+  panels: [
+    lowest(
+      'Replicas holding a lease',
+      'percentunit',
+      [`avg by (pod) (shortlink_node_read_lease{${c}})`, '{{pod}}'],
+      'A node with a read lease serves redirects without contacting the leader.',
+    ),
+    lines('Redirects served under a lease', 'reqps', [
+      [totalRate(`shortlink_node_leased_redirects_total{${c}}`), 'leased'],
+      [totalRate(`shortlink_node_redirects_total{${c}}`), 'all'],
+    ]),
+    lines(
+      'ReadIndex requests',
+      'ops',
+      [[rate(`shortlink_node_read_indexes_total{${c}}`, 'result'), '{{result}}']],
+      'Quorum confirmations for reads that no lease covers.',
+    ),
   ],
 };
 
@@ -54,15 +104,16 @@ const writes: Row = {
     lines('Requests', 'reqps', [
       [rate(`shortlink_node_api_requests_total{${c}}`, 'transport, outcome'), '{{transport}} {{outcome}}'],
     ]),
-    lines('Time of requests, p99', 's', [
+    lines('Request latency, p99', 's', [
       [quantile(0.99, 'shortlink_node_api_request_seconds', { matchers: c, by: 'transport' }), '{{transport}}'],
     ]),
-    lines('Writes by their end', 'ops', [[rate(`shortlink_node_proposals_total{${c}}`, 'result'), '{{result}}']]),
-    lines('Durable write, p99', 's', [
-      [quantile(0.99, 'shortlink_node_fsync_seconds', { matchers: c, by: 'pod' }), '{{pod}}'],
+    lines('Writes by result', 'ops', [[rate(`shortlink_node_proposals_total{${c}}`, 'result'), '{{result}}']]),
+    highest('Fsync latency, p99', 's', [
+      quantile(0.99, 'shortlink_node_fsync_seconds', { matchers: c, by: 'pod' }),
+      '{{pod}}',
     ]),
-    lines('Waiting', 'short', [[`sum by (queue) (shortlink_node_queue_length{${c}})`, '{{queue}}']]),
-    lines('Links and keys of a proposal, mean', 'short', [
+    lines('Queue length', 'short', [[`sum by (queue) (shortlink_node_queue_length{${c}})`, '{{queue}}']]),
+    lines('Mutations per proposal, mean', 'short', [
       [
         `sum(rate(shortlink_node_proposal_mutations_sum{${c}}[$__rate_interval])) / sum(rate(shortlink_node_proposal_mutations_count{${c}}[$__rate_interval]))`,
         'mutations',
@@ -71,66 +122,100 @@ const writes: Row = {
   ],
 };
 
+const streams: Row = {
+  title: 'Streams',
+  panels: [
+    lines(
+      'Stream requests over HTTP',
+      'reqps',
+      [[rate(`shortlink_node_stream_requests_total{${c}}`, 'operation, outcome'), '{{operation}} {{outcome}}']],
+      'gRPC stream calls are counted with the other API requests.',
+    ),
+    highest(
+      'Open stream requests over HTTP',
+      'short',
+      [`sum by (pod) (shortlink_node_stream_requests_open{${c}})`, '{{pod}}'],
+      'Mostly consumers that wait for messages.',
+    ),
+    lines('Appends rejected for lack of space', 'ops', [
+      [rate(`shortlink_node_no_room_total{${c}, event="stream"}`, 'tier'), '{{tier}}'],
+    ]),
+  ],
+};
+
+const watches: Row = {
+  title: 'Watches',
+  panels: [
+    // A node reports this gauge only after its first watch.
+    highest('Open watches', 'short', [
+      `sum by (pod) (shortlink_node_watches{${c}} or 0 * shortlink_node_info{${c}})`,
+      '{{pod}}',
+    ]),
+    lines('Watch events', 'ops', [[rate(`shortlink_node_watch_events_total{${c}}`, 'event'), '{{event}}']]),
+    lines('Dropped watches and connections', 'ops', [
+      [rate(`shortlink_node_watches_dropped_total{${c}}`, 'result'), '{{result}}'],
+      [totalRate(`shortlink_node_live_connections_dropped_total{${c}}`), 'connection limit'],
+    ]),
+  ],
+};
+
 const consensus: Row = {
   title: 'Nodes and consensus',
   panels: [
-    lines('Shards that a pod leads', 'short', [[`sum by (pod) (shortlink_node_raft_leader{${c}})`, '{{pod}}']]),
-    lines('Voters that a leader lacks', 'short', [
-      [
-        `max by (shard) (shortlink_node_raft_voters{${c}} - shortlink_node_raft_voters_connected{${c}})`,
-        'shard {{shard}}',
-      ],
+    highest('Leaders per pod', 'short', [`sum by (pod) (shortlink_node_raft_leader{${c}})`, '{{pod}}']),
+    highest('Unreachable voters by shard', 'short', [
+      `max by (shard) (shortlink_node_raft_voters{${c}} - shortlink_node_raft_voters_connected{${c}})`,
+      'shard {{shard}}',
     ]),
-    lines('New terms in ten minutes', 'short', [
-      [`max by (shard) (changes(shortlink_node_raft_term{${c}}[10m]))`, 'shard {{shard}}'],
+    highest('Elections in 10 minutes', 'short', [
+      `max by (shard) (changes(shortlink_node_raft_term{${c}}[10m]))`,
+      'shard {{shard}}',
     ]),
     lines('Nodes by state', 'short', [[`max by (state) (shortlink_node_ring_nodes{${c}})`, '{{state}}']]),
-    lines('Entries that wait to be applied', 'short', [
-      [`max by (pod) (shortlink_node_raft_apply_lag_entries{${c}})`, '{{pod}}'],
+    highest('Apply lag in entries', 'short', [`max by (pod) (shortlink_node_raft_apply_lag_entries{${c}})`, '{{pod}}']),
+    lowest('Ring epoch', 'short', [`max by (pod) (shortlink_node_ring_epoch{${c}})`, '{{pod}}']),
+    lines('Feature level', 'short', [
+      [`max(shortlink_node_level{${c}})`, 'active'],
+      [`max(shortlink_node_level_possible{${c}})`, 'supported by all nodes'],
     ]),
-    lines('Epoch of the ring', 'short', [[`max by (pod) (shortlink_node_ring_epoch{${c}})`, '{{pod}}']]),
-    lines('Difference of clocks', 's', [[`max by (pod) (shortlink_node_clock_offset_seconds{${c}})`, '{{pod}}']]),
+    highest('Clock skew', 's', [`max by (pod) (shortlink_node_clock_offset_seconds{${c}})`, '{{pod}}']),
   ],
 };
 
 const cold: Row = {
   title: 'Cold data',
   panels: [
-    lines('Rows on the nodes', 'bytes', [[`max by (shard) (shortlink_node_hot_bytes{${c}})`, 'shard {{shard}}']]),
-    lines('Links and keys on the nodes', 'short', [
-      [`max by (shard) (shortlink_node_hot_keys{${c}})`, 'shard {{shard}}'],
-    ]),
-    lines(
-      'Generations that wait for the object store',
+    highest('Hot tier size', 'bytes', [`max by (shard) (shortlink_node_hot_bytes{${c}})`, 'shard {{shard}}']),
+    highest('Hot links and keys', 'short', [`max by (shard) (shortlink_node_hot_keys{${c}})`, 'shard {{shard}}']),
+    highest(
+      'Upload backlog in generations',
       'short',
-      [[`max by (shard) (shortlink_node_generations_waiting{${c}})`, 'shard {{shard}}']],
-      '0 to 2. Writes are refused from 16 on.',
+      [`max by (shard) (shortlink_node_generations_waiting{${c}})`, 'shard {{shard}}'],
+      'Normally 0 to 2. Writes can be rejected at 16.',
     ),
     lines('Chunks by state', 'short', [[`max by (state) (shortlink_node_chunks{${c}})`, '{{state}}']]),
-    lines('Copies on pods', 'short', [[`sum by (pod) (shortlink_node_chunks_held{${c}})`, '{{pod}}']]),
-    lines('Copies that are missing or on their way', 'short', [
-      [`max(shortlink_node_chunks_under_replicated{${c}})`, 'chunks with too few'],
-      [`max(shortlink_node_chunks_moving{${c}})`, 'on their way'],
+    highest('Chunk copies', 'short', [`sum by (pod) (shortlink_node_chunks_held{${c}})`, '{{pod}}']),
+    lines('Chunk replication', 'short', [
+      [`max(shortlink_node_chunks_under_replicated{${c}})`, 'under-replicated chunks'],
+      [`max(shortlink_node_chunks_moving{${c}})`, 'pending copies'],
     ]),
-    lines('Age of the newest checkpoint', 's', [
-      [`max by (shard) (shortlink_node_checkpoint_age_seconds{${c}})`, 'shard {{shard}}'],
-    ]),
-    lines('Work on chunks', 'ops', [[rate(`shortlink_node_chunk_events_total{${c}}`, 'event'), '{{event}}']]),
-    lines('Bytes of that work', 'Bps', [[rate(`shortlink_node_chunk_bytes_total{${c}}`, 'event'), '{{event}}']]),
-    lines('Work that failed', 'ops', [[rate(`shortlink_node_chunk_failures_total{${c}}`, 'pod'), '{{pod}}']]),
-    lines('Cold reads by where they were served', 'ops', [
-      [rate(`shortlink_node_chunk_reads_total{${c}}`, 'tier'), '{{tier}}'],
-    ]),
-    lines('Chunks for one key, at most', 'short', [
-      [`max by (shard) (shortlink_node_chunk_candidates{${c}})`, 'shard {{shard}}'],
+    highest('Checkpoint age', 's', [`max by (shard) (shortlink_node_checkpoint_age_seconds{${c}})`, 'shard {{shard}}']),
+    highest('Chunk operations', 'ops', [rate(`shortlink_node_chunk_events_total{${c}}`, 'event'), '{{event}}']),
+    highest('Chunk throughput', 'Bps', [rate(`shortlink_node_chunk_bytes_total{${c}}`, 'event'), '{{event}}']),
+    highest('Failed chunk operations', 'ops', [rate(`shortlink_node_chunk_failures_total{${c}}`, 'pod'), '{{pod}}']),
+    lines('Cold reads by source', 'ops', [[rate(`shortlink_node_chunk_reads_total{${c}}`, 'tier'), '{{tier}}']]),
+    highest('Maximum chunks per lookup', 'short', [
+      `max by (shard) (shortlink_node_chunk_candidates{${c}})`,
+      'shard {{shard}}',
     ]),
     lines('Garbage in the object store', 'bytes', [[`max(shortlink_node_chunk_garbage_bytes{${c}})`, 'garbage']]),
     lines('Last scrub', 'short', [[`max by (result) (shortlink_node_chunk_scrub_objects{${c}})`, '{{result}}']]),
-    lines('Since the last scrub', 's', [[`time() - max(shortlink_node_chunk_scrub_seconds{${c}} > 0)`, 'scrub']]),
-    lines('Free on the volumes', 'percentunit', [
-      [`min by (pod) (shortlink_node_disk_free_bytes{${c}} / shortlink_node_disk_size_bytes{${c}})`, '{{pod}}'],
+    lines('Time since the last scrub', 's', [[`time() - max(shortlink_node_chunk_scrub_seconds{${c}} > 0)`, 'scrub']]),
+    lowest('Free disk space', 'percentunit', [
+      `min by (pod) (shortlink_node_disk_free_bytes{${c}} / shortlink_node_disk_size_bytes{${c}})`,
+      '{{pod}}',
     ]),
-    lines('Reads of what the store does not have, chunks that are corrupt', 'ops', [
+    lines('Missing and corrupt chunks', 'ops', [
       [`sum(rate(shortlink_node_chunk_missing_total{${c}}[$__rate_interval]))`, 'missing'],
       [`sum(rate(shortlink_node_chunk_events_total{${c}, event="corrupt"}[$__rate_interval]))`, 'corrupt'],
     ]),
@@ -138,16 +223,14 @@ const cold: Row = {
 };
 
 const operator: Row = {
-  title: 'As the operator sees it',
+  title: 'Status reported by the operator',
   panels: [
+    conditionTimeline('Conditions', [
+      `max by (type) (shortlink_operator_cluster_condition{${byOperator}})`,
+      '{{type}}',
+    ]),
     lines('Pods', 'short', [[`max by (pods) (shortlink_operator_cluster_pods{${byOperator}})`, '{{pods}}']]),
-    lines(
-      'Conditions',
-      'short',
-      [[`max by (type) (shortlink_operator_cluster_condition{${byOperator}})`, '{{type}}']],
-      '1: True, 0: False, -1: Unknown.',
-    ),
-    lines('Time at the present step', 's', [[`max(shortlink_operator_cluster_step_seconds{${byOperator}})`, 'step']]),
+    lines('Time in the current step', 's', [[`max(shortlink_operator_cluster_step_seconds{${byOperator}})`, 'step']]),
     lines('Members by state', 'short', [
       [`max by (state) (shortlink_operator_cluster_nodes{${byOperator}})`, '{{state}}'],
     ]),
@@ -161,7 +244,7 @@ const operator: Row = {
 export const clusterDashboard: Dashboard = {
   name: 'shortlink-cluster',
   title: 'ShortLink / Cluster',
-  description: 'A ShortLinkCluster: whether links are served, and where they are.',
+  description: 'Health, traffic and storage of a ShortLinkCluster.',
   choices: [
     { name: 'namespace', label: 'Namespace', metric: 'shortlink_node_info', of: 'namespace' },
     {
@@ -171,5 +254,5 @@ export const clusterDashboard: Dashboard = {
       of: 'shortlink_cluster',
     },
   ],
-  rows: [now, redirects, writes, consensus, cold, operator],
+  rows: [overview, redirects, leases, writes, streams, watches, consensus, cold, operator],
 };

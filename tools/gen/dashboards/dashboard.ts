@@ -1,25 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Generated } from '../base/generated.ts';
-
-/** Names of units in Grafana. */
-type Unit = 'short' | 'percentunit' | 's' | 'bytes' | 'ops' | 'Bps' | 'reqps' | 'bool' | 'dateTimeAsIso';
-
-interface Query {
-  /** PromQL with variables of Grafana. */
-  readonly expr: string;
-  /** Template of the names of series, such as `{{pod}}`. */
-  readonly legend: string;
-}
-
-export interface Panel {
-  readonly title: string;
-  /** Tells the reader which values are normal. */
-  readonly help?: string;
-  readonly unit: Unit;
-  /** One number, or lines over time. */
-  readonly kind: 'stat' | 'lines';
-  readonly queries: readonly Query[];
-}
+import type { Panel } from './panels.ts';
 
 export interface Row {
   readonly title: string;
@@ -48,21 +29,7 @@ export interface Dashboard {
 
 const datasource = { type: 'prometheus', uid: '${datasource}' } as const;
 const columns = 24;
-const sizes = { stat: { w: 4, h: 4 }, lines: { w: 8, h: 8 } } as const;
-
-export function stat(title: string, unit: Unit, expr: string, help?: string): Panel {
-  return { title, unit, kind: 'stat', queries: [{ expr, legend: '' }], ...(help === undefined ? {} : { help }) };
-}
-
-export function lines(
-  title: string,
-  unit: Unit,
-  queries: readonly (readonly [string, string])[],
-  help?: string,
-): Panel {
-  const named = queries.map(([expr, legend]) => ({ expr, legend }));
-  return { title, unit, kind: 'lines', queries: named, ...(help === undefined ? {} : { help }) };
-}
+const sizes = { stat: { w: 4, h: 4 }, timeseries: { w: 8, h: 8 }, 'state-timeline': { w: 24, h: 10 } } as const;
 
 /** Renders the dashboard as a file that Grafana can import. */
 export function dashboardFile(dashboard: Dashboard): Generated {
@@ -108,7 +75,7 @@ function layOut(rows: readonly Row[]): object[] {
     y++;
     let [x, height] = [0, 0];
     for (const panel of panels) {
-      const { w, h } = sizes[panel.kind];
+      const { w, h } = sizes[panel.type];
       if (x + w > columns) [x, y, height] = [0, y + height, 0];
       models.push(panelModel(panel, models.length + 1, { x, y, w, h }));
       x += w;
@@ -119,28 +86,7 @@ function layOut(rows: readonly Row[]): object[] {
   return models;
 }
 
-function panelModel({ title, help, unit, kind, queries }: Panel, id: number, gridPos: object): object {
-  const targets = queries.map(({ expr, legend }, i) => ({
-    refId: String.fromCodePoint(65 + i),
-    datasource,
-    expr,
-    legendFormat: legend,
-  }));
-  const about = { id, title, ...(help === undefined ? {} : { description: help }), datasource, gridPos, targets };
-  return kind === 'stat'
-    ? {
-        ...about,
-        type: 'stat',
-        fieldConfig: { defaults: { unit }, overrides: [] },
-        options: { reduceOptions: { calcs: ['lastNotNull'] }, colorMode: 'value', graphMode: 'area' },
-      }
-    : {
-        ...about,
-        type: 'timeseries',
-        fieldConfig: { defaults: { unit, custom: { fillOpacity: 10, showPoints: 'never' } }, overrides: [] },
-        options: {
-          legend: { displayMode: 'list', placement: 'bottom', showLegend: true },
-          tooltip: { mode: 'multi', sort: 'desc' },
-        },
-      };
+function panelModel(panel: Panel, id: number, gridPos: object): object {
+  const targets = panel.targets.map((target, i) => ({ refId: String.fromCodePoint(65 + i), datasource, ...target }));
+  return { id, ...panel, datasource, gridPos, targets };
 }

@@ -1,29 +1,41 @@
 // SPDX-License-Identifier: Apache-2.0
-import { lines, stat } from './dashboard.ts';
 import type { Dashboard, Row } from './dashboard.ts';
+import { health, highest, lines, lowest } from './panels.ts';
 import { ofCluster, ofPods as p, quantile, rate, share } from './queries.ts';
 
-const now: Row = {
-  title: 'Now',
+/** A pod that cannot be scraped counts as 0. */
+const unreachable = `up{${p}} == 0`;
+
+const overview: Row = {
+  title: 'Health',
   panels: [
-    stat('Ready', 'bool', `min(shortlink_node_ready{${p}})`),
-    stat('Writable', 'bool', `min(shortlink_node_writable{${p}})`, 'Every shard has a leader that the node can reach.'),
-    stat('Runs for', 's', `time() - max(process_start_time_seconds{${p}})`),
-    stat(
-      'Free on the volume',
+    health('Ready', 'bool_yes_no', `min(shortlink_node_ready{${p}} or ${unreachable})`, {
+      atLeast: 1,
+      help: 'All selected nodes pass their readiness check.',
+    }),
+    health('Writable', 'bool_yes_no', `min(shortlink_node_writable{${p}} or ${unreachable})`, {
+      atLeast: 1,
+      help: 'All selected nodes can reach the leader of every shard.',
+    }),
+    health('Uptime', 's', `time() - max(process_start_time_seconds{${p}})`, {
+      atLeast: 300,
+      help: 'Time since the latest restart. Red for the first five minutes.',
+    }),
+    health(
+      'Free disk space',
       'percentunit',
       `min(shortlink_node_disk_free_bytes{${p}} / shortlink_node_disk_size_bytes{${p}})`,
+      { atLeast: 0.1, help: 'Free space on the fullest volume.' },
     ),
-    stat(
-      'Heartbeats withheld',
-      'bool',
-      `max(shortlink_node_heartbeats_withheld{${p}})`,
-      'Its disk or its engine is stuck.',
-    ),
-    stat(
-      'Replicas that differ',
+    health('Stalled nodes', 'short', `sum(shortlink_node_heartbeats_withheld{${p}})`, {
+      below: 1,
+      help: 'Nodes that withhold heartbeats because their disk or engine is stalled.',
+    }),
+    health(
+      'Diverged replicas',
       'short',
       `count(shortlink_node_replica_healthy{${p}} == 0) or sum(shortlink_node_ready{${p}}) * 0`,
+      { below: 1, help: 'Replicas whose state hash differs from the leader’s.' },
     ),
   ],
 };
@@ -31,20 +43,19 @@ const now: Row = {
 const machine: Row = {
   title: 'Process',
   panels: [
-    lines('CPU', 'short', [[rate(`process_cpu_seconds_total{${p}}`, 'pod'), '{{pod}}']], 'Seconds of CPU a second.'),
-    lines('Memory', 'bytes', [
-      [`sum by (pod) (process_resident_memory_bytes{${p}})`, '{{pod}} resident'],
-      [`sum by (pod) (nodejs_heap_size_used_bytes{${p}})`, '{{pod}} heap of the main thread'],
-    ]),
-    lines('Delay of the threads, p99', 's', [
-      [`max by (pod, thread) (shortlink_node_event_loop_delay_seconds{${p}, quantile="0.99"})`, '{{pod}} {{thread}}'],
-    ]),
-    lines('Collecting garbage', 's', [[rate(`nodejs_gc_duration_seconds_sum{${p}}`, 'pod'), '{{pod}}']]),
-    lines('Open files', 'short', [[`sum by (pod) (process_open_fds{${p}})`, '{{pod}}']]),
-    lines('Volume', 'bytes', [
-      [`min by (pod) (shortlink_node_disk_free_bytes{${p}})`, '{{pod}} free'],
-      [`max by (pod) (shortlink_node_disk_size_bytes{${p}})`, '{{pod}} size'],
-    ]),
+    highest('CPU', 'short', [rate(`process_cpu_seconds_total{${p}}`, 'pod'), '{{pod}}'], 'CPU cores in use.'),
+    highest('Resident memory', 'bytes', [`sum by (pod) (process_resident_memory_bytes{${p}})`, '{{pod}}']),
+    highest('Main thread heap', 'bytes', [`sum by (pod) (nodejs_heap_size_used_bytes{${p}})`, '{{pod}}']),
+    lines(
+      'Event loop delay, p99',
+      's',
+      [[`max by (thread) (shortlink_node_event_loop_delay_seconds{${p}, quantile="0.99"})`, '{{thread}}']],
+      'Maximum across the selected pods.',
+    ),
+    highest('Garbage collection time', 's', [rate(`nodejs_gc_duration_seconds_sum{${p}}`, 'pod'), '{{pod}}']),
+    highest('Open files', 'short', [`sum by (pod) (process_open_fds{${p}})`, '{{pod}}']),
+    lowest('Free disk space', 'bytes', [`min by (pod) (shortlink_node_disk_free_bytes{${p}})`, '{{pod}}']),
+    lowest('Volume size', 'bytes', [`max by (pod) (shortlink_node_disk_size_bytes{${p}})`, '{{pod}}']),
   ],
 };
 
@@ -52,60 +63,67 @@ const serving: Row = {
   title: 'Serving',
   panels: [
     lines('Redirects by result', 'reqps', [[rate(`shortlink_node_redirects_total{${p}}`, 'result'), '{{result}}']]),
-    lines('Time of redirects', 's', [
-      [quantile(0.5, 'shortlink_node_redirect_seconds', { matchers: p, by: 'pod' }), '{{pod}} p50'],
-      [quantile(0.99, 'shortlink_node_redirect_seconds', { matchers: p, by: 'pod' }), '{{pod}} p99'],
+    highest('Redirect latency, p50', 's', [
+      quantile(0.5, 'shortlink_node_redirect_seconds', { matchers: p, by: 'pod' }),
+      '{{pod}}',
     ]),
-    lines('Codes of one call, mean', 'short', [
-      [
-        `sum by (pod) (rate(shortlink_node_redirect_batch_codes_sum{${p}}[$__rate_interval])) / sum by (pod) (rate(shortlink_node_redirect_batch_codes_count{${p}}[$__rate_interval]))`,
-        '{{pod}}',
-      ],
+    highest('Redirect latency, p99', 's', [
+      quantile(0.99, 'shortlink_node_redirect_seconds', { matchers: p, by: 'pod' }),
+      '{{pod}}',
     ]),
-    lines('Links in memory', 'bytes', [[`sum by (pod) (shortlink_node_link_cache_bytes{${p}})`, '{{pod}}']]),
-    lines('Answered from memory', 'percentunit', [
+    highest('Redirect batch size, mean', 'short', [
+      `sum by (pod) (rate(shortlink_node_redirect_batch_codes_sum{${p}}[$__rate_interval])) / sum by (pod) (rate(shortlink_node_redirect_batch_codes_count{${p}}[$__rate_interval]))`,
+      '{{pod}}',
+    ]),
+    highest('Link cache size', 'bytes', [`sum by (pod) (shortlink_node_link_cache_bytes{${p}})`, '{{pod}}']),
+    lines('Link cache hit ratio', 'percentunit', [
       [share('shortlink_node_link_cache_lookups_total', p, 'result="hit"'), 'hits'],
     ]),
-    lines('Requests of the APIs', 'reqps', [
+    lines('API requests', 'reqps', [
       [rate(`shortlink_node_api_requests_total{${p}}`, 'transport, outcome'), '{{transport}} {{outcome}}'],
     ]),
-    lines('Handed to other nodes', 'reqps', [[rate(`shortlink_node_forwards_total{${p}}`, 'result'), '{{result}}']]),
-    lines('Reads confirmed', 'ops', [[rate(`shortlink_node_read_indexes_total{${p}}`, 'result'), '{{result}}']]),
-    lines('Waiting', 'short', [[`sum by (pod, queue) (shortlink_node_queue_length{${p}})`, '{{pod}} {{queue}}']]),
+    lines('Forwarded requests', 'reqps', [[rate(`shortlink_node_forwards_total{${p}}`, 'result'), '{{result}}']]),
+    lines('ReadIndex requests', 'ops', [[rate(`shortlink_node_read_indexes_total{${p}}`, 'result'), '{{result}}']]),
+    highest('Queue length', 'short', [`sum by (pod, queue) (shortlink_node_queue_length{${p}})`, '{{pod}} {{queue}}']),
   ],
 };
 
 const engine: Row = {
   title: 'Engine',
   panels: [
-    lines('Turn, p99', 's', [[quantile(0.99, 'shortlink_node_turn_seconds', { matchers: p, by: 'pod' }), '{{pod}}']]),
-    lines('Durable write', 's', [
-      [quantile(0.5, 'shortlink_node_fsync_seconds', { matchers: p, by: 'pod' }), '{{pod}} p50'],
-      [quantile(0.99, 'shortlink_node_fsync_seconds', { matchers: p, by: 'pod' }), '{{pod}} p99'],
+    highest('Engine turn duration, p99', 's', [
+      quantile(0.99, 'shortlink_node_turn_seconds', { matchers: p, by: 'pod' }),
+      '{{pod}}',
     ]),
-    lines('Durable writes', 'ops', [[rate(`shortlink_node_fsync_seconds_count{${p}}`, 'pod'), '{{pod}}']]),
-    lines('Entries of a durable write, mean', 'short', [
-      [
-        `sum by (pod) (rate(shortlink_node_turn_entries_sum{${p}}[$__rate_interval])) / sum by (pod) (rate(shortlink_node_turn_entries_count{${p}}[$__rate_interval]))`,
-        '{{pod}}',
-      ],
+    highest('Fsync latency, p50', 's', [
+      quantile(0.5, 'shortlink_node_fsync_seconds', { matchers: p, by: 'pod' }),
+      '{{pod}}',
     ]),
-    lines('Log', 'Bps', [[rate(`shortlink_node_turn_bytes_sum{${p}}`, 'pod'), '{{pod}}']]),
-    lines('Writes by their end', 'ops', [[rate(`shortlink_node_proposals_total{${p}}`, 'result'), '{{result}}']]),
-    lines('Messages of Raft', 'ops', [
-      [rate(`shortlink_node_raft_messages_total{${p}}`, 'direction'), '{{direction}}'],
+    highest('Fsync latency, p99', 's', [
+      quantile(0.99, 'shortlink_node_fsync_seconds', { matchers: p, by: 'pod' }),
+      '{{pod}}',
     ]),
+    highest('Fsync rate', 'ops', [rate(`shortlink_node_fsync_seconds_count{${p}}`, 'pod'), '{{pod}}']),
+    highest('Entries per fsync, mean', 'short', [
+      `sum by (pod) (rate(shortlink_node_turn_entries_sum{${p}}[$__rate_interval])) / sum by (pod) (rate(shortlink_node_turn_entries_count{${p}}[$__rate_interval]))`,
+      '{{pod}}',
+    ]),
+    highest('Raft log throughput', 'Bps', [rate(`shortlink_node_turn_bytes_sum{${p}}`, 'pod'), '{{pod}}']),
+    lines('Writes by result', 'ops', [[rate(`shortlink_node_proposals_total{${p}}`, 'result'), '{{result}}']]),
+    lines('Raft messages', 'ops', [[rate(`shortlink_node_raft_messages_total{${p}}`, 'direction'), '{{direction}}']]),
     lines('Snapshots', 'ops', [
       [rate(`shortlink_node_raft_snapshots_total{${p}}`, 'direction, result'), '{{direction}} {{result}}'],
-      [rate(`shortlink_node_raft_snapshot_received_bytes_total{${p}}`, 'pod'), '{{pod}} bytes'],
     ]),
-    lines('Commit index', 'short', [
-      [`max by (pod, shard) (shortlink_node_raft_commit_index{${p}})`, '{{pod}} shard {{shard}}'],
+    highest('Snapshot receive rate', 'Bps', [
+      rate(`shortlink_node_raft_snapshot_received_bytes_total{${p}}`, 'pod'),
+      '{{pod}}',
     ]),
-    lines('Other nodes that it reaches', 'short', [[`sum by (pod) (shortlink_node_peer_connected{${p}})`, '{{pod}}']]),
-    lines('Heartbeats', 'ops', [[rate(`shortlink_node_heartbeats_total{${p}}`, 'pod'), '{{pod}}']]),
-    lines('State hashes that differed', 'ops', [
-      [rate(`shortlink_node_state_hash_mismatches_total{${p}}`, 'pod'), '{{pod}}'],
+    highest('Commit index', 'short', [`max by (shard) (shortlink_node_raft_commit_index{${p}})`, 'shard {{shard}}']),
+    lowest('Connected peers', 'short', [`sum by (pod) (shortlink_node_peer_connected{${p}})`, '{{pod}}']),
+    lowest('Heartbeats', 'ops', [rate(`shortlink_node_heartbeats_total{${p}}`, 'pod'), '{{pod}}']),
+    highest('State hash mismatches', 'ops', [
+      rate(`shortlink_node_state_hash_mismatches_total{${p}}`, 'pod'),
+      '{{pod}}',
     ]),
   ],
 };
@@ -113,22 +131,24 @@ const engine: Row = {
 const chunks: Row = {
   title: 'Chunks',
   panels: [
-    lines('Copies held', 'short', [[`sum by (pod) (shortlink_node_chunks_held{${p}})`, '{{pod}}']]),
-    lines('Cold reads by where they were served', 'ops', [
-      [rate(`shortlink_node_chunk_reads_total{${p}}`, 'tier'), '{{tier}}'],
+    highest('Chunk copies', 'short', [`sum by (pod) (shortlink_node_chunks_held{${p}})`, '{{pod}}']),
+    lines('Cold reads by source', 'ops', [[rate(`shortlink_node_chunk_reads_total{${p}}`, 'tier'), '{{tier}}']]),
+    lines('Cold read throughput', 'Bps', [[rate(`shortlink_node_chunk_read_bytes_total{${p}}`, 'tier'), '{{tier}}']]),
+    highest('Disk cache size', 'bytes', [`sum by (pod) (shortlink_node_chunk_cache_bytes{${p}})`, '{{pod}}']),
+    highest('Disk cache disabled', 'short', [`max by (pod) (shortlink_node_chunk_cache_off{${p}})`, '{{pod}}']),
+    highest('Corrupt disk cache reads', 'ops', [
+      rate(`shortlink_node_chunk_cache_damaged_total{${p}}`, 'pod'),
+      '{{pod}}',
     ]),
-    lines('Bytes of cold reads', 'Bps', [[rate(`shortlink_node_chunk_read_bytes_total{${p}}`, 'tier'), '{{tier}}']]),
-    lines('Cache on the disk', 'bytes', [[`sum by (pod) (shortlink_node_chunk_cache_bytes{${p}})`, '{{pod}}']]),
-    lines('Cache off, parts that were damaged', 'short', [
-      [`max by (pod) (shortlink_node_chunk_cache_off{${p}})`, '{{pod}} off'],
-      [rate(`shortlink_node_chunk_cache_damaged_total{${p}}`, 'pod'), '{{pod}} damaged'],
+    highest('Chunk operations', 'ops', [rate(`shortlink_node_chunk_events_total{${p}}`, 'event'), '{{event}}']),
+    highest('Merge write amplification', 'short', [
+      `max by (shard) (shortlink_node_chunk_rewrites{${p}})`,
+      'shard {{shard}}',
     ]),
-    lines('Work on chunks', 'ops', [[rate(`shortlink_node_chunk_events_total{${p}}`, 'event'), '{{event}}']]),
-    lines('Rewrites by merges', 'short', [[`max by (shard) (shortlink_node_chunk_rewrites{${p}})`, 'shard {{shard}}']]),
-    lines(
-      'End of the certificate',
+    lowest(
+      'Certificate expiry',
       'dateTimeAsIso',
-      [[`min by (pod) (shortlink_node_tls_certificate_expiry_timestamp_seconds{${p}}) * 1000`, '{{pod}}']],
+      [`min by (pod) (shortlink_node_tls_certificate_expiry_timestamp_seconds{${p}}) * 1000`, '{{pod}}'],
       'Only with TLS between nodes.',
     ),
   ],
@@ -137,7 +157,7 @@ const chunks: Row = {
 export const nodeDashboard: Dashboard = {
   name: 'shortlink-node',
   title: 'ShortLink / Node',
-  description: 'The nodes of a ShortLinkCluster, one by one or beside each other.',
+  description: 'Resources and internals of the selected nodes of a ShortLinkCluster.',
   choices: [
     { name: 'namespace', label: 'Namespace', metric: 'shortlink_node_info', of: 'namespace' },
     {
@@ -148,5 +168,5 @@ export const nodeDashboard: Dashboard = {
     },
     { name: 'pod', label: 'Pod', metric: `shortlink_node_info{${ofCluster}}`, of: 'pod', isMulti: true },
   ],
-  rows: [now, machine, serving, engine, chunks],
+  rows: [overview, machine, serving, engine, chunks],
 };

@@ -12,6 +12,11 @@ export function rate(series: string, by: string): string {
   return `sum by (${by}) (rate(${series}[$__rate_interval]))`;
 }
 
+/** Returns `sum(rate(METRIC))`. */
+export function totalRate(series: string): string {
+  return `sum(rate(${series}[$__rate_interval]))`;
+}
+
 /** Returns a quantile of a histogram, whose name is given without `_bucket`. */
 export function quantile(
   q: number,
@@ -23,7 +28,7 @@ export function quantile(
 }
 
 /** Returns the share of a counter's events that also match `chosen`; 0 without events. */
-export function share(name: string, matchers: string, chosen: string): string {
-  const all = `sum(rate(${name}{${matchers}}[$__rate_interval]))`;
-  return `sum(rate(${name}{${matchers}, ${chosen}}[$__rate_interval])) / (${all} > 0) or ${all} * 0`;
+export function share(name: string, matchers: string, chosen: string, window = '$__rate_interval'): string {
+  const all = `sum(rate(${name}{${matchers}}[${window}]))`;
+  return `sum(rate(${name}{${matchers}, ${chosen}}[${window}])) / (${all} > 0) or ${all} * 0`;
 }

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/** Grafana unit IDs. */
+type Unit = 'short' | 'percentunit' | 's' | 'bytes' | 'ops' | 'Bps' | 'reqps' | 'bool_yes_no' | 'dateTimeAsIso';
+
+/** A PromQL expression with Grafana variables, and a legend template such as `{{pod}}`. */
+type Query = readonly [expr: string, legend: string];
+
+/** Grafana's panel model, without the ID and position. */
+export interface Panel {
+  readonly title: string;
+  readonly description: string | undefined;
+  readonly type: 'stat' | 'timeseries' | 'state-timeline';
+  readonly targets: readonly object[];
+  readonly fieldConfig: object;
+  readonly options: object;
+}
+
+interface Health {
+  readonly help: string;
+  /** The tile is green from this value, 0 by default. */
+  readonly atLeast?: number;
+  /** The tile is red again from this value. */
+  readonly below?: number;
+  /** A query that has a result if the measured feature is switched off, which is healthy. */
+  readonly disabledIf?: string;
+}
+
+const [unavailable, disabled] = [-1, -2];
+const rankedSeries = 8;
+
+/** A red or green tile. It uses an instant query and is red without data, because series disappear in an outage. */
+export function health(
+  title: string,
+  unit: Unit,
+  expr: string,
+  { help, atLeast = 0, below, disabledIf }: Health,
+): Panel {
+  const whenDisabled = disabledIf === undefined ? '' : ` or (vector(${disabled}) and on () (${disabledIf}))`;
+  const steps = [
+    { value: null, color: 'red' },
+    { value: atLeast, color: 'green' },
+    ...(below === undefined ? [] : [{ value: below, color: 'red' }]),
+  ];
+  const options = {
+    [unavailable]: { text: 'Unavailable', color: 'red' },
+    [disabled]: { text: 'Not configured', color: 'green' },
+  };
+  return {
+    title,
+    description: help,
+    type: 'stat',
+    targets: [{ expr: `(${expr})${whenDisabled} or vector(${unavailable})`, instant: true, range: false }],
+    fieldConfig: {
+      defaults: {
+        unit,
+        color: { mode: 'thresholds' },
+        thresholds: { mode: 'absolute', steps },
+        mappings: [{ type: 'value', options }],
+      },
+      overrides: [],
+    },
+    options: { reduceOptions: { calcs: ['last'] }, colorMode: 'background', graphMode: 'none' },
+  };
+}
+
+/** A graph of a small, fixed set of series. Use `highest` or `lowest` for series per pod, shard or cluster. */
+export function lines(title: string, unit: Unit, queries: readonly Query[], help?: string): Panel {
+  return {
+    title,
+    description: help,
+    type: 'timeseries',
+    targets: queries.map(([expr, legendFormat]) => ({ expr, legendFormat })),
+    fieldConfig: { defaults: { unit, custom: { fillOpacity: 10, showPoints: 'never' } }, overrides: [] },
+    options: {
+      legend: { displayMode: 'list', placement: 'bottom', showLegend: true },
+      tooltip: { mode: 'multi', sort: 'desc' },
+    },
+  };
+}
+
+/** A graph of the series with the highest values at each point in time. */
+export function highest(title: string, unit: Unit, [expr, legend]: Query, help?: string): Panel {
+  return lines(`${title} (top ${rankedSeries})`, unit, [[`topk(${rankedSeries}, ${expr})`, legend]], help);
+}
+
+/** A graph of the series with the lowest values at each point in time. */
+export function lowest(title: string, unit: Unit, [expr, legend]: Query, help?: string): Panel {
+  return lines(`${title} (bottom ${rankedSeries})`, unit, [[`bottomk(${rankedSeries}, ${expr})`, legend]], help);
+}
+
+/** One lane per condition. The colours are neutral, because True is good for some conditions and bad for others. */
+export function conditionTimeline(title: string, [expr, legendFormat]: Query): Panel {
+  const options = {
+    '1': { text: 'True', color: 'blue' },
+    '0': { text: 'False', color: 'gray' },
+    '-1': { text: 'Unknown', color: 'orange' },
+  };
+  return {
+    title,
+    description: undefined,
+    type: 'state-timeline',
+    targets: [{ expr, legendFormat }],
+    fieldConfig: {
+      defaults: { color: { mode: 'fixed', fixedColor: 'gray' }, mappings: [{ type: 'value', options }] },
+      overrides: [],
+    },
+    options: { mergeValues: true, showValue: 'auto', legend: { showLegend: false } },
+  };
+}
