@@ -145,3 +145,16 @@ test('disabling search deletes the index', async () => {
   await expectAllLinks(cluster.node(2));
   expect(existsSync(indexFile(node))).toBe(false);
 });
+
+test('an index covers shards that have no replica on its node', async () => {
+  await using spread = await TestCluster.start({ nodes: 2, shards: 2, replicas: 1 });
+  const created: string[] = [];
+  // The first round is found by the scan, the second in the log.
+  for (const round of [1, 2]) {
+    for (const code of [`0-${round}`, `z-${round}`]) {
+      await apiOf(spread.node(0)).createLink({ body: { code, url: 'https://example.com/', title: 'remote' } });
+      created.push(code);
+    }
+    for (const node of spread.nodes) expect((await find(node, 'remote')).sort()).toEqual(created.toSorted());
+  }
+});

@@ -17,6 +17,7 @@ import type { Processes } from '../machine/processes.ts';
 import { untilQuiet } from '../machine/until-quiet.ts';
 import { typicalRound } from '../report/comparison.ts';
 import type { Round } from '../report/comparison.ts';
+import { interleave } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';
 import { createLinks } from '../shortlink/seed-links.ts';
 import type { SeededLink } from '../shortlink/seed-links.ts';
@@ -38,6 +39,8 @@ type Query = Record<string, string>;
 const creators = 1000;
 const queriesPerKind = 100;
 const createClients = 64;
+/** Threads release their startup garbage after some idle seconds. Memory is measured after that. */
+const settleMs = 15_000;
 const buildLimitMs = 3_600_000;
 
 /** Each query is derived from a stored link, so words occur as often as they do in the data. */
@@ -61,7 +64,7 @@ export async function benchSearch(plan: SearchPlan, processes: Processes): Promi
   const node = cluster.node(0);
   // A restarted node runs no index until its first search, and has none of the garbage of earlier load.
   const restart = async (): Promise<void> => {
-    await node.kill();
+    await node.terminate();
     await node.startUntilReady();
     await untilQuiet([node.pid()]);
   };
@@ -70,6 +73,7 @@ export async function benchSearch(plan: SearchPlan, processes: Processes): Promi
   const links = await createLinks(node, rows);
   await untilRetired(node);
   await restart();
+  await untilQuiet([node.pid()], settleMs);
 
   const sections: string[] = [];
   const report = (text: string): void => {
@@ -115,21 +119,27 @@ async function measureQueries(node: TestNode, links: readonly SeededLink[]): Pro
 
 async function measureCreates(plan: SearchPlan, cluster: TestCluster, restart: () => Promise<void>): Promise<string> {
   const node = cluster.node(0);
-  const load = { clients: createClients, measureMs: plan.measureMs };
-  const rounds: Record<'off' | 'on', Round[]> = { off: [], on: [] };
-  for (let round = 0; round < plan.rounds; round++) {
+  const load = { clients: createClients, warmUpMs: plan.firstWarmUpMs, measureMs: plan.measureMs };
+  const states = ['off', 'on'];
+  const lagSeconds: number[] = [];
+  let seed = 0;
+  const contenders = states.map((state) => async (): Promise<Round> => {
     await restart();
-    rounds.off.push(await measure(createTarget(cluster, 2 * round), { ...load, warmUpMs: plan.firstWarmUpMs }));
-    await untilComplete(node);
-    rounds.on.push(await measure(createTarget(cluster, 2 * round + 1), { ...load, warmUpMs: plan.warmUpMs }));
-  }
-  const rows = Object.entries(rounds).map(([name, results]) => {
+    if (state === 'on') await untilComplete(node);
+    const round = await measure(createTarget(cluster, seed++), load);
+    // Catching up after every round avoids a scan, which log compaction would otherwise force.
+    const seconds = await untilComplete(node);
+    if (state === 'on') lagSeconds.push(seconds);
+    plan.note(`index ${state}: ${round.opsPerSecond.toFixed(0)} creates/s`);
+    return round;
+  });
+  const rows = (await interleave(contenders, plan.rounds)).map((results, i) => {
     const { opsPerSecond, p99Ms, serverCores = Number.NaN } = typicalRound(results);
     const each = results.map((one) => one.opsPerSecond.toFixed(0)).join(' ');
-    return [name, opsPerSecond.toFixed(0), p99Ms.toFixed(1), serverCores.toFixed(2), each];
+    return [states[i] ?? '', opsPerSecond.toFixed(0), p99Ms.toFixed(1), serverCores.toFixed(2), each];
   });
   const table = renderTable(['index', `creates/s (${createClients} clients)`, 'p99 ms', 'cores', 'rounds'], rows);
-  return `${table}\nthe index caught up ${(await untilComplete(node)).toFixed(1)} s after the last create`;
+  return `${table}\nthe index caught up within ${Math.max(...lagSeconds).toFixed(1)} s of the last create`;
 }
 
 /** The returned function ends the sampling and describes the growth. */

@@ -245,6 +245,12 @@ spec:
         tolerationSeconds: 60
     zoneLabel: example.com/rack
     zoneSpread: Required
+  search:
+    enabled: false
+    maxLinks: 500000
+    nodes:
+      - links-0
+      - links-1
   serviceAccount:
     annotations:
       eks.amazonaws.com/role-arn: arn:aws:iam::111122223333:role/links

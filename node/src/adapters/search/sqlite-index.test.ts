@@ -106,6 +106,14 @@ test('a common prefix, which is tested against rows, matches like a rare one', (
     expect(codes(sampled, { text })).toEqual(codes(indexOf(links), { text }));
 });
 
+test('a query that expands to thousands of common words succeeds, and keeps its filters', () => {
+  const text = '㌖'.repeat(1024);
+  const index = indexOf(
+    Array.from({ length: 40 }, (_, n) => link(n * sampleStride, { title: '㌖㌖', creatorId: `${n}` })),
+  );
+  expect(codes(index, { text, creatorId: '0' })).toEqual(['c0']);
+});
+
 test.each([{}, { text: 'example' }])('pages of %j continue on an index that was built in another order', (filter) => {
   const links = Array.from({ length: 20 }, (_, n) => link(n, { createdAtMs: startMs + Math.floor(n / 7) }));
   const [one, other] = [indexOf(links), indexOf(links.toReversed())];

@@ -10,6 +10,9 @@ export interface QueryTerm {
   readonly isPrefix: boolean;
 }
 
+/** Further words are ignored. This bounds the cost of a query, and keeps it within SQLite's expression limits. */
+const maxQueryWords = 64;
+
 /** Scripts in which words are not separated by spaces. */
 const unspaced = String.raw`[[\p{scx=Han}\p{scx=Hiragana}\p{scx=Katakana}\p{sc=Hangul}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}]&&[\p{L}\p{M}\p{N}]]`;
 const wordPattern = new RegExp(
@@ -36,7 +39,7 @@ export function queryTerms({ text = '', url, ...fields }: LinkFilter): readonly 
   );
   if (words.length === 0 && text.trim() !== '') return undefined;
   const exact = fieldTerms({ ...fields, url: url && (URL.parse(url)?.href ?? url) });
-  return [...words, ...exact.map((term) => ({ term, isPrefix: false }))];
+  return [...words.slice(0, maxQueryWords), ...exact.map((term) => ({ term, isPrefix: false }))];
 }
 
 /** Exact filters are terms too, so that SQLite intersects them with the words. No word starts with `_`. */
