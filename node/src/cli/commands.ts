@@ -17,6 +17,7 @@ import { devCommand } from './commands/dev.ts';
 import { deleteCommand, getCommand, scanCommand, setCommand } from './commands/kv.ts';
 import { levelCommand } from './commands/level.ts';
 import { linkSearch, linkTags } from './commands/link-search.ts';
+import { linkHistory, linkRestore, linkTrash } from './commands/link-history.ts';
 import { linkCreate, linkDelete, linkGet, linkList, linkUpdate } from './commands/link.ts';
 import { nodeCommand } from './commands/node.ts';
 import { objectStoreCheckCommand } from './commands/object-store.ts';
@@ -41,6 +42,9 @@ export const shortlink: Program = {
     linkGet,
     linkUpdate,
     linkDelete,
+    linkRestore,
+    linkHistory,
+    linkTrash,
     linkList,
     linkSearch,
     linkTags,

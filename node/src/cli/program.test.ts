@@ -16,8 +16,8 @@ describe('wrong use ends with exit code 2 and says what is wrong', () => {
     [['link', 'get', 'a', '--outptu', 'json'], '--outptu: unknown option; did you mean output?'],
     [['link', 'list'], '--creator-id: is required'],
     [['link', 'delete', 'a', '--idempotency-key', '€'], '"€" is not a valid HTTP header value'],
-    [['link', 'update', 'a'], 'nothing to change is given'],
-    [['link', 'create', 'u', '--expires-in', '1d', '--expires-at', 'x'], 'not both'],
+    [['link', 'update', 'a'], 'nothing to change'],
+    [['link', 'create', 'u', '--expires-in', '1d', '--expires-at', 'x'], 'cannot be combined'],
     [['info', '--api', 'localhost:1'], '"localhost:1" is not http://host:port'],
     [
       ['info', '--api', 'http://me:geheim@localhost:1'],

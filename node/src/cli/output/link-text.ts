@@ -6,7 +6,12 @@ import { cells } from './cells.ts';
 
 /** A link as `link create`, `link get` and `link update` print it: a line for each field that has a value. */
 export function linkText(link: Link): string {
-  return renderPairs(Object.fromEntries(Object.entries(link).map(([name, value]) => [name, textOf(value)])));
+  const fields = Object.entries(link);
+  // Further lines of a note are indented, so that they cannot be mistaken for fields.
+  const indent = ' '.repeat(Math.max(...fields.map(([name]) => name.length)) + 2);
+  const shown = (value: unknown) =>
+    Array.isArray(value) ? value.join(', ') : textOf(value)?.replaceAll('\n', `\n${indent}`);
+  return renderPairs(Object.fromEntries(fields.map(([name, value]) => [name, shown(value)])));
 }
 
 /** Links as `link list` prints them. `cursor` is where the next page begins; undefined at the end. */

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+// Derives the flags for a link's optional fields from their table.
+import { linkAttributes, maxLabels } from '@shortlink/common/link-attributes.ts';
+import type {
+  AttributeSpec,
+  AttributeValue,
+  LinkAttributeName,
+  LinkAttributes,
+} from '@shortlink/common/link-attributes.ts';
+
+type AttributeFlag = (typeof linkAttributes)[LinkAttributeName]['flag'];
+
+function flagOf({ kind, description }: AttributeSpec) {
+  const help = `${description} Pass '' to remove.`;
+  return kind === 'labels'
+    ? ({
+        kind: 'list',
+        default: [],
+        oneItemPerFlag: true,
+        verbatim: true,
+        maxItems: maxLabels,
+        help: `${help} Repeat the flag or separate values with commas; the list is replaced as a whole.`,
+      } as const)
+    : ({ kind: 'string', help } as const);
+}
+
+export const attributeFlags = Object.fromEntries(
+  Object.values(linkAttributes).map((spec) => [spec.flag, flagOf(spec)]),
+) as Readonly<Record<AttributeFlag, ReturnType<typeof flagOf>>>;
+
+/** Returns the attributes whose flags were given. */
+export function attributesOfFlags(flags: Readonly<Record<AttributeFlag, AttributeValue | undefined>>): LinkAttributes {
+  return Object.fromEntries(Object.entries(linkAttributes).map(([name, { flag }]) => [name, valueOf(flags[flag])]));
+}
+
+/** Lists are split here because the option parser does not distinguish `--tag ''` from no flag. The node drops empty labels. */
+function valueOf(given: AttributeValue | undefined): AttributeValue | undefined {
+  if (typeof given !== 'object') return given;
+  return given.length === 0 ? undefined : given.flatMap((item) => item.split(','));
+}

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+// Shows the history of a link and the trash, and restores links (`shortlink link history|restore|trash`).
+import { command } from '@shortlink/common/cli/command.ts';
+import { renderTable } from '@shortlink/common/cli/table.ts';
+import { limits } from '@shortlink/common/limits.ts';
+import { clientOf } from '../client/api-client.ts';
+import { apiOf, clientFlags } from '../client/client-flags.ts';
+import { cells } from '../output/cells.ts';
+import { linkText } from '../output/link-text.ts';
+import { printResult } from '../output/print-result.ts';
+import { codeArgument, mutationFlags } from './link.ts';
+
+export const linkHistory = command({
+  path: ['link', 'history'],
+  summary: 'Show who changed a link, and when',
+  args: [codeArgument],
+  flags: clientFlags,
+  run: async ({ flags, args, io }) => {
+    const history = await clientOf(apiOf(flags)).linkHistory({ code: args.code });
+    const rows = history.versions.map(({ revision, at, action, actor, changed, link }) =>
+      cells(
+        revision,
+        at,
+        action,
+        actor ?? (action === 'created' ? link.creatorId : undefined),
+        changed.join(','),
+        link.url,
+      ),
+    );
+    printResult(io, flags.output, history, () =>
+      renderTable(['revision', 'time', 'action', 'by', 'changed', 'url'], rows),
+    );
+  },
+});
+
+const revisionFlag = { kind: 'int', min: 0, max: Number.MAX_SAFE_INTEGER } as const;
+
+export const linkRestore = command({
+  path: ['link', 'restore'],
+  summary: 'Restore a deleted link or an earlier version',
+  args: [codeArgument],
+  flags: {
+    revision: {
+      ...revisionFlag,
+      help: 'Version to restore, from `link history`. By default, the last change is undone.',
+    },
+    'if-revision': {
+      ...revisionFlag,
+      help: 'Fail unless the latest version has this revision; with 0, unless the link is deleted or expired.',
+    },
+    ...mutationFlags,
+    ...clientFlags,
+  },
+  run: async ({ flags, args, io }) => {
+    const body = { code: args.code, revision: flags.revision, ifRevision: flags['if-revision'] };
+    const link = await clientOf(apiOf(flags)).restoreLink({ body, idempotencyKey: flags['idempotency-key'] });
+    printResult(io, flags.output, link, () => linkText(link));
+  },
+});
+
+export const linkTrash = command({
+  path: ['link', 'trash'],
+  summary: 'List deleted and expired links that can be restored',
+  args: [],
+  flags: {
+    'creator-id': { kind: 'string', verbatim: true, help: 'List only the links of this creator.' },
+    limit: { kind: 'int', default: 100, min: 1, max: limits.listMaxLinks, help: 'Maximum number of links per page.' },
+    cursor: { kind: 'string', help: 'Cursor from the previous page.' },
+    ...clientFlags,
+  },
+  run: async ({ flags, io }) => {
+    const page = await clientOf(apiOf(flags)).listTrash({
+      creatorId: flags['creator-id'],
+      limit: flags.limit,
+      cursor: flags.cursor,
+    });
+    const rows = page.links.map((link) => cells(link.code, link.removedAt, link.reason, link.removedBy, link.url));
+    const more = page.nextCursor === undefined ? '' : `\nmore: --cursor ${page.nextCursor}`;
+    printResult(io, flags.output, page, () => renderTable(['code', 'removed', 'reason', 'by', 'url'], rows) + more);
+  },
+});
