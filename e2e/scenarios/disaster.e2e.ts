@@ -3,6 +3,7 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { checkpointed } from '../harness/checkpointed.ts';
 import { createLink, visit } from '../harness/links-api.ts';
 import { folderStore, s3Store } from '../harness/object-stores.ts';
 import type { TestStore } from '../harness/object-stores.ts';
@@ -59,19 +60,6 @@ async function retired(cluster: TestCluster): Promise<void> {
     },
     90_000,
   );
-}
-
-/** Waits for a checkpoint that holds every write acknowledged before the call. */
-async function checkpointed(cluster: TestCluster): Promise<void> {
-  const startMs = performance.now();
-  await eventually('a checkpoint', async () => {
-    const ages = await Promise.all(
-      cluster.nodes.map(async (node) => metric(node, 'shortlink_node_checkpoint_age_seconds')),
-    );
-    const [age] = ages.flat();
-    // The metrics themselves may be two seconds old.
-    return age !== undefined && age * 1000 < performance.now() - startMs - 3000;
-  });
 }
 
 /** Checks through every node the links and deletions that were acknowledged before the last checkpoint. */

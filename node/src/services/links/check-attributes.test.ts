@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
+import { toHex } from '@shortlink/common/bytes.ts';
 import { linkAttributeNames } from '@shortlink/common/link-attributes.ts';
 import { beforeEach, expect, it } from 'vitest';
+import { encodeCommand } from '../../core/statemachine/command-codec.ts';
 import { newChangeService } from '../changes/changes.ts';
 import type { ChangeService } from '../changes/changes.ts';
 import { fakeDependencies, FakeShards } from '../testing/fake-shards.ts';
+import { deleteCommand, updateCommand } from './change-links.ts';
 import { newLinksService } from './links.ts';
 import type { LinksService } from './links.ts';
+import { checkNewLink, createLinkCommand } from './new-links.ts';
 
 const options = { timeoutMs: 1000, consistency: 'linearizable' } as const;
 const policy = { codeLength: 8, destinations: { schemes: new Set(['https']), ownHosts: new Set<string>() } };
@@ -78,4 +82,19 @@ it('rejects only requests with attributes below level 4', async () => {
   await expect(
     changes.change([{ type: 'createLink', link: { url, code: 'b', notes: 'x' } }], options),
   ).rejects.toMatchObject(error);
+});
+
+it('keeps the bytes and fingerprints that release 0.2 gives the commands for plain links', () => {
+  const context = { ...fakeDependencies(shards), policy };
+  const keyed = { idempotencyKey: 'k' };
+  const commands = [
+    createLinkCommand(context, checkNewLink(context, { url, code: 'a', tags: [] }), Uint8Array.of(1), 0),
+    updateCommand(context, 'a', { url }, keyed),
+    deleteCommand(context, 'a', keyed),
+  ];
+  expect(commands.map((command) => toHex(encodeCommand(command)))).toEqual([
+    '02011a71797cab8ed23c72233b7706b166a384e6638cdc21a54401016100081468747470733a2f2f6578616d706c652e636f6d2f09616e6f6e796d6f7573000000',
+    '0202179da7bea23b1d343dd3df06e91490246e15da2db63977150161011468747470733a2f2f6578616d706c652e636f6d2f00000000',
+    '0203179da7bea23b1d343dd3df06e9149024d3ff7e49aa83b9ba01610000',
+  ]);
 });

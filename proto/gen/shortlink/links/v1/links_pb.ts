@@ -163,7 +163,7 @@ export type CreateLinkRequest = Message<"shortlink.links.v1.CreateLinkRequest"> 
   link?: NewLink | undefined;
 
   /**
-   * A repeated key with the same request gets the first answer again; with another request it is refused.
+   * Repeating a request with the same key returns the original response. A different request with that key is rejected.
    *
    * @generated from field: string idempotency_key = 2;
    */
@@ -294,7 +294,7 @@ export type GetLinkResponse = Message<"shortlink.links.v1.GetLinkResponse"> & {
   link?: Link | undefined;
 
   /**
-   * Set for CONSISTENCY_STALE: writes that are younger than this may be missing.
+   * Set for CONSISTENCY_STALE: writes more recent than this may be missing.
    *
    * @generated from field: google.protobuf.Duration age = 2;
    */
@@ -318,7 +318,7 @@ export type UpdateLinkRequest = Message<"shortlink.links.v1.UpdateLinkRequest"> 
   code: string;
 
   /**
-   * Fields that are unset stay as they are.
+   * Unset fields keep their values.
    *
    * @generated from field: optional string url = 2;
    */
@@ -518,7 +518,7 @@ export const ListLinksResponseSchema: GenMessage<ListLinksResponse> = /*@__PURE_
  */
 export type MutateRequest = Message<"shortlink.links.v1.MutateRequest"> & {
   /**
-   * Chosen by the client; the answer has the same id.
+   * Chosen by the client; the response has the same ID.
    *
    * @generated from field: uint64 request_id = 1;
    */
@@ -703,7 +703,7 @@ export const LinksService: GenService<{
   },
   /**
    * Creates up to 1,000 links. Each row succeeds or fails on its own, and the results are in the order of the rows.
-   * The response can be larger than the 4 MiB that clients take by default: see docs/links.md.
+   * The response can be larger than the 4 MiB that clients accept by default: see docs/links.md.
    *
    * @generated from rpc shortlink.links.v1.LinksService.BatchCreateLinks
    */
@@ -749,7 +749,7 @@ export const LinksService: GenService<{
     output: typeof ListLinksResponseSchema;
   },
   /**
-   * Pipelines mutations: answers come in any order and have the id of their request. A failed request does not end
+   * Pipelines mutations: responses arrive in any order and carry the ID of their request. A failed request does not close
    * the stream.
    *
    * @generated from rpc shortlink.links.v1.LinksService.Mutate

@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { TestCluster } from './test-cluster.ts';
+import { eventually } from './wait.ts';
+
+/** Waits until every shard has a checkpoint with all writes that were acknowledged before the call. */
+export async function checkpointed(cluster: TestCluster, shards = 1): Promise<void> {
+  const startMs = performance.now();
+  await eventually('a checkpoint', async () => {
+    const pages = await Promise.all(cluster.nodes.map(async ({ ops }) => (await fetch(`${ops}/metrics`)).text()));
+    const ages = [...pages.join('\n').matchAll(/^shortlink_node_checkpoint_age_seconds.* (\S+)$/gm)];
+    // The metrics themselves may be two seconds old.
+    return ages.length >= shards && ages.every(([, age]) => Number(age) * 1000 < performance.now() - startMs - 3000);
+  });
+}
