@@ -542,6 +542,13 @@ spec:
                         description: A host, optionally with a port.
                         maxLength: 260
                         pattern: ^[A-Za-z0-9]([A-Za-z0-9.-]{0,252})(:[0-9]{1,5})?$
+                    historyDays:
+                      type: integer
+                      format: int32
+                      description: Number of days for which earlier versions of a link and deleted links can be restored. 0 disables history. Requires release 0.3.
+                      default: 30
+                      minimum: 0
+                      maximum: 3650
                     codeLength:
                       type: integer
                       format: int32

@@ -136,6 +136,7 @@ spec:
   links:
     codeLength: 7
     expiryInterval: 1m
+    historyDays: 7
     idempotencyWindow: 1h
     ownHosts:
       - go.example.com

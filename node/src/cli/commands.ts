@@ -16,8 +16,8 @@ import { infoCommand, pingCommand, transferCommand } from './commands/cluster.ts
 import { devCommand } from './commands/dev.ts';
 import { deleteCommand, getCommand, scanCommand, setCommand } from './commands/kv.ts';
 import { levelCommand } from './commands/level.ts';
-import { linkSearch, linkTags } from './commands/link-search.ts';
 import { linkHistory, linkRestore, linkTrash } from './commands/link-history.ts';
+import { linkSearch, linkTags } from './commands/link-search.ts';
 import { linkCreate, linkDelete, linkGet, linkList, linkUpdate } from './commands/link.ts';
 import { nodeCommand } from './commands/node.ts';
 import { objectStoreCheckCommand } from './commands/object-store.ts';

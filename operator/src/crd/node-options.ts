@@ -33,6 +33,7 @@ export const nodeOptions = {
   'spec.ring.brakePercent': 'ring.brakePercent',
   'spec.links.publicUrl': 'links.publicUrl',
   'spec.links.ownHosts': 'links.ownHosts',
+  'spec.links.historyDays': 'links.historyDays',
   'spec.links.codeLength': 'links.codeLength',
   'spec.links.reuseDeadCodes': 'links.reuseDeadCodes',
   'spec.links.schemes': 'links.schemes',
@@ -73,6 +74,7 @@ export const nodeOptions = {
  */
 export const optionReleases: Readonly<Partial<Record<string, string>>> = {
   'connections.idleTimeoutMs': '0.2',
+  'links.historyDays': '0.3',
   'links.publicUrl': '0.3',
   'redirect.leases': '0.2',
   'search.enabled': '0.3',

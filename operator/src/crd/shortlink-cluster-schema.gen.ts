@@ -373,6 +373,13 @@ export const shortLinkClusterSchema: Schema = {
               },
               "x-kubernetes-list-type": "set"
             },
+            "historyDays": {
+              "type": "integer",
+              "format": "int32",
+              "default": 30,
+              "minimum": 0,
+              "maximum": 3650
+            },
             "codeLength": {
               "type": "integer",
               "format": "int32",

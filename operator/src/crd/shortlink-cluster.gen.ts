@@ -287,6 +287,11 @@ export interface LinksSpec {
   readonly publicUrl?: string;
   /** Host names of this service, as `HOST` or `HOST:PORT`. Links to them are rejected to prevent redirect loops. */
   readonly ownHosts: readonly string[];
+  /**
+   * Number of days for which earlier versions of a link and deleted links can be restored. 0 disables history. Requires
+   * release 0.3.
+   */
+  readonly historyDays: number;
   /** Length of generated codes. */
   readonly codeLength: number;
   /** Whether the code of a deleted or expired link can be reused. Fixed when the cluster forms. */
