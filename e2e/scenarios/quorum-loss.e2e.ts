@@ -12,7 +12,7 @@ async function readiness({ ops }: TestNode): Promise<string> {
   return responses.map(({ status }) => status).join();
 }
 
-it('no redirect of a known link fails when two of three nodes freeze or are killed (L-I10)', async ({ annotate }) => {
+it('no redirect of a known link fails when two of three nodes freeze or are killed', async ({ annotate }) => {
   await using cluster = await TestCluster.start({ nodes: 3 });
   expect((await createLink(cluster.node(0), { url, code: 'known' })).status).toBe(201);
   const untilLeased = async (node: TestNode) =>

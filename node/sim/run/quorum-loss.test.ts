@@ -22,7 +22,7 @@ const cases = (['crash', 'freeze'] as const).flatMap((fault) =>
 );
 
 it.each(cases)(
-  'redirects never fail or wait beyond staleAfterMs when all replicas but a $survivor $fault (L-I10, seed $seed)',
+  'redirects never fail or wait beyond staleAfterMs when all replicas but a $survivor $fault (seed $seed)',
   { tags: ['slow'] },
   async ({ fault, survivor, seed }) => {
     const world = new World({ seed });

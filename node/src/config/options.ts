@@ -181,7 +181,7 @@ export const options = {
     default: 60 * minuteMs,
     min: 0,
     max: 7 * 24 * 60 * minuteMs,
-    help: 'How long to serve stale redirects after losing quorum before returning 503. 0 disables stale redirects.',
+    help: 'Maximum age of the data in a stale redirect. Older data results in 503. 0 disables stale redirects.',
   },
   'redirect.maxConnections': {
     kind: 'int',

@@ -147,7 +147,7 @@ describe('without quorum', () => {
   test.each([
     ['the shard', async () => never],
     ['the release of a change', async () => [never]],
-  ])('a visitor waits exactly staleAfterMs for %s (L-I10)', async (_what, fault) => {
+  ])('a visitor waits exactly staleAfterMs for %s', async (_what, fault) => {
     const responded = vi.fn<(resolutions: unknown) => void>();
     void outage(fault).follow('a').then(responded);
     await vi.advanceTimersByTimeAsync(2999);
