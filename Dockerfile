@@ -47,6 +47,13 @@ RUN npm ci --ignore-scripts --omit=dev --no-audit --no-fund --workspace=common -
 COPY tools/image/prune-modules.sh /tmp/
 RUN sh /tmp/prune-modules.sh
 
+FROM packages AS console
+RUN npm ci --ignore-scripts --no-audit --no-fund --workspace=client --workspace=console
+COPY tsconfig.base.json ./
+COPY client client
+COPY console console
+RUN node console/build.ts > console/bundle.json
+
 FROM node-modules AS node-cache
 ARG BUILDARCH
 ARG TARGETARCH
@@ -95,6 +102,7 @@ COPY common common
 COPY proto proto
 COPY node node
 COPY tools/image/shortlink /usr/local/bin/
+COPY --from=console /opt/shortlink/console/bundle.json console/
 COPY --from=node-cache --chown=1000:1000 /data /data
 COPY --from=node-cache --chown=1000:1000 /opt/shortlink/.compile-cache .compile-cache
 COPY --from=revision /opt/shortlink/REVISION ./

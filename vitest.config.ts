@@ -41,7 +41,7 @@ export default defineConfig({
       {
         test: {
           name: 'unit',
-          include: ['{api,client,common,proto,node,e2e,bench,compat,fuzz,tools}/**/*.test.ts'],
+          include: ['{api,client,common,console,proto,node,e2e,bench,compat,fuzz,tools}/**/*.test.ts'],
           ...withoutProcesses,
           exclude: [...withoutProcesses.exclude, mocked],
         },

@@ -83,7 +83,9 @@ async function createLink(): Promise<string> {
 
 function nextSteps(code: string): string {
   const usual = basePort === devDefaultBasePort;
-  return `Try in another terminal:${usual ? '' : `\n  export SHORTLINK_API=${api}`}
+  return `Open the web console: ${api}/console/
+
+Try in another terminal:${usual ? '' : `\n  export SHORTLINK_API=${api}`}
   npx shortlink link create https://example.com --code hello
   npx shortlink link get ${code}
   npx shortlink info

@@ -28,6 +28,7 @@ afterEach(async () => {
 async function followFirstLink(at: Installation): Promise<string | null> {
   const basePort = await freeBasePort(1);
   await at.startDev(basePort);
+  expect(await fetch(`http://127.0.0.1:${basePort + 100}/console/console.js`)).toHaveProperty('status', 200);
   await at.run('npx', 'shortlink', 'link', 'create', destination, '--code', 'hello');
   const visit = await fetch(`http://127.0.0.1:${basePort}/hello`, { redirect: 'manual' });
   return visit.headers.get('location');

@@ -9,6 +9,8 @@ import type { ListeningApi } from './api-servers.ts';
 import { visitorConnections } from './config/component-limits.ts';
 import { liveAddresses } from './config/live-addresses.ts';
 import type { Config } from './config/options.ts';
+import { loadConsoleBundle } from './servers/console/console-bundle.ts';
+import { ConsoleSite, shortUrlBase } from './servers/console/console-site.ts';
 import { checkFree } from './servers/shared/listen.ts';
 import type { StreamJanitor } from './services/streams/maintenance/stream-janitor.ts';
 import type { LocalMetrics } from './telemetry/local-metrics.ts';
@@ -68,6 +70,7 @@ export class ClientListeners {
       ...services,
       authenticator: access.authenticator,
       signed: access.signed,
+      consoleSite: new ConsoleSite(loadConsoleBundle, shortUrlBase(config.links.publicUrl, config.redirect.address)),
       allowedHosts: config.auth.allowedHosts,
       strictHostCheck: config.auth.strictHostCheck,
       metrics,

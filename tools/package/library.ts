@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { spawnSync } from 'node:child_process';
-import { existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { compile } from './compile.ts';
 import { copyBinding, copyNode } from './native.ts';
@@ -27,6 +27,8 @@ export function buildLibrary(root: string, lib: string, { platforms, bindings, i
     copyNode(root, platform, join(part, 'runtime', platform));
   }
   compile(root, part);
+  mkdirSync(join(part, 'console'));
+  writeFileSync(join(part, 'console/bundle.json'), execFileSync(process.execPath, [join(root, 'console/build.ts')]));
   writeFileSync(join(part, 'REVISION'), `${revisionOf(root)}\n`);
   rmSync(lib, { recursive: true, force: true });
   renameSync(part, lib);

@@ -5,7 +5,7 @@ import { importsOf } from './imports.ts';
 import { allowed, layerProblem, ringOf } from './layers.ts';
 import { isGenerated, isTest, readSource, sourceFiles } from './tree.ts';
 
-const sources = sourceFiles().filter((path) => path.endsWith('.ts') && !isGenerated(path));
+const sources = sourceFiles().filter((path) => /\.tsx?$/.test(path) && !isGenerated(path));
 
 function problemsOf(file: string, text: string): string[] {
   return importsOf(file, text).flatMap((one) => layerProblem(file, one) ?? []);

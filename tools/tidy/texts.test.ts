@@ -5,7 +5,7 @@ import { isGenerated, readSource, sourceFiles } from './tree.ts';
 const maxLines = 400;
 
 const ours = sourceFiles().filter((path) => !isGenerated(path));
-const code = ours.filter((path) => path.endsWith('.ts'));
+const code = ours.filter((path) => /\.tsx?$/.test(path));
 
 /** Returns `path:line text` for each line that matches. */
 function linesMatching(paths: readonly string[], pattern: RegExp): string[] {

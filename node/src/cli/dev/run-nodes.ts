@@ -34,6 +34,7 @@ export async function runNodes(nodes: readonly DevNode[], program: string, io: I
     const table = await addressTable(nodes);
     for (const node of nodes) children.push(startChild(node, program));
     io.out(table);
+    if (nodes[0] !== undefined) io.out(`console: http://${connectable(nodes[0].config.api.address)}/console/`);
     for (const child of children) {
       void child.ended.then((end) => {
         if (!stop.signal.aborted) io.err(deathNotice(child, end.reason, children));

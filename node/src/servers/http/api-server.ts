@@ -10,6 +10,8 @@ import type { MetricsSink } from '../../telemetry/sink.ts';
 import { missingToken } from '../auth/authorization.ts';
 import type { Credentials } from '../auth/credentials.ts';
 import type { Principal } from '../auth/principals.ts';
+import { isConsolePath } from '../console/console-site.ts';
+import type { ConsoleResponse, ConsoleSite } from '../console/console-site.ts';
 import { apiCorsHeaders, preflightHeaders } from '../shared/cors.ts';
 import { withDeadline } from '../shared/deadline.ts';
 import { endResponse } from '../shared/end-response.ts';
@@ -30,6 +32,7 @@ import { sessionTokenOf } from './session-cookie.ts';
 export interface ApiServerOptions extends ApiServices, HostPolicy {
   /** The `live.origins` option. Pages from these origins may call the API if authentication is configured. */
   readonly origins?: readonly string[] | undefined;
+  readonly consoleSite?: ConsoleSite;
   readonly metrics: MetricsSink;
   /** Deadline for a request, counted from the arrival of its headers. */
   readonly timeoutMs: number;
@@ -95,7 +98,7 @@ export class ApiServer {
     for (const [name, value] of Object.entries(cors ?? {})) response.setHeader(name, value);
     let result: ApiResponse;
     try {
-      result = await withDeadline(this.#respond(message, cors !== undefined), this.#options.timeoutMs);
+      result = await this.#respond(message, cors !== undefined);
     } catch (error) {
       if (!(error instanceof ServiceError) && !(error instanceof HttpError)) onError(error);
       const { body, ...head } = problemAnswer(error);
@@ -112,6 +115,7 @@ export class ApiServer {
     if (isPage && message.method === 'OPTIONS')
       return { status: 204, headers: preflightHeaders(methods, message.headers) };
     const { path, query } = requestTarget(message.url ?? '/');
+    if (isConsolePath(path)) return this.#serveConsole(message, path);
     const match = this.#route(message.method ?? '', path);
     if (this.#options.strictHostCheck === true || !lenientOperations.has(match.id)) this.#checkHost(message);
     const credentials = {
@@ -120,7 +124,14 @@ export class ApiServer {
     };
     const authenticate = async (): Promise<Principal> => this.#authenticate(credentials);
     const request = { ...match, message, query, authenticate, timeoutMs: this.#options.timeoutMs };
-    return invoke(request, this.#handlers[match.id as keyof typeof operations]);
+    return withDeadline(invoke(request, this.#handlers[match.id as keyof typeof operations]), request.timeoutMs);
+  }
+
+  async #serveConsole(message: IncomingMessage, path: string): Promise<ConsoleResponse> {
+    this.#checkHost(message);
+    const file = await this.#options.consoleSite?.respond(path, message);
+    if (file === undefined) throw new HttpError('noSuchResource', 'no such file; the console is at /console/');
+    return file;
   }
 
   /** Without authentication, nothing else keeps other web sites out. */
@@ -141,15 +152,15 @@ export class ApiServer {
   async #send(
     message: IncomingMessage,
     response: ServerResponse,
-    { status, headers, text }: ApiResponse,
+    { status, headers, text, bytes }: ApiResponse,
   ): Promise<void> {
     if (response.destroyed) return;
     const all: Record<string, string | number> = { 'cache-control': 'no-store', 'x-content-type-options': 'nosniff' };
     if (text !== undefined) all['content-type'] = 'application/json';
-    if (status !== 204 && status !== 304) all['content-length'] = text === undefined ? 0 : Buffer.byteLength(text);
+    if (status !== 204 && status !== 304) all['content-length'] = Buffer.byteLength(bytes ?? text ?? '');
     // The unread rest of a body would be parsed as the next request.
     if (this.#draining.signal.aborted || !message.complete) all['connection'] = 'close';
     response.writeHead(status, { ...all, ...headers });
-    await endResponse(message, response, text, this.#draining.signal);
+    await endResponse(message, response, bytes ?? text, this.#draining.signal);
   }
 }

@@ -30,6 +30,8 @@ export interface ApiResponse {
   readonly headers?: Readonly<Record<string, string>>;
   /** JSON, unless `headers` sets another content type. */
   readonly text?: string | undefined;
+  /** A binary body, instead of `text`. */
+  readonly bytes?: Uint8Array;
 }
 
 /** `handle` must be the handler of `request.operation`. @throws ServiceError, HttpError */

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+// The dialogs that create, show, expire and revoke an API key.
+import type { Api } from '@shortlink/client';
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import { api } from '../state/api.ts';
+import { capitalize, fromLocalInput, toLocalInput } from '../text/format.ts';
+import { CopyButton } from '../ui/copy-button.tsx';
+import { Dialog } from '../ui/dialog.tsx';
+import { Field } from '../ui/field.tsx';
+
+interface Closable {
+  readonly onClose: () => void;
+}
+
+interface KeyProps extends Closable {
+  readonly apiKey: Api.ApiKey;
+}
+
+const roles = [
+  ['viewer', 'Reads all links.'],
+  ['member', 'Sees and manages only their own links.'],
+  ['editor', 'Manages all links.'],
+  ['admin', 'Manages links, API keys and the cluster.'],
+] as const;
+
+const expiryField = {
+  label: 'Expires',
+  type: 'datetime-local',
+  hint: 'Local time. Leave empty for no expiry.',
+} as const;
+
+export function CreateDialog({
+  onCreated,
+  onClose,
+}: Closable & { readonly onCreated: (token: string) => void }): VNode {
+  const [name, setName] = useState('');
+  const [role, setRole] = useState<(typeof roles)[number][0]>('member');
+  const [expiry, setExpiry] = useState('');
+  const run = async (): Promise<void> => {
+    const expiresAt = fromLocalInput(expiry);
+    const { token } = await api.createApiKey({ body: { name: name.trim(), role, ...(expiresAt && { expiresAt }) } });
+    onCreated(token);
+  };
+  return (
+    <Dialog title="New API key" action={{ label: 'Create key', run }} onClose={onClose}>
+      <Field label="Name" hint="Keys with the same name own the same links." required value={name} onChange={setName} />
+      <fieldset class="choices">
+        <legend>Role</legend>
+        {roles.map(([value, description]) => (
+          <label key={value}>
+            <input type="radio" name="role" checked={role === value} onChange={() => setRole(value)} />
+            <strong>{capitalize(value)}</strong> <small>{description}</small>
+          </label>
+        ))}
+      </fieldset>
+      <Field {...expiryField} value={expiry} onChange={setExpiry} />
+    </Dialog>
+  );
+}
+
+export function TokenDialog({ token, onClose }: Closable & { readonly token: string }): VNode {
+  return (
+    <Dialog title="Copy your new key" onClose={onClose}>
+      <p class="muted">Store it somewhere safe. It cannot be shown again.</p>
+      <div class="secret">
+        <code class="grow">{token}</code>
+        <CopyButton text={token} />
+      </div>
+    </Dialog>
+  );
+}
+
+export function ExpiryDialog({ apiKey: { id, name, expiresAt }, onClose }: KeyProps): VNode {
+  const [expiry, setExpiry] = useState(toLocalInput(expiresAt));
+  const run = async (): Promise<unknown> => api.updateApiKey({ id, body: { expiresAt: fromLocalInput(expiry) } });
+  return (
+    <Dialog title={`Expiry of ${name}`} action={{ label: 'Save', run }} onClose={onClose}>
+      <Field {...expiryField} value={expiry} onChange={setExpiry} />
+    </Dialog>
+  );
+}
+
+export function RevokeDialog({ apiKey: { id, name }, onClose }: KeyProps): VNode {
+  const action = { label: 'Revoke key', isDangerous: true, run: async () => api.revokeApiKey({ id }) };
+  return (
+    <Dialog title={`Revoke ${name}?`} action={action} onClose={onClose}>
+      <p class="muted">The key and its sessions stop working. Its links are kept. This cannot be undone.</p>
+    </Dialog>
+  );
+}

@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Api } from '@shortlink/client';
+import type { VNode } from 'preact';
+import { api } from '../state/api.ts';
+import { useQuery } from '../state/use-query.ts';
+import { capitalize, formatBytes } from '../text/format.ts';
+import { Card, PageHeader, Table } from '../ui/layout.tsx';
+import { ErrorNotice, Loaded, Notice } from '../ui/states.tsx';
+import { HashRing, nodeColor } from './hash-ring.tsx';
+import { nodeName, pendingWork } from './pending-work.ts';
+
+interface ClusterProps {
+  readonly cluster: Api.Cluster;
+}
+
+const maxDrawnChunks = 200;
+const tones = { ALIVE: 'good', SUSPECT: 'warn', DOWN: 'bad', OUT: 'bad' } as const;
+
+export function ClusterPage({ user }: { readonly user: Api.Session }): VNode {
+  const query = useQuery('cluster', async (options) => api.getCluster({}, options));
+  // A separate query: listing chunks needs a quorum in every shard, and this screen matters most without one.
+  const chunks = useQuery('chunks', async (options) =>
+    user.role === 'admin' ? (await api.listChunks({ limit: maxDrawnChunks }, options)).shards : [],
+  );
+  const self = query.data?.self;
+  return (
+    <>
+      <PageHeader
+        title="Cluster"
+        subtitle={self && `As seen by ${self.name} · version ${self.version.replace(/\+.*/, '')}`}
+      />
+      <Loaded query={query} subject="the cluster status">
+        {(cluster) => (
+          <>
+            {query.error === undefined && <Health pending={pendingWork(cluster, chunks.data ?? [])} />}
+            <Card title="Nodes">
+              <Nodes cluster={cluster} />
+            </Card>
+            <div class="cluster-columns">
+              <Card title="Hash ring">
+                <HashRing cluster={cluster} chunks={chunks.data?.flatMap((shard) => shard.chunks) ?? []} />
+                <ErrorNotice error={chunks.error} />
+              </Card>
+              <Card title="Shards">
+                <Shards cluster={cluster} />
+              </Card>
+            </div>
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}
+
+function Health({ pending }: { readonly pending: readonly string[] }): VNode {
+  return pending.length === 0 ? (
+    <Notice tone="good">
+      <strong>Healthy.</strong> All nodes are alive, every shard has a leader, and no data is moving.
+    </Notice>
+  ) : (
+    <Notice tone="warn">
+      <strong>The cluster is waiting</strong>
+      <ul>
+        {pending.map((text) => (
+          <li key={text}>{text}</li>
+        ))}
+      </ul>
+    </Notice>
+  );
+}
+
+function NodeLabel({ cluster, id }: ClusterProps & { readonly id: string }): VNode {
+  return (
+    <span class="node-label" style={nodeColor(cluster, id)}>
+      {nodeName(cluster, id)}
+    </span>
+  );
+}
+
+function Nodes({ cluster }: ClusterProps): VNode {
+  const rows = cluster.nodes
+    .map((node) => ({ ...node, usage: cluster.ring?.nodes.find(({ id }) => id === node.id) }))
+    .toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+  const size = (bytes: number | null | undefined): string => (typeof bytes === 'number' ? formatBytes(bytes) : '–');
+  return (
+    <Table
+      rows={rows}
+      columns={{
+        Node: ({ id }) => (
+          <strong>
+            <NodeLabel cluster={cluster} id={id} />
+          </strong>
+        ),
+        Status: ({ liveness, state }) => (
+          <span class={`badge ${liveness ? tones[liveness] : ''}`}>
+            {capitalize(liveness?.toLowerCase() ?? 'unknown')}
+            {state === 'draining' && ', draining'}
+          </span>
+        ),
+        Zone: ({ zone }) => zone || '–',
+        'Shards led': ({ id }) => cluster.shards.filter((shard) => shard.leaderNodeId === id).length,
+        Chunks: ({ usage }) => usage?.chunksHeld ?? '–',
+        'Chunk data': ({ usage }) => size(usage?.chunkBytes),
+        'Free disk': ({ usage }) => size(usage?.diskFreeBytes),
+      }}
+    />
+  );
+}
+
+function Shards({ cluster }: ClusterProps): VNode {
+  const meta = { id: 'Meta', leaderNodeId: cluster.metaLeaderNodeId, replicas: cluster.meta };
+  return (
+    <Table
+      rows={[meta, ...cluster.shards]}
+      columns={{
+        Shard: ({ id }) => <strong>{id}</strong>,
+        Leader: ({ leaderNodeId }) =>
+          leaderNodeId === null ? (
+            <span class="badge bad">No leader</span>
+          ) : (
+            <NodeLabel cluster={cluster} id={leaderNodeId} />
+          ),
+        Followers: ({ replicas, leaderNodeId }) =>
+          replicas
+            .filter(({ nodeId }) => nodeId !== leaderNodeId)
+            .map(({ nodeId, role }) => nodeName(cluster, nodeId) + (role === 'learner' ? ' (learner)' : ''))
+            .toSorted()
+            .join(', ') || '–',
+      }}
+    />
+  );
+}

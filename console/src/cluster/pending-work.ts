@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Api } from '@shortlink/client';
+import { capitalize, plural } from '../text/format.ts';
+
+const uploadSteps: Readonly<Record<string, string>> = {
+  votes: 'matching digests from a quorum of replicas',
+  export: 'the upload to the object store',
+  readback: 'verification of the uploaded object',
+  placement: 'nodes to be assigned',
+  holders: 'nodes to download their copies',
+  older: 'older generations',
+  retire: 'removal from the hot tier',
+};
+
+export function nodeName({ nodes }: Api.Cluster, id: string): string {
+  return nodes.find((node) => node.id === id)?.name ?? id;
+}
+
+/** Lists what the cluster is waiting for, most urgent first. The list is empty if the cluster is healthy and idle. */
+export function pendingWork(cluster: Api.Cluster, chunks: readonly Api.ShardChunks[]): readonly string[] {
+  const { self, shards, nodes } = cluster;
+  const leaderless = shards.filter((shard) => shard.leaderNodeId === null).length;
+  const learners = shards.flatMap((shard) => shard.replicas).filter(({ role }) => role === 'learner').length;
+  return [
+    self.waitingFor !== null && `${self.name} is waiting: ${self.waitingFor}`,
+    leaderless > 0 && `Waiting for a leader in ${plural(leaderless, 'shard')}`,
+    ...ringWork(cluster),
+    ...nodes.map(({ name, state }) => state === 'draining' && `${name} is moving its data to other nodes`),
+    learners > 0 && `Waiting for ${plural(learners, 'new replica')} to catch up`,
+    ...chunks.map(({ shard, generations }) => {
+      const step = generations.findLast(({ waitsFor }) => waitsFor.length > 0)?.waitsFor[0]?.step;
+      return step !== undefined && `Shard ${shard} is waiting for ${uploadSteps[step] ?? step}`;
+    }),
+  ].filter((text) => text !== false);
+}
+
+function ringWork(cluster: Api.Cluster): readonly (string | false)[] {
+  if (cluster.ring === null) return ['The leader of the meta group is unreachable, so node health is unknown'];
+  const { nodes, brake, chunks, level } = cluster.ring;
+  return [
+    ...nodes.flatMap(({ id, state, silentMs, chunkProblem, storeProblem }) => [
+      state !== 'ALIVE' &&
+        `${nodeName(cluster, id)} is ${state.toLowerCase()}: last heartbeat ${Math.round(silentMs / 1000)} s ago`,
+      ...[chunkProblem, storeProblem].map((problem) => problem !== null && `${nodeName(cluster, id)}: ${problem}`),
+    ]),
+    brake !== null && `Rebalancing is paused. ${capitalize(brake)}`,
+    chunks.underReplicated > 0 && `Waiting for more copies of ${plural(chunks.underReplicated, 'chunk')}`,
+    chunks.moving > 0 && `Moving ${plural(chunks.moving, 'chunk')} between nodes`,
+    level !== null &&
+      level.current < level.newest &&
+      `Waiting for the feature level to be raised from ${level.current} to ${level.newest}`,
+  ];
+}

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+// Converts between links and the text of their form fields, and detects conflicting edits.
+import type { Api } from '@shortlink/client';
+import { formatTime, fromLocalInput, toLocalInput } from '../text/format.ts';
+
+export const fieldLabels = {
+  url: 'Destination',
+  title: 'Title',
+  tags: 'Tags',
+  expiresAt: 'Expires',
+  notes: 'Notes',
+} as const;
+export type DraftField = keyof typeof fieldLabels;
+export type Draft = Readonly<Record<DraftField, string>>;
+
+/** For each edited field, the value that the user saw before typing, and the new one. */
+export type Edits = Readonly<Partial<Record<DraftField, { readonly from: string; readonly to: string }>>>;
+
+export const draftFields = Object.keys(fieldLabels) as readonly DraftField[];
+
+export function draftOf({ url = '', title = '', tags = [], expiresAt, notes = '' }: Partial<Api.Link>): Draft {
+  return { url, title, tags: tags.join(', '), expiresAt: toLocalInput(expiresAt), notes };
+}
+
+export function displayValue(field: DraftField, value: string): string {
+  return field === 'expiresAt' && value !== '' ? formatTime(value) : value;
+}
+
+/** Typing the saved value again removes the edit. */
+export function withEdit(edits: Edits, saved: Draft, field: DraftField, to: string): Edits {
+  const { [field]: previous, ...others } = edits;
+  return to === saved[field] ? others : { ...others, [field]: { from: previous?.from ?? saved[field], to } };
+}
+
+/** Returns the edited fields that someone else has since changed to a different value. */
+export function conflictingFields(edits: Edits, latest: Draft): readonly DraftField[] {
+  return draftFields.filter((field) => {
+    const edit = edits[field];
+    return edit !== undefined && latest[field] !== edit.from && latest[field] !== edit.to;
+  });
+}
+
+/** Includes edited fields only, so that concurrent changes to other fields are kept. */
+export function changesOf({ url, title, tags, expiresAt, notes }: Edits): Api.LinkChanges {
+  return {
+    ...(url && { url: completeUrl(url.to) }),
+    ...(title && { title: title.to.trim() }),
+    ...(tags && { tags: parseTags(tags.to) }),
+    ...(expiresAt && { expiresAt: fromLocalInput(expiresAt.to) }),
+    ...(notes && { notes: notes.to }),
+  };
+}
+
+export function parseTags(text: string): string[] {
+  return text
+    .split(/[,，、]/)
+    .map((tag) => tag.trim())
+    .filter((tag) => tag !== '');
+}
+
+/** Adds `https://` to a bare address such as `example.com/page`. The server validates the result. */
+export function completeUrl(text: string): string {
+  const url = text.trim();
+  return /^[^\s/:@?#.]+(?:\.[^\s/:@?#.]+)+(?::\d+)?(?:[/?#]|$)/.test(url) ? `https://${url}` : url;
+}

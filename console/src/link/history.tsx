@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Api } from '@shortlink/client';
+import type { VNode } from 'preact';
+import { api } from '../state/api.ts';
+import { useQuery } from '../state/use-query.ts';
+import { capitalize } from '../text/format.ts';
+import { Button } from '../ui/button.tsx';
+import { Loaded } from '../ui/states.tsx';
+import { Time } from '../ui/time.tsx';
+import { displayValue, draftFields, draftOf, fieldLabels } from './draft.ts';
+import { restoreVersion } from './link-actions.ts';
+
+/** Lists who changed what and when, newest first. */
+export function History({ link, isEditable }: { readonly link: Api.Link; readonly isEditable: boolean }): VNode {
+  const query = useQuery(link.code, async (options) => api.linkHistory({ code: link.code }, options));
+  return (
+    <Loaded query={query} subject="the history">
+      {({ versions }) => (
+        <ol class="timeline">
+          {versions.map(({ revision, action, actor, at, link: after }, i) => (
+            <li key={`${revision} ${action}`}>
+              <div class="grow">
+                <p>
+                  <strong>{capitalize(action)}</strong>{' '}
+                  <span class="muted">
+                    {actor && `by ${actor} · `}
+                    <Time value={at} />
+                  </span>
+                </p>
+                <Difference before={versions[i + 1]?.link ?? {}} after={after} />
+              </div>
+              {isEditable && i > 0 && action !== 'deleted' && action !== 'expired' && (
+                <Button
+                  icon="undo"
+                  label={`Restore revision ${revision}`}
+                  onClick={async () => restoreVersion(link, revision)}
+                >
+                  Restore
+                </Button>
+              )}
+            </li>
+          ))}
+        </ol>
+      )}
+    </Loaded>
+  );
+}
+
+function valuesOf(link: Partial<Api.Link>): ReadonlyMap<string, string> {
+  const draft = draftOf(link);
+  const values = new Map<string, string>(
+    draftFields.map((field) => [fieldLabels[field], displayValue(field, draft[field])]),
+  );
+  return values.set('Status', link.disabled ? 'Disabled' : 'Active');
+}
+
+function Difference({ before, after }: { readonly before: Partial<Api.Link>; readonly after: Api.Link }): VNode {
+  const old = valuesOf(before);
+  const changed = [...valuesOf(after)].filter(([label, value]) => value !== old.get(label));
+  return (
+    <dl class="difference">
+      {changed.map(([label, value]) => (
+        <div key={label}>
+          <dt>{label}</dt>
+          <dd>
+            {old.get(label) && <del>{old.get(label)}</del>}
+            {value && <ins>{value}</ins>}
+          </dd>
+        </div>
+      ))}
+    </dl>
+  );
+}

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Api } from '@shortlink/client';
+import type { VNode } from 'preact';
+import { shortUrl, withoutScheme } from '../link/short-url.ts';
+import { api } from '../state/api.ts';
+import { route } from '../state/route.ts';
+import { canEdit } from '../state/session.ts';
+import { useStore } from '../state/store.ts';
+import { PageHeader } from '../ui/layout.tsx';
+import { usePagedQuery } from '../ui/pager.tsx';
+import { Empty, Loaded, Notice } from '../ui/states.tsx';
+import { Filters } from './filters.tsx';
+import { LinkList } from './link-list.tsx';
+import { ShortenForm } from './shorten-form.tsx';
+
+function searchOf(params: URLSearchParams): Parameters<typeof api.searchLinks>[0] {
+  // A pasted short URL finds its link by code.
+  const q = withoutScheme(params.get('q')?.trim() ?? '').replace(withoutScheme(shortUrl('')), '');
+  const creatorId = params.get('creator');
+  const status = params.get('status');
+  return {
+    tag: params.getAll('tag'),
+    ...(q && { q }),
+    ...(creatorId && { creatorId }),
+    ...(status && { disabled: status === 'disabled' }),
+  };
+}
+
+/** The home screen: shorten a URL, and search and manage links. */
+export function LinksPage({ user }: { readonly user: Api.Session }): VNode {
+  const { params } = useStore(route);
+  const query = usePagedQuery(String(params), async (page, options) => ({
+    ...(await api.searchLinks({ ...searchOf(params), ...page }, options)),
+    isFiltered: params.size > 0,
+  }));
+  return (
+    <>
+      <PageHeader title="Links" />
+      {canEdit() && <ShortenForm />}
+      <Filters user={user} />
+      <Loaded query={query} subject="links">
+        {({ links, complete, isFiltered }) => (
+          <div class="stack" aria-busy={query.isLoading}>
+            {!complete && <Notice tone="warn">The search index is incomplete, so some links may not be listed.</Notice>}
+            {links.length > 0 ? (
+              <LinkList links={links} />
+            ) : (
+              complete && !query.pager && <NoLinks isFiltered={isFiltered} />
+            )}
+          </div>
+        )}
+      </Loaded>
+      {query.pager}
+    </>
+  );
+}
+
+function NoLinks({ isFiltered }: { readonly isFiltered: boolean }): VNode {
+  return isFiltered ? (
+    <Empty
+      icon="search"
+      title="No matching links"
+      action={
+        <a class="button" href="#/">
+          Clear filters
+        </a>
+      }
+    >
+      Search matches the beginning of words in the code, destination, title, tags and notes.
+    </Empty>
+  ) : (
+    <Empty icon="link" title="No links yet">
+      {canEdit() ? 'Paste a URL anywhere on this page and press Enter.' : 'Links that your team creates appear here.'}
+    </Empty>
+  );
+}

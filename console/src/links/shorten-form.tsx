@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Api } from '@shortlink/client';
+import type { VNode } from 'preact';
+import { useRef, useState } from 'preact/hooks';
+import { completeUrl, parseTags } from '../link/draft.ts';
+import { isBaseGuessed, shortUrl } from '../link/short-url.ts';
+import { api } from '../state/api.ts';
+import { usePageEvent } from '../state/use-page-event.ts';
+import { useSubmit } from '../state/use-submit.ts';
+import { invalidField } from '../text/error-text.ts';
+import { Button } from '../ui/button.tsx';
+import { CopyButton, copyText } from '../ui/copy-button.tsx';
+import { Field } from '../ui/field.tsx';
+import type { FieldProps } from '../ui/field.tsx';
+import { Icon } from '../ui/icon.tsx';
+import { ErrorNotice, Notice } from '../ui/states.tsx';
+
+const blank = { url: '', code: '', title: '', tags: '', expiresAt: '' };
+
+function newLink({ url, code, title, tags, expiresAt }: typeof blank): Api.NewLink {
+  return {
+    url: completeUrl(url),
+    ...(code.trim() && { code: code.trim().replace(/^\//, '') }),
+    ...(title.trim() && { title: title.trim() }),
+    ...(tags.trim() && { tags: parseTags(tags) }),
+    ...(expiresAt && { expiresAt: new Date(expiresAt).toISOString() }),
+  };
+}
+
+interface Created {
+  readonly url: string;
+  readonly isCopied: boolean;
+}
+
+/** Creates a link and copies its short URL. Pasting anywhere on the page fills in the form. */
+export function ShortenForm(): VNode {
+  const [values, setValues] = useState(blank);
+  const [isExpanded, setExpanded] = useState(false);
+  const [created, setCreated] = useState<Created>();
+  const input = useRef<HTMLInputElement>(null);
+  const { submit, isBusy, error } = useSubmit(async () => {
+    setCreated(undefined);
+    const url = shortUrl((await api.createLink({ body: newLink(values) })).code);
+    setValues((current) => (current === values ? blank : current));
+    setCreated({ url, isCopied: await copyText(url) });
+  });
+  const bind = (name: keyof typeof blank): Omit<FieldProps, 'label'> => ({
+    value: values[name],
+    isInvalid: invalidField(error) === name,
+    onChange: (value) => setValues({ ...values, [name]: value }),
+  });
+  const url = bind('url');
+  usePageEvent('paste', (event) => {
+    event.preventDefault();
+    url.onChange(event.clipboardData?.getData('text').trim() ?? '');
+    input.current?.focus();
+  });
+  return (
+    <form class="shorten" aria-label="New link" onSubmit={submit}>
+      <div class="shorten-bar">
+        <Icon name="link" />
+        <input
+          ref={input}
+          type="text"
+          inputMode="url"
+          aria-label="Long URL"
+          placeholder="Paste a long URL"
+          autocomplete="off"
+          autocapitalize="off"
+          spellcheck={false}
+          required
+          aria-invalid={url.isInvalid}
+          value={url.value}
+          onInput={(event) => url.onChange(event.currentTarget.value)}
+        />
+        <button
+          type="button"
+          class="button quiet"
+          aria-label="Options"
+          aria-expanded={isExpanded}
+          onClick={() => setExpanded(!isExpanded)}
+        >
+          <Icon name="options" />
+          <span class="wide-only">Options</span>
+        </button>
+        <Button variant="primary" isBusy={isBusy}>
+          Shorten
+        </Button>
+      </div>
+      <div class="field-grid" hidden={!isExpanded}>
+        <Field label="Custom code" placeholder="Random" {...bind('code')} />
+        <Field label="Title" {...bind('title')} />
+        <Field label="Tags" placeholder="docs, launch" {...bind('tags')} />
+        <Field label="Expires" type="datetime-local" {...bind('expiresAt')} />
+      </div>
+      <ErrorNotice error={error} />
+      {created && <Result {...created} />}
+    </form>
+  );
+}
+
+function Result({ url, isCopied }: Created): VNode {
+  return (
+    <Notice tone="good" action={<CopyButton text={url} />}>
+      <a href={url} target="_blank" rel="noreferrer">
+        {url}
+      </a>{' '}
+      {isCopied ? 'is copied to your clipboard.' : 'is ready.'}
+      {isBaseGuessed && (
+        <p>
+          If visitors use a different address, set <code>links.publicUrl</code> on the nodes.
+        </p>
+      )}
+    </Notice>
+  );
+}

@@ -1,0 +1,10 @@
+// SPDX-License-Identifier: Apache-2.0
+// Entry point of the console.
+import { render } from 'preact';
+import { App } from './shell/app.tsx';
+import { restoreTheme } from './shell/theme.ts';
+import { loadSession } from './state/session.ts';
+
+restoreTheme();
+render(<App />, document.querySelector('#app') ?? document.body);
+void loadSession();

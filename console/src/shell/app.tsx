@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { VNode } from 'preact';
+import { loadSession, session } from '../state/session.ts';
+import { useStore } from '../state/store.ts';
+import { errorText } from '../text/error-text.ts';
+import { Button } from '../ui/button.tsx';
+import { Empty, Skeleton } from '../ui/states.tsx';
+import { Shell } from './shell.tsx';
+import { SignIn } from './sign-in.tsx';
+
+/** Shows the sign-in page or the console. After a session expires, the console stays mounted to keep unsaved input. */
+export function App(): VNode {
+  const { status, user, error } = useStore(session);
+  return (
+    <>
+      {status !== 'signedIn' && (
+        <main class="gate">
+          <h1 class="brand">
+            <img src="logo.svg" alt="" />
+            Shortlink
+          </h1>
+          {status === 'loading' && <Skeleton />}
+          {status === 'signedOut' && <SignIn hasExpired={user !== undefined} />}
+          {status === 'failed' && (
+            <Empty
+              icon="alert"
+              title="Could not load the console"
+              action={<Button onClick={loadSession}>Try again</Button>}
+            >
+              {errorText(error)}
+            </Empty>
+          )}
+        </main>
+      )}
+      {user && (
+        <div hidden={status !== 'signedIn'}>
+          <Shell user={user} />
+        </div>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+// Routes are URL fragments, so the console works under any path prefix.
+import { Store } from './store.ts';
+
+interface Route {
+  readonly path: string;
+  readonly params: URLSearchParams;
+}
+
+function currentRoute(): Route {
+  const [path = '', ...query] = location.hash.slice(1).split('?');
+  return { path: path || '/', params: new URLSearchParams(query.join('?')) };
+}
+
+export const route = new Store(currentRoute());
+addEventListener('hashchange', () => route.set(currentRoute()));
+
+/** Replaces a parameter of the current route without adding a history entry. Empty values remove it. */
+export function setParam(name: string, ...values: readonly string[]): void {
+  const { path, params } = currentRoute();
+  params.delete(name);
+  for (const value of values) if (value !== '') params.append(name, value);
+  history.replaceState(null, '', params.size === 0 ? `#${path}` : `#${path}?${params}`);
+  route.set({ path, params });
+}

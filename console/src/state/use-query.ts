@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+import { useEffect, useState } from 'preact/hooks';
+import { detectSignOut, session } from './session.ts';
+import { Store, useStore } from './store.ts';
+
+export interface Query<T> {
+  /** The last successful result. It stays visible while reloading, and if a refresh fails. */
+  readonly data?: T | undefined;
+  readonly error?: unknown;
+  /** True until the first response for the current key. */
+  readonly isLoading: boolean;
+}
+
+const pollMs = 5000;
+const refreshes = new Store(0);
+
+export function refreshQueries(): void {
+  refreshes.set(refreshes.value + 1);
+}
+
+document.addEventListener('visibilitychange', () => {
+  if (!document.hidden) refreshQueries();
+});
+
+/** Loads data when `key` changes, after every action, and periodically while the tab is visible. */
+export function useQuery<T>(key: string, load: (options: { signal: AbortSignal }) => Promise<T>): Query<T> {
+  const [result, setResult] = useState<{ key?: string; data?: T | undefined; error?: unknown }>({});
+  const refresh = useStore(refreshes);
+  const { status } = useStore(session);
+  useEffect(() => {
+    const controller = new AbortController();
+    const { signal } = controller;
+    let timer: number | undefined;
+    const poll = async (): Promise<void> => {
+      try {
+        const data = await load({ signal });
+        if (signal.aborted) return;
+        setResult({ key, data });
+      } catch (error) {
+        if (signal.aborted) return;
+        detectSignOut(error);
+        setResult((last) => ({ key, error, data: last.key === key ? last.data : undefined }));
+      }
+      if (!document.hidden) timer = setTimeout(() => void poll(), pollMs);
+    };
+    if (status === 'signedIn') void poll();
+    return () => {
+      controller.abort();
+      clearTimeout(timer);
+    };
+  }, [key, refresh, status]);
+  return { data: result.data, error: result.error, isLoading: result.key !== key };
+}

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+import { ShortlinkError } from '@shortlink/client';
+import { capitalize } from './format.ts';
+
+/** Describes a failed request to the user. */
+export function errorText(error: unknown): string {
+  // Without a kind, the response is the error page of a proxy.
+  if (error instanceof ShortlinkError && error.kind === '') return `The server responded with status ${error.status}.`;
+  if (error instanceof ShortlinkError && error.status === 412 && error.field === 'ifRevision')
+    return 'Someone else has changed this link. Review it and try again.';
+  if (!(error instanceof Error) || error.name === 'TypeError' || error.name === 'TimeoutError')
+    return 'The server is not responding. Check your connection and try again.';
+  return capitalize(error.message)
+    .replace(/^Url\b/, 'URL')
+    .replace(/\.?$/, '.');
+}
+
+/** Returns the name of the request field that the server rejected. */
+export function invalidField(error: unknown): string | undefined {
+  return error instanceof ShortlinkError ? error.field?.match(/^\w+/)?.[0] : undefined;
+}

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { ComponentChildren, VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import { errorText } from '../text/error-text.ts';
+import { Icon } from './icon.tsx';
+import type { IconName } from './icon.tsx';
+import { showToast } from './toasts.ts';
+
+interface ButtonProps {
+  readonly variant?: 'primary' | 'danger' | 'quiet' | undefined;
+  readonly icon?: IconName;
+  /** Accessible name and tooltip, for a button whose text is missing or ambiguous. */
+  readonly label?: string;
+  readonly disabled?: boolean;
+  readonly isBusy?: boolean;
+  /** Without a handler, the button submits its form. It ignores clicks while a returned promise is pending. */
+  readonly onClick?: () => unknown;
+  readonly children?: ComponentChildren;
+}
+
+export function Button({ variant, icon, label, disabled, isBusy = false, onClick, children }: ButtonProps): VNode {
+  const [isPending, setPending] = useState(false);
+  const click = (): void => {
+    const result = isPending ? undefined : onClick?.();
+    if (!(result instanceof Promise)) return;
+    setPending(true);
+    void result
+      .catch((error: unknown) => showToast({ text: errorText(error), isError: true }))
+      .finally(() => setPending(false));
+  };
+  return (
+    <button
+      type={onClick === undefined ? 'submit' : 'button'}
+      class={`button ${variant ?? ''} ${children === undefined ? 'square' : ''}`}
+      aria-label={label}
+      title={label}
+      aria-busy={isBusy || isPending}
+      disabled={disabled}
+      onClick={click}
+    >
+      {icon && <Icon name={icon} />}
+      {children}
+    </button>
+  );
+}

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { ComponentChildren, VNode } from 'preact';
+import { useLayoutEffect, useRef } from 'preact/hooks';
+import { session } from '../state/session.ts';
+import { useStore } from '../state/store.ts';
+import { useSubmit } from '../state/use-submit.ts';
+import { Button } from './button.tsx';
+import { ErrorNotice } from './states.tsx';
+
+interface DialogProps {
+  readonly title: string;
+  /** The dialog closes when the action succeeds. Without an action it only has a Done button. */
+  readonly action?: { readonly label: string; readonly isDangerous?: boolean; readonly run: () => Promise<unknown> };
+  readonly onClose: () => void;
+  readonly children: ComponentChildren;
+}
+
+/** A modal form. The native element traps and restores focus, and closes on Escape. */
+export function Dialog({ title, action, onClose, children }: DialogProps): VNode {
+  const ref = useRef<HTMLDialogElement>(null);
+  const { status } = useStore(session);
+  useLayoutEffect(() => {
+    const dialog = ref.current;
+    // An open modal would block the sign-in page.
+    if (status === 'signedIn') dialog?.showModal();
+    return () => dialog?.close();
+  }, [status]);
+  const { submit, isBusy, error } = useSubmit(async () => {
+    await action?.run();
+    onClose();
+  });
+  return (
+    <dialog ref={ref} aria-label={title} onCancel={onClose}>
+      <form class="stack" onSubmit={submit}>
+        <h2>{title}</h2>
+        {children}
+        <ErrorNotice error={error} />
+        <div class="actions">
+          {action && <Button onClick={onClose}>Cancel</Button>}
+          <Button variant={action?.isDangerous ? 'danger' : 'primary'} isBusy={isBusy}>
+            {action?.label ?? 'Done'}
+          </Button>
+        </div>
+      </form>
+    </dialog>
+  );
+}

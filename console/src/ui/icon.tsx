@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { VNode } from 'preact';
+
+const paths = {
+  alert: 'M12 4 3 20h18zM12 10v4m0 3v.01',
+  back: 'm14 6-6 6 6 6',
+  check: 'm5 12.5 4.5 4.5L19 7',
+  close: 'm6 6 12 12M18 6 6 18',
+  cluster: 'M5 4h14l1 1v4l-1 1H5L4 9V5zm0 10h14l1 1v4l-1 1H5l-1-1v-4zm3-7h.01M8 17h.01',
+  copy: 'M11 9h7q2 0 2 2v7q0 2-2 2h-7q-2 0-2-2v-7q0-2 2-2zm-6 6q-1 0-1-2V6q0-2 2-2h7q2 0 2 1',
+  download: 'M12 4v11m-4-4 4 4 4-4M5 20h14',
+  key: 'M4 16a4 4 0 1 0 8 0 4 4 0 1 0-8 0m7-3 9-9m-3 3 3 3',
+  link: 'm9.5 14.5 5-5M11 6.5 12.5 5a4.5 4.5 0 0 1 6.5 6.5L17.5 13M13 17.5 11.5 19A4.5 4.5 0 0 1 5 12.5L6.5 11',
+  open: 'M7 17 17 7M9 7h8v8',
+  options: 'M4 8h8m4 0h4M4 16h4m4 0h8M16 5v6M8 13v6',
+  plus: 'M12 5v14M5 12h14',
+  redirect: 'M5 5v6q0 4 4 4h10m-4-4 4 4-4 4',
+  search: 'M4 10.5a6.5 6.5 0 1 0 13 0 6.5 6.5 0 1 0-13 0m11.5 5L20 20',
+  signOut: 'M10 4H5v16h5m1-8h9m-4-4 4 4-4 4',
+  theme: 'M20 14A8 8 0 1 1 10 4a7.2 7.2 0 0 0 10 10z',
+  trash: 'M4 7h16M9 7V4h6v3M6 7l1 13h10l1-13m-8 4v5m4-5v5',
+  undo: 'M8 5 4 9l4 4M4 9h11a5 5 0 0 1 0 10h-4',
+} as const;
+
+export type IconName = keyof typeof paths;
+
+export function Icon({ name }: { readonly name: IconName }): VNode {
+  return (
+    <svg class="icon" viewBox="0 0 24 24" aria-hidden="true">
+      <path d={paths[name]} />
+    </svg>
+  );
+}

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// Cursor pagination. Only one page is loaded at a time, which bounds the cost of polling.
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import { useQuery } from '../state/use-query.ts';
+import type { Query } from '../state/use-query.ts';
+import { Button } from './button.tsx';
+
+const limit = 50;
+
+interface PagedQuery<T> extends Query<T> {
+  readonly pager: VNode | undefined;
+}
+
+/** Like `useQuery`. Returns to the first page when `key` changes. */
+export function usePagedQuery<T extends { readonly nextCursor?: string | undefined }>(
+  key: string,
+  load: (page: { limit: number; cursor?: string }, options: { signal: AbortSignal }) => Promise<T>,
+): PagedQuery<T> {
+  const [visited, setVisited] = useState<{ key: string; cursors: readonly string[] }>({ key, cursors: [] });
+  const cursors = visited.key === key ? visited.cursors : [];
+  const cursor = cursors.at(-1);
+  const query = useQuery(`${key} ${cursor}`, async (options) =>
+    load(cursor === undefined ? { limit } : { limit, cursor }, options),
+  );
+  const next = query.data?.nextCursor;
+  if (cursor === undefined && next === undefined) return { ...query, pager: undefined };
+  const go = (to: readonly string[]): void => {
+    setVisited({ key, cursors: to });
+    scrollTo(0, 0);
+  };
+  const pager = (
+    <nav class="actions" aria-label="Pages">
+      <span class="muted grow">Page {cursors.length + 1}</span>
+      <Button disabled={cursor === undefined} onClick={() => go(cursors.slice(0, -1))}>
+        Previous
+      </Button>
+      <Button disabled={next === undefined || query.isLoading} onClick={() => go(cursors.concat(next ?? []))}>
+        Next
+      </Button>
+    </nav>
+  );
+  return { ...query, pager };
+}

@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+import { Store } from '../state/store.ts';
+
+export interface Toast {
+  readonly text: string;
+  readonly isError?: boolean;
+  readonly undo?: (() => Promise<void>) | undefined;
+}
+
+export const toast = new Store<Toast | undefined>(undefined);
+
+/** Reports the outcome of an action, replacing the previous report. */
+export function showToast(next: Toast): void {
+  toast.set(next);
+}

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+import { gunzipSync } from 'node:zlib';
+import { expect, test, vi } from 'vitest';
+import { ConsoleSite, shortUrlBase } from './console-site.ts';
+
+const bundle = { 'index.html': '<meta content="%SHORT_URL_BASE%">', 'console.js': 'run()' };
+const site = new ConsoleSite(async () => bundle, 'https://go/"');
+const get = async (path: string, headers = {}, from = site) => from.respond(path, { method: 'GET', headers });
+
+test('serves the page with the encoded base URL and a strict policy', async () => {
+  const page = await get('/console/');
+  expect(String(page?.bytes)).toBe('<meta content="https%3A%2F%2Fgo%2F%22">');
+  expect(page?.headers['content-security-policy']).toMatch(/^default-src 'none';.* frame-ancestors 'none'/);
+  expect(page?.headers['content-security-policy']).not.toMatch(/unsafe|\*|data:/);
+});
+
+test.each([
+  ['br, gzip', 'gzip'],
+  ['gzip;q=0.05', 'gzip'],
+  ['gzip; q=0.0, br', undefined],
+  ['identity', undefined],
+])('Accept-Encoding "%s" selects %s', async (accepted, encoding) => {
+  const { headers, bytes = '' } = (await get('/console/console.js', { 'accept-encoding': accepted })) ?? {};
+  expect(headers?.['content-encoding']).toBe(encoding);
+  expect(String(encoding === undefined ? bytes : gunzipSync(bytes))).toBe('run()');
+});
+
+test('responds 304 until the content changes', async () => {
+  const condition = { 'if-none-match': (await get('/console/'))?.headers['etag'] };
+  expect(await get('/console/', condition)).toMatchObject({ status: 304 });
+  expect(await get('/console/', condition, new ConsoleSite(async () => bundle, 'https://new'))).toMatchObject({
+    status: 200,
+  });
+});
+
+test.each(['../package.json', 'constructor', 'src/main.tsx'])('does not serve %s', async (name) => {
+  expect(await get(`/console/${name}`)).toBeUndefined();
+});
+
+test.each([
+  ['https://go.example.com', '0.0.0.0:8080', 'https://go.example.com'],
+  ['', '[::1]:7400', 'http://[::1]:7400'],
+  ['', '0.0.0.0:8080', ':8080'],
+  ['', '[::]:8080', ':8080'],
+])('public URL "%s" and redirect address %s give the base %s', (publicUrl, address, base) => {
+  expect(shortUrlBase(publicUrl, address)).toBe(base);
+});
+
+test('rejects other methods', async () => {
+  expect(await site.respond('/console/', { method: 'POST', headers: {} })).toMatchObject({ status: 405 });
+});
+
+test('loads on first use, retries after a failure, and then keeps the files', async () => {
+  const load = vi.fn<() => Promise<typeof bundle>>(async () => bundle).mockRejectedValueOnce(new Error('build failed'));
+  const lazy = new ConsoleSite(load, '');
+  expect(load).not.toHaveBeenCalled();
+  await expect(get('/console/', {}, lazy)).rejects.toThrow('build failed');
+  await Promise.all([get('/console/', {}, lazy), get('/console/console.js', {}, lazy)]);
+  expect(load).toHaveBeenCalledTimes(2);
+});

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+// Serves the static files of the web console at /console/.
+import { hash } from 'node:crypto';
+import type { IncomingMessage } from 'node:http';
+import { extname } from 'node:path';
+import { promisify } from 'node:util';
+import { gzip } from 'node:zlib';
+import { checkedHostPort, isWildcard } from '@shortlink/common/host-port.ts';
+import type { ConsoleBundle } from './console-bundle.ts';
+
+export interface ConsoleResponse {
+  readonly status: number;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly bytes?: Uint8Array;
+}
+
+interface Asset {
+  readonly etag: string;
+  readonly plain: Uint8Array;
+  readonly gzipped: Uint8Array;
+}
+
+const contentTypes: Readonly<Record<string, string>> = {
+  '.html': 'text/html',
+  '.js': 'text/javascript',
+  '.css': 'text/css',
+  '.svg': 'image/svg+xml',
+};
+
+const assetHeaders = {
+  'content-security-policy': [
+    "default-src 'none'",
+    "script-src 'self'",
+    "style-src 'self'",
+    "img-src 'self'",
+    "connect-src 'self'",
+    "base-uri 'none'",
+    "form-action 'none'",
+    "frame-ancestors 'none'",
+    // With no policy allowed, the browser throws on every attempt to parse a string as markup.
+    "require-trusted-types-for 'script'",
+    "trusted-types 'none'",
+  ].join('; '),
+  'cross-origin-resource-policy': 'same-origin',
+  'referrer-policy': 'same-origin',
+  // File names carry no content hash: during a rolling upgrade, other nodes would respond 404 to such names.
+  'cache-control': 'no-cache',
+  vary: 'accept-encoding',
+};
+
+export function isConsolePath(path: string): boolean {
+  return path === '/console' || path.startsWith('/console/');
+}
+
+/** For a wildcard address, returns only `:PORT`; the page adds the host that the browser used. */
+export function shortUrlBase(publicUrl: string, redirectAddress: string): string {
+  if (publicUrl !== '') return publicUrl;
+  const { host, port } = checkedHostPort(redirectAddress);
+  return isWildcard(host) ? `:${port}` : `http://${redirectAddress}`;
+}
+
+/** Loads the files on the first request, so the console adds nothing to node startup. */
+export class ConsoleSite {
+  readonly #loadBundle: () => Promise<ConsoleBundle>;
+  readonly #shortUrlBase: string;
+  #assets: Promise<ReadonlyMap<string, Asset>> | undefined;
+
+  constructor(loadBundle: () => Promise<ConsoleBundle>, base: string) {
+    this.#loadBundle = loadBundle;
+    this.#shortUrlBase = base;
+  }
+
+  /** Returns undefined if there is no such file. */
+  async respond(
+    path: string,
+    request: Pick<IncomingMessage, 'method' | 'headers'>,
+  ): Promise<ConsoleResponse | undefined> {
+    if (request.method !== 'GET' && request.method !== 'HEAD') return { status: 405, headers: { allow: 'GET, HEAD' } };
+    // A relative location keeps the path prefix of a proxy.
+    if (path === '/console') return { status: 308, headers: { location: 'console/' } };
+    this.#assets ??= this.#load().catch((error: unknown) => {
+      this.#assets = undefined;
+      throw error;
+    });
+    const name = path.slice('/console/'.length) || 'index.html';
+    const asset = (await this.#assets).get(name);
+    if (asset === undefined) return undefined;
+    const type = `${contentTypes[extname(name)] ?? 'text/plain'}; charset=utf-8`;
+    const headers = { ...assetHeaders, etag: `W/${asset.etag}`, 'content-type': type };
+    if (request.headers['if-none-match']?.includes(asset.etag) === true) return { status: 304, headers };
+    return /\bgzip\b(?!\s*;\s*q=0(?![.\d]*[1-9]))/i.test(request.headers['accept-encoding'] ?? '')
+      ? { status: 200, headers: { ...headers, 'content-encoding': 'gzip' }, bytes: asset.gzipped }
+      : { status: 200, headers, bytes: asset.plain };
+  }
+
+  async #load(): Promise<ReadonlyMap<string, Asset>> {
+    const assets = new Map<string, Asset>();
+    for (const [name, text] of Object.entries(await this.#loadBundle())) {
+      const plain = Buffer.from(text.replace('%SHORT_URL_BASE%', encodeURIComponent(this.#shortUrlBase)));
+      assets.set(name, {
+        plain,
+        gzipped: await promisify(gzip)(plain),
+        etag: `"${hash('sha256', plain, 'base64url')}"`,
+      });
+    }
+    return assets;
+  }
+}
