@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Program } from '@shortlink/common/cli/program-description.ts';
+import { consoleCommand } from './commands/console.ts';
 import { promoteCommand, transferCommand } from './commands/leaders.ts';
 import { logsCommand } from './commands/logs.ts';
 import { nodeListCommands } from './commands/node-lists.ts';
@@ -20,6 +21,7 @@ export function pluginProgram(connect: Connect): Program {
     headline: 'kubectl shortlink — manage ShortLinkClusters using your kubeconfig credentials.',
     commands: [
       statusCommand(connect),
+      consoleCommand(connect),
       planCommand(connect),
       uploadCommand(connect),
       ...nodeListCommands(connect),

@@ -29,5 +29,5 @@ export interface PodAccess {
    * Forwards a port of a pod through the API server, so that networks and policies between them do not matter. It works
    * until `signal` is aborted.
    */
-  forward(pod: ObjectKey, port: number, signal: AbortSignal): Promise<ForwardedPort>;
+  forward(pod: ObjectKey, port: number, signal: AbortSignal, localPort?: number): Promise<ForwardedPort>;
 }

@@ -18,7 +18,7 @@ export type OpenTunnel = (socket: net.Socket, complaints: Writable) => Promise<T
  * Listens on a port of the loopback, and opens a tunnel for each connection.
  * @returns host:port
  */
-export async function forwardPort(open: OpenTunnel, signal: AbortSignal): Promise<string> {
+export async function forwardPort(open: OpenTunnel, signal: AbortSignal, localPort = 0): Promise<string> {
   if (signal.aborted) throw abortReason(signal);
   const sockets = new Set<net.Socket>();
   const server = net.createServer((socket) => {
@@ -40,7 +40,7 @@ export async function forwardPort(open: OpenTunnel, signal: AbortSignal): Promis
         }),
       );
     });
-    server.listen(0, '127.0.0.1', resolve);
+    server.listen(localPort, '127.0.0.1', resolve);
   });
   signal.addEventListener('abort', end, { once: true });
   const address = server.address();

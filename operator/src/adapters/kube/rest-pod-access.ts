@@ -30,20 +30,24 @@ export class RestPodAccess implements PodAccess {
     yield* readTextLines(await this.#client.open({ method: 'GET', path }, signal), maxLineBytes);
   }
 
-  async forward(pod: ObjectKey, port: number, signal: AbortSignal): Promise<ForwardedPort> {
+  async forward(pod: ObjectKey, port: number, signal: AbortSignal, localPort?: number): Promise<ForwardedPort> {
     const client = new PortForward(this.#config);
     const { namespace = 'default', name } = pod;
     let denial: KubeError | undefined;
-    const address = await forwardPort(async (socket, complaints) => {
-      const opening = client.portForward(namespace, name, [port], socket, complaints, socket);
-      const tunnel: unknown = await opening.catch((error: unknown) => {
-        denial = denialOf(error, `${namespace}/${name}`);
-        throw error;
-      });
-      if (!isTunnel(tunnel))
-        throw new KubeError('port forwarding returned no WebSocket', { status: 0, reason: 'PortForward' });
-      return tunnel;
-    }, signal);
+    const address = await forwardPort(
+      async (socket, complaints) => {
+        const opening = client.portForward(namespace, name, [port], socket, complaints, socket);
+        const tunnel: unknown = await opening.catch((error: unknown) => {
+          denial = denialOf(error, `${namespace}/${name}`);
+          throw error;
+        });
+        if (!isTunnel(tunnel))
+          throw new KubeError('port forwarding returned no WebSocket', { status: 0, reason: 'PortForward' });
+        return tunnel;
+      },
+      signal,
+      localPort,
+    );
     return { address, denial: () => denial };
   }
 }

@@ -26,7 +26,8 @@ function kubeExit({ status }: KubeError): ExitName {
   return status === 0 || status === 429 || status >= 500 ? 'unavailable' : 'failed';
 }
 
-function kubeText({ status, message }: KubeError): string {
+function kubeText({ status, reason, message }: KubeError): string {
+  if (reason === 'PortForward') return message;
   switch (status) {
     case 0:
       return `${message}; check whether kubectl cluster-info works, or choose another cluster with --context`;
