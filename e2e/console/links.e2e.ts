@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: Apache-2.0
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { get } from 'node:http';
+import { createRequire } from 'node:module';
+import type { Api } from '@shortlink/client';
+import { expect, test } from 'vitest';
+import { useSite } from './testing/site.ts';
+import { expectAccessible, expectCodes, expectText, field, navigate, press, shorten } from './testing/steps.ts';
+
+const site = useSite({ authentication: false, set: ['links.publicUrl=https://go.example.com/'] });
+const url = 'https://example.com/';
+const create = async (code: string, more: Partial<Api.NewLink> = {}) =>
+  site.api.createLink({ body: { url, code, ...more } });
+const update = async (code: string, body: Api.LinkChanges) => site.api.updateLink({ code, body });
+
+test('creates a link with options, and keeps rejected input for correction', async () => {
+  await create('taken');
+  const page = await site.open('/', { timezoneId: 'Asia/Kolkata' });
+  await field(page, 'Long URL').fill('not a URL');
+  await press(page, 'Shorten');
+  await page.getByRole('alert').getByText('URL').waitFor();
+  expect(await field(page, 'Long URL').getAttribute('aria-invalid')).toBe('true');
+  await field(page, 'Long URL').fill(url);
+  await press(page, 'Options');
+  await field(page, 'Custom code').fill('taken');
+  await field(page, 'Title').fill('Übersicht 日本');
+  await field(page, 'Tags').fill('One, two,');
+  await field(page, 'Expires').fill('2090-01-01T12:00');
+  await press(page, 'Shorten');
+  await page.getByRole('alert').getByText('code').waitFor();
+  await field(page, 'Custom code').fill('team/a.b ');
+  expect(await shorten(page, url)).toBe('https://go.example.com/team/a.b');
+  expect(await site.api.getLink({ code: 'team/a.b' })).toMatchObject({
+    title: 'Übersicht 日本',
+    tags: ['one', 'two'],
+    expiresAt: '2090-01-01T06:30:00.000Z',
+  });
+  await page.getByRole('listitem').getByRole('link', { name: 'team/a.b' }).click();
+  await expectText(page, 'QR code');
+  expect(await field(page, 'Expires').inputValue()).toBe('2090-01-01T12:00');
+});
+
+test('pastes, searches, deletes and undoes by keyboard, without the Clipboard API', async () => {
+  const page = await site.open();
+  await field(page, 'Long URL').waitFor();
+  await page.evaluate(`navigator.clipboard.writeText('${url}pasted').then(() => delete Navigator.prototype.clipboard)`);
+  await page.keyboard.press('ControlOrMeta+v');
+  await page.keyboard.press('Enter');
+  await expectText(page, 'copied to your clipboard');
+  const code = (await site.api.searchLinks({ q: 'pasted' })).links[0]?.code ?? '';
+  for (const key of ['Tab', '/', 'ControlOrMeta+v']) await page.keyboard.press(key);
+  expect(await field(page, 'Search links').inputValue()).toBe(`https://go.example.com/${code}`);
+  await expectCodes(page, [code]);
+  const focused = field(page, `Delete /${code}`).and(page.locator(':focus'));
+  for (let i = 0; i < 30 && !(await focused.isVisible()); i++) await page.keyboard.press('Tab');
+  await page.keyboard.press('Enter');
+  await expectText(page, 'No matching links');
+  await page.keyboard.press('ControlOrMeta+z');
+  await expectCodes(page, [code]);
+});
+
+test('filters by tag and status, and keeps the filters across a reload', async () => {
+  for (const code of ['f1', 'f2']) await create(code, { tags: ['r&d'] });
+  await update('f1', { disabled: true });
+  const page = await site.open();
+  await press(page, 'r&d 2');
+  await expectCodes(page, ['f2', 'f1']);
+  await field(page, 'Status').selectOption('Disabled');
+  await page.reload();
+  await expectCodes(page, ['f1']);
+});
+
+test('pages through a long list', async () => {
+  await create('oldest', { tags: ['paged'] });
+  await Promise.all(Array.from({ length: 50 }, async (_, i) => create(`p${i}`, { tags: ['paged'] })));
+  const page = await site.open('/?tag=paged');
+  await press(page, 'Next');
+  await expectCodes(page, ['oldest']);
+  await press(page, 'Previous');
+  await expectText(page, 'Showing 50 links');
+});
+
+test('tags, disables and deletes in bulk, and restores from the trash', async () => {
+  for (const code of ['b1', 'b2']) await create(code, { tags: ['bulk'] });
+  const page = await site.open('/?tag=bulk');
+  await field(page, 'Select all').check();
+  await press(page, 'Tag');
+  await field(page, 'Tags to add').fill('extra');
+  await press(page, 'Add tags');
+  await page.getByTitle('Filter by extra').nth(1).waitFor();
+  expect((await site.api.getLink({ code: 'b1' })).tags).toEqual(['bulk', 'extra']);
+  await field(page, 'Select all').check();
+  await press(page, 'Disable');
+  await page.getByRole('listitem').getByText('Disabled').nth(1).waitFor();
+  await field(page, 'Select all').check();
+  await press(page, 'Delete');
+  await expectText(page, 'Deleted 2 links');
+  await navigate(page, 'Trash');
+  await press(page, 'Restore /b1');
+  await expectCodes(page, ['b2']);
+  expect(await site.api.getLink({ code: 'b1' })).toMatchObject({ disabled: true });
+});
+
+test.each(['Disable', 'Delete'])('undoing "%s" skips a link that someone else has changed since', async (action) => {
+  const [mine, theirs] = [`${action}1`, `${action}2`];
+  for (const code of [mine, theirs]) await create(code);
+  const page = await site.open(`/?q=${action}`);
+  await field(page, 'Select all').check();
+  await press(page, action);
+  await expectText(page, `${action}d 2 links`);
+  await site.api.restoreLink({ body: { code: theirs } });
+  await update(theirs, { url: `${url}theirs` });
+  await press(page, 'Undo');
+  await expectText(page, `Restored /${mine}. Could not change /${theirs}: Someone else`);
+  expect([await site.visit(mine), await site.visit(theirs)]).toEqual([url, `${url}theirs`]);
+});
+
+test('merges concurrent edits, and asks about fields that both sides changed', async () => {
+  await create('shared');
+  const page = await site.open('/links/shared');
+  await field(page, 'Title').fill('My title');
+  await field(page, 'Notes').fill('My notes');
+  await update('shared', { title: 'Their title', notes: 'Their notes', tags: ['theirs'] });
+  await field(page, 'Title').press('Enter');
+  await expectText(page, 'changed Title to “Their title”');
+  await expectAccessible(page);
+  await page.getByRole('button', { name: 'Keep mine' }).first().click();
+  await press(page, 'Use theirs');
+  await press(page, 'Save changes');
+  await expectText(page, 'Saved /shared');
+  expect(await site.api.getLink({ code: 'shared' })).toMatchObject({
+    title: 'My title',
+    notes: 'Their notes',
+    tags: ['theirs'],
+  });
+});
+
+test('restores a version from the history', async () => {
+  const { revision } = await create('versions');
+  for (const path of ['second', 'third']) await update('versions', { url: url + path });
+  const page = await site.open('/links/versions');
+  await press(page, `Restore revision ${revision}`);
+  await expectText(page, 'Restored /versions');
+  expect(await site.visit('versions')).toBe(url);
+});
+
+test.each([
+  ['SVG', 'image/svg+xml'],
+  ['PNG', 'image/png'],
+])('the %s download scans as the short URL', async (format, type) => {
+  await create(`qr/${format}`);
+  const page = await site.open(`/links/qr/${format}`);
+  const [download] = await Promise.all([page.waitForEvent('download'), press(page, `Download ${format}`)]);
+  expect(download.suggestedFilename()).toBe(`qr-${format}.${format.toLowerCase()}`);
+  const scanner = await page.context().newPage();
+  await scanner.setContent(`<img src="data:${type};base64,${readFileSync(await download.path(), 'base64')}">`);
+  await scanner.addScriptTag({ path: createRequire(import.meta.url).resolve('jsqr') });
+  const scanned = await scanner.evaluate(`{
+    const canvas = new OffscreenCanvas(400, 400).getContext('2d');
+    canvas.drawImage(document.images[0], 0, 0, 400, 400);
+    jsQR(canvas.getImageData(0, 0, 400, 400).data, 400, 400).data;
+  }`);
+  expect(scanned).toBe(`https://go.example.com/qr/${format}`);
+});
+
+test('shows markup as text, and fits long values on a small phone', async () => {
+  const markup = '"><img src=x onerror=alert(1)>';
+  const code = 'w'.repeat(255);
+  await create(code, {
+    url: url + code,
+    title: markup + code,
+    tags: [markup, code.slice(0, 64)],
+    notes: `</textarea>${markup}`,
+  });
+  for (const route of [`/?tag=${encodeURIComponent(markup)}`, `/links/${code}`]) {
+    const page = await site.open(route, { viewport: { width: 320, height: 640 } });
+    await expectText(page, markup + code);
+    expect(await page.locator('main img').count()).toBe(0);
+    await expectAccessible(page);
+  }
+});
+
+test('is not served under an unknown host name without authentication', async () => {
+  const request = get(`${site.cluster.node(0).api}/console/`, { headers: { host: 'other.example' } });
+  expect((await once(request, 'response'))[0]).toHaveProperty('statusCode', 403);
+  request.destroy();
+});
+
+test('reports an unknown link and an unknown page', async () => {
+  await expectText(await site.open('/links/unknown'), 'Link not found');
+  await expectText(await site.open('/unknown'), 'Page not found');
+});
+
+test('keeps unsaved edits across navigation and a node crash', async () => {
+  await create('crash');
+  const page = await site.open('/links/crash');
+  await field(page, 'Title').fill('Unsaved');
+  await navigate(page, 'Trash');
+  await page.goBack();
+  await field(page, 'Title').waitFor();
+  await site.cluster.node(0).kill();
+  await press(page, 'Save changes');
+  await page.locator('form').getByText('The server is not responding').waitFor();
+  site.cluster.node(0).start();
+  await site.cluster.ready();
+  await press(page, 'Save changes');
+  await expectText(page, 'Saved /crash');
+  expect((await site.api.getLink({ code: 'crash' })).title).toBe('Unsaved');
+});

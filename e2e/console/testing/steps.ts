@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+// Steps and checks shared by the console tests. Elements are found by role and label, as users find them.
+import axe from 'axe-core';
+import type { Locator, Page } from 'playwright-core';
+import { expect } from 'vitest';
+
+export function field(page: Page, label: string): Locator {
+  return page.getByLabel(label, { exact: true });
+}
+
+export async function press(page: Page, name: string): Promise<void> {
+  await page.getByRole('button', { name, exact: true }).click();
+}
+
+export async function navigate(page: Page, name: string): Promise<void> {
+  await page.getByRole('navigation').getByRole('link', { name }).click();
+  await page.getByRole('heading', { name, level: 1 }).waitFor();
+}
+
+export async function expectText(page: Page, text: string | RegExp): Promise<void> {
+  await page.getByText(text).filter({ visible: true }).first().waitFor();
+}
+
+export async function signIn(page: Page, token: string): Promise<void> {
+  await field(page, 'API key or token').fill(token);
+  await press(page, 'Sign in');
+  await page.getByRole('button', { name: 'Sign out' }).waitFor();
+}
+
+/** Creates a link and returns the short URL that the console shows. */
+export async function shorten(page: Page, url: string): Promise<string> {
+  await field(page, 'Long URL').fill(url);
+  await press(page, 'Shorten');
+  return page.getByRole('form', { name: 'New link' }).getByRole('link').innerText();
+}
+
+export async function expectCodes(page: Page, codes: readonly string[]): Promise<void> {
+  const links = page.getByRole('listitem').getByRole('link');
+  const listed = async () => (await links.allTextContents()).map((text) => text.slice(text.indexOf('/') + 1));
+  await expect.poll(listed, { timeout: 30_000 }).toEqual(codes);
+}
+
+/** Runs axe-core with all of its default rules, and checks that the page does not scroll sideways. */
+export async function expectAccessible(page: Page): Promise<void> {
+  if (await page.evaluate('window.axe === undefined')) await page.evaluate(axe.source);
+  const { violations } = await page.evaluate<axe.AxeResults>(`axe.run({ resultTypes: ['violations'] })`);
+  const found = violations.flatMap(({ id, nodes }) =>
+    nodes.map((node) => `${id}: ${node.html} ${node.failureSummary}`),
+  );
+  expect.soft(found, page.url()).toEqual([]);
+  expect
+    .soft(await page.evaluate('document.documentElement.scrollWidth - innerWidth'), page.url())
+    .toBeLessThanOrEqual(0);
+}
