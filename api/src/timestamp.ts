@@ -4,10 +4,7 @@
 const form = /^(\d{4})-(\d{2})-(\d{2})[Tt ](\d{2}):(\d{2}):(\d{2})(?:[.,](\d+))?(?:[Zz]|([+-])(\d{2}):(\d{2}))$/;
 const minuteMs = 60_000;
 
-/**
- * Reads a date and time of RFC 3339 as milliseconds since 1970, rounded down; undefined when the text is something
- * else.
- */
+/** Parses an RFC 3339 timestamp to milliseconds since the Unix epoch, rounded down. Returns undefined if it is invalid. */
 export function parseTimestamp(text: string): number | undefined {
   const match = form.exec(text);
   if (match === null) return undefined;

@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes and reads ids of signed tokens. No node remembers what it has signed, so an id tells all that a denial needs.
+// Encodes the IDs of signed tokens. Nodes do not store these tokens, so the ID holds everything that revocation needs.
 
 export interface TokenId {
-  /** A hash of the id of the token for which it was issued. */
+  /** A hash of the issuer's principal ID. */
   readonly issuer: string;
   readonly issuedAtMs: number;
   readonly endsAtMs: number;
 }
 
-/** All replicas must apply the same, so other numbers need a feature level. */
+/** All replicas must apply the same limits, so changing them requires a feature level. */
 export const denialLimits = {
   idsOfIssuer: 256,
   ids: 1024,
   /** About twice the lines of a tokens file. */
   issuers: 2048,
-  /** A denial outlasts its token, for nodes whose clocks are behind. */
+  /** A revocation outlasts its token, for nodes whose clocks are behind. */
   marginMs: 5 * 60_000,
   /** No token lives longer. */
   tokenLifeMs: 24 * 60 * 60_000,

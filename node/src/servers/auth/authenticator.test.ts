@@ -16,7 +16,7 @@ test('a tokens file is read line by line', () => {
   ]);
 });
 
-test('a long name is cut to what the log keeps, between two characters', () => {
+test('a long name is truncated at a character boundary', () => {
   const [entry] = parseTokens(`api ${hash('a')} a${'ä'.repeat(100)}`);
   expect(entry?.name).toBe(`a${'ä'.repeat(63)}`);
 });
@@ -31,13 +31,13 @@ test.each([
   `live ${hash('a')} x | delete stream=a`,
   `limited ${hash('a')} x | watch code=a, append code=b`,
   `live ${hash('a')} x | watch key=%`,
-])('%j is refused by its line number alone', (line) => {
+])('%j is rejected with only its line number', (line) => {
   expect(() => parseTokens(`# first\n${line}`)).toThrow(
     'tokens file: line 2 must have the form "api|admin sha256hex name" or "limited',
   );
 });
 
-test('a token opens its scope, and admin opens both', () => {
+test('a token has its scope, and admin includes api', () => {
   const authenticator = newAuthenticator(() => parseTokens(file));
   const kindOf = (authorization: string | undefined, scope: 'api' | 'admin') =>
     authenticator.authenticate({ authorization, hasClientCertificate: true }, scope).kind;
@@ -50,14 +50,14 @@ test('a token opens its scope, and admin opens both', () => {
   }
 });
 
-test('an empty tokens file refuses all clients; no configuration admits all clients', () => {
+test('an empty tokens file rejects all clients; no configuration admits all clients', () => {
   const credentials = { authorization: 'Bearer a', hasClientCertificate: false };
   expect(newAuthenticator(() => []).authenticate(credentials, 'api').kind).toBe('unauthenticated');
   expect(newAuthenticator(undefined)).toMatchObject({ isConfigured: false });
   expect(newAuthenticator(undefined).authenticate(credentials, 'admin').kind).toBe('granted');
 });
 
-test('the tokens that count are those of the moment', () => {
+test('changes to the tokens take effect immediately', () => {
   let tokens = parseTokens(`admin ${hash('old')} one`);
   const authenticator = newAuthenticator(() => tokens);
   const kindOf = (token: string) =>
@@ -67,11 +67,11 @@ test('the tokens that count are those of the moment', () => {
   expect([kindOf('old'), kindOf('new')]).toEqual(['unauthenticated', 'granted']);
 });
 
-test.each(['', ' \n', 'two words', 'a\nb', 'ü'])('%j is no admin token', (text) => {
+test.each(['', ' \n', 'two words', 'a\nb', 'ü'])('%j is not a valid admin token', (text) => {
   expect(() => parseAdminToken(text)).toThrow('must contain one token');
 });
 
-test('a client certificate opens both scopes where they are accepted', () => {
+test('an accepted client certificate has both scopes', () => {
   const authenticator = newAuthenticator(undefined, true);
   const kindOf = (hasClientCertificate: boolean) =>
     authenticator.authenticate({ authorization: undefined, hasClientCertificate }, 'admin').kind;
@@ -90,7 +90,7 @@ test('without authentication the APIs stay on the loopback', () => {
   }
 });
 
-test.each(['limited', 'live'])('a token of scope %s is for its grants alone', (scope) => {
+test.each(['limited', 'live'])('a token with the %s scope has only its grants', (scope) => {
   const grants =
     'watch code=hello, watch prefix=colour/, watch creatorId=ann, read stream=news.*, append stream=news.ann, write code=new';
   const authenticator = newAuthenticator(() => parseTokens(`${scope} ${hash('a')} Ann’s page | ${grants}`));

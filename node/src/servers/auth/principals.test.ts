@@ -40,7 +40,7 @@ test('a signed token has its grants, the name of its issuer, and no scope', () =
   expect(authenticator.authenticate(of(token), 'api')).toMatchObject({ kind: 'forbidden' });
 });
 
-test('nobody gives away more than they have, neither permissions nor time', () => {
+test('a signed token exceeds neither the permissions nor the lifetime of its parent', () => {
   const { issue } = fixture();
   expect(() => issue('b', ['read prefix=colour/', 'read key=shape'])).toThrow('exceeds your permissions');
   const { token, expiresAtMs } = issue('b', ['read prefix=colour/'], 60);
@@ -48,7 +48,7 @@ test('nobody gives away more than they have, neither permissions nor time', () =
   expect(issue(token, ['read prefix=colour/red'], 900).expiresAtMs).toBe(expiresAtMs);
 });
 
-test('it ends by its time, and with the permissions of its issuer', () => {
+test('a signed token expires, and loses permissions that its issuer loses', () => {
   const { issue, ask, clock, file } = fixture();
   const { token } = issue('b', ['read prefix=colour/']);
   clock.now += 14 * minuteMs;
@@ -65,7 +65,7 @@ test('it ends by its time, and with the permissions of its issuer', () => {
   expect(ask(token, colour)).toEqual({ kind: 'unauthenticated' });
 });
 
-test('it ends with the key of its node, also within a request', () => {
+test('removing a signing key invalidates its tokens, also during a request', () => {
   const { issue, authenticator, of, signed } = fixture();
   const credentials = of(issue('a', ['read prefix=colour/']).token);
   expect(authenticator.authorize(credentials, [colour]).kind).toBe('granted');
@@ -77,7 +77,7 @@ test('it ends with the key of its node, also within a request', () => {
   ).toThrow('not in the cluster map');
 });
 
-test('a token of an unknown key may do nothing, and counts as ended until a day after its end', () => {
+test('a token with an unknown key is reported as expired until a day after its expiry', () => {
   const { issue, ask, signed, clock } = fixture();
   const { token } = issue('a', ['read prefix=colour/']);
   const forged = `${token.slice(0, -86)}${'A'.repeat(86)}`;
@@ -91,7 +91,7 @@ test('a token of an unknown key may do nothing, and counts as ended until a day 
   expect(ask(token)).toEqual({ kind: 'unauthenticated' });
 });
 
-test.each([0, 1, 2])('a token that was exchanged from node to node ends with the key of node %d', (removed) => {
+test.each([0, 1, 2])('a token derived through several nodes depends on the key of node %d', (removed) => {
   const privateKeys = [0, 1, 2].map(() => generateKeyPairSync('ed25519').privateKey);
   const publicKeys = privateKeys.map(publicKeyText);
   const nodes = privateKeys.map((key) => fixture(new TokenKeys(() => key)));
@@ -114,7 +114,7 @@ test.each([
   ['the admin token', 'admin token'],
   ['client certificates', 'client certificate'],
   ['another line, as far as the log keeps it', `${'x'.repeat(128)} one`],
-])('it ends with its line, although that has the name of %s', (_, name) => {
+])('removing a static token invalidates its signed tokens, even if it shares the name of %s', (_, name) => {
   const { issue, file, signed, of } = fixture();
   const other = `api ${hash('b')} ${'x'.repeat(128)} two`;
   file.text = `api ${hash('a')} ${name}\n${other}`;
@@ -137,11 +137,11 @@ const fixturePrincipal = {
 test.each([
   [['read key=a', 'fly'], 900, 'grants[1] must be a grant'],
   [Array.from({ length: 100 }, (_, i) => `read key=${'x'.repeat(30)}${i}`), 900, 'more than 4000 characters'],
-])('a wish beyond the limits is refused in words: %#', (grants, ttlSeconds, message) => {
+])('an invalid token request is rejected with a reason: %#', (grants, ttlSeconds, message) => {
   expect(() => fixture().issue('a', grants, ttlSeconds)).toThrow(message);
 });
 
-test('permissions are checked again without a walk through all tokens, and end with their line', () => {
+test('rechecks do not scan all tokens, and notice a removed token', () => {
   const { issue, signed, of, file } = fixture();
   const clients = [of('a'), of(issue('a', ['read prefix=colour/']).token)];
   let looks = 0;
@@ -161,7 +161,7 @@ test('permissions are checked again without a walk through all tokens, and end w
   expect(check()).toEqual(['unauthenticated', 'unauthenticated']);
 });
 
-test('a denied token is refused for good, in an open request too, with those that it has asked for and no others', () => {
+test('revocation affects open requests and derived tokens, but no other token', () => {
   const { issue, ask, signed, authenticator, of } = fixture();
   const grants = ['read prefix=colour/'];
   const [{ id, token, expiresAtMs }, neighbour] = [issue('a', grants), issue('a', grants)];
@@ -175,7 +175,7 @@ test('a denied token is refused for good, in an open request too, with those tha
   expect(ask(neighbour.token, colour).kind).toBe('granted');
 });
 
-test('a full list ends the older tokens of its issuer, which new ones mend', () => {
+test('an overflowing revocation list expires the older tokens of its issuer, but not new ones', () => {
   const { issue, ask, signed, clock } = fixture();
   const grants = ['read prefix=colour/'];
   const [{ token, expiresAtMs }, ofOther] = [issue('a', grants), issue('b', grants)];

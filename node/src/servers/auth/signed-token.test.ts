@@ -14,7 +14,7 @@ const claims = {
 const token = signToken(privateKey, claims);
 const knowsAll = () => true;
 
-test('what was signed is read again', () => {
+test('claims survive a round trip', () => {
   expect(readSignedToken(token, (key) => key === publicKeyText(publicKey))).toEqual({
     id: 'one',
     name: 'Ann’s page',
@@ -38,7 +38,7 @@ test('other programs can check the token', async () => {
   expect(await webcrypto.subtle.verify('Ed25519', key, Buffer.from(signature, 'base64url'), signed)).toBe(true);
 });
 
-test('nothing else counts: other keys, other claims, other algorithms, other lengths', () => {
+test('rejects other keys, claims, algorithms and lengths', () => {
   const [header = '', payload = '', signature = ''] = token.split('.');
   const encode = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString('base64url');
   const more = encode({ sub: 'Ann’s page', iss: 'line:a', via: [], grants: ['write prefix='], exp: 1_800_000_000 });

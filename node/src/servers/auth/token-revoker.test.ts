@@ -19,7 +19,7 @@ function fixture() {
   return { batches, revoke: async (caller: Principal, id: string) => revoker.revoke(caller, id, 1000) };
 }
 
-test('a token is denied by its issuer, an admin and itself, and by nobody else', async () => {
+test('only the issuer, an admin and the token itself can revoke a token', async () => {
   const { revoke, batches } = fixture();
   for (const other of [page(2), { ...shop, id: 'line:other' }])
     await expect(revoke(other, idOf(1))).rejects.toMatchObject({ kind: 'forbidden' });
@@ -27,11 +27,11 @@ test('a token is denied by its issuer, an admin and itself, and by nobody else',
   expect(batches).toEqual([[idOf(1)], [idOf(1)], [idOf(1)]]);
 });
 
-test.each(['', 'a.b', idOf(1e12)])('no node has issued %j', async (id) => {
+test.each(['', 'a.b', idOf(1e12)])('rejects the invalid ID %j', async (id) => {
   await expect(fixture().revoke(admin, id)).rejects.toMatchObject({ kind: 'invalid' });
 });
 
-test('pages that sign out together change the map once, and too many do not keep their server from denying', async () => {
+test('concurrent sign-outs share one map change, and cannot block revocations by the issuer', async () => {
   const { revoke, batches } = fixture();
   const waiting = Array.from({ length: denialLimits.idsOfIssuer }, async (_, i) => revoke(page(i), idOf(i)));
   await expect(revoke(page(999), idOf(999))).rejects.toMatchObject({ kind: 'overloaded' });

@@ -25,7 +25,7 @@ async function start(options: Partial<ApiServerOptions>) {
   };
 }
 
-it('a page of an origin that is named may ask first, and read results and errors, without credentials of the browser', async () => {
+it('a listed origin passes preflight and can read results and errors, without cookies', async () => {
   const ask = await start({ origins: ['*', named] });
   const allowed = {
     'access-control-allow-origin': named,
@@ -43,7 +43,7 @@ it('a page of an origin that is named may ask first, and read results and errors
   expect(await ask('DELETE', { origin: named })).toEqual({ status: 401, ...allowed });
 });
 
-it.each([[['*']], [['*', named]]])('with the origins %j, no other page may', async (origins) => {
+it.each([[['*']], [['*', named]]])('with the origins %j, other origins are not allowed', async (origins) => {
   const ask = await start({ origins });
   for (const origin of ['https://b.example', 'https://a.example:8443', 'http://localhost:3000', 'null', '*']) {
     expect(await ask('OPTIONS', { origin, ...asking })).toEqual({ status: 405 });
@@ -51,7 +51,7 @@ it.each([[['*']], [['*', named]]])('with the origins %j, no other page may', asy
   }
 });
 
-it('without tokens no page may, whether it is named or not', async () => {
+it('without authentication, no origin is allowed', async () => {
   const ask = await start({ origins: ['*', named], authenticator: newAuthenticator(undefined) });
   for (const origin of [named, 'https://b.example', 'http://localhost:3000']) {
     expect(await ask('OPTIONS', { origin, ...asking })).toEqual({ status: 405 });

@@ -60,7 +60,7 @@ describe('links', () => {
     expect(statuses.filter((status) => status === 409)).toHaveLength(999);
   });
 
-  test('a batch answers each row in its place', async () => {
+  test('a batch returns results in request order', async () => {
     await api.ask('POST', '/api/v1/links', { body: { url, code: 'taken' } });
     const links = [{ url, code: 'new' }, { url, code: 'taken' }, { url: 'nonsense' }, { url }];
     const { status, body } = await api.ask('POST', '/api/v1/links:batch', { body: { links } });
@@ -102,7 +102,7 @@ describe('links', () => {
     expect((await api.ask('DELETE', '/api/v1/links/c', { headers: { 'if-match': '"1"' } })).status).toBe(412);
   });
 
-  test('Idempotency-Key gives the first answer again and refuses another request', async () => {
+  test('Idempotency-Key replays the first response and rejects a different request', async () => {
     const headers = { 'idempotency-key': 'k' };
     const first = await api.ask('POST', '/api/v1/links', { body: { url }, headers });
     expect((await api.ask('POST', '/api/v1/links', { body: { url }, headers })).body).toEqual(first.body);
@@ -153,8 +153,8 @@ async function sendThenRead(text: string): Promise<string> {
   return answer;
 }
 
-describe('the small print of HTTP', () => {
-  test('HEAD is answered as GET, without the body', async () => {
+describe('HTTP details', () => {
+  test('HEAD returns the headers of GET', async () => {
     await api.ask('POST', '/api/v1/links', { body: { url, code: 'a' } });
     for (const path of ['/openapi.json', '/api/v1/links/a', '/api/v1/links/none']) {
       const [get, head] = [await api.ask('GET', path), await api.ask('HEAD', path)];
@@ -165,7 +165,7 @@ describe('the small print of HTTP', () => {
     expect((await api.ask('HEAD', '/api/v1/links:batch')).status).toBe(405);
   });
 
-  test('the absolute form of a target means the same, and any Host is taken', async () => {
+  test('absolute request targets and any Host are accepted', async () => {
     const get = (target: string, host: string) =>
       sendThenRead(`GET ${target} HTTP/1.1\r\nHost: ${host}\r\nConnection: close\r\n\r\n`);
     expect(await get('http://go.example.com/openapi.json?x', 'a')).toMatch(/^HTTP\/1\.1 200 /);
@@ -211,7 +211,7 @@ describe('bad input', () => {
     expect(answer).toMatchObject({ status: 422, body: { field: '__proto__' } });
   });
 
-  test('what is no JSON is 400, another type is 415, a large body is 413', async () => {
+  test('invalid JSON is 400, another type is 415, a large body is 413', async () => {
     expect((await api.ask('POST', '/api/v1/links', { body: '{"url":' })).body).toMatchObject(problem('malformed', 400));
     const asText = await api.ask('POST', '/api/v1/links', { body: '{}', headers: { 'content-type': 'text/plain' } });
     expect(asText.body).toMatchObject(problem('unsupported-media-type', 415));
@@ -236,7 +236,7 @@ describe('bad input', () => {
     }
   });
 
-  test('1,001 links in a batch are refused before they are looked at', async () => {
+  test('a batch of 1,001 links is rejected before processing', async () => {
     const links = Array.from({ length: 1001 }, () => ({ url }));
     expect((await api.ask('POST', '/api/v1/links:batch', { body: { links } })).status).toBe(422);
     expect(api.shards.calls).toEqual([]);
@@ -251,14 +251,14 @@ describe('failures', () => {
     expect(answer.headers.get('retry-after')).toBe('1');
   });
 
-  test('a shard that never answers is 503 after the deadline, not a hang', async () => {
+  test('an unresponsive shard causes 503 at the deadline', async () => {
     const impatient = await startApi({ timeoutMs: 1 });
     impatient.shards.gate = new Promise(() => {});
     expect((await impatient.ask('GET', '/api/v1/links/a')).body).toMatchObject(problem('timeout', 503));
     await impatient.server.close();
   });
 
-  test('a defect is 500 without details, and is reported', async () => {
+  test('an internal error is 500 without details, and is reported', async () => {
     api.shards.read = async () => Promise.reject(new TypeError('secret'));
     const answer = await api.ask('GET', '/api/v1/links/a');
     expect(answer.body).toMatchObject(problem('internal', 500));
@@ -268,7 +268,7 @@ describe('failures', () => {
 });
 
 describe('tokens', () => {
-  test('without a valid token there is nothing but the description', async () => {
+  test('only the OpenAPI document is available without a valid token', async () => {
     for (const token of [undefined, 'wrong', '']) {
       const answer = await api.ask('GET', '/api/v1/links/a', { token });
       expect(answer.body).toMatchObject(problem('unauthenticated', 401));
@@ -278,7 +278,7 @@ describe('tokens', () => {
     expect(api.shards.calls).toEqual([]);
   });
 
-  test('administration wants the scope admin', async () => {
+  test('administration requires the admin scope', async () => {
     const path = '/api/v1/admin/nodes/aaaaaaaaaaaaaaaa:remove';
     expect((await api.ask('POST', path)).body).toMatchObject(problem('forbidden', 403));
     expect((await api.ask('POST', path, { token: adminToken })).status).toBe(202);
@@ -321,7 +321,7 @@ test('a connection may be idle for as long as the option says', async () => {
 });
 
 describe('drain', () => {
-  test('finishes what was asked, closes kept connections and takes no new ones', async () => {
+  test('completes requests in flight, closes idle connections and accepts no new ones', async () => {
     const gate = Promise.withResolvers<void>();
     api.shards.gate = gate.promise;
     const port = Number(new URL(api.origin).port);
@@ -340,7 +340,7 @@ describe('drain', () => {
     await expect(fetch(api.origin)).rejects.toThrow('fetch failed');
   });
 
-  test('does not wait for the rest of a refused request', async () => {
+  test('does not wait for the body of a rejected request', async () => {
     const socket = connect(Number(new URL(api.origin).port), '127.0.0.1');
     socket.write('POST /openapi.json HTTP/1.1\r\nHost: a\r\nContent-Length: 100\r\n\r\nbegin');
     await new Promise((resolve) => socket.once('data', resolve));

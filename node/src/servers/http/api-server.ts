@@ -19,7 +19,7 @@ import { checkHost, checkOrigin } from '../shared/host-check.ts';
 import type { HostPolicy } from '../shared/host-check.ts';
 import { HttpListener } from '../shared/http-listener.ts';
 import { requestTarget } from '../shared/request-target.ts';
-import { HttpError, problemAnswer } from './error-body.ts';
+import { HttpError, problemResponse } from './error-body.ts';
 import type { Handlers } from './handler.ts';
 import { apiHandlers } from './handlers.ts';
 import type { ApiServices } from './handlers.ts';
@@ -101,7 +101,7 @@ export class ApiServer {
       result = await this.#respond(message, cors !== undefined);
     } catch (error) {
       if (!(error instanceof ServiceError) && !(error instanceof HttpError)) onError(error);
-      const { body, ...head } = problemAnswer(error);
+      const { body, ...head } = problemResponse(error);
       result = { ...head, text: JSON.stringify(body) };
     }
     const outcome = result.status < 400 ? 'ok' : result.status < 500 ? 'clientError' : 'serverError';

@@ -52,7 +52,7 @@ test.each([
   ['GET', '/keys?prefix=colour'],
   ['GET', '/keys'],
   ['GET', '/cluster'],
-])('without the grant, %s %s says the same whether or not the thing is there', async (method, path, body?: unknown) => {
+])('without the grant, %s %s does not reveal whether the resource exists', async (method, path, body?: unknown) => {
   const answers = await Promise.all(
     ['secret', 'nothing'].map(async (name) => {
       const sent =
@@ -65,7 +65,7 @@ test.each([
   expect(answers[0]).toEqual(answers[1]);
 });
 
-test('grants for a creator are for creating and listing its links, not for one of them', async () => {
+test('creatorId grants allow creating and listing links, but not access by code', async () => {
   const created = await api.ask('POST', '/api/v1/links', { token: pageToken, body: { url, creatorId: 'ann' } });
   const path = `/api/v1/links/${(created.body as { readonly code: string }).code}`;
   const answers = await Promise.all([

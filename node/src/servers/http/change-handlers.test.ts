@@ -108,7 +108,7 @@ it.each<[string, number, string, unknown]>([
   ],
   ['two requests in one part', 422, 'parts[1]', { deleteLink: { code: 'old' }, deleteKey: { key: 'old' } }],
   ['a request that is no part', 422, 'parts[1]', { toString: {} }],
-])('names the part that it refuses: %s', async (_what, status, field, part) => {
+])('names the rejected part: %s', async (_what, status, field, part) => {
   const producer = { id: 'p', epoch: 0, sequence: 0 };
   await api.ask('POST', '/api/v1/links', { body: { code: 'old', url } });
   await change([{ appendStream: { stream: '{old}', messages: [1], create: true, producer } }]);
@@ -116,12 +116,12 @@ it.each<[string, number, string, unknown]>([
   expect(await api.ask('GET', '/api/v1/keys/old')).toMatchObject({ status: 404 });
 });
 
-it('refuses a body that is no list, an empty one and one that is too long', async () => {
+it('rejects a body that is not an array, is empty or is too long', async () => {
   for (const body of [{}, { parts: [] }, [], Array.from({ length: 101 }, () => ({ deleteKey: { key: 'a' } }))])
     expect(await change(body)).toMatchObject({ status: 422 });
 });
 
-it('waits for the level from which on there are streams', async () => {
+it('requires the feature level of streams', async () => {
   api.shards.level = 2;
   const answer = await change([{ putKey: { key: 'a', value: '' } }]);
   api.shards.level = 3;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides the status, the headers and the body of error answers of the HTTP API.
+// Converts errors to HTTP responses with problem details (RFC 9457).
 import type { Json } from '@shortlink/api/operation.ts';
 import { httpProblems, problemType } from '@shortlink/api/problems.ts';
 import type { HttpProblemKind } from '@shortlink/api/problems.ts';
@@ -9,7 +9,7 @@ import type { ErrorKind } from '@shortlink/common/errors.ts';
 
 export type Problem = Json<typeof problemSchema>;
 
-/** An error that exists in the HTTP API only; `headers` are added to the answer. */
+/** An error that exists only over HTTP. `headers` are added to the response. */
 export class HttpError extends Error {
   override readonly name = 'HttpError';
   readonly kind: HttpProblemKind;
@@ -25,19 +25,25 @@ export class HttpError extends Error {
 const retryAfterMs = 1000;
 
 export interface ProblemResponse {
-  readonly problem: Problem;
+  readonly status: number;
+  readonly body: Problem;
   readonly headers: Readonly<Record<string, string>>;
 }
 
-/** Makes the answer to a request that failed. Unexpected errors are in the log only, not in the answer. */
+/** The details of an unexpected error are never sent to the client. */
 export function problemResponse(error: unknown): ProblemResponse {
+  const { problem, headers } = describe(error);
+  return { status: problem.status, headers: { 'content-type': 'application/problem+json', ...headers }, body: problem };
+}
+
+function describe(error: unknown): { readonly problem: Problem } & Pick<ProblemResponse, 'headers'> {
   if (error instanceof HttpError) {
     const { status, title } = httpProblems[error.kind];
     const problem = { type: problemType(error.kind), title, status, detail: error.message, retryable: false };
     return { problem, headers: error.headers };
   }
   if (!(error instanceof ServiceError))
-    return { problem: problemOf('internal', 'see the log of the node'), headers: {} };
+    return { problem: problemOf('internal', "an unexpected error occurred; see the node's log"), headers: {} };
   const problem = problemOf(error.kind, error.message, error.field);
   const headers: Record<string, string> = {};
   if (problem.status === 503) headers['retry-after'] = String(Math.ceil((error.retryAfterMs ?? retryAfterMs) / 1000));
@@ -45,23 +51,12 @@ export function problemResponse(error: unknown): ProblemResponse {
   return { problem, headers: { ...headers, ...(error.ageMs === undefined ? {} : ageHeader(error.ageMs)) } };
 }
 
-/** Returns the header that says how old a stale answer is at most. */
+/** Reports the maximum age of a stale response. */
 export function ageHeader(ageMs: number): { readonly age: string } {
   return { age: String(Math.ceil(ageMs / 1000)) };
 }
 
-/** The same as a whole answer. */
-export function problemAnswer(error: unknown): {
-  readonly status: number;
-  readonly headers: Readonly<Record<string, string>>;
-  readonly body: Problem;
-} {
-  const { problem, headers } = problemResponse(error);
-  const type = { 'content-type': 'application/problem+json' };
-  return { status: problem.status, headers: { ...type, ...headers }, body: problem };
-}
-
-/** Makes the error of one link or shard of a batch. */
+/** Describes the failure of one link or shard of a batch. */
 export function problemOfError(error: ServiceError): Problem {
   return problemOf(error.kind, error.message, error.field);
 }

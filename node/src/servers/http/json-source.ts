@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds values in the text of valid JSON, so that numbers which JavaScript cannot hold stay as they were written.
-// A reviver of JSON.parse is told the source too, but takes seconds for a body full of numbers.
+// Extracts source text from valid JSON, which preserves numbers that JavaScript cannot represent.
+// A JSON.parse reviver also receives the source, but takes seconds for a body full of numbers.
 
 const stringOrSpace = /("[^"\\]*(?:\\.[^"\\]*)*")|[ \t\r\n]+/g;
 
-/** Removes the white space between tokens. The other functions take such a text. */
+/** Removes whitespace between tokens. The other functions expect compact JSON. */
 export function compactJson(text: string): string {
   return text.replaceAll(stringOrSpace, '$1');
 }
 
-/** Returns the texts of the elements of an array, or of the members of an object. */
+/** Returns the source of each array element or object member. */
 export function itemsOf(text: string): readonly string[] {
   const items: string[] = [];
   let depth = 0;
@@ -28,7 +28,7 @@ export function itemsOf(text: string): readonly string[] {
   return items;
 }
 
-/** Returns the text of a field of an object: the last one of its name, as for JSON.parse. Empty without it. */
+/** Returns the source of a field's value, or an empty string. As in JSON.parse, the last duplicate wins. */
 export function fieldOf(text: string, name: string): string {
   for (const member of itemsOf(text).toReversed()) {
     const colon = closingQuote(member, 0) + 1;

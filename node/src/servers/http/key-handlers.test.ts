@@ -43,7 +43,7 @@ it.each([
   [{ value: 'a', valueBase64: 'YQ==' }, 'exactly one of value and valueBase64 is required'],
   [{ valueBase64: 'a b' }, 'valueBase64 must be padded Base64'],
   [{ valeu: 'a' }, 'valeu is not a known field; expected one of: value, valueBase64'],
-])('refuses %j in words', async (body, detail) => {
+])('rejects %j with a reason', async (body, detail) => {
   expect(await api.ask('PUT', path, { body })).toMatchObject({ status: 422, body: { detail } });
 });
 
@@ -51,13 +51,13 @@ it.each([
   [{ 'if-match': '*' }, 'If-Match'],
   [{ 'if-none-match': '"5"' }, 'If-None-Match'],
   [{ 'if-match': '"5"', 'if-none-match': '*' }, 'If-None-Match'],
-])('refuses a condition that it cannot check, and writes nothing: %o', async (headers, field) => {
+])('rejects an unsupported condition, and writes nothing: %o', async (headers, field) => {
   const answer = await api.ask('PUT', '/api/v1/keys/missing', { body: { value: 'x' }, headers });
   expect(answer).toMatchObject({ status: 422, body: { field } });
   expect(await api.ask('GET', '/api/v1/keys/missing')).toMatchObject({ status: 404 });
 });
 
-it.each(['*', '"5"'])('refuses a deletion with If-None-Match: %s, and keeps the key', async (value) => {
+it.each(['*', '"5"'])('rejects a deletion with If-None-Match: %s, and keeps the key', async (value) => {
   const kept = '/api/v1/keys/kept';
   await api.ask('PUT', kept, { body: { value: 'x' } });
   const answer = await api.ask('DELETE', kept, { headers: { 'if-none-match': value } });

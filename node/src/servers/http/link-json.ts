@@ -3,7 +3,7 @@ import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { attributesOf } from '@shortlink/common/link-attributes.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 
-/** Makes the JSON object of a link, as all answers have it. */
+/** The JSON representation of a link in responses and watch events. */
 export function linkJson(link: Link) {
   return {
     code: link.code,

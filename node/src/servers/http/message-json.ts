@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Gives the messages of a stream, and pages of them, their form in JSON.
+// Serializes stream messages as JSON.
 import { bytesFields } from '@shortlink/api/bytes-fields.ts';
 import { fromUtf8, toHex } from '@shortlink/common/bytes.ts';
 import { isJson } from '@shortlink/common/json-type.ts';
@@ -8,7 +8,6 @@ import type { NumberedMessage } from '../../services/streams/stream-page.ts';
 import { formatPosition } from '../../services/streams/stream-position.ts';
 import type { StreamUpdate } from '../../services/streams/stream-update.ts';
 
-/** Returns the text of a page. */
 export function messagePageJson({ page: { head, messages, next, isAtEnd }, gone, position }: StreamUpdate): string {
   const rest = {
     nextNumber: next,
@@ -21,7 +20,6 @@ export function messagePageJson({ page: { head, messages, next, isAtEnd }, gone,
   return withField(rest, 'messages', `[${messages.map((one) => messageJson(head, one)).join(',')}]`);
 }
 
-/** Returns the text of a message. */
 export function messageJson(
   { settings }: StreamHead,
   { number, timeMs, headers, value, parts }: NumberedMessage,
@@ -34,7 +32,7 @@ export function messageJson(
   if (parts !== undefined)
     return JSON.stringify({ ...json, large: { size: parts.bytes, sha256: toHex(parts.sha256) } });
   if (!isJson(settings.contentType)) return JSON.stringify({ ...json, ...bytesFields('value', value) });
-  // It was checked when it was appended. Parsed and written again, large numbers would change, and many levels overflow the stack.
+  // The append validated it. Parsing it again would round large numbers and could overflow the stack.
   return withField(json, 'value', fromUtf8(value));
 }
 

@@ -40,7 +40,7 @@ describe('the document', () => {
     }
   });
 
-  test('says what may happen to every operation: success, and being turned away', () => {
+  test('documents success and the common errors for every operation', () => {
     for (const { operation } of operations()) {
       const statuses = Object.keys(asObject(operation['responses'])).map(Number);
       expect(statuses.filter((status) => status < 400)).toHaveLength(1);

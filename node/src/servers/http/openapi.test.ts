@@ -80,7 +80,7 @@ async function expectAnswer(
   produced.add(`${id} ${answer.status}`);
 }
 
-describe('the code keeps what the document says', () => {
+describe('responses match the OpenAPI document', () => {
   const link = '/api/v1/links/c';
   const large = { url: 'a'.repeat(5_000_000) };
 
@@ -253,7 +253,7 @@ describe('the code keeps what the document says', () => {
       await expectAnswer('listChunks', 422, { query });
   });
 
-  test('jobs over the objects of chunks begin, go on, and end', async () => {
+  test('chunk jobs', async () => {
     await expectAnswer('getChunkJob', 404);
     await expectAnswer('getChunkJob', 412, { on: storeless });
     await expectAnswer('collectChunks', 412, { body: {}, on: storeless });
@@ -305,7 +305,7 @@ describe('the code keeps what the document says', () => {
     api.shards.adminResponse = undefined;
   });
 
-  test('every operation with a body refuses what is no JSON, what is too large and what has another type', async () => {
+  test('every operation with a body rejects invalid JSON, oversized bodies and other content types', async () => {
     for (const { path: template, operation } of operations()) {
       if (!('requestBody' in operation)) continue;
       const id = String(operation['operationId']);
@@ -316,7 +316,7 @@ describe('the code keeps what the document says', () => {
     }
   });
 
-  test('every scoped operation wants a token, and fails as documented when the shards do', async () => {
+  test('every scoped operation requires a token, and fails as documented when the shards do', async () => {
     const bodies: Readonly<Record<string, unknown>> = {
       createLink: { url, code: 'e' },
       collectChunks: {},
@@ -358,7 +358,7 @@ describe('the code keeps what the document says', () => {
     api.shards.formed = true;
   });
 
-  test('paths that are no UTF-8 are malformed', async () => {
+  test('paths that are not UTF-8 are malformed', async () => {
     for (const id of ['getLink', 'deleteLink']) await expectAnswer(id, 400, { path: '/api/v1/links/%ff' });
     for (const id of ['getKey', 'putKey', 'deleteKey'])
       await expectAnswer(id, 400, { path: '/api/v1/keys/%ff', ...(id === 'putKey' ? { body: { value: 'v' } } : {}) });
@@ -373,7 +373,7 @@ describe('the code keeps what the document says', () => {
     await expectAnswer('getDescription', 200, { token: undefined });
   });
 
-  test('nothing is documented that never happens', () => {
+  test('every documented status can occur', () => {
     const documented = operations().flatMap(({ operation }) =>
       Object.keys(asObject(operation['responses'])).map((status) => `${String(operation['operationId'])} ${status}`),
     );

@@ -18,7 +18,7 @@ async function start(clusterId?: string) {
   return api;
 }
 
-it.each([path, `${path}/1`])('GET %s renews the time of life', async (asked) => {
+it.each([path, `${path}/1`])('GET %s refreshes the TTL', async (asked) => {
   const { ask, streams, shards } = await start();
   expect((await ask('GET', asked)).status).toBe(200);
   await expect.poll(async () => (await streams.head('a', options))?.usedMs).toBe(shards.nowMs);
@@ -54,7 +54,7 @@ it.each([
   }
 });
 
-it('a change names the message that has too many levels', async () => {
+it('a transaction names a message that is nested too deeply', async () => {
   const { ask } = await start();
   const deep = `${'['.repeat(100_000)}${']'.repeat(100_000)}`;
   const body = `[{"appendStream":{"stream":"b","create":true,"messages":[1,${deep}]}}]`;

@@ -12,7 +12,7 @@ afterEach(async () => api.server.close());
 const path = '/api/v1/tokens';
 const grants = ['watch code=hello'];
 
-test('a token is issued for 15 minutes, which ends by itself', async () => {
+test('a token expires after 15 minutes by default', async () => {
   const beforeMs = Date.now();
   const { status, headers, body } = await api.ask('POST', path, { body: { grants } });
   expect([status, headers.get('set-cookie')]).toEqual([200, null]);
@@ -27,7 +27,7 @@ test('a token is issued for 15 minutes, which ends by itself', async () => {
   expect(ttlMs > 890_000 && ttlMs < 960_000).toBe(true);
 });
 
-test('scripts cannot read the token of a cookie, and browsers send it to this site alone, for a day after its end', async () => {
+test('the cookie is HttpOnly and SameSite=Strict, and outlives its token by a day', async () => {
   const { headers, body } = await api.ask('POST', path, { body: { grants, cookie: true, ttlSeconds: 60 } });
   expect(headers.get('set-cookie')).toMatch(
     /^shortlink-token=[\w.-]+; Path=\/; Max-Age=864(?:5\d|60); HttpOnly; SameSite=Strict$/,
@@ -35,7 +35,7 @@ test('scripts cannot read the token of a cookie, and browsers send it to this si
   expect(Object.keys(body as object)).toEqual(['id', 'expiresAt', 'ttlSeconds']);
 });
 
-test('a page over TLS gets a cookie for TLS alone, also for other sites when it is of one', async () => {
+test('an HTTPS page gets a Secure cookie, which is partitioned if the page is cross-site', async () => {
   const attributes = async (site: string): Promise<readonly string[] | undefined> => {
     const asked = { origin: 'https://app.example', 'sec-fetch-site': site };
     const { headers } = await api.ask('POST', path, { body: { grants, cookie: true }, headers: asked });

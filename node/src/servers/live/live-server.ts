@@ -9,7 +9,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import type { HostPort } from '@shortlink/common/host-port.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
-import { HttpError, problemAnswer } from '../http/error-body.ts';
+import { HttpError, problemResponse } from '../http/error-body.ts';
 import { contentEncodingProblem } from '../shared/body-encoding.ts';
 import { corsHeaders, originsWithoutTokens, preflightHeaders } from '../shared/cors.ts';
 import { endResponse } from '../shared/end-response.ts';
@@ -145,7 +145,7 @@ export class LiveServer {
   }
 
   async #sendProblem(message: IncomingMessage, response: ServerResponse, error: unknown): Promise<void> {
-    const { status, headers, body } = problemAnswer(error);
+    const { status, headers, body } = problemResponse(error);
     const text = JSON.stringify(body);
     // An unread request body would be parsed as the next request.
     if (!message.complete) response.setHeader('connection', 'close');

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ServiceError } from '@shortlink/common/errors.ts';
 
-/** Time after the deadline in which a service may still answer; then the server answers. */
+/** How long after the deadline a service may still return its own result. */
 const graceMs = 1000;
 
-/** Ends a request that hangs. Usually services keep the deadline themselves. */
+/** Fails a request that hangs. Services normally enforce the deadline themselves. */
 export async function withDeadline<T>(work: Promise<T>, timeoutMs: number): Promise<T> {
   const { promise, reject } = Promise.withResolvers<never>();
   const timer = setTimeout(() => {

@@ -3,8 +3,8 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ReadOptions } from '../../ports/shards.ts';
 
 /**
- * Reads with the consistency that a client asks for. Returns also the age of a stale answer, which is that of its oldest part. An
- * error has it as well: that there is no such link is an answer.
+ * Runs a read and, if it was stale, returns the age of its oldest part. Errors carry the age too, because "not found"
+ * can also be stale.
  * @throws ServiceError
  */
 export async function readWithAge<T>(

@@ -2,7 +2,7 @@
 // Builds the success and error responses of the Durable Streams protocol.
 import { STATUS_CODES } from 'node:http';
 import { formatPlace } from '../../../services/streams/stream-offset.ts';
-import { problemAnswer } from '../../http/error-body.ts';
+import { problemResponse } from '../../http/error-body.ts';
 import type { LongBody } from './body.ts';
 
 export type Headers = Readonly<Record<string, string>>;
@@ -33,7 +33,7 @@ export function noStream(): Refusal {
 /** Converts an error to a problem response (RFC 9457). */
 export function failureAnswer(error: unknown): StreamAnswer {
   if (!(error instanceof Refusal)) {
-    const { status, headers, body } = problemAnswer(error);
+    const { status, headers, body } = problemResponse(error);
     // The protocol uses 400 for every invalid request.
     const known = status === 422 ? 400 : status;
     return { status: known, headers, body: JSON.stringify({ ...body, status: known }) };

@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runs the typed client of release 0.2 against a current node, and compares raw responses with those of a 0.2 node.
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import type { TestContext } from 'vitest';
+import { connect } from '../client/src/index.ts';
+import { streamsReady } from '../e2e/harness/streams-ready.ts';
+import { TestCluster } from '../e2e/harness/test-cluster.ts';
+import { releasedTree } from './tools/released-tree.ts';
+import { commitOf } from './tools/releases.ts';
+
+/** The first run installs the release. */
+const options = { timeout: 10 * 60_000 };
+const url = 'https://example.com/';
+
+async function release({ skip }: Pick<TestContext, 'skip'>): Promise<string> {
+  const tree = await releasedTree(commitOf('0.2.0'));
+  return 'missing' in tree ? skip(tree.missing) : tree.path;
+}
+
+async function collect<T>(items: AsyncIterable<T>): Promise<T[]> {
+  const all: T[] = [];
+  for await (const item of items) all.push(item);
+  return all;
+}
+
+it('the 0.2 client works with a current node, and its updates keep title, tags and notes', options, async (context) => {
+  const released = (await import(join(await release(context), 'client/src/index.ts'))) as { connect: typeof connect };
+  await using cluster = await TestCluster.start({ nodes: 1 });
+  const settings = { nodes: [cluster.node(0).api], timeoutMs: 60_000 };
+  const [old, current] = [released.connect(settings), connect(settings)];
+  expect(old).not.toHaveProperty('api');
+
+  const attributes = { title: 'Title', tags: ['a', 'b'], notes: 'Notes' };
+  const { revision } = await current.links.create({ url, code: 'team/a', creatorId: 'ann', ...attributes });
+  await old.links.update('team/a', { url: `${url}new`, expiresAt: null }, { ifRevision: revision });
+  await old.change([{ updateLink: { code: 'team/a', disabled: true } }]);
+  expect(await current.links.get('team/a')).toMatchObject({ url: `${url}new`, disabled: true, ...attributes });
+
+  const plain = await old.links.create({ url, creatorId: 'ann' });
+  expect(await collect(old.links.list('ann'))).toMatchObject([{ code: 'team/a' }, plain]);
+  await expect(old.links.create({ url, code: 'team/a' })).rejects.toMatchObject({ status: 409, kind: 'conflict' });
+  await expect(old.links.delete('team/a', { ifRevision: revision })).rejects.toMatchObject({ status: 412 });
+  await old.links.delete(plain.code);
+  await expect(old.links.get(plain.code)).rejects.toMatchObject({ status: 410, kind: 'gone' });
+
+  for (const key of ['a/b c', '..']) {
+    await old.keys.set(key, 'value', { ifRevision: 0 });
+    expect(await collect(old.keys.list(key))).toEqual([await old.keys.get(key)]);
+    expect(await old.keys.delete(key)).toMatchObject({ existed: true });
+    expect(await old.keys.get(key)).toBeUndefined();
+  }
+
+  const stream = old.stream<string>('news/today');
+  await stream.appendAll(['a', 'b', 'c']);
+  await stream.set(4, 'd');
+  await stream.keep({ messages: 100 });
+  await stream.trim(2);
+  expect(await stream.deleteMessage(3)).toBe(true);
+  expect(await stream.get(2)).toMatchObject({ value: 'b' });
+  expect(await collect(stream.read())).toEqual(['b', 'd']);
+  await stream.close();
+  await stream.delete();
+
+  const watch = old.watch({ links: ['team/a'] });
+  expect((await watch.next()).value).toMatchObject({ changes: [{ value: { disabled: true } }] });
+  await watch.return(undefined);
+  await old.denyToken((await old.issueToken({ grants: ['watch code=a'] })).id);
+});
+
+type Request = readonly [line: string, body?: unknown];
+
+const oddValues = [null, '', 'x', 0, -1, 1.5, 1e20, true, [], {}];
+
+/** Returns the valid request, then variants in which one field is missing or has an odd value. */
+function variants(line: string, valid: object, wrap = (body: object): unknown => body): Request[] {
+  const changed = [...Object.keys(valid), 'unknown'].flatMap((name) =>
+    [undefined, ...oddValues].map((value) => ({ ...valid, [name]: value })),
+  );
+  return [valid, ...changed].map((body) => [line, wrap(body)]);
+}
+
+const expiresAt = '2999-01-01 00:00:00,5+01:00';
+const append = { stream: 's', create: true, contentType: 'application/json', ttlSeconds: 9999 };
+const requests: readonly Request[] = [
+  ...variants('POST /links', { url, code: 'a', expiresAt, creatorId: 'ann' }),
+  ...variants('POST /links:batch', { url, codeLength: 9 }, (link) => ({ links: [link] })),
+  ...variants('PATCH /links/a', { url, expiresAt, disabled: false }),
+  ...variants('PUT /keys/k', { valueBase64: '/w==' }),
+  ...variants('POST /changes', { key: 'new', value: 'v', ifRevision: 0 }, (putKey) => [{ putKey }]),
+  ...variants('POST /changes', append, (fields) => [{ appendStream: { ...fields, messages: [1] } }]),
+  ...variants('PATCH /streams/s', { keepMessages: 100 }),
+  ...variants('POST /tokens', { grants: ['watch code=a'], ttlSeconds: 60, cookie: false }),
+  ...variants('POST /admin/nodes/0123456789abcdef:hold', { operatorEpoch: 0, durationMs: 1000 }),
+  ...oddValues.map((part): Request => ['POST /changes', [part]]),
+  ...[
+    '/links?creatorId=ann&limit=',
+    '/keys?limit=',
+    '/chunks?shard=',
+    '/streams/s/messages?from=',
+    '/streams/s/messages/',
+    '/links/a?ignored=',
+  ].flatMap((path) =>
+    ['1', '0', '-1', 'x', '1.0', '99999', '1&limit=1'].map((value): Request => [`GET ${path}${value}`]),
+  ),
+  ...[
+    'GET /links',
+    'GET /streams',
+    'GET /streams/s',
+    'PUT /links/a',
+    'GET /nothing',
+    'DELETE /keys/k',
+    'DELETE /links/a',
+    'GET /links/a',
+  ].map((line): Request => [line]),
+];
+
+/** Keeps what programs rely on: the status, the error kind and field, and the names and types of all fields. */
+async function outcome(api: string, [line, body]: Request): Promise<unknown> {
+  const [method = '', path = ''] = line.split(' ');
+  const content =
+    body === undefined ? {} : { headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
+  const response = await fetch(`${api}/api/v1${path}`, { method, ...content });
+  const shape: unknown = JSON.parse((await response.text()) || 'null', (name, value: unknown) =>
+    typeof value === 'object' || ['type', 'field', 'status'].includes(name) ? value : typeof value,
+  );
+  return { status: response.status, shape };
+}
+
+it('a current node accepts and rejects the same requests as a 0.2 node', options, async (context) => {
+  await using old = await TestCluster.start({ nodes: 1, program: join(await release(context), 'node/bin/shortlink') });
+  await using current = await TestCluster.start({ nodes: 1 });
+  const nodes = [old.node(0), current.node(0)];
+  await streamsReady(nodes.map(({ live }) => live));
+  // Waits until both nodes have published their signing keys.
+  for (const { api } of nodes)
+    await connect({ nodes: [api], timeoutMs: 60_000 }).issueToken({ grants: ['read key=a'] });
+  for (const request of requests) {
+    const [before, after] = await Promise.all(nodes.map(async ({ api }) => outcome(api, request)));
+    expect.soft(after, JSON.stringify(request)).toEqual(before);
+  }
+});

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { hasOpenssl, makePair } from '@shortlink/common/testing/certificates.ts';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { connect } from '../../client/src/index.ts';
+import type { Api } from '../../client/src/index.ts';
+import { startBrowser } from '../harness/browser.ts';
+import { cli } from '../harness/command-line.ts';
+import { findNginx, startNginx } from '../harness/nginx.ts';
+import { TestCluster } from '../harness/test-cluster.ts';
+
+const adminToken = 'admin-test-token';
+const url = 'https://example.com/';
+const patiently = { timeout: 60_000 };
+let folder: string;
+let cluster: TestCluster;
+
+beforeAll(async () => {
+  folder = mkdtempSync(join(tmpdir(), 'shortlink-api-keys-'));
+  writeFileSync(join(folder, 'token'), adminToken);
+  cluster = await TestCluster.start({ nodes: 3, shards: 2, set: [`auth.adminTokenFile=${folder}/token`] });
+}, 120_000);
+afterAll(async () => {
+  await cluster[Symbol.asyncDispose]();
+  rmSync(folder, { recursive: true });
+});
+
+function as(token: string, node = 0): Api.Methods {
+  return connect({ nodes: [cluster.node(node).api], token, timeoutMs: 60_000 }).api;
+}
+
+async function newMember(name: string): Promise<Api.CreatedApiKey> {
+  return as(adminToken).createApiKey({ body: { name, role: 'member' } });
+}
+
+it("hides a member's links from other members in search, tags, history and the trash", async () => {
+  const [ann, bob] = [as((await newMember('ann')).token), as((await newMember('bob')).token)];
+  await ann.createLink({ body: { url, code: 'ann', tags: ['shared'] } });
+  for (const code of ['bob', 'bob-deleted']) await bob.createLink({ body: { url, code, tags: ['shared', 'secret'] } });
+  await bob.deleteLink({ code: 'bob-deleted' });
+  await expect
+    .poll(async () => bob.searchLinks(), patiently)
+    .toMatchObject({ complete: true, links: [{ code: 'bob' }] });
+
+  expect((await ann.searchLinks({ q: 'example' })).links).toMatchObject([{ code: 'ann' }]);
+  expect((await ann.listTags()).tags).toEqual([{ tag: 'shared', count: 1 }]);
+  expect((await ann.searchLinks({ creatorId: 'bob' })).links).toEqual([]);
+  expect((await ann.listTags({ creatorId: 'bob' })).tags).toEqual([]);
+  for (const query of [{}, { creatorId: 'bob' }]) expect((await ann.listTrash(query)).links).toEqual([]);
+  for (const code of ['bob', 'bob-deleted']) {
+    await expect(ann.linkHistory({ code })).rejects.toMatchObject({ status: 404 });
+    await expect(ann.restoreLink({ body: { code } })).rejects.toMatchObject({ status: 404 });
+  }
+  expect((await bob.listTrash()).links).toMatchObject([{ code: 'bob-deleted', removedBy: 'bob' }]);
+});
+
+it('signs a browser in behind nginx with TLS and a path prefix, and ignores a page on another port', async ({
+  skip,
+}) => {
+  const nginx = await findNginx();
+  if ('why' in nginx || !hasOpenssl()) return skip('nginx and openssl are required');
+  makePair(folder, 'shortlink');
+  const settings = { folder, basePort: cluster.basePort, prefix: '/apps/links' };
+  await using proxy = await startNginx(nginx.path, settings);
+  await using otherPort = await startNginx(nginx.path, settings);
+  await using browser = await startBrowser(skip);
+  const page = await browser.newPage({ ignoreHTTPSErrors: true });
+  const headers = { 'x-shortlink-session': '1', 'content-type': 'application/json' };
+  /** Returns the status, or 0 if the browser blocks the request. */
+  const send = async (method: string, path: string, body?: object): Promise<number> =>
+    page.evaluate(
+      async ({ target, ...init }) =>
+        fetch(target, { ...init, credentials: 'include' }).then(
+          ({ status }) => status,
+          () => 0,
+        ),
+      { target: `${proxy.url}/api/v1${path}`, method, headers, body: body === undefined ? null : JSON.stringify(body) },
+    );
+
+  await page.goto(`${proxy.url}/openapi.json`);
+  expect(await send('POST', '/session', { token: (await newMember('cy')).token })).toBe(200);
+  expect(await page.context().cookies()).toMatchObject([{ path: '/apps/links/api/v1', secure: true, httpOnly: true }]);
+  // nginx sends each request to the next node.
+  for (const code of ['cy1', 'cy2', 'cy3']) expect(await send('POST', '/links', { url, code })).toBe(201);
+
+  await page.goto(`${otherPort.url}/openapi.json`);
+  expect(await send('DELETE', '/links/cy1')).toBe(0);
+  await page.goto(`${proxy.url}/openapi.json`);
+  expect(await send('GET', '/links/cy1')).toBe(200);
+  expect(await send('DELETE', '/session')).toBe(204);
+  expect(await send('GET', '/session')).toBe(401);
+});
+
+it('accepts a key on all listeners, closes its watches when it is revoked, and survives kill -9', async () => {
+  const kept = await newMember('dee');
+  const grants = ['read prefix=', 'write prefix='];
+  const { id, token } = await as(adminToken).createApiKey({ body: { name: 'app', grants } });
+  const signed = await as(token).issueToken({ body: { grants } });
+  const grpc = ['--grpc', cluster.node(1).grpc, '--token', token];
+  expect(await cli(cluster, 'set', 'k', 'v', ...grpc)).toMatchObject({ exitCode: 0 });
+  const watch = async (one = '', node = 0): Promise<Response> =>
+    fetch(`${cluster.node(node).live}/api/v1/watch?key=k&access_token=${one}`);
+  const watches = [await watch(token, 1), await watch(signed.token, 2)];
+  expect(watches.map(({ status }) => status)).toEqual([200, 200]);
+
+  expect(await cli(cluster, 'api-key', 'revoke', id, '--token', adminToken)).toMatchObject({ exitCode: 0 });
+  await Promise.allSettled(watches.map(async (response) => response.text()));
+  expect((await watch(signed.token, 2)).status).toBe(401);
+
+  await Promise.all(cluster.nodes.map(async (node) => node.kill()));
+  for (const node of cluster.nodes) node.start();
+  await cluster.ready();
+  await expect(as(token, 2).getSession()).rejects.toMatchObject({ status: 401 });
+  expect(await as(kept.token, 2).getSession()).toMatchObject({ name: 'dee', role: 'member' });
+});

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, test } from 'vitest';
+import { importsOf } from './imports.ts';
+import { readSource, sourceFiles } from './tree.ts';
+
+const cache = new Map<string, readonly string[]>();
+
+/** Ignores types, dynamic imports and worker entry points, none of which load at startup. */
+function eagerImports(file: string): readonly string[] {
+  const imports =
+    cache.get(file) ??
+    importsOf(file, readSource(file).replaceAll(/\b(?:import|new URL)\(/g, '('))
+      .filter(({ isTypeOnly, isInside, target }) => !isTypeOnly && (isInside || target === 'zod'))
+      .map(({ target }) => target);
+  cache.set(file, imports);
+  return imports;
+}
+
+function loadsZod(entry: string): boolean {
+  const loaded = new Set([entry]);
+  for (const file of loaded) if (file.endsWith('.ts')) for (const target of eagerImports(file)) loaded.add(target);
+  return loaded.has('zod');
+}
+
+test('only the thread that serves the HTTP API loads Zod at startup', () => {
+  const threads = sourceFiles().filter((path) => /^node\/src\/threads\/[^/]+-thread\.ts$/.test(path));
+  expect(['node/src/main.ts', 'node/src/cli/commands.ts', ...threads].filter(loadsZod)).toEqual(['node/src/main.ts']);
+});
