@@ -9,7 +9,9 @@ import type { Api } from '../../client/src/index.ts';
 import { startBrowser } from '../harness/browser.ts';
 import { cli } from '../harness/command-line.ts';
 import { findNginx, startNginx } from '../harness/nginx.ts';
+import { folderStore } from '../harness/object-stores.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
+import { eventually } from '../harness/wait.ts';
 
 const adminToken = 'admin-test-token';
 const url = 'https://example.com/';
@@ -48,7 +50,8 @@ it("hides a member's links from other members in search, tags, history and the t
   expect((await ann.listTags()).tags).toEqual([{ tag: 'shared', count: 1 }]);
   expect((await ann.searchLinks({ creatorId: 'bob' })).links).toEqual([]);
   expect((await ann.listTags({ creatorId: 'bob' })).tags).toEqual([]);
-  for (const query of [{}, { creatorId: 'bob' }]) expect((await ann.listTrash(query)).links).toEqual([]);
+  expect((await ann.listTrash()).links).toEqual([]);
+  await expect(ann.listTrash({ creatorId: 'bob' })).rejects.toMatchObject({ status: 403 });
   for (const code of ['bob', 'bob-deleted']) {
     await expect(ann.linkHistory({ code })).rejects.toMatchObject({ status: 404 });
     await expect(ann.restoreLink({ body: { code } })).rejects.toMatchObject({ status: 404 });
@@ -114,4 +117,47 @@ it('accepts a key on all listeners, closes its watches when it is revoked, and s
   await cluster.ready();
   await expect(as(token, 2).getSession()).rejects.toMatchObject({ status: 401 });
   expect(await as(kept.token, 2).getSession()).toMatchObject({ name: 'dee', role: 'member' });
+});
+
+it('restores keys and revocations from a backup', async () => {
+  await using store = folderStore();
+  const set = [
+    `auth.adminTokenFile=${folder}/token`,
+    `objectStore.url=${store.url}`,
+    ...store.set,
+    'chunks.checkpointEveryMs=1000',
+  ];
+  await using lost = await TestCluster.start({ nodes: 1, shards: 1, set });
+  const client = (token: string): Api.Methods => connect({ nodes: [lost.node(0).api], token, timeoutMs: 60_000 }).api;
+  const create = async (name: string) => client(adminToken).createApiKey({ body: { name, role: 'viewer' } });
+  const [kept, revoked] = [await create('kept'), await create('revoked')];
+  // Both keys move into a chunk, so the revocation has to override an older row.
+  expect(await cli(lost, 'shard', 'upload', '--all', '--wait', '--token', adminToken)).toMatchObject({ exitCode: 0 });
+  await client(adminToken).revokeApiKey({ id: revoked.id });
+  const revokedAtMs = performance.now();
+  await eventually('a checkpoint after the revocation', async () => {
+    const metrics = await (await fetch(`${lost.node(0).ops}/metrics`)).text();
+    const ageSeconds = Number(/^shortlink_node_checkpoint_age_seconds\S* (\S+)/m.exec(metrics)?.[1]);
+    // Metrics lag by up to two seconds.
+    return ageSeconds * 1000 < performance.now() - revokedAtMs - 3000;
+  });
+  await lost.kill();
+
+  const { basePort } = lost;
+  const data = join(folder, 'restored');
+  const flags = [
+    '--from',
+    store.url,
+    '--data',
+    data,
+    '--nodes',
+    '1',
+    '--base-port',
+    String(basePort),
+    ...set.flatMap((one) => ['--set', one]),
+  ];
+  expect(await cli(lost, 'cluster', 'rebuild', ...flags)).toMatchObject({ exitCode: 0, err: '' });
+  await using restored = await TestCluster.open({ data, basePort, nodes: 1 });
+  expect((await cli(restored, 'whoami', '--token', kept.token)).out).toContain('viewer');
+  await expect(client(revoked.token).getSession()).rejects.toMatchObject({ status: 401 });
 });

@@ -159,6 +159,8 @@ describe('a member', () => {
     ['GET /links/CODE'],
     ['PATCH /links/CODE', { disabled: true }],
     ['DELETE /links/CODE'],
+    ['GET /links:history?code=CODE'],
+    ['POST /links:restore', { code: 'CODE' }],
     ['POST /changes', [{ updateLink: { code: 'CODE', disabled: true, ifRevision: 99 } }]],
     ['POST /changes', [{ deleteLink: { code: 'CODE' } }]],
   ])("cannot tell another creator's link from a missing one: %s", async (request, body?: unknown) => {

@@ -15,6 +15,7 @@ import { ageHeader } from './error-body.ts';
 import { JsonText } from './handler.ts';
 import type { Context } from './handler.ts';
 import { headerOptionsOf, isNotModified } from './request-headers.ts';
+import { checkQueryEncoding } from './router.ts';
 import type { RouteMatch } from './router.ts';
 
 export interface ApiRequest extends RouteMatch {
@@ -85,6 +86,7 @@ function parametersOf({ id, operation, pathValues, query }: ApiRequest): Record<
   // A redirect passes the query on unchanged, and its target validates it.
   if (operation.response.status === 307) return {};
   const { parameters = {} } = operation;
+  if (!lenientOperations.has(id)) checkQueryEncoding(query);
   const queryValues = new URLSearchParams(query);
   const known = Object.keys(parameters).filter((name) => !isPathParameter(operation, name));
   const field = [...queryValues.keys()].find((name) => !known.includes(name));

@@ -83,6 +83,8 @@ test.each([
   ['/links/a', { host: 'other.example' }, {}, 200],
   ['/links/a', { host: 'other.example' }, { strictHostCheck: true }, 403],
   ['/links/a?cacheBuster=1', {}, {}, 200],
+  ['/links:trash?creatorId=M%FCller', {}, {}, 400],
+  ['/links:trash?creatorId=M%C3%BCller%', {}, {}, 200],
   ['/session?cacheBuster=1', {}, {}, 422],
 ])('GET %s with headers %j and options %j returns %d', async (path, headers, options, status) => {
   const call = request(`${(await start(options)).origin}/api/v1${path}`, { headers, agent: false }).end();

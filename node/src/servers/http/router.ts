@@ -50,10 +50,18 @@ function patternOf(template: string): RegExp {
   return new RegExp(`^${source}$`);
 }
 
+/** URLSearchParams would silently replace invalid UTF-8. @throws ServiceError malformed */
+export function checkQueryEncoding(query: string): void {
+  for (const pair of query.split('&')) {
+    const [name = ''] = pair.split('=');
+    for (const [escapes] of pair.matchAll(/(?:%[\da-f]{2})+/gi)) decode(escapes, name);
+  }
+}
+
 function decode(text: string, field: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
-    throw new ServiceError('malformed', `${field} in the path must be percent-encoded UTF-8`, { field });
+    throw new ServiceError('malformed', `${field} must be percent-encoded UTF-8`, { field });
   }
 }
