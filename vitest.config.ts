@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 
 /** Scenarios on Kubernetes, by how much of them is wanted; each level has those of the levels before it. */
@@ -18,7 +19,8 @@ const withoutProcesses = {
   unstubEnvs: true,
   unstubGlobals: true,
   fsModuleCache: true,
-  maxWorkers: '100%',
+  // Some tests wait for sockets and child processes.
+  maxWorkers: availableParallelism() + 1,
   exclude: ['**/node_modules/**', '**/*.s3.test.ts', '**/*.helm.test.ts'],
   setupFiles: ['tools/ci/property-seed.ts'],
   testTimeout: 30_000,
@@ -28,8 +30,8 @@ const withoutProcesses = {
 };
 /** CI keeps the message of a failure, and a failure among real nodes may never come again: the message shows the values. */
 const chaiConfig = { truncateThreshold: 600 };
-/** Tests that replace modules with `vi.mock` need a module registry of their own. */
-const mocked = 'node/**/*.mocked.test.ts';
+/** Tests that replace modules with `vi.mock`, or read their global state, need a module registry of their own. */
+const isolated = '{client,node}/**/*.isolated.test.ts';
 const alerts = 'e2e/monitoring/{rules,health-tiles}.e2e.ts';
 
 // `unit` and `operator` are everything that needs no process of its own. `charts` renders charts with Helm and tries their alerts.
@@ -43,11 +45,11 @@ export default defineConfig({
           name: 'unit',
           include: ['{api,client,common,console,proto,node,e2e,bench,compat,fuzz,tools}/**/*.test.ts'],
           ...withoutProcesses,
-          exclude: [...withoutProcesses.exclude, mocked],
+          exclude: [...withoutProcesses.exclude, isolated],
         },
       },
       {
-        test: { name: 'unit-mocked', include: [mocked], ...withoutProcesses, isolate: true },
+        test: { name: 'unit-isolated', include: [isolated], ...withoutProcesses, isolate: true },
       },
       {
         test: { name: 'operator', include: ['operator/**/*.test.ts'], ...withoutProcesses },

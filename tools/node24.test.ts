@@ -50,5 +50,5 @@ test('where the program does not start, its C library is named', () => {
   writeFileSync(program, '#!/lib64/no-such-loader\n');
   const env = { PATH: `${checkout}:/usr/bin:/bin` };
   const { stderr } = spawnSync('/bin/sh', [join(checkout, 'tools/bin/node24')], { encoding: 'utf8', env });
-  expect(stderr).toMatch(/^shortlink: .* needs glibc 2\.28 or newer, which Alpine lacks$/m);
+  expect(stderr).toMatch(/^shortlink: .* requires glibc 2\.28 or newer, which Alpine lacks$/m);
 });

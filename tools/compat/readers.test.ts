@@ -48,7 +48,7 @@ test('operations, their parameters, schemas, statuses and headers are read', () 
   const today = altered(
     document,
     ['"operationId":"getLink"', '"operationId":"readLink"'],
-    ['"name":"If-Match","in":"header"', '"name":"If-Match","in":"header","required":true'],
+    ['"name":"If-Match"', '"name":"If-Match","required":true'],
     ['"/api/v1/links:batch"', '"/api/v1/links:many"'],
     ['"409":', '"408":'],
     ['"Location":', '"Place":'],

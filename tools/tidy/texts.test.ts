@@ -4,7 +4,7 @@ import { isGenerated, readSource, sourceFiles } from './tree.ts';
 
 const maxLines = 400;
 
-const ours = sourceFiles().filter((path) => !isGenerated(path));
+const ours = sourceFiles().filter((path) => !isGenerated(path) && !/\.(?:png|gz|zst)$/.test(path));
 const code = ours.filter((path) => /\.tsx?$/.test(path));
 
 /** Returns `path:line text` for each line that matches. */

@@ -7,6 +7,8 @@ import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { SqliteIndex } from '../adapters/search/sqlite-index.ts';
+import { freshLink } from '../core/statemachine/rows/link.ts';
 import { DiskCacheFiles } from '../adapters/chunk-files/disk-cache-files.ts';
 import { GrpcFixture } from '../adapters/peers/testing/grpc-fixture.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
@@ -128,10 +130,22 @@ const components: Readonly<Record<string, Component>> = {
         .toBe(expected && utf8(expected).toString());
     },
   },
+  'the search index': {
+    takes: ['search.maxLinks'],
+    use: async ({ search }) => {
+      const index = new SqliteIndex(':memory:', 'test', search.maxLinks);
+      closers.push(async () => index.close());
+      const link = { url: 'https://example.com/', creatorId: 'ann', expiresAtMs: undefined };
+      const links = [1, 2].map((n) => freshLink({ ...link, code: `c${n}`, createdAtMs: Date.UTC(2030, n), revision: n }));
+      index.update({ shard: 1, progress: { logIndex: 1, scanAfter: undefined }, links, removedCodes: [] });
+      expect(index.find({}, 10)).toHaveLength(Math.min(2, search.maxLinks));
+    },
+  },
   'the engine': {
     takes: [
       'node.weight',
       'links.codeLength',
+      'links.historyDays',
       'shards.initial',
       'shards.replicas',
       'shards.streams',

@@ -21,7 +21,7 @@ describe('fewer replicas before the cluster has formed', () => {
     await degradedAfter({ replicas: 5, image });
     expect(await degradedAfter({ replicas: 3 })).toMatchObject({
       reason: 'Refused',
-      message: expect.stringMatching(/all 5 pods .* delete the ShortLinkCluster and its volume claims/),
+      message: expect.stringMatching(/all 5 initial pods .* delete the ShortLinkCluster and its volume claims/),
     });
     await scene.want({ image: undefined });
     expect((await scene.settle()).status?.replicas).toBe(3);

@@ -8,7 +8,7 @@ import { cells } from './cells.ts';
 export function linkText(link: Link): string {
   const fields = Object.entries(link);
   // Further lines of a note are indented, so that they cannot be mistaken for fields.
-  const indent = ' '.repeat(Math.max(...fields.map(([name]) => name.length)) + 2);
+  const indent = ' '.repeat(Math.max(0, ...fields.map(([name]) => name.length)) + 2);
   const shown = (value: unknown) =>
     Array.isArray(value) ? value.join(', ') : textOf(value)?.replaceAll('\n', `\n${indent}`);
   return renderPairs(Object.fromEntries(fields.map(([name, value]) => [name, shown(value)])));

@@ -50,7 +50,7 @@ test('the length counts bytes, before and after the encoding', () => {
   expect(outcome(base + 'ü'.repeat(4090))).toContain('at most 8192 bytes');
   expect(outcome(base + 'ü'.repeat(2000))).toContain('at most 8192 bytes after percent-encoding');
   const telephone = parseDestination(`tel:1${' '.repeat(4000)}1`, { ...policy, schemes: new Set(['tel']) });
-  expect(telephone).toEqual({ ok: false, reason: 'is at most 8192 bytes after percent-encoding' });
+  expect(telephone).toEqual({ ok: false, reason: 'must be at most 8192 bytes after percent-encoding' });
 });
 
 interface UrlCase {

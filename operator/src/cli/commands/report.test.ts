@@ -147,7 +147,7 @@ describe('report', () => {
     });
     const path = join(folder, 'eve');
     const { err } = await eve.run(`report -f ${path}`);
-    expect(err).toContain('skipped:nodes: nodes is forbidden');
+    expect(err).toContain('skipped: nodes: nodes is forbidden');
     expect(err).toContain('you do not have permission to read Secret s3');
     expect(readFileSync(join(path, 'README.txt'), 'utf8')).toContain(
       'its values were redacted only where they look like secrets',

@@ -42,7 +42,7 @@ async function checkpointed(chunks: ChunkCluster): Promise<void> {
   await chunks.until('a checkpoint', () => chunks.objects('/checkpoints/').length > count);
 }
 
-/** A cluster with 30 links in chunks, and five more links and a deletion in a checkpoint. */
+/** A cluster with 30 links in chunks, and five more links and a deletion with its history record in a checkpoint. */
 async function oldCluster(options: Partial<ChunkClusterOptions> = {}): Promise<ChunkCluster> {
   const old = await ChunkCluster.start({ nodes: 3, ...options });
   await load(old, 'a', 30);
@@ -85,7 +85,7 @@ describe('a cluster that was rebuilt from its objects', () => {
     const made = await rebuild(old, {}, 3);
     const { report } = made;
     expect(report).toMatchObject({ problems: [], damaged: [], adopted: false });
-    expect(report.shards).toMatchObject([{ shard: 1, checkpointRows: 7, asOfMs: expect.any(Number) as number }]);
+    expect(report.shards).toMatchObject([{ shard: 1, checkpointRows: 8, asOfMs: expect.any(Number) as number }]);
     const { map } = await readBackup(rebuildContext(old.bucket, old.cluster.nowMs, dedup++), report.clusterId);
     expect(map.level, 'older programs could not read its rows').toBe(newestLevel);
     const fresh = await started(old, made);

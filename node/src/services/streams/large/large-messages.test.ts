@@ -123,7 +123,8 @@ it('the parts of a node that has died are freed after an hour', async () => {
       yield* pieces(2 * mib);
       await new Promise(() => undefined);
     })(),
-  );
+    // The stalled upload times out after this test has ended.
+  ).catch(() => undefined);
   await expect.poll(() => shards.storedBytes, patiently).toBeGreaterThan(1.9 * mib);
   shards.nowMs += 1000 * (uncommittedTtlSeconds - 1);
   await janitor.round();
