@@ -12,13 +12,13 @@ async function fuzz(...args: readonly string[]): Promise<string> {
   return stdout;
 }
 
-it('finds no malformed input that a parser does not survive', async () => {
+it('finds no malformed input that a parser does not survive', { tags: ['slow'] }, async () => {
   await expect(fuzz('--runs', '150')).resolves.toContain(' 0 faults');
-}, 300_000);
+});
 
-it('finds mistakes that were planted in copies of parsers', async () => {
+it('finds mistakes that were planted in copies of parsers', { tags: ['slow'] }, async () => {
   await expect(fuzz('--mutants')).resolves.toContain(' 0 missed');
-}, 300_000);
+});
 
 it('counts the rounds of loops that may be endless', () => {
   expect(countedLoops('for (let i = 0; i < text(";)"); i++) {}')).toBe(

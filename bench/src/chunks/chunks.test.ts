@@ -36,7 +36,7 @@ describe('the links of the benchmark', () => {
 });
 
 describe('a measured chunk', () => {
-  it('has parts whose sizes add up, and returns the links that are looked up', async () => {
+  it('has parts whose sizes add up, and returns the links that are looked up', { tags: ['slow'] }, async () => {
     const path = join(folder, 'links.chunk');
     const built = buildChunk(links, path);
     const sizes = sizesOf(links, built.summary);

@@ -17,7 +17,7 @@ describe('a simulation', { timeout: 600_000 }, () => {
     expect(other.traceHash).not.toBe(first.traceHash);
   });
 
-  it('does real work without violations', async () => {
+  it('does real work without violations', { tags: ['slow'] }, async () => {
     const { violations, answered, faults, committedEntries } = await simulate({ seed: 5, faultyUs });
     expect(violations).toEqual([]);
     expect(answered).toBeGreaterThan(50);
@@ -25,7 +25,7 @@ describe('a simulation', { timeout: 600_000 }, () => {
     expect(faults.size).toBeGreaterThan(0);
   });
 
-  it('moves rows through all stages of a chunk’s life', async () => {
+  it('moves rows through all stages of a chunk’s life', { tags: ['slow'] }, async () => {
     const { violations, retired, chunkEvents } = await simulate({ seed: 3, faultyUs: 60_000_000 });
     expect(violations).toEqual([]);
     expect(retired).toBeGreaterThan(5);
@@ -41,7 +41,7 @@ describe('a simulation', { timeout: 600_000 }, () => {
       expect(chunkEvents.get(event) ?? 0).toBeGreaterThan(0);
   });
 
-  it('repairs a damaged object, and rebuilds a cluster whose machines are all lost', async () => {
+  it('repairs a damaged object, and rebuilds a cluster whose machines are all lost', { tags: ['slow'] }, async () => {
     const profileOf = (random: SimRandom): Profile => ({
       ...productionProfileOf(random),
       isScrubbed: true,
@@ -53,7 +53,7 @@ describe('a simulation', { timeout: 600_000 }, () => {
     expect(marks.get('no cluster forms beside another one')).toBeGreaterThan(0);
   });
 
-  it('writes histories that other checkers can read', async () => {
+  it('writes histories that other checkers can read', { tags: ['slow'] }, async () => {
     const { history } = await simulate({ seed: 3, faultyUs: 5_000_000 });
     const [header, ...lines] = history.toJsonl('kv').trimEnd().split('\n');
     expect(JSON.parse(header ?? '')).toEqual({ history: 'kv', version: 1 });

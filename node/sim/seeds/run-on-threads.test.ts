@@ -5,7 +5,7 @@ import type { PostedResult } from './run-on-threads.ts';
 
 it(
   'threads share the seeds, and finish those that they have begun when the time is over',
-  { timeout: 600_000 },
+  { tags: ['slow'] },
   async () => {
     const results: PostedResult[] = [];
     const settings = { seconds: 1, isProduction: true };

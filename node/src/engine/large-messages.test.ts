@@ -32,34 +32,38 @@ function storedBytes({ deps: { kv } }: Engine): number {
   return kv.scan('state', range, { limit: 10_000 }).reduce((sum, { value }) => sum + value.length, 0);
 }
 
-it('20 MiB arrive whole although the leader fails in the middle, and are freed on all nodes when they are deleted', async () => {
-  const cluster = await clusterWithStreams();
-  const [failed = 0] = leadersOf(cluster);
-  const [writer = 0, reader = 0] = [0, 1, 2].filter((i) => i !== failed);
-  const { streams, large } = servingThread(engineAt(cluster, writer));
-  const followed = servingThread(engineAt(cluster, reader));
-  await during(cluster, streams.append('films', { create, messages: [] }, options));
-  const loseLeader = (taken: number): void => {
-    if (taken === 10 * mib) cluster.crash(failed, 0);
-  };
-  const message = { headers: [], pieces: film(20 * mib, loseLeader) };
-  const result = await during(cluster, large.append('films', {}, message, options));
-  expect(result).toMatchObject({ verdict: 'done', first: 1 });
-  expect(leadersOf(cluster).filter((i) => i !== failed)).toHaveLength(1);
+it(
+  '20 MiB arrive whole although the leader fails in the middle, and are freed on all nodes when they are deleted',
+  { tags: ['slow'] },
+  async () => {
+    const cluster = await clusterWithStreams();
+    const [failed = 0] = leadersOf(cluster);
+    const [writer = 0, reader = 0] = [0, 1, 2].filter((i) => i !== failed);
+    const { streams, large } = servingThread(engineAt(cluster, writer));
+    const followed = servingThread(engineAt(cluster, reader));
+    await during(cluster, streams.append('films', { create, messages: [] }, options));
+    const loseLeader = (taken: number): void => {
+      if (taken === 10 * mib) cluster.crash(failed, 0);
+    };
+    const message = { headers: [], pieces: film(20 * mib, loseLeader) };
+    const result = await during(cluster, large.append('films', {}, message, options));
+    expect(result).toMatchObject({ verdict: 'done', first: 1 });
+    expect(leadersOf(cluster).filter((i) => i !== failed)).toHaveLength(1);
 
-  const page = await during(cluster, followed.streams.read('films', 0, query));
-  const found = defined(page?.messages[0], 'message');
-  const digest = await during(cluster, digestOf(followed.large.valueOf('films', found, query)));
-  expect(digest).toBe(await digestOf(film(20 * mib)));
-  expect(digest).toBe(Buffer.from(found.parts?.sha256 ?? []).toString('hex'));
+    const page = await during(cluster, followed.streams.read('films', 0, query));
+    const found = defined(page?.messages[0], 'message');
+    const digest = await during(cluster, digestOf(followed.large.valueOf('films', found, query)));
+    expect(digest).toBe(await digestOf(film(20 * mib)));
+    expect(digest).toBe(Buffer.from(found.parts?.sha256 ?? []).toString('hex'));
 
-  expect(storedBytes(engineAt(cluster, reader))).toBeGreaterThan(20 * mib);
-  await during(cluster, streams.change('films', { action: 'erase', number: 1 }, options));
-  const [leader = 0] = leadersOf(cluster).filter((i) => i !== failed);
-  await during(cluster, servingThread(engineAt(cluster, leader)).janitor.round());
-  cluster.start(failed);
-  await cluster.until('room on all nodes', () => cluster.engines.every((engine) => storedBytes(engine) < 10_000));
-});
+    expect(storedBytes(engineAt(cluster, reader))).toBeGreaterThan(20 * mib);
+    await during(cluster, streams.change('films', { action: 'erase', number: 1 }, options));
+    const [leader = 0] = leadersOf(cluster).filter((i) => i !== failed);
+    await during(cluster, servingThread(engineAt(cluster, leader)).janitor.round());
+    cluster.start(failed);
+    await cluster.until('room on all nodes', () => cluster.engines.every((engine) => storedBytes(engine) < 10_000));
+  },
+);
 
 it('nothing is left of a message whose writer goes away in the middle', async () => {
   const cluster = await clusterWithStreams();

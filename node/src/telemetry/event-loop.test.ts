@@ -38,7 +38,7 @@ test('a thread that was quiet shows how long it is blocked', async () => {
   expect(seconds).toBeGreaterThan(0.25);
 });
 
-test('a thread that is busy all the time shows it as well', async () => {
+test('a thread that is busy all the time shows it as well', { tags: ['slow'] }, async () => {
   const seconds = await longestDelay(async (watch) => {
     for (let round = 0; round < 3; round++) {
       block();

@@ -99,7 +99,7 @@ async function makeCopy(files: DiskChunkFiles, content: Uint8Array): Promise<voi
   await file.finish();
 }
 
-it('answers while a thread makes a chunk and does not pause', () => {
+it('answers while a thread makes a chunk and does not pause', { tags: ['slow'] }, () => {
   const port = cold.connect((other) => ({ type: 'serve', port: other }));
   const wanted = rowAt(777);
   port.postMessage([query(wanted)]);

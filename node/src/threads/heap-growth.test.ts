@@ -14,7 +14,7 @@ async function collections(): Promise<number> {
   return count;
 }
 
-test('a large heap is collected after far less garbage than V8 would allow', { timeout: 120_000 }, async () => {
+test('a large heap is collected after far less garbage than V8 would allow', { tags: ['slow'] }, async () => {
   const byDefault = await collections();
   limitHeapGrowth();
   expect(await collections()).toBeGreaterThan(1.5 * byDefault);

@@ -13,7 +13,7 @@ async function collections(worker: Worker): Promise<number> {
 }
 
 describe('a thread with room for garbage', () => {
-  it('is not collected as a whole before the room is full, and threads after it are', async () => {
+  it('is not collected as a whole before the room is full, and threads after it are', { tags: ['slow'] }, async () => {
     const roomy = await collections(startWithHeapHeadroom(1024, start));
     const after = await collections(start());
     expect(roomy).toBe(0);

@@ -13,18 +13,14 @@ async function collections(): Promise<[Collected, Collected]> {
   return both;
 }
 
-test(
-  'threads that become idle together shrink their heaps, but not in a short pause',
-  { timeout: 240_000 },
-  async () => {
-    keepOptimizedCode();
-    for (const [first, later] of await Promise.all([collections(), collections()])) {
-      expect(first.share).toBeLessThan(0.5);
-      expect(later.share).toBeLessThan(0.5);
-      expect(later.looks).toBeGreaterThanOrEqual(30);
-    }
-  },
-);
+test('threads that become idle together shrink their heaps, but not in a short pause', { tags: ['slow'] }, async () => {
+  keepOptimizedCode();
+  for (const [first, later] of await Promise.all([collections(), collections()])) {
+    expect(first.share).toBeLessThan(0.5);
+    expect(later.share).toBeLessThan(0.5);
+    expect(later.looks).toBeGreaterThanOrEqual(30);
+  }
+});
 
 test('V8 knows the flag that keeps it from shrinking heaps by itself', { timeout: 60_000 }, () => {
   const script = `import(${JSON.stringify(import.meta.resolve('./idle-heap.ts'))}).then((heap) => heap.keepOptimizedCode())`;

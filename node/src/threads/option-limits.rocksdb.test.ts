@@ -7,16 +7,16 @@ import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { SqliteIndex } from '../adapters/search/sqlite-index.ts';
-import { freshLink } from '../core/statemachine/rows/link.ts';
 import { DiskCacheFiles } from '../adapters/chunk-files/disk-cache-files.ts';
 import { GrpcFixture } from '../adapters/peers/testing/grpc-fixture.ts';
+import { SqliteIndex } from '../adapters/search/sqlite-index.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { systemTimers } from '../adapters/system/system-timers.ts';
 import { zlibChunkCodec } from '../adapters/system/zlib-chunk-codec.ts';
 import { fitToComponents } from '../config/component-limits.ts';
 import { options } from '../config/options.ts';
 import type { Config, FlatConfig } from '../config/options.ts';
+import { freshLink } from '../core/statemachine/rows/link.ts';
 import { ShardsClient } from '../engine/client/shards-client.ts';
 import { ByteCache } from '../engine/cold/read/byte-cache.ts';
 import { DiskCache } from '../engine/cold/read/disk-cache.ts';
@@ -136,7 +136,9 @@ const components: Readonly<Record<string, Component>> = {
       const index = new SqliteIndex(':memory:', 'test', search.maxLinks);
       closers.push(async () => index.close());
       const link = { url: 'https://example.com/', creatorId: 'ann', expiresAtMs: undefined };
-      const links = [1, 2].map((n) => freshLink({ ...link, code: `c${n}`, createdAtMs: Date.UTC(2030, n), revision: n }));
+      const links = [1, 2].map((n) =>
+        freshLink({ ...link, code: `c${n}`, createdAtMs: Date.UTC(2030, n), revision: n }),
+      );
       index.update({ shard: 1, progress: { logIndex: 1, scanAfter: undefined }, links, removedCodes: [] });
       expect(index.find({}, 10)).toHaveLength(Math.min(2, search.maxLinks));
     },

@@ -22,16 +22,20 @@ class PausedThread {
   }
 }
 
-test('a pause makes threads collect their heaps, but only once those that must be quick when visitors are back', async () => {
-  const threads = { cold: new PausedThread('cold'), redirect: new PausedThread('redirect') };
-  const { cold, redirect } = threads;
-  try {
-    await expect.poll(() => cold.latest.collections, { timeout: 60_000 }).toBeGreaterThan(1);
-    await expect.poll(() => redirect.latest.collections, { timeout: 60_000 }).toBeGreaterThan(0);
-    const reports = redirect.latest.reports + 2 * cold.latest.reports;
-    await expect.poll(() => redirect.latest.reports, { timeout: 60_000 }).toBeGreaterThan(reports);
-    expect(redirect.latest.collections).toBe(1);
-  } finally {
-    await Promise.all([cold.end(), redirect.end()]);
-  }
-}, 130_000);
+test(
+  'a pause makes threads collect their heaps, but only once those that must be quick when visitors are back',
+  { tags: ['slow'] },
+  async () => {
+    const threads = { cold: new PausedThread('cold'), redirect: new PausedThread('redirect') };
+    const { cold, redirect } = threads;
+    try {
+      await expect.poll(() => cold.latest.collections, { timeout: 60_000 }).toBeGreaterThan(1);
+      await expect.poll(() => redirect.latest.collections, { timeout: 60_000 }).toBeGreaterThan(0);
+      const reports = redirect.latest.reports + 2 * cold.latest.reports;
+      await expect.poll(() => redirect.latest.reports, { timeout: 60_000 }).toBeGreaterThan(reports);
+      expect(redirect.latest.collections).toBe(1);
+    } finally {
+      await Promise.all([cold.end(), redirect.end()]);
+    }
+  },
+);

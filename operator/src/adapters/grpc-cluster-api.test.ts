@@ -271,7 +271,7 @@ describe('the admin service as the operator calls it', () => {
     other.close();
   });
 
-  it('connects again after a connection has fallen silent', { timeout: 60_000 }, async () => {
+  it('connects again after a connection has fallen silent', { tags: ['slow'] }, async () => {
     const joined: Socket[] = [];
     const relay = createServer((socket) => {
       const onward = connect(Number(address.split(':')[1]), '127.0.0.1');

@@ -110,7 +110,7 @@ async function election(): Promise<ReadonlySet<string>> {
 }
 
 describe('the rights of the operator', () => {
-  it('are what it asks for, all of it and nothing else', async () => {
+  it('are what it asks for, all of it and nothing else', { tags: ['slow'] }, async () => {
     const asked = [await lifeOfCluster(), await tokens(), await events(), await election()].flatMap((one) => [...one]);
     const allowed = allowedBy([...clusterPermissions, ...machinePermissions, ...leasePermissions]);
     expect([...new Set(asked)].toSorted()).toEqual([...allowed].toSorted());

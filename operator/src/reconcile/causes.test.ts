@@ -102,17 +102,21 @@ describe('the status names the cause', () => {
     expect((await told()).waitingFor).toContain(cause);
   });
 
-  it('when the provisioner of the storage class does not run, and not as long as it may just be slow', async () => {
-    const { apiVersion, kind } = storageClasses;
-    const driver = { apiVersion, kind, metadata: { name: 'ebs' }, provisioner: absentProvisioner };
-    await scene.kubectl.create(storageClasses, driver, never);
-    await scene.want({ storage: { size: '1Gi', storageClassName: 'ebs' } });
-    await rounds(30);
-    expect((await told()).degraded).toMatchObject({ status: 'Unknown', reason: 'NoAnswer' });
-    await rounds(50);
-    const cause = `volume claim data-links-0 of storage class ebs: ExternalProvisioning: Waiting for a volume to be created`;
-    expect((await told()).degraded?.message).toContain(cause);
-  });
+  it(
+    'when the provisioner of the storage class does not run, and not as long as it may just be slow',
+    { tags: ['slow'] },
+    async () => {
+      const { apiVersion, kind } = storageClasses;
+      const driver = { apiVersion, kind, metadata: { name: 'ebs' }, provisioner: absentProvisioner };
+      await scene.kubectl.create(storageClasses, driver, never);
+      await scene.want({ storage: { size: '1Gi', storageClassName: 'ebs' } });
+      await rounds(30);
+      expect((await told()).degraded).toMatchObject({ status: 'Unknown', reason: 'NoAnswer' });
+      await rounds(50);
+      const cause = `volume claim data-links-0 of storage class ebs: ExternalProvisioning: Waiting for a volume to be created`;
+      expect((await told()).degraded?.message).toContain(cause);
+    },
+  );
 
   it('and is written without the right to read events, too', async () => {
     refuse('links-1');
@@ -163,7 +167,7 @@ describe('a StatefulSet that is refused', () => {
 });
 
 describe('a deleted Secret', () => {
-  it('of the admin token is made again within a minute', async () => {
+  it('of the admin token is made again within a minute', { tags: ['slow'] }, async () => {
     await scene.want({});
     await scene.settle();
     const key = { namespace: 'default', name: 'links-admin-token' };
@@ -174,7 +178,7 @@ describe('a deleted Secret', () => {
 });
 
 describe('a quota that is raised', () => {
-  it('is noticed within a minute, however long the pods were refused', async () => {
+  it('is noticed within a minute, however long the pods were refused', { tags: ['slow'] }, async () => {
     refuse('links-2');
     await scene.want({});
     await rounds(20);

@@ -27,7 +27,7 @@ describe('fewer replicas before the cluster has formed', () => {
     expect((await scene.settle()).status?.replicas).toBe(3);
   });
 
-  it('are not refused while all founders stay', async () => {
+  it('are not refused while all founders stay', { tags: ['slow'] }, async () => {
     await degradedAfter({ replicas: 3, image });
     await degradedAfter({ replicas: 5 });
     expect(await degradedAfter({ replicas: 3 })).toMatchObject({ reason: 'PodNotReady' });

@@ -70,7 +70,7 @@ describe('kubectl wait ends when the work is done, and not before', () => {
     }
   });
 
-  it('a restart in the middle of a scale-down', async () => {
+  it('a restart in the middle of a scale-down', { tags: ['slow'] }, async () => {
     await scene.want({ replicas: 5 });
     await scene.settle();
     await scene.want({ replicas: 3 });
@@ -89,7 +89,7 @@ describe('kubectl wait ends when the work is done, and not before', () => {
       expect(found[type], type).toMatchObject({ ready: 3, total: 3, old: [] });
   });
 
-  it('a restart during a scale-down, which replaces no pod that is about to go', async () => {
+  it('a restart during a scale-down, which replaces no pod that is about to go', { tags: ['slow'] }, async () => {
     await scene.want({ replicas: 5 });
     await scene.settle();
     const uidsOf = async () => {
@@ -118,25 +118,29 @@ describe('kubectl wait ends when the work is done, and not before', () => {
     expect(found).toEqual({ StorageResizing: grown, Progressing: grown });
   });
 
-  it('a restart and a scale-up, also while volumes that cannot grow keep the cluster busy', async () => {
-    const { items } = await scene.kubectl.list(storageClasses, {}, never);
-    for (const { apiVersion, kind, metadata } of items) {
-      const change = { apiVersion, kind, metadata: { name: metadata.name }, parameters: { expansion: 'fails' } };
-      await scene.kubectl.apply(storageClasses, change, { fieldManager: 'test', force: true }, never);
-    }
-    await scene.want({ storage: { size: '2Gi' } });
-    for (let i = 0; i < 5; i++) await scene.round();
-    const [before = ''] = (await podsNow()).templates;
-    await restart('now');
-    const { Upgrading } = await waitFor(['Upgrading'], podsNow);
-    expect(Upgrading).toMatchObject({ ready: 3, total: 3, templates: [expect.any(String)] });
-    expect(Upgrading?.templates).not.toContain(before);
-    await scene.want({ replicas: 5 });
-    expect(await waitFor(['Scaling'], podsNow)).toMatchObject({ Scaling: { ready: 5, total: 5 } });
-    expect(endsWait(await scene.cluster(), 'StorageResizing')).toBe(false);
-  });
+  it(
+    'a restart and a scale-up, also while volumes that cannot grow keep the cluster busy',
+    { tags: ['slow'] },
+    async () => {
+      const { items } = await scene.kubectl.list(storageClasses, {}, never);
+      for (const { apiVersion, kind, metadata } of items) {
+        const change = { apiVersion, kind, metadata: { name: metadata.name }, parameters: { expansion: 'fails' } };
+        await scene.kubectl.apply(storageClasses, change, { fieldManager: 'test', force: true }, never);
+      }
+      await scene.want({ storage: { size: '2Gi' } });
+      for (let i = 0; i < 5; i++) await scene.round();
+      const [before = ''] = (await podsNow()).templates;
+      await restart('now');
+      const { Upgrading } = await waitFor(['Upgrading'], podsNow);
+      expect(Upgrading).toMatchObject({ ready: 3, total: 3, templates: [expect.any(String)] });
+      expect(Upgrading?.templates).not.toContain(before);
+      await scene.want({ replicas: 5 });
+      expect(await waitFor(['Scaling'], podsNow)).toMatchObject({ Scaling: { ready: 5, total: 5 } });
+      expect(endsWait(await scene.cluster(), 'StorageResizing')).toBe(false);
+    },
+  );
 
-  it('a restart and a scale-up at once', async () => {
+  it('a restart and a scale-up at once', { tags: ['slow'] }, async () => {
     await scene.want({ replicas: 5 });
     await restart('now');
     const found = await waitFor(['Scaling', 'Upgrading'], podsNow);
@@ -144,7 +148,7 @@ describe('kubectl wait ends when the work is done, and not before', () => {
     expect(found['Upgrading']?.templates).toHaveLength(1);
   });
 
-  it('the loss of a machine, and its return', async () => {
+  it('the loss of a machine, and its return', { tags: ['slow'] }, async () => {
     scene.double.setMachine('node-2', 'off');
     for (let i = 0; i < 60; i++) await scene.round();
     for (const type of ['Progressing', 'Degraded']) expect(endsWait(await scene.cluster(), type), type).toBe(false);

@@ -48,7 +48,7 @@ test('a pod without a zone is told so at once, and gets its zone when the machin
   expect(await told()).toEqual(['a', 'a', 'a']);
 });
 
-test('a cluster that has lost a machine recovers, and is not said to scale', async () => {
+test('a cluster that has lost a machine recovers, and is not said to scale', { tags: ['slow'] }, async () => {
   const scene = new Scene();
   await scene.want({});
   await scene.settle();

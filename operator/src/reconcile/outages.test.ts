@@ -70,21 +70,25 @@ describe('the status in an outage', () => {
   });
 });
 
-it('with serveWithoutQuorum, a ready pod without quorum blocks evictions and rolling updates', async () => {
-  const { scene, suffer } = await running({ redirect: { serveWithoutQuorum: true } });
-  const evict = async () => scene.kubectl.evict({ namespace, name: 'links-1' }, {}, never);
-  const uids = async () => (await scene.kubectl.list(pods, {}, never)).items.map(({ metadata }) => metadata.uid);
-  expect((await suffer(leaderless)).status?.readyReplicas).toBe(2);
-  await expect(evict()).rejects.toMatchObject({ status: 429 });
+it(
+  'with serveWithoutQuorum, a ready pod without quorum blocks evictions and rolling updates',
+  { tags: ['slow'] },
+  async () => {
+    const { scene, suffer } = await running({ redirect: { serveWithoutQuorum: true } });
+    const evict = async () => scene.kubectl.evict({ namespace, name: 'links-1' }, {}, never);
+    const uids = async () => (await scene.kubectl.list(pods, {}, never)).items.map(({ metadata }) => metadata.uid);
+    expect((await suffer(leaderless)).status?.readyReplicas).toBe(2);
+    await expect(evict()).rejects.toMatchObject({ status: 429 });
 
-  const before = await uids();
-  await scene.want({ logLevel: 'debug' });
-  for (let i = 0; i < 4; i++) await suffer(leaderless);
-  expect((await uids()).slice(1)).toEqual(before.slice(1));
-  await suffer();
-  await scene.settle();
-  await expect(evict()).resolves.toBeUndefined();
-});
+    const before = await uids();
+    await scene.want({ logLevel: 'debug' });
+    for (let i = 0; i < 4; i++) await suffer(leaderless);
+    expect((await uids()).slice(1)).toEqual(before.slice(1));
+    await suffer();
+    await scene.settle();
+    await expect(evict()).resolves.toBeUndefined();
+  },
+);
 
 it('a namespace that is being deleted causes no reconcile errors', async () => {
   const { scene } = await running();

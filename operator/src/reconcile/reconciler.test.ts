@@ -139,7 +139,7 @@ async function play(scenario: Scenario, crash?: CrashPoint): Promise<Scene> {
 }
 
 describe('a cluster', () => {
-  it('is made from the smallest object, and then nothing is written any more', async () => {
+  it('is made from the smallest object, and then nothing is written any more', { tags: ['slow'] }, async () => {
     const scene = new Scene();
     await scene.want({});
     const { status } = await scene.settle();
@@ -207,43 +207,51 @@ describe('a cluster', () => {
     expect((await scene.kubectl.list(claims, list, never)).items).toHaveLength(left);
   });
 
-  it('gets back the image that it had before the spec named one, not the default of a newer operator', async () => {
-    const scene = new Scene();
-    await formed(scene);
-    await scene.want({ image: 'shortlink/node:next' });
-    await scene.settle();
-    scene.replaceOperator(undefined, { defaultImage: 'shortlink/node:newer', defaultPullPolicy: 'Always' });
-    await scene.want({ image: undefined });
-    const { status } = await scene.settle();
-    expect(status).toMatchObject({ image: 'shortlink/node:dev', defaultImage: 'shortlink/node:dev' });
-    const { items } = await scene.kubectl.list(pods, { namespace: 'default' }, never);
-    expect(items.every((pod) => JSON.stringify(pod).includes('"image":"shortlink/node:dev"'))).toBe(true);
-  });
+  it(
+    'gets back the image that it had before the spec named one, not the default of a newer operator',
+    { tags: ['slow'] },
+    async () => {
+      const scene = new Scene();
+      await formed(scene);
+      await scene.want({ image: 'shortlink/node:next' });
+      await scene.settle();
+      scene.replaceOperator(undefined, { defaultImage: 'shortlink/node:newer', defaultPullPolicy: 'Always' });
+      await scene.want({ image: undefined });
+      const { status } = await scene.settle();
+      expect(status).toMatchObject({ image: 'shortlink/node:dev', defaultImage: 'shortlink/node:dev' });
+      const { items } = await scene.kubectl.list(pods, { namespace: 'default' }, never);
+      expect(items.every((pod) => JSON.stringify(pod).includes('"image":"shortlink/node:dev"'))).toBe(true);
+    },
+  );
 
-  it('continues with steps that do not depend on a refused one, and reports the refusal', async () => {
-    const scene = new Scene();
-    await formed(scene);
-    const isNew = (pod: object): boolean => JSON.stringify(pod).includes('"image":"shortlink/node:next"');
-    const all = async () => (await scene.kubectl.list(pods, { namespace: 'default' }, never)).items;
-    // The upload fails twice, as on nodes that were started before the cluster had an object store.
-    let news = 0;
-    scene.nodes.refuses = ({ kind }) => kind === 'upload' && news < 3;
-    const secret = { name: 'bucket-credentials' };
-    await scene.secret(secret.name);
-    const objectStore = { url: 's3://bucket/prefix', credentialsSecretRef: secret };
-    await scene.want({ image: 'shortlink/node:next', objectStore }, { [uploadAnnotation]: '2030-01-01T01:00:00Z' });
-    const told: unknown[] = [];
-    for (let round = 0; round < 200 && news < 3; round++) {
-      await scene.round();
-      news = (await all()).filter(isNew).length;
-      const degraded = (await scene.cluster()).status?.conditions?.find(({ type }) => type === 'Degraded');
-      if (degraded?.reason === 'StepFailed') told.push(degraded.message);
-    }
-    expect(told).toContain('upload failed: upload is refused');
-    const { status } = await scene.settle();
-    expect(status?.upload?.completedAt).toBeDefined();
-    expect((await all()).every(isNew)).toBe(true);
-  });
+  it(
+    'continues with steps that do not depend on a refused one, and reports the refusal',
+    { tags: ['slow'] },
+    async () => {
+      const scene = new Scene();
+      await formed(scene);
+      const isNew = (pod: object): boolean => JSON.stringify(pod).includes('"image":"shortlink/node:next"');
+      const all = async () => (await scene.kubectl.list(pods, { namespace: 'default' }, never)).items;
+      // The upload fails twice, as on nodes that were started before the cluster had an object store.
+      let news = 0;
+      scene.nodes.refuses = ({ kind }) => kind === 'upload' && news < 3;
+      const secret = { name: 'bucket-credentials' };
+      await scene.secret(secret.name);
+      const objectStore = { url: 's3://bucket/prefix', credentialsSecretRef: secret };
+      await scene.want({ image: 'shortlink/node:next', objectStore }, { [uploadAnnotation]: '2030-01-01T01:00:00Z' });
+      const told: unknown[] = [];
+      for (let round = 0; round < 200 && news < 3; round++) {
+        await scene.round();
+        news = (await all()).filter(isNew).length;
+        const degraded = (await scene.cluster()).status?.conditions?.find(({ type }) => type === 'Degraded');
+        if (degraded?.reason === 'StepFailed') told.push(degraded.message);
+      }
+      expect(told).toContain('upload failed: upload is refused');
+      const { status } = await scene.settle();
+      expect(status?.upload?.completedAt).toBeDefined();
+      expect((await all()).every(isNew)).toBe(true);
+    },
+  );
 
   it('does harmless steps while the nodes refuse its orders, and reports why', async () => {
     const scene = new Scene();

@@ -5,7 +5,7 @@ import { OperatorLife } from './testing/operator-life.ts';
 import { key, Scene } from './testing/scene.ts';
 
 describe('two operators that both believe to lead (K-I10)', () => {
-  it('the cluster refuses the one that took charge first, and is healthy in the end', async () => {
+  it('the cluster refuses the one that took charge first, and is healthy in the end', { tags: ['slow'] }, async () => {
     const scene = new Scene();
     await scene.want({ replicas: 4 });
     await scene.settle();

@@ -44,7 +44,7 @@ describe('what cannot be read and nothing can be decided without', () => {
     expect(await condition('Degraded')).toMatchObject({ status: 'False', reason: 'Whole' });
   });
 
-  it('leaves the rest of the status as it was: the token for the nodes', async () => {
+  it('leaves the rest of the status as it was: the token for the nodes', { tags: ['slow'] }, async () => {
     await scene.want({});
     const { status: before } = await scene.settle();
     const report = scene.nodes.report.bind(scene.nodes);

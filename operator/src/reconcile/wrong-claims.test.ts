@@ -27,15 +27,19 @@ async function deleteCluster(): Promise<void> {
 }
 
 describe('a cluster that is made again', () => {
-  it('with another storage class gets its volumes, when the first class does not exist', async () => {
-    await scene.want({ storage: { size: '1Gi', storageClassName: 'fast-ssd' } });
-    await rounds(20);
-    await deleteCluster();
-    expect(await classes()).toEqual(['fast-ssd', 'fast-ssd', 'fast-ssd']);
-    await scene.want({ storage: { size: '1Gi', storageClassName: 'standard' } });
-    await scene.settle();
-    expect(await classes()).toEqual(['standard', 'standard', 'standard']);
-  });
+  it(
+    'with another storage class gets its volumes, when the first class does not exist',
+    { tags: ['slow'] },
+    async () => {
+      await scene.want({ storage: { size: '1Gi', storageClassName: 'fast-ssd' } });
+      await rounds(20);
+      await deleteCluster();
+      expect(await classes()).toEqual(['fast-ssd', 'fast-ssd', 'fast-ssd']);
+      await scene.want({ storage: { size: '1Gi', storageClassName: 'standard' } });
+      await scene.settle();
+      expect(await classes()).toEqual(['standard', 'standard', 'standard']);
+    },
+  );
 
   it('with a default class that was missing gets its volumes, too', async () => {
     const [standard] = (await scene.kubectl.list(storageClasses, {}, never)).items;

@@ -107,7 +107,7 @@ describe('a store whose disk is full', () => {
 
 describe('a thread that owns the store and dies while others read', () => {
   const deaths = ['throws', 'exits', 'runs out of heap'];
-  it.each(deaths)('leaves the process its last log line and exit code 1: it %s', async (death) => {
+  it.each(deaths)('leaves the process its last log line and exit code 1: it %s', { tags: ['slow'] }, async (death) => {
     const owner = join(import.meta.dirname, 'testing', 'dying-owner-worker.ts');
     const child = spawn(process.execPath, [owner, path, death], { stdio: ['ignore', 'pipe', 'inherit'] });
     children.push(child);

@@ -70,7 +70,7 @@ async function writeLeveled(): Promise<void> {
 }
 
 describe('the space that rows take', () => {
-  it('comes back after a generation was dropped, while others are written', async () => {
+  it('comes back after a generation was dropped, while others are written', { tags: ['slow'] }, async () => {
     const budget = { ...defaultRocksBudget, stateMemtableBytes: mib };
     const engine = await RocksKvEngine.open({ path: join(path, 'store'), budget });
     const sizes: number[] = [];
@@ -85,7 +85,7 @@ describe('the space that rows take', () => {
     expect(Math.max(...sizes.slice(-10))).toBeLessThan(4 * generationBytes);
   });
 
-  it('is kept from a store that leveled compaction has written', async () => {
+  it('is kept from a store that leveled compaction has written', { tags: ['slow'] }, async () => {
     await writeLeveled();
     const engine = await RocksKvEngine.open({ path: join(path, 'store'), mustExist: true });
     for (let at = 0; at < 4 * rowsOfGeneration; at += 997) {

@@ -101,23 +101,27 @@ describe('the scan of a log that was cut', () => {
 });
 
 describe('the scan of a log with one flipped bit', () => {
-  it('is never clean unless the bit is padding; corrupt before the last record; a torn tail in a short last one', () => {
-    fc.assert(
-      fc.property(logs, fc.nat(), fc.integer({ min: 0, max: 7 }), (log, position, bit) => {
-        const at = position % log.bytes.length;
-        const verdict = scan(flipped(log, at, 1 << bit));
-        const index = log.records.findIndex((record) => at >= record.start && at < record.end);
-        const record = recordOf(log, index);
-        const last = log.records.length - 1;
-        fc.pre(index !== -1 && !isPaddingWithin(log, at));
-        const isShort = record.end - record.start < 1000 && !crossesBlock(record);
-        const allowed = index < last ? ['corrupt'] : isShort ? ['tornTail'] : ['tornTail', 'corrupt'];
-        expect(allowed).toContain(verdict.kind);
-        expect(offsetOf(verdict)).toBe(record.start);
-      }),
-      { numRuns: 400 },
-    );
-  });
+  it(
+    'is never clean unless the bit is padding; corrupt before the last record; a torn tail in a short last one',
+    { tags: ['slow'] },
+    () => {
+      fc.assert(
+        fc.property(logs, fc.nat(), fc.integer({ min: 0, max: 7 }), (log, position, bit) => {
+          const at = position % log.bytes.length;
+          const verdict = scan(flipped(log, at, 1 << bit));
+          const index = log.records.findIndex((record) => at >= record.start && at < record.end);
+          const record = recordOf(log, index);
+          const last = log.records.length - 1;
+          fc.pre(index !== -1 && !isPaddingWithin(log, at));
+          const isShort = record.end - record.start < 1000 && !crossesBlock(record);
+          const allowed = index < last ? ['corrupt'] : isShort ? ['tornTail'] : ['tornTail', 'corrupt'];
+          expect(allowed).toContain(verdict.kind);
+          expect(offsetOf(verdict)).toBe(record.start);
+        }),
+        { numRuns: 400 },
+      );
+    },
+  );
 
   it('finds the records behind a damaged length, which points past them', () => {
     const log = logOf([100, 100, 100, 100]);
@@ -153,7 +157,7 @@ describe('the scan of a log with damage in several places', () => {
     expect(scan(bytes)).toMatchObject({ kind: 'corrupt', offset: across.start });
   });
 
-  it('is corrupt whenever a record behind the first damaged one is whole', () => {
+  it('is corrupt whenever a record behind the first damaged one is whole', { tags: ['slow'] }, () => {
     const nearBlock = fc.tuple(fc.nat(3), fc.integer({ min: -200, max: 200 }));
     const place = fc.oneof(
       fc.nat(),

@@ -157,7 +157,7 @@ describe('a store that was killed', () => {
     expect(survivors).toBeLessThan(70);
   });
 
-  it('is never judged clean after random damage unless every write is read back', async () => {
+  it('is never judged clean after random damage unless every write is read back', { tags: ['slow'] }, async () => {
     const count = 60;
     const path = await crashedStore(count, 1500);
     const size = statSync(newestLog(path)).size;

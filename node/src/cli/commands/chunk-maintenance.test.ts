@@ -29,23 +29,27 @@ describe('chunk gc', () => {
     },
   ];
 
-  test('waits for the job on the node that has it, and shows what was deleted and what stays', async () => {
-    const away = 'http://127.0.0.1:1';
-    const api = await apiWith(running, running, done({ collections }));
-    const ran = await runCli(['chunk', 'gc', '--api', `${away},${api.url}`]);
-    expect(ran).toMatchObject({ exitCode: 0, err: '' });
-    expect(ran.out).toMatch(/^1 +old +5 +garbage +deleted$/m);
-    expect(ran.out).toMatch(/^1 +young +6 +garbage +stays: it was replaced too recently$/m);
-    expect(ran.out).toMatch(/^1 +3 +0 +1$/m);
-    expect(api.seen.map(({ method, url }) => `${method} ${url}`)).toEqual([
-      'POST /api/v1/admin/chunks:gc',
-      'GET /api/v1/admin/chunks/job',
-      'GET /api/v1/admin/chunks/job',
-    ]);
-    expect(api.seen[0]?.body).toEqual({ dryRun: false });
-  });
+  test(
+    'waits for the job on the node that has it, and shows what was deleted and what stays',
+    { tags: ['slow'] },
+    async () => {
+      const away = 'http://127.0.0.1:1';
+      const api = await apiWith(running, running, done({ collections }));
+      const ran = await runCli(['chunk', 'gc', '--api', `${away},${api.url}`]);
+      expect(ran).toMatchObject({ exitCode: 0, err: '' });
+      expect(ran.out).toMatch(/^1 +old +5 +garbage +deleted$/m);
+      expect(ran.out).toMatch(/^1 +young +6 +garbage +stays: it was replaced too recently$/m);
+      expect(ran.out).toMatch(/^1 +3 +0 +1$/m);
+      expect(api.seen.map(({ method, url }) => `${method} ${url}`)).toEqual([
+        'POST /api/v1/admin/chunks:gc',
+        'GET /api/v1/admin/chunks/job',
+        'GET /api/v1/admin/chunks/job',
+      ]);
+      expect(api.seen[0]?.body).toEqual({ dryRun: false });
+    },
+  );
 
-  test('starts on one node only when that is slow', { timeout: 60_000 }, async () => {
+  test('starts on one node only when that is slow', { tags: ['slow'] }, async () => {
     const slow = await apiWith({ status: 200, body: job({ collections }), afterMs: 4000 });
     const next = await apiWith(done({ collections }));
     expect(await runCli(['chunk', 'gc', '--api', `${slow.url},${next.url}`])).toMatchObject({ exitCode: 0, err: '' });
@@ -60,7 +64,7 @@ describe('chunk gc', () => {
     expect(api.seen[0]?.body).toEqual({ dryRun: true });
   });
 
-  test('fails in words: another job, a failure, a restart, the end of the time', async () => {
+  test('fails in words: another job, a failure, a restart, the end of the time', { tags: ['slow'] }, async () => {
     const problem = { title: 'Name already in use', detail: 'this node has such a job already' };
     const busy = await apiWith({ status: 409, body: problem });
     expect(await runCli(['chunk', 'gc', '--api', busy.url])).toMatchObject({ exitCode: 4, out: '' });

@@ -106,7 +106,7 @@ describe('cluster rebuild', () => {
     expect(again.err).toContain('already contains nodes');
   });
 
-  it('refuses a second rebuild, into another object store, and names the first one', async () => {
+  it('refuses a second rebuild, into another object store, and names the first one', { tags: ['slow'] }, async () => {
     const base = join(folder, 'moved');
     cpSync(untouched, join(base, 'old'), { recursive: true });
     const urlOf = (name: string): string => pathToFileURL(join(base, name)).href;
@@ -140,29 +140,33 @@ describe('cluster rebuild', () => {
     expect((await run(founder)).out).toContain('nothing to do: there is a volume');
   });
 
-  it('takes a volume for empty whose node never was in a cluster, as after a refused formation', async () => {
-    const dataDir = join(folder, 'unused');
-    const objects = pathToFileURL(join(folder, 'unused-objects')).href;
-    const argv = ['cluster', 'rebuild-volume', '--from', from, '--again', `--objectStore.url=${objects}`];
-    const self = ['--node.name=links-0', `--data.dir=${dataDir}`, '--peer.advertise=links-0.example:8083'];
-    const run = async () => runCli([...argv, ...self, '--cluster.initialNodes=links-0=links-0.example:8083']);
-    const random = new SystemRandom();
-    const store = await RocksKvEngine.open({ path: join(dataDir, 'store') });
-    const { nodeId } = new Volume(store, 'links-0', random);
-    await store.close();
-    writeFileSync(join(dataDir, 'node-id'), `${nodeId}\n`);
-    expect((await run()).out).toMatch(/was rebuilt as cluster .* on the volume of links-0/);
-    expect(readFileSync(join(dataDir, 'node-id'), 'utf8').trim()).not.toBe(nodeId);
+  it(
+    'takes a volume for empty whose node never was in a cluster, as after a refused formation',
+    { tags: ['slow'] },
+    async () => {
+      const dataDir = join(folder, 'unused');
+      const objects = pathToFileURL(join(folder, 'unused-objects')).href;
+      const argv = ['cluster', 'rebuild-volume', '--from', from, '--again', `--objectStore.url=${objects}`];
+      const self = ['--node.name=links-0', `--data.dir=${dataDir}`, '--peer.advertise=links-0.example:8083'];
+      const run = async () => runCli([...argv, ...self, '--cluster.initialNodes=links-0=links-0.example:8083']);
+      const random = new SystemRandom();
+      const store = await RocksKvEngine.open({ path: join(dataDir, 'store') });
+      const { nodeId } = new Volume(store, 'links-0', random);
+      await store.close();
+      writeFileSync(join(dataDir, 'node-id'), `${nodeId}\n`);
+      expect((await run()).out).toMatch(/was rebuilt as cluster .* on the volume of links-0/);
+      expect(readFileSync(join(dataDir, 'node-id'), 'utf8').trim()).not.toBe(nodeId);
 
-    // A founder that has promised may belong to a cluster that the others have begun.
-    const promised = join(folder, 'promised');
-    const other = await RocksKvEngine.open({ path: join(promised, 'store') });
-    const policy = { shardReplicas: 1, reuseDeadCodes: false };
-    new Volume(other, 'links-0', random).promiseTo({ clusterId: 'c', founders: [], initialShards: 1, policy });
-    await other.close();
-    self[1] = `--data.dir=${promised}`;
-    expect((await run()).out).toContain('nothing to do: there is a volume');
-  });
+      // A founder that has promised may belong to a cluster that the others have begun.
+      const promised = join(folder, 'promised');
+      const other = await RocksKvEngine.open({ path: join(promised, 'store') });
+      const policy = { shardReplicas: 1, reuseDeadCodes: false };
+      new Volume(other, 'links-0', random).promiseTo({ clusterId: 'c', founders: [], initialShards: 1, policy });
+      await other.close();
+      self[1] = `--data.dir=${promised}`;
+      expect((await run()).out).toContain('nothing to do: there is a volume');
+    },
+  );
 
   it('leaves the volume of a node alone that was started while the command ran', async () => {
     const dataDir = join(folder, 'late');

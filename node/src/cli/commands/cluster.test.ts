@@ -80,7 +80,7 @@ describe('remove-node', () => {
     expect(ran).toMatchObject({ exitCode: 0, out: 'a is removed' });
   });
 
-  test('says how many replicas are left when the time is over', async () => {
+  test('says how many replicas are left when the time is over', { tags: ['slow'] }, async () => {
     const api = await apiWithBodies(both, {}, both);
     const ran = await runCli(['remove-node', 'aa', '--timeout', '2000', '--api', api.url]);
     expect(ran.exitCode).toBe(5);

@@ -84,7 +84,7 @@ test('a node that is silent until the time is over is unavailable', async () => 
 
 test.each([0, 2000])(
   'a scan stays with its node while rows arrive, with a stall of %i ms',
-  { timeout: 60_000 },
+  { tags: ['slow'] },
   async (stallMs) => {
     const server = new Server();
     server.addService(serviceDefinition(KvService), {

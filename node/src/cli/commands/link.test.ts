@@ -42,7 +42,7 @@ describe('link create', () => {
     expect(keys[0]).toEqual(keys[1]);
   });
 
-  test('waits for a node at long work while the others cannot answer', { timeout: 60_000 }, async () => {
+  test('waits for a node at long work while the others cannot answer', { tags: ['slow'] }, async () => {
     const busy = await apiWith({ status: 201, body: link, afterMs: 4000 });
     const other = await apiWith({ status: 503, body: { title: 'no leader' } });
     const argv = ['link', 'create', link.url, '--api', `${busy.url},${other.url}`, '--timeout', '1h'];
@@ -143,7 +143,7 @@ describe('exit codes', () => {
     expect(ran).toMatchObject({ exitCode, out: '', err: 'shortlink: No: because (url)' });
   });
 
-  test('a cluster that never answers becomes 5, with the last failure', async () => {
+  test('a cluster that never answers becomes 5, with the last failure', { tags: ['slow'] }, async () => {
     const api = await apiWith({ status: 503, body: { title: 'No leader' } });
     const ran = await runCli(['link', 'get', 'abc', '--api', api.url, '--timeout', '2000']);
     expect(ran.exitCode).toBe(5);

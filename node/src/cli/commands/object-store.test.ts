@@ -15,7 +15,7 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 const check = async (...args: string[]) => runCli(['object-store', 'check', ...args]);
 
-test('a folder is a safe store, and nothing is left in it', async () => {
+test('a folder is a safe store, and nothing is left in it', { tags: ['slow'] }, async () => {
   const ran = await check(pathToFileURL(folder).href);
   expect(ran).toMatchObject({ exitCode: 0, err: '' });
   expect(ran.out).toMatch(/^one of many creates an object +needed +kept +\d+ races of 32 writers, one winner each$/m);

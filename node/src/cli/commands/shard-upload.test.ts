@@ -89,7 +89,7 @@ describe('shard upload --wait', () => {
     expect(new Set(requests(api).slice(1))).toEqual(new Set(['GET /api/v1/chunks?shard=1&limit=0']));
   });
 
-  test('says what is missing when the time is over, the oldest generation first', async () => {
+  test('says what is missing when the time is over, the oldest generation first', { tags: ['slow'] }, async () => {
     const waits: [string, number][] = [
       ['votes', 1],
       ['export', 1],

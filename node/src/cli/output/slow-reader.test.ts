@@ -59,7 +59,7 @@ test.each([[follow], [['watch', '--key', 'news']]])('%j prints no more than its 
   expect(await ended).toBe(0);
 });
 
-test('Ctrl-C ends a command whose reader takes nothing', async () => {
+test('Ctrl-C ends a command whose reader takes nothing', { tags: ['slow'] }, async () => {
   const { env, write } = await start();
   // Each of these is printed as five characters: more than a pipe holds.
   await write('\u0001'.repeat(200_000));

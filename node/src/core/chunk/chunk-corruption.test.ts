@@ -64,7 +64,7 @@ describe('a chunk with changed bytes', () => {
     expect(tail.index.blockCount).toBeGreaterThan(8);
   });
 
-  it('is refused if any byte is changed', async () => {
+  it('is refused if any byte is changed', { tags: ['slow'] }, async () => {
     for (let at = 0; at < bytes.length; at++) {
       const by = 1 << (at % 8);
       await expect(verifyBytes(flipped(bytes, at, by)), `byte ${at} changed by ${by}`).rejects.toThrow(
@@ -168,7 +168,7 @@ describe('decoders without the protection of a checksum', () => {
     survives(() => section(name), decoders[name]);
   });
 
-  it('either read or refuse damaged blocks', () => {
+  it('either read or refuse damaged blocks', { tags: ['slow'] }, () => {
     for (let block = 0; block < tail.index.blockCount; block++) {
       const { offset, storedBytes, rowCount, rawBytes } = tail.index.entry(block);
       const namespace = tail.namespaceOf(block);

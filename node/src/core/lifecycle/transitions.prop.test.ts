@@ -131,7 +131,7 @@ function eventOf(life: Life, next: number | GenerationEvent): GenerationEvent {
 }
 
 describe('for any entries in any order', () => {
-  it('CL-I4: RETIRE has behind it the votes, the read-back and the holders that it needs', () => {
+  it('CL-I4: RETIRE has behind it the votes, the read-back and the holders that it needs', { tags: ['slow'] }, () => {
     let retirements = 0;
     fc.assert(
       fc.property(history, (events) => {

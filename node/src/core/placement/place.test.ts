@@ -40,7 +40,7 @@ describe('placement (P-I1)', () => {
     expect(runPlaceScript(text).some(({ block, actual }) => block.expected !== actual)).toBe(true);
   });
 
-  it('does not depend on the order of the members, nor on the epoch', () => {
+  it('does not depend on the order of the members, nor on the epoch', { tags: ['slow'] }, () => {
     fc.assert(
       fc.property(members({ max: 12, zones: 3 }), fc.integer({ min: 1, max: 4 }), (nodes, copies) => {
         const ring = buildRing(1, nodes);
@@ -76,7 +76,7 @@ describe('placement (P-I1)', () => {
 });
 
 describe('a change of the ring (P-I2)', () => {
-  it('moves at most one copy of a chunk when a node is added, and only to that node', () => {
+  it('moves at most one copy of a chunk when a node is added, and only to that node', { tags: ['slow'] }, () => {
     fc.assert(
       fc.property(members({ max: 14, zones: 4 }), fc.integer({ min: 1, max: 4 }), (nodes, copies) => {
         const added = nodes.at(-1)?.id;
@@ -114,7 +114,7 @@ describe('a change of the ring (P-I2)', () => {
   it.each([
     ['no zones', (): string => ''],
     ['a zone for each node', (i: number): string => `zone-${i}`],
-  ])('moves at most 1/n + 5 % of the copies for n = 3…100, with %s', (_name, zoneOf) => {
+  ])('moves at most 1/n + 5 % of the copies for n = 3…100, with %s', { tags: ['slow'] }, (_name, zoneOf) => {
     const chunks = Array.from({ length: 2000 }, (_, i) => `1/${i}/0`);
     fc.assert(
       fc.property(fc.uniqueArray(nodeId, { minLength: 100, maxLength: 100 }), fc.nat(), (ids, lot) => {

@@ -81,64 +81,72 @@ describe('a replica', () => {
     );
   });
 
-  it('does what the model of plain maps does, through expiry, tombstones, retries, generations and chunks', () => {
-    fc.assert(
-      fc.property(history, (steps) => {
-        const shard = new TestShard();
-        shard.windowMs = 1_000_000;
-        const model = new Model();
-        shard.state.confState = { ...shard.state.confState, voters: [1, 2, 3] };
-        for (const { elapsedMs, seal, retire, commands } of steps) {
-          shard.timeMs += elapsedMs;
-          if (seal) shard.seal();
-          if (retire) retireOldest(shard);
-          const checked = withoutCold(commands, shard).map((command) => shard.coldChecked(command));
-          model.timeMs = Math.max(model.timeMs, shard.timeMs);
-          const expected = checked.map((command) => model.apply(command, shard.timeMs));
-          expect(shard.applyAll(...checked)).toEqual(expected);
-          expect(shard.state.revision).toBe(model.revision);
+  it(
+    'does what the model of plain maps does, through expiry, tombstones, retries, generations and chunks',
+    { tags: ['slow'] },
+    () => {
+      fc.assert(
+        fc.property(history, (steps) => {
+          const shard = new TestShard();
+          shard.windowMs = 1_000_000;
+          const model = new Model();
+          shard.state.confState = { ...shard.state.confState, voters: [1, 2, 3] };
+          for (const { elapsedMs, seal, retire, commands } of steps) {
+            shard.timeMs += elapsedMs;
+            if (seal) shard.seal();
+            if (retire) retireOldest(shard);
+            const checked = withoutCold(commands, shard).map((command) => shard.coldChecked(command));
+            model.timeMs = Math.max(model.timeMs, shard.timeMs);
+            const expected = checked.map((command) => model.apply(command, shard.timeMs));
+            expect(shard.applyAll(...checked)).toEqual(expected);
+            expect(shard.state.revision).toBe(model.revision);
+            compare(shard, model);
+          }
+          const due = shard.findExpired(shard.timeMs);
+          // Links in chunks are not collected: they are judged by their expiry whenever they are read.
+          const cold = new Set(shard.coldLinks());
+          expect(due.map(({ code }) => code).sort()).toEqual(uncollected(model).filter((code) => !cold.has(code)));
+          for (const result of shard.applyAll(...due)) expect(result).toEqual({ kind: 'collected' });
+          for (const command of due) expect(model.apply(command, shard.timeMs)).toEqual({ kind: 'collected' });
           compare(shard, model);
-        }
-        const due = shard.findExpired(shard.timeMs);
-        // Links in chunks are not collected: they are judged by their expiry whenever they are read.
-        const cold = new Set(shard.coldLinks());
-        expect(due.map(({ code }) => code).sort()).toEqual(uncollected(model).filter((code) => !cold.has(code)));
-        for (const result of shard.applyAll(...due)) expect(result).toEqual({ kind: 'collected' });
-        for (const command of due) expect(model.apply(command, shard.timeMs)).toEqual({ kind: 'collected' });
-        compare(shard, model);
-      }),
-      { numRuns: 300 },
-    );
-  });
+        }),
+        { numRuns: 300 },
+      );
+    },
+  );
 
-  it('does what the model does while its chunks are merged, however merges and retirements overlap', async () => {
-    let replaced = 0;
-    await fc.assert(
-      fc.asyncProperty(coldHistory, async (steps) => {
-        const shard = new TestShard();
-        shard.windowMs = 1_000_000;
-        const model = new Model();
-        shard.state.confState = { ...shard.state.confState, voters: [1, 2, 3] };
-        const merges = new OverlappingMerges(shard);
-        for (const { elapsedMs, seal, retire, merge, commands } of steps) {
-          shard.timeMs += elapsedMs;
-          if (seal) shard.seal();
-          if (retire) retireOldest(shard);
-          if (merge !== undefined) await merges.begin(merge);
-          merges.endDue();
-          const checked = withoutCold(commands, shard).map((command) => shard.coldChecked(command));
-          model.timeMs = Math.max(model.timeMs, shard.timeMs);
-          const expected = checked.map((command) => model.apply(command, shard.timeMs));
-          expect(shard.applyAll(...checked)).toEqual(expected);
-          compare(shard, model);
-          merges.repeatAll();
-        }
-        replaced += merges.replaced;
-      }),
-      { numRuns: 120 },
-    );
-    expect(replaced).toBeGreaterThan(100);
-  });
+  it(
+    'does what the model does while its chunks are merged, however merges and retirements overlap',
+    { tags: ['slow'] },
+    async () => {
+      let replaced = 0;
+      await fc.assert(
+        fc.asyncProperty(coldHistory, async (steps) => {
+          const shard = new TestShard();
+          shard.windowMs = 1_000_000;
+          const model = new Model();
+          shard.state.confState = { ...shard.state.confState, voters: [1, 2, 3] };
+          const merges = new OverlappingMerges(shard);
+          for (const { elapsedMs, seal, retire, merge, commands } of steps) {
+            shard.timeMs += elapsedMs;
+            if (seal) shard.seal();
+            if (retire) retireOldest(shard);
+            if (merge !== undefined) await merges.begin(merge);
+            merges.endDue();
+            const checked = withoutCold(commands, shard).map((command) => shard.coldChecked(command));
+            model.timeMs = Math.max(model.timeMs, shard.timeMs);
+            const expected = checked.map((command) => model.apply(command, shard.timeMs));
+            expect(shard.applyAll(...checked)).toEqual(expected);
+            compare(shard, model);
+            merges.repeatAll();
+          }
+          replaced += merges.replaced;
+        }),
+        { numRuns: 120 },
+      );
+      expect(replaced).toBeGreaterThan(100);
+    },
+  );
 });
 
 /** Leaves out collections of links in chunks, which have no effect: the model knows nothing of chunks. */

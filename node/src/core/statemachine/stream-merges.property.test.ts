@@ -107,7 +107,7 @@ async function mergeAll(shard: TestShard): Promise<void> {
   if (chunks.length > 0) await mergeChunks(shard, chunks);
 }
 
-it('merges keep every message that a reader can see, and in the end no other one', async () => {
+it('merges keep every message that a reader can see, and in the end no other one', { tags: ['slow'] }, async () => {
   let gone = 0;
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 5, maxLength: 40 }), async (steps) => {

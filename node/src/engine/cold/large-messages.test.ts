@@ -14,7 +14,7 @@ const options = { timeoutMs: 20_000 };
 const query = { ...options, consistency: 'linearizable' } as const;
 const settings = { contentType: 'video/mp4', ttlSeconds: undefined, expiresAtMs: undefined, startsClosed: false };
 
-it('a large message is read from chunks, and leaves them when it is deleted', async () => {
+it('a large message is read from chunks, and leaves them when it is deleted', { tags: ['slow'] }, async () => {
   const chunks = await ChunkCluster.start({
     nodes: 3,
     sealAfterBytes: mib,

@@ -69,7 +69,7 @@ test.each([
   ['a batch of many small messages', [times(250_000, bytesOf(2))]],
   ['messages with many small headers', [times(60, manyHeaders), times(130, manyHeaders)]],
   ['the most bytes in the most messages', [[bytesOf(1_048_000)], times(26_000, bytesOf(77))]],
-])('a client can read and follow %s', { timeout: 60_000 }, async (_, batches) => {
+])('a client can read and follow %s', { tags: ['slow'] }, async (_, batches) => {
   const settings = { contentType: 'text/plain', ttlSeconds: undefined, expiresAtMs: undefined, startsClosed: false };
   for (const messages of batches) await grpc.streams.append('s', { messages, create: settings }, { timeoutMs: 5000 });
   await grpc.streams.append('s', { messages: [], closes: true }, { timeoutMs: 5000 });

@@ -171,29 +171,33 @@ describe('streams', () => {
     return replies;
   }
 
-  test('2,000 pipelined puts and gets carry the ids of their requests; failures do not end the stream', async () => {
-    const puts = Array.from({ length: 2000 }, (_, i) => {
-      const put = { key: bytes(i === 77 ? '' : `${'az'[i % 2] ?? ''}${i}`), value: bytes(`${i}`) };
-      return create(kvProto.MutateRequestSchema, { requestId: BigInt(i), mutation: { case: 'put', value: put } });
-    });
-    const written = await talk(kv().mutate(asApp), puts);
-    expect(new Set(written.map((reply) => reply.requestId)).size).toBe(2000);
-    const failed = written.filter((reply) => reply.outcome.case === 'error');
-    expect(failed.map((reply) => [reply.requestId, reply.outcome.value])).toMatchObject([
-      [77n, { kind: 'invalid', code: 3, field: 'key' }],
-    ]);
-    const gets = puts.map(({ requestId, mutation }) => {
-      const key = mutation.case === 'put' ? mutation.value.key : bytes('');
-      return create(kvProto.ReadRequestSchema, { requestId, read: { case: 'get', value: { key } } });
-    });
-    const read = await talk(kv().read(asApp), gets);
-    for (const { requestId, outcome } of read) {
-      if (requestId === 77n) expect(outcome.case).toBe('error');
-      else
-        expect(outcome.case === 'get' ? new TextDecoder().decode(outcome.value.row?.value) : '').toBe(`${requestId}`);
-    }
-    expect(read).toHaveLength(2000);
-  });
+  test(
+    '2,000 pipelined puts and gets carry the ids of their requests; failures do not end the stream',
+    { tags: ['slow'] },
+    async () => {
+      const puts = Array.from({ length: 2000 }, (_, i) => {
+        const put = { key: bytes(i === 77 ? '' : `${'az'[i % 2] ?? ''}${i}`), value: bytes(`${i}`) };
+        return create(kvProto.MutateRequestSchema, { requestId: BigInt(i), mutation: { case: 'put', value: put } });
+      });
+      const written = await talk(kv().mutate(asApp), puts);
+      expect(new Set(written.map((reply) => reply.requestId)).size).toBe(2000);
+      const failed = written.filter((reply) => reply.outcome.case === 'error');
+      expect(failed.map((reply) => [reply.requestId, reply.outcome.value])).toMatchObject([
+        [77n, { kind: 'invalid', code: 3, field: 'key' }],
+      ]);
+      const gets = puts.map(({ requestId, mutation }) => {
+        const key = mutation.case === 'put' ? mutation.value.key : bytes('');
+        return create(kvProto.ReadRequestSchema, { requestId, read: { case: 'get', value: { key } } });
+      });
+      const read = await talk(kv().read(asApp), gets);
+      for (const { requestId, outcome } of read) {
+        if (requestId === 77n) expect(outcome.case).toBe('error');
+        else
+          expect(outcome.case === 'get' ? new TextDecoder().decode(outcome.value.row?.value) : '').toBe(`${requestId}`);
+      }
+      expect(read).toHaveLength(2000);
+    },
+  );
 
   test('a slow request does not hold up the ones behind it', async () => {
     const gate = Promise.withResolvers<void>();

@@ -225,7 +225,7 @@ describe('the end of a stream', () => {
     expect(writesOf(server)).toBe(1);
   });
 
-  test('its deadline bounds each message and ends it', async () => {
+  test('its deadline bounds each message and ends it', { tags: ['slow'] }, async () => {
     const server = await start();
     const gate = holdWrites(server);
     const call = server.kvCalls.mutate({ ...asApp, deadline: Date.now() + 2000 });

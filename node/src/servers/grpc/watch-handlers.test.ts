@@ -261,7 +261,7 @@ test('a watch whose state cannot be confirmed for 15 s ends as unavailable, and 
 describe('a client that takes nothing', () => {
   const value = (i: number): Uint8Array => new Uint8Array(200_000).fill(i);
 
-  test('causes no reads, and gets the newest state of everything when it goes on', { timeout: 30_000 }, async () => {
+  test('causes no reads, and gets the newest state of everything when it goes on', { tags: ['slow'] }, async () => {
     const { open, put, shards } = await start();
     const call = open();
     const keys = Array.from({ length: 12 }, (_, i) => `k${i}`);

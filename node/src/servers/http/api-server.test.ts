@@ -49,7 +49,7 @@ describe('links', () => {
     expect(await api.ask('GET', '/api/v1/links/none')).toMatchObject({ status: 404, body: problem('not-found', 404) });
   });
 
-  test('a thousand parallel creators of one code: one success', async () => {
+  test('a thousand parallel creators of one code: one success', { tags: ['slow'] }, async () => {
     const answers = await Promise.all(
       Array.from({ length: 1000 }, (_, i) =>
         api.ask('POST', '/api/v1/links', { body: { url: `${url}/${i}`, code: 'one' } }),

@@ -98,9 +98,13 @@ describe.for(['plain', 'TLS'])('a %s connection', (kind) => {
     expect(await answersAround(lastRequest)).toMatch(/answer 2$/);
   });
 
-  it.for(['', '\r\n', 'GET / HT'])('is closed after its idle time when only %j arrives', async (sent) => {
-    expect(await answersAround(sent)).toMatch(/answer 1$/);
-  });
+  it.for(['', '\r\n', 'GET / HT'])(
+    'is closed after its idle time when only %j arrives',
+    { tags: ['slow'] },
+    async (sent) => {
+      expect(await answersAround(sent)).toMatch(/answer 1$/);
+    },
+  );
 
   it('is left to its handler when the time that this has set for an answer ends', async () => {
     const timedOut = Promise.withResolvers<ServerResponse>();

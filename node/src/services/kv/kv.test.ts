@@ -219,7 +219,7 @@ describe('range', () => {
   });
 });
 
-test('pages of a range lead through a long run of deleted keys, in both directions', async () => {
+test('pages of a range lead through a long run of deleted keys, in both directions', { tags: ['slow'] }, async () => {
   const one = new FakeShards();
   await leaveDeletedKeys(one);
   const service = newKvService(fakeDependencies(one));

@@ -31,24 +31,28 @@ async function streamWith(count: number, bytes = 1000) {
   return { shards, streams, append, keep, kept };
 }
 
-it('a limit holds for the messages that were there before it, at once and as they pass it', async () => {
-  const sizes = fc.record({
-    count: fc.integer({ min: 1, max: 300 }),
-    limit: fc.integer({ min: 1, max: 100 }),
-    trimmed: fc.nat(20),
-    isAge: fc.boolean(),
-  });
-  const holds = fc.asyncProperty(sizes, async ({ count, limit, trimmed, isAge }) => {
-    const { streams, append, keep, kept } = await streamWith(trimmed + count, 10_000);
-    await streams.change('a', { action: 'trim', number: trimmed + 1 }, options);
-    await keep(isAge ? { seconds: limit } : { bytes: limit * 10_000 });
-    for (let added = 0; added <= limit; added++, await append()) {
-      expect(await kept()).toBeGreaterThanOrEqual(Math.min(limit, count + added));
-      expect(await kept()).toBeLessThanOrEqual(Math.ceil((limit * 17) / 16));
-    }
-  });
-  await fc.assert(holds, { numRuns: 30 });
-});
+it(
+  'a limit holds for the messages that were there before it, at once and as they pass it',
+  { tags: ['slow'] },
+  async () => {
+    const sizes = fc.record({
+      count: fc.integer({ min: 1, max: 300 }),
+      limit: fc.integer({ min: 1, max: 100 }),
+      trimmed: fc.nat(20),
+      isAge: fc.boolean(),
+    });
+    const holds = fc.asyncProperty(sizes, async ({ count, limit, trimmed, isAge }) => {
+      const { streams, append, keep, kept } = await streamWith(trimmed + count, 10_000);
+      await streams.change('a', { action: 'trim', number: trimmed + 1 }, options);
+      await keep(isAge ? { seconds: limit } : { bytes: limit * 10_000 });
+      for (let added = 0; added <= limit; added++, await append()) {
+        expect(await kept()).toBeGreaterThanOrEqual(Math.min(limit, count + added));
+        expect(await kept()).toBeLessThanOrEqual(Math.ceil((limit * 17) / 16));
+      }
+    });
+    await fc.assert(holds, { numRuns: 30 });
+  },
+);
 
 it('a limit that is set again reads no messages, and a repetition gets its first answer', async () => {
   const { shards, append, keep } = await streamWith(50);

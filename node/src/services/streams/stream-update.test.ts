@@ -62,7 +62,7 @@ it('a reader that does as it is told has the messages that the stream has', asyn
   );
 });
 
-it('a reader is told every deletion, however many come before and between its pages', async () => {
+it('a reader is told every deletion, however many come before and between its pages', { tags: ['slow'] }, async () => {
   const act = fc.record({
     action: fc.constantFrom('append', 'erase', 'erase', 'erase', 'trim', 'rebuild', 'read', 'read', 'read'),
     number: fc.nat(150),

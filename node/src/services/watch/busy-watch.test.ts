@@ -53,26 +53,30 @@ async function writeFor({ shards, time, dependencies }: ReturnType<typeof newWor
   return written;
 }
 
-it.each([true, false])('what never rests gets exact marks all the same (W-I1); replicas here: %s', async (isHere) => {
-  const world = newWorld();
-  world.shards.hasReplicas = isHere;
-  const client = new WatchingClient();
-  client.connect(world.watches, allKeys);
-  await world.time.pass(200);
-  const seen: { known: Known; token: string }[] = [];
-  client.onMark = (known, token) => void seen.push({ known: new Map(known), token });
-  const written = await writeFor(world, 5000);
-  client.close();
-  expect(seen.length).toBeGreaterThanOrEqual(3);
-  const sha256 = (bytes: Uint8Array): Uint8Array => createHash('sha256').update(bytes).digest();
-  const hash = watchedHash(sha256, defined(world.shards.map(), 'map').clusterId, allKeys);
-  for (const { known, token } of seen) {
-    const positions = defined(decodeWatchToken(hash, token), 'positions');
-    const upToMark = written.filter(({ shard, index }) => index <= defined(positions.get(shard), 'position').index);
-    expect(known).toEqual(new Map(upToMark.map(({ key, value }) => [key, value])));
-  }
-  expect(client.events.map(({ type }) => type)).not.toContain('reset');
-});
+it.each([true, false])(
+  'what never rests gets exact marks all the same (W-I1); replicas here: %s',
+  { tags: ['slow'] },
+  async (isHere) => {
+    const world = newWorld();
+    world.shards.hasReplicas = isHere;
+    const client = new WatchingClient();
+    client.connect(world.watches, allKeys);
+    await world.time.pass(200);
+    const seen: { known: Known; token: string }[] = [];
+    client.onMark = (known, token) => void seen.push({ known: new Map(known), token });
+    const written = await writeFor(world, 5000);
+    client.close();
+    expect(seen.length).toBeGreaterThanOrEqual(3);
+    const sha256 = (bytes: Uint8Array): Uint8Array => createHash('sha256').update(bytes).digest();
+    const hash = watchedHash(sha256, defined(world.shards.map(), 'map').clusterId, allKeys);
+    for (const { known, token } of seen) {
+      const positions = defined(decodeWatchToken(hash, token), 'positions');
+      const upToMark = written.filter(({ shard, index }) => index <= defined(positions.get(shard), 'position').index);
+      expect(known).toEqual(new Map(upToMark.map(({ key, value }) => [key, value])));
+    }
+    expect(client.events.map(({ type }) => type)).not.toContain('reset');
+  },
+);
 
 it('many clients of a busy key share the reads for their marks, and are told nothing else', async () => {
   const world = newWorld();

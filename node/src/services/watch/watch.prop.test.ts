@@ -231,50 +231,54 @@ async function remember({ shards, kv, links, streams }: World, states: Map<strin
   }
 }
 
-it('at each mark, a client has exactly the state of what it watches at that index (W-I1)', async () => {
-  let marks = 0;
-  await fc.assert(
-    fc.asyncProperty(fc.array(act, { minLength: 5, maxLength: 60, size: 'medium' }), async (acts) => {
-      const world = newWorld();
-      const states = new Map<string, Known>();
-      const hash = watchedHash(
-        (bytes) => createHash('sha256').update(bytes).digest(),
-        world.shards.map()?.clusterId ?? '',
-        interest,
-      );
-      const seen: { known: Known; token: string }[] = [];
-      world.client.onMark = (known, token) => void seen.push({ known: new Map(known), token });
-      await remember(world, states);
-      world.connect();
-      for (const one of acts) {
-        await one(world).catch((error: unknown) => {
-          if (!(error instanceof ServiceError)) throw error;
-        });
-        const failing = new Map(world.shards.failures);
-        world.shards.failures.clear();
+it(
+  'at each mark, a client has exactly the state of what it watches at that index (W-I1)',
+  { tags: ['slow'] },
+  async () => {
+    let marks = 0;
+    await fc.assert(
+      fc.asyncProperty(fc.array(act, { minLength: 5, maxLength: 60, size: 'medium' }), async (acts) => {
+        const world = newWorld();
+        const states = new Map<string, Known>();
+        const hash = watchedHash(
+          (bytes) => createHash('sha256').update(bytes).digest(),
+          world.shards.map()?.clusterId ?? '',
+          interest,
+        );
+        const seen: { known: Known; token: string }[] = [];
+        world.client.onMark = (known, token) => void seen.push({ known: new Map(known), token });
         await remember(world, states);
-        for (const [shard, error] of failing) world.shards.failures.set(shard, error);
-      }
-      world.client.goOn();
-      world.client.breakAfter(Infinity);
-      if (world.client.error !== undefined || !world.client.isConnected) world.connect();
-      // The last state is reached, too, and confirmed again while nothing happens.
-      await world.time.pass(12_000);
-      world.client.close();
-      expect(seen.length).toBeGreaterThan(1);
-      for (const { known, token } of seen) {
-        const positions = decodeWatchToken(hash, token);
-        const expected = [...(positions ?? [])].flatMap(([shard, { index }]) => [
-          ...(states.get(`${shard} ${index}`) ?? new Map([['no state', `${shard} ${index}`]])),
-        ]);
-        expect([...known].sort()).toEqual(expected.filter(isWatched).sort());
-      }
-      const newest = [...(decodeWatchToken(hash, seen.at(-1)?.token ?? '') ?? [])];
-      for (const [shard, { index }] of newest)
-        expect(index).toBe(world.shards.logOf(shard).after(undefined, false).index);
-      marks += seen.length;
-    }),
-    { numRuns: 200 },
-  );
-  expect(marks).toBeGreaterThan(400);
-});
+        world.connect();
+        for (const one of acts) {
+          await one(world).catch((error: unknown) => {
+            if (!(error instanceof ServiceError)) throw error;
+          });
+          const failing = new Map(world.shards.failures);
+          world.shards.failures.clear();
+          await remember(world, states);
+          for (const [shard, error] of failing) world.shards.failures.set(shard, error);
+        }
+        world.client.goOn();
+        world.client.breakAfter(Infinity);
+        if (world.client.error !== undefined || !world.client.isConnected) world.connect();
+        // The last state is reached, too, and confirmed again while nothing happens.
+        await world.time.pass(12_000);
+        world.client.close();
+        expect(seen.length).toBeGreaterThan(1);
+        for (const { known, token } of seen) {
+          const positions = decodeWatchToken(hash, token);
+          const expected = [...(positions ?? [])].flatMap(([shard, { index }]) => [
+            ...(states.get(`${shard} ${index}`) ?? new Map([['no state', `${shard} ${index}`]])),
+          ]);
+          expect([...known].sort()).toEqual(expected.filter(isWatched).sort());
+        }
+        const newest = [...(decodeWatchToken(hash, seen.at(-1)?.token ?? '') ?? [])];
+        for (const [shard, { index }] of newest)
+          expect(index).toBe(world.shards.logOf(shard).after(undefined, false).index);
+        marks += seen.length;
+      }),
+      { numRuns: 200 },
+    );
+    expect(marks).toBeGreaterThan(400);
+  },
+);

@@ -240,7 +240,7 @@ it.each(['gte', 'lt'])('a range whose %s is longer than any key is refused', (bo
   expect(open).toThrow(/at most \d+ bytes/);
 });
 
-it('the first listing of a range goes on behind a long run of deleted keys', async () => {
+it('the first listing of a range goes on behind a long run of deleted keys', { tags: ['slow'] }, async () => {
   const { shards, time, client, newNode } = newWorld();
   await leaveDeletedKeys(shards);
   client.connect(newNode(), { codes: [], keys: [], ranges: [{ gte: new Uint8Array(0), lt: undefined }] });

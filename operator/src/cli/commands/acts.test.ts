@@ -63,7 +63,7 @@ describe('fence and drain', () => {
     expect((await scene.cluster()).spec.fencedNodes).toEqual(['links-0', 'links-2']);
   });
 
-  it('make the operator act: a node leaves, and joins again with an empty volume', async () => {
+  it('make the operator act: a node leaves, and joins again with an empty volume', { tags: ['slow'] }, async () => {
     const before = (await scene.cluster()).status?.nodes ?? [];
     await rig.run('drain links-1');
     const drained = await scene.settle();
@@ -97,7 +97,7 @@ describe('upload', () => {
     expect(scene.nodes.model.uploads).toBe(ordered + 2);
   });
 
-  it('waits for the end, and for no longer than it may', async () => {
+  it('waits for the end, and for no longer than it may', { tags: ['slow'] }, async () => {
     const waiting = rig.run('upload --wait');
     for (let i = 0; i < 5; i++) await scene.round();
     expect(await waiting).toMatchObject({ exitCode: 0, out: expect.stringMatching(/^uploaded at 20/) });
@@ -122,7 +122,7 @@ describe('upload', () => {
 });
 
 describe('restart', () => {
-  it('makes the operator replace every pod, and keeps the rest of the template', async () => {
+  it('makes the operator replace every pod, and keeps the rest of the template', { tags: ['slow'] }, async () => {
     await scene.want({ podTemplate: { metadata: { annotations: { team: 'web' } } } });
     await scene.settle();
     const uids = async () =>
@@ -140,7 +140,7 @@ describe('restart', () => {
     expect(after.filter((uid) => before.includes(uid))).toEqual([]);
   });
 
-  it('waits until all pods are replaced, and does not wait for a paused operator', async () => {
+  it('waits until all pods are replaced, and does not wait for a paused operator', { tags: ['slow'] }, async () => {
     let hasEnded = false;
     const waiting = rig.run('restart --wait').finally(() => {
       hasEnded = true;
@@ -167,7 +167,7 @@ describe('transfer and promote', () => {
   const voters = (shard: number): string[] =>
     (scene.nodes.model.shards[shard]?.replicas ?? []).map((id) => scene.nodes.model.node(id).name);
 
-  it('hand leaderships to a node that votes, without pushing the operator aside', async () => {
+  it('hand leaderships to a node that votes, without pushing the operator aside', { tags: ['slow'] }, async () => {
     const epoch = scene.nodes.model.operatorEpoch;
     const [to = ''] = voters(2).filter((name) => name !== leaderOf(2));
     expect(await rig.run(`transfer 2 ${to}`)).toMatchObject({ exitCode: 0, out: `${to} now leads shard 2` });
@@ -181,7 +181,7 @@ describe('transfer and promote', () => {
     expect(scene.nodes.model.operatorEpoch).toBe(epoch);
   });
 
-  it('refuse what cannot be', async () => {
+  it('refuse what cannot be', { tags: ['slow'] }, async () => {
     const [stranger = ''] = scene.nodes.model.nodes.map(({ name }) => name).filter((name) => !voters(1).includes(name));
     expect(await rig.run(`transfer 1 ${stranger}`)).toMatchObject({
       exitCode: 4,
@@ -267,7 +267,7 @@ describe('logs', () => {
     expect(await rig.run('logs --previous')).toMatchObject({ exitCode: 0, out: '' });
   });
 
-  it('come from the other pods when one does not answer in time', async () => {
+  it('come from the other pods when one does not answer in time', { tags: ['slow'] }, async () => {
     failLogs(/links-1/, async (signal) => once(signal, 'abort').then((): unknown => signal.reason));
     expect(await rig.run('logs --timeout 1s')).toMatchObject({
       exitCode: 0,

@@ -35,7 +35,7 @@ it('uses the TLS port if TLS is required, and forwards redirects if there is no 
   expect(ran).toMatchObject({ forwarded: [8085, 8080], out: expect.stringContaining('https://127.0.0.1:9000/') });
 });
 
-it('continues if the redirect port is taken, and fails if the requested port is', async () => {
+it('continues if the redirect port is taken, and fails if the requested port is', { tags: ['slow'] }, async () => {
   expect(await run('console', {}, 8080)).toMatchObject({
     out: expect.stringContaining('Forwarding'),
     err: expect.stringContaining('will not open'),

@@ -123,7 +123,7 @@ describe('kubectl shortlink plan', () => {
     expect(await scene.cluster()).toEqual(before);
   });
 
-  it('plans the same as the operator does next', async () => {
+  it('plans the same as the operator does next', { tags: ['slow'] }, async () => {
     const live = new Scene();
     const liveRig = new PluginRig(live);
     await live.want({});

@@ -92,7 +92,7 @@ describe('certificates that the operator makes', () => {
     expect(since.length / minutes).toBeLessThanOrEqual(4);
   });
 
-  it('are renewed before they end, by the same CA', async () => {
+  it('are renewed before they end, by the same CA', { tags: ['slow'] }, async () => {
     const scene = await formed({ tls: { duration: '3h', renewBefore: '1h' } });
     const before = await mounted(scene);
     await scene.double.run(2 * hourMs, 60_000);
@@ -108,33 +108,37 @@ describe('certificates that the operator makes', () => {
 describe('a CA whose Secret is deleted', () => {
   const authority = { namespace, name: 'links-ca' };
 
-  it('is replaced so that nodes with older and newer certificates believe each other at every step (K-I11)', async () => {
-    const scene = await formed();
-    const states = [await mounted(scene)];
-    await scene.kubectl.delete(resources.secret, authority, {}, never);
-    const reasons = new Set<string | undefined>();
-    // Twice the time that a change needs to reach all nodes, plus the time after which the operator reads Secrets
-    // again.
-    for (let i = 0; i < 30 * 60; i += 10) {
-      await scene.round();
-      await scene.double.run(9000, 9000);
-      const now = await mounted(scene);
-      if (now.certificate !== states.at(-1)?.certificate || now.ca !== states.at(-1)?.ca) states.push(now);
-      reasons.add((await validOf(scene))?.reason);
-    }
-    expect(states.map(({ trusted }) => trusted.length)).toEqual([1, 2, 2, 1]);
-    expect(reasons).toEqual(new Set(['Issued', 'RotatingAuthority']));
-    for (const [i, older] of states.slice(0, -1).entries()) {
-      const newer = defined(states[i + 1], 'the step after it');
-      expect(newer.trusted).toContain(older.issuer);
-      expect(older.trusted).toContain(newer.issuer);
-    }
-    const [first, last] = [defined(states[0], 'first'), defined(states.at(-1), 'last')];
-    expect(last.issuer).not.toBe(first.issuer);
-    const writes = scene.life.gateway.writes.length;
-    for (let i = 0; i < 20; i++) await scene.round();
-    expect(scene.life.gateway.writes.slice(writes)).toEqual([]);
-  });
+  it(
+    'is replaced so that nodes with older and newer certificates believe each other at every step (K-I11)',
+    { tags: ['slow'] },
+    async () => {
+      const scene = await formed();
+      const states = [await mounted(scene)];
+      await scene.kubectl.delete(resources.secret, authority, {}, never);
+      const reasons = new Set<string | undefined>();
+      // Twice the time that a change needs to reach all nodes, plus the time after which the operator reads Secrets
+      // again.
+      for (let i = 0; i < 30 * 60; i += 10) {
+        await scene.round();
+        await scene.double.run(9000, 9000);
+        const now = await mounted(scene);
+        if (now.certificate !== states.at(-1)?.certificate || now.ca !== states.at(-1)?.ca) states.push(now);
+        reasons.add((await validOf(scene))?.reason);
+      }
+      expect(states.map(({ trusted }) => trusted.length)).toEqual([1, 2, 2, 1]);
+      expect(reasons).toEqual(new Set(['Issued', 'RotatingAuthority']));
+      for (const [i, older] of states.slice(0, -1).entries()) {
+        const newer = defined(states[i + 1], 'the step after it');
+        expect(newer.trusted).toContain(older.issuer);
+        expect(older.trusted).toContain(newer.issuer);
+      }
+      const [first, last] = [defined(states[0], 'first'), defined(states.at(-1), 'last')];
+      expect(last.issuer).not.toBe(first.issuer);
+      const writes = scene.life.gateway.writes.length;
+      for (let i = 0; i < 20; i++) await scene.round();
+      expect(scene.life.gateway.writes.slice(writes)).toEqual([]);
+    },
+  );
 });
 
 describe('a Secret that the operator did not make', () => {
@@ -176,7 +180,7 @@ describe('a Secret of ours that was damaged', () => {
 });
 
 describe('a write that meets with a Secret that has changed', () => {
-  it('is refused, and the next round plans again', async () => {
+  it('is refused, and the next round plans again', { tags: ['slow'] }, async () => {
     const scene = await formed();
     const metadata = { name: 'links-nodes-tls', namespace };
     const label = { apiVersion: 'v1', kind: 'Secret', metadata: { ...metadata, labels: { team: 'web' } } };

@@ -5,7 +5,7 @@ import { BytesMap } from './bytes-map.ts';
 
 describe('a map of bytes', () => {
   // Among this many keys, about ten pairs have the same 32-bit hash.
-  it('distinguishes keys, even if their hashes are equal', () => {
+  it('distinguishes keys, even if their hashes are equal', { tags: ['slow'] }, () => {
     const map = new BytesMap<number>();
     const keys = Array.from({ length: 300_000 }, (_, i) => utf8(`key-${i}`));
     for (const [i, key] of keys.entries()) map.set(key, i);

@@ -189,7 +189,7 @@ const part: fc.Arbitrary<ChangePart> = fc.oneof(
     .map(([name, action]) => changeStream(name, action, { number: 2 })),
 );
 
-it('does what its parts do one after the other, or nothing', () => {
+it('does what its parts do one after the other, or nothing', { tags: ['slow'] }, () => {
   let done = 0;
   fc.assert(
     fc.property(fc.array(part, { minLength: 1, maxLength: 5 }), fc.boolean(), (parts, isCold) => {

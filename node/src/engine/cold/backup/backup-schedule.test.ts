@@ -72,31 +72,35 @@ it('writes only what has changed, and all rows where the log does not reach back
   );
 });
 
-it('writes a generation that waits for its upload once after its seal, however often all rows are due', async () => {
-  // More entries than the log keeps. Two such loads fill a generation.
-  const links = 260;
-  const chunks = await ChunkCluster.start({ nodes: 3, sealAfterBytes: 30_000 });
-  const written = new Map<string, number>();
-  for (const [i, prefix] of [...'abcdef'].entries()) {
-    chunks.isHeld = ({ type }) => type === 'digest' || type === 'seal';
-    await load(chunks, prefix, links);
-    await checkpointed(chunks);
-    const taken = await checkpoint(chunks);
-    for (const { object, generation } of taken.parts) written.set(object.name, generation);
-    let found = 0;
-    for await (const rows of hotRows(rebuildContext(chunks.bucket, 0).from, { generations: [] }, taken))
-      found += rows.filter(({ key }) => key[0] === namespaces.link).length;
-    expect(found).toBe((i + 1) * links + i);
-    expect(taken.garbage.filter(({ name }) => taken.parts.some(({ object }) => object.name === name))).toEqual([]);
-    // The part that was just written lacks this link, although it is of the same generation.
-    await load(chunks, `late-${prefix}`, 1);
-    chunks.isHeld = ({ type }) => type === 'digest';
-    await checkpointed(chunks);
-  }
-  // After each of its loads, and once as a sealed one.
-  expect([...written.values()].filter((generation) => generation === 1).length).toBeLessThanOrEqual(3);
-  expect(Math.max(...written.values())).toBe(3);
-});
+it(
+  'writes a generation that waits for its upload once after its seal, however often all rows are due',
+  { tags: ['slow'] },
+  async () => {
+    // More entries than the log keeps. Two such loads fill a generation.
+    const links = 260;
+    const chunks = await ChunkCluster.start({ nodes: 3, sealAfterBytes: 30_000 });
+    const written = new Map<string, number>();
+    for (const [i, prefix] of [...'abcdef'].entries()) {
+      chunks.isHeld = ({ type }) => type === 'digest' || type === 'seal';
+      await load(chunks, prefix, links);
+      await checkpointed(chunks);
+      const taken = await checkpoint(chunks);
+      for (const { object, generation } of taken.parts) written.set(object.name, generation);
+      let found = 0;
+      for await (const rows of hotRows(rebuildContext(chunks.bucket, 0).from, { generations: [] }, taken))
+        found += rows.filter(({ key }) => key[0] === namespaces.link).length;
+      expect(found).toBe((i + 1) * links + i);
+      expect(taken.garbage.filter(({ name }) => taken.parts.some(({ object }) => object.name === name))).toEqual([]);
+      // The part that was just written lacks this link, although it is of the same generation.
+      await load(chunks, `late-${prefix}`, 1);
+      chunks.isHeld = ({ type }) => type === 'digest';
+      await checkpointed(chunks);
+    }
+    // After each of its loads, and once as a sealed one.
+    expect([...written.values()].filter((generation) => generation === 1).length).toBeLessThanOrEqual(3);
+    expect(Math.max(...written.values())).toBe(3);
+  },
+);
 
 it('writes nothing while nothing changes', async () => {
   const chunks = await ChunkCluster.start({ nodes: 3 });

@@ -48,7 +48,7 @@ function checkReferenced(chunks: ChunkCluster): void {
 }
 
 describe('objects that nothing refers to any more', () => {
-  it('are deleted once they are old enough, and only they', async () => {
+  it('are deleted once they are old enough, and only they', { tags: ['slow'] }, async () => {
     const chunks = await ChunkCluster.start({ nodes: 3, merges, collector });
     await load(chunks, 0, 120);
     await chunks.until('garbage', () => recordsOf(chunks).garbage.length > 0);
@@ -69,7 +69,7 @@ describe('objects that nothing refers to any more', () => {
     }
   });
 
-  it('wait for the manifest that does without them', async () => {
+  it('wait for the manifest that does without them', { tags: ['slow'] }, async () => {
     let isRefused = true;
     const faults = {
       next: (operation: string, name: string) => {
@@ -115,27 +115,31 @@ describe('objects that nothing refers to any more', () => {
     expect(namesIn(chunks)).toEqual(expect.arrayContaining(garbage.map(({ name }) => name)));
   });
 
-  it('go through a store that times out, conflicts, tears, loses answers and lists what is over', async () => {
-    const faults = new SeededFaults(new SimRandom(5), {
-      probability: 1 / 12,
-      faults: ['timeoutAfter', 'lostAnswer', 'torn', 'throttled', 'conflict', 'staleList'],
-      maxDelayMs: 0,
-    });
-    const chunks = await ChunkCluster.start({ nodes: 3, merges, faults, collector });
-    await load(chunks, 0, 120);
-    await chunks.until(
-      'nothing left to do',
-      () => {
-        checkReferenced(chunks);
-        const names = recordsOf(chunks).chunks.map(({ object }) => object.name);
-        return isClean(chunks, 4) && namesIn(chunks).length === names.length;
-      },
-      5000,
-    );
-  });
+  it(
+    'go through a store that times out, conflicts, tears, loses answers and lists what is over',
+    { tags: ['slow'] },
+    async () => {
+      const faults = new SeededFaults(new SimRandom(5), {
+        probability: 1 / 12,
+        faults: ['timeoutAfter', 'lostAnswer', 'torn', 'throttled', 'conflict', 'staleList'],
+        maxDelayMs: 0,
+      });
+      const chunks = await ChunkCluster.start({ nodes: 3, merges, faults, collector });
+      await load(chunks, 0, 120);
+      await chunks.until(
+        'nothing left to do',
+        () => {
+          checkReferenced(chunks);
+          const names = recordsOf(chunks).chunks.map(({ object }) => object.name);
+          return isClean(chunks, 4) && namesIn(chunks).length === names.length;
+        },
+        5000,
+      );
+    },
+  );
 });
 
-it('nothing is lost when answers are: what was taken twice is not given up', async () => {
+it('nothing is lost when answers are: what was taken twice is not given up', { tags: ['slow'] }, async () => {
   const chunks = await ChunkCluster.start({ nodes: 3, merges, collector, losesAnswers: true });
   await load(chunks, 0, 120);
   await chunks.until(

@@ -101,7 +101,7 @@ describe('a scrub', () => {
     expect(job?.progress).toEqual({ shards: 1, shardsDone: 1, bytes, bytesDone: bytes });
   });
 
-  it('tells what is missing, wrong, and too much', async () => {
+  it('tells what is missing, wrong, and too much', { tags: ['slow'] }, async () => {
     const chunks = await clusterWithChunks({ collector: { orphanMinAgeMs: 1 } });
     const [first, second] = recordsOf(chunks).chunks.map(({ object }) => object.name);
     chunks.bucket.delete(first ?? '');
@@ -117,19 +117,23 @@ describe('a scrub', () => {
     await readAll(chunks);
   });
 
-  it.each(['missing', 'corrupt'] as const)('makes a %s object anew from the copies on nodes', async (problem) => {
-    for (const place of [0, 1, 2]) {
-      const chunks = await clusterWithChunks();
-      const name = firstChunk(chunks);
-      if (problem === 'missing') chunks.bucket.delete(name);
-      else flip(chunks, name);
-      const findings = await scrub(chunks, true, place);
-      expect(findings).toMatchObject([{ name, problem, repair: 'repaired' }]);
-      expect(await scrub(chunks, false, place)).toEqual([]);
-      for (const node of chunks.nodes) for (const file of node.files.files.keys()) await node.files.remove(file);
-      await readAll(chunks);
-    }
-  });
+  it.each(['missing', 'corrupt'] as const)(
+    'makes a %s object anew from the copies on nodes',
+    { tags: ['slow'] },
+    async (problem) => {
+      for (const place of [0, 1, 2]) {
+        const chunks = await clusterWithChunks();
+        const name = firstChunk(chunks);
+        if (problem === 'missing') chunks.bucket.delete(name);
+        else flip(chunks, name);
+        const findings = await scrub(chunks, true, place);
+        expect(findings).toMatchObject([{ name, problem, repair: 'repaired' }]);
+        expect(await scrub(chunks, false, place)).toEqual([]);
+        for (const node of chunks.nodes) for (const file of node.files.files.keys()) await node.files.remove(file);
+        await readAll(chunks);
+      }
+    },
+  );
 
   it.each(['retire', 'replace'] as const)('repairs an object that %s makes a chunk meanwhile', async (step) => {
     const merges = { maxCandidates: 2, targetBytes: 1e6 };

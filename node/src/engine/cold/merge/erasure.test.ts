@@ -83,49 +83,53 @@ async function idle(chunks: ChunkCluster, minutes: number): Promise<void> {
   }
 }
 
-it('deleted messages are gone from every object in time, and everything else is still there', async () => {
-  const chunks = await ChunkCluster.start({
-    nodes: 3,
-    collector: { minAgeMs: minuteMs },
-    erasures: { rewriteAfterMs: 20 * minuteMs, searchEveryMs: 10 * minuteMs },
-    ...patient,
-  });
-  const text = (stream: string, i: number): string => `${stream}-message-${i}-end`;
-  for (let i = 1; i <= 40; i += 4) {
-    for (const name of ['cut', 'holes', 'limited', 'whole', 'deleted'])
-      await append(chunks, name, ...[0, 1, 2, 3].map((more) => text(name, i + more)));
-    await write(chunks.cluster, engineAt(chunks.cluster, 0), create(`link${i}`, `https://example.com/${i}`));
-    await chunks.round();
-  }
-  await chunks.until('chunks', () => chunks.objects('/chunks/').length > 3);
-  await change(chunks, 'cut', { action: 'trim', number: 31 });
-  await change(chunks, 'holes', { action: 'erase', number: 6, batch: 5 });
-  await change(chunks, 'limited', { action: 'keep', retention: { ...keepAll, messages: 3 } });
-  await change(chunks, 'deleted', { action: 'delete' });
-  const numbers = Array.from({ length: 40 }, (_, i) => i + 1);
-  const gone = [
-    ...numbers.slice(0, 30).map((i) => text('cut', i)),
-    text('holes', 6),
-    ...numbers.slice(0, 37).map((i) => text('limited', i)),
-    ...numbers.map((i) => text('deleted', i)),
-  ];
-  const all = ['cut', 'holes', 'limited', 'whole', 'deleted'].flatMap((name) => numbers.map((i) => text(name, i)));
-  const kept = all.filter((one) => !gone.includes(one));
-  for (let round = 0; round < 20; round++) await chunks.round();
-  const before = await contents(chunks);
-  expect(all.filter((one) => mentions(before, one).length === 0)).toEqual([]);
+it(
+  'deleted messages are gone from every object in time, and everything else is still there',
+  { tags: ['slow'] },
+  async () => {
+    const chunks = await ChunkCluster.start({
+      nodes: 3,
+      collector: { minAgeMs: minuteMs },
+      erasures: { rewriteAfterMs: 20 * minuteMs, searchEveryMs: 10 * minuteMs },
+      ...patient,
+    });
+    const text = (stream: string, i: number): string => `${stream}-message-${i}-end`;
+    for (let i = 1; i <= 40; i += 4) {
+      for (const name of ['cut', 'holes', 'limited', 'whole', 'deleted'])
+        await append(chunks, name, ...[0, 1, 2, 3].map((more) => text(name, i + more)));
+      await write(chunks.cluster, engineAt(chunks.cluster, 0), create(`link${i}`, `https://example.com/${i}`));
+      await chunks.round();
+    }
+    await chunks.until('chunks', () => chunks.objects('/chunks/').length > 3);
+    await change(chunks, 'cut', { action: 'trim', number: 31 });
+    await change(chunks, 'holes', { action: 'erase', number: 6, batch: 5 });
+    await change(chunks, 'limited', { action: 'keep', retention: { ...keepAll, messages: 3 } });
+    await change(chunks, 'deleted', { action: 'delete' });
+    const numbers = Array.from({ length: 40 }, (_, i) => i + 1);
+    const gone = [
+      ...numbers.slice(0, 30).map((i) => text('cut', i)),
+      text('holes', 6),
+      ...numbers.slice(0, 37).map((i) => text('limited', i)),
+      ...numbers.map((i) => text('deleted', i)),
+    ];
+    const all = ['cut', 'holes', 'limited', 'whole', 'deleted'].flatMap((name) => numbers.map((i) => text(name, i)));
+    const kept = all.filter((one) => !gone.includes(one));
+    for (let round = 0; round < 20; round++) await chunks.round();
+    const before = await contents(chunks);
+    expect(all.filter((one) => mentions(before, one).length === 0)).toEqual([]);
 
-  await idle(chunks, 48 * 60);
-  const after = await contents(chunks);
-  expect(gone.flatMap((one) => mentions(after, one))).toEqual([]);
-  expect(kept.filter((one) => mentions(after, one).length === 0)).toEqual([]);
-  const streams = await Promise.all(
-    ['cut', 'holes', 'limited', 'whole', 'deleted'].map((name) => textsOf(chunks, name)),
-  );
-  expect(streams.flat()).toEqual(kept);
-  for (let i = 1; i <= 40; i += 4)
-    expect(await read(chunks.cluster, engineAt(chunks.cluster, 2), `link${i}`)).toMatchObject({ kind: 'link' });
-});
+    await idle(chunks, 48 * 60);
+    const after = await contents(chunks);
+    expect(gone.flatMap((one) => mentions(after, one))).toEqual([]);
+    expect(kept.filter((one) => mentions(after, one).length === 0)).toEqual([]);
+    const streams = await Promise.all(
+      ['cut', 'holes', 'limited', 'whole', 'deleted'].map((name) => textsOf(chunks, name)),
+    );
+    expect(streams.flat()).toEqual(kept);
+    for (let i = 1; i <= 40; i += 4)
+      expect(await read(chunks.cluster, engineAt(chunks.cluster, 2), `link${i}`)).toMatchObject({ kind: 'link' });
+  },
+);
 
 it('messages that become too old while their shard is idle leave every object in time', async () => {
   const erasures = { rewriteAfterMs: 20 * minuteMs, searchEveryMs: 10 * minuteMs };

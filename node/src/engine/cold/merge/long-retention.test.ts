@@ -108,7 +108,7 @@ it.each<{ names: readonly Name[] }>([
   { names: ['count', 'age', 'bytes', 'all'] },
 ])(
   'streams that keep $names stay readable over many generations, and chunks hold less than twice what is kept',
-  { timeout: 600 * generations },
+  { tags: ['slow'] },
   async ({ names }) => {
     const { chunks, sealed, merged } = await startShard(names);
     let worstRatio = 0;

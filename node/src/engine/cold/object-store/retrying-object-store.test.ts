@@ -162,17 +162,21 @@ describe('an upload', () => {
     expect(await setting.settle(begun.abort(call))).toBeUndefined();
   });
 
-  it('that takes the store longer to put together than a request may take is created, because it is large', async () => {
-    const setting = new Setting();
-    const store = setting.open({
-      next: (operation) => ({ delayMs: operation === 'complete' ? 90_000 : 10, fault: undefined }),
-    });
-    const begun = await setting.settle(store.startUpload('a', { timeoutMs: 60_000, partBytes: 96 * 2 ** 20 }));
-    if (begun instanceof ObjectStoreError) throw begun;
-    await setting.settle(begun.writePart(1, new Uint8Array(96 * 2 ** 20), { timeoutMs: 60_000 }));
-    expect(await setting.settle(begun.complete({ timeoutMs: 60_000 }))).toBe('created');
-    expect(setting.calls.filter((operation) => operation === 'complete')).toHaveLength(1);
-  });
+  it(
+    'that takes the store longer to put together than a request may take is created, because it is large',
+    { tags: ['slow'] },
+    async () => {
+      const setting = new Setting();
+      const store = setting.open({
+        next: (operation) => ({ delayMs: operation === 'complete' ? 90_000 : 10, fault: undefined }),
+      });
+      const begun = await setting.settle(store.startUpload('a', { timeoutMs: 60_000, partBytes: 96 * 2 ** 20 }));
+      if (begun instanceof ObjectStoreError) throw begun;
+      await setting.settle(begun.writePart(1, new Uint8Array(96 * 2 ** 20), { timeoutMs: 60_000 }));
+      expect(await setting.settle(begun.complete({ timeoutMs: 60_000 }))).toBe('created');
+      expect(setting.calls.filter((operation) => operation === 'complete')).toHaveLength(1);
+    },
+  );
 
   it('writes a part again until it is there', async () => {
     const setting = new Setting();

@@ -164,38 +164,42 @@ function copyOf(bucket: MemoryBucket): MemoryBucket {
   return copy;
 }
 
-it.each([1, 2, 3])('is what the cluster was after some prefix of its writes (seed %d)', async (seed) => {
-  const random = new SimRandom(seed);
-  const faults = {
-    next: () => ({ delayMs: 0, fault: random.int(16) === 0 ? kinds[random.int(kinds.length)] : undefined }),
-  };
-  const chunks = await ChunkCluster.start({ nodes: 3, faults, sealAfterBytes: 500, checkpointEveryMs: 300, merges });
-  const history = new History(chunks, random);
-  let checked = 0;
-  let newest = 0;
-  for (let turn = 0; turn < 44; turn++) {
-    for (let i = random.int(8); i > 0; i--) await history.step();
-    for (let i = random.int(16); i > 0; i--) await chunks.round();
-    if (turn % 8 === 5) {
-      const leader = chunks.cluster.engines.find((engine) => engine.host.replicasByShard.get(1)?.isLeader);
-      const replica = leader?.host.replicasByShard.get(1);
-      const other = replica?.machine.confState.voters.find((id) => id !== replica.key.replicaId);
-      if (other !== undefined) replica?.raw.transferLeader(other);
+it.each([1, 2, 3])(
+  'is what the cluster was after some prefix of its writes (seed %d)',
+  { tags: ['slow'] },
+  async (seed) => {
+    const random = new SimRandom(seed);
+    const faults = {
+      next: () => ({ delayMs: 0, fault: random.int(16) === 0 ? kinds[random.int(kinds.length)] : undefined }),
+    };
+    const chunks = await ChunkCluster.start({ nodes: 3, faults, sealAfterBytes: 500, checkpointEveryMs: 300, merges });
+    const history = new History(chunks, random);
+    let checked = 0;
+    let newest = 0;
+    for (let turn = 0; turn < 44; turn++) {
+      for (let i = random.int(8); i > 0; i--) await history.step();
+      for (let i = random.int(16); i > 0; i--) await chunks.round();
+      if (turn % 8 === 5) {
+        const leader = chunks.cluster.engines.find((engine) => engine.host.replicasByShard.get(1)?.isLeader);
+        const replica = leader?.host.replicasByShard.get(1);
+        const other = replica?.machine.confState.voters.find((id) => id !== replica.key.replicaId);
+        if (other !== undefined) replica?.raw.transferLeader(other);
+      }
+      if (turn % 4 !== 3 || chunks.objects('/manifests/cluster').length === 0) continue;
+      const bucket = copyOf(chunks.bucket);
+      const atLeast = history.writesUpTo(newestOf(chunks, '/checkpoints/'));
+      await expectChunksOfCheckpoint(bucket);
+      const { platters, report } = await rebuildInMemory(rebuildContext(bucket, chunks.cluster.nowMs, turn + 1), 1);
+      const fresh = await ChunkCluster.start({ nodes: 1, bucket, platters });
+      const seen = await seenBy(fresh);
+      const prefix = history.states.findLastIndex((state) => JSON.stringify(state) === JSON.stringify(seen));
+      expect(prefix, `seed ${seed}, turn ${turn}: ${JSON.stringify({ report, seen })}`).toBeGreaterThanOrEqual(atLeast);
+      newest = atLeast;
+      checked++;
     }
-    if (turn % 4 !== 3 || chunks.objects('/manifests/cluster').length === 0) continue;
-    const bucket = copyOf(chunks.bucket);
-    const atLeast = history.writesUpTo(newestOf(chunks, '/checkpoints/'));
-    await expectChunksOfCheckpoint(bucket);
-    const { platters, report } = await rebuildInMemory(rebuildContext(bucket, chunks.cluster.nowMs, turn + 1), 1);
-    const fresh = await ChunkCluster.start({ nodes: 1, bucket, platters });
-    const seen = await seenBy(fresh);
-    const prefix = history.states.findLastIndex((state) => JSON.stringify(state) === JSON.stringify(seen));
-    expect(prefix, `seed ${seed}, turn ${turn}: ${JSON.stringify({ report, seen })}`).toBeGreaterThanOrEqual(atLeast);
-    newest = atLeast;
-    checked++;
-  }
-  expect(checked).toBeGreaterThan(5);
-  expect(newest, 'writes in the last checkpoint').toBeGreaterThan(30);
-  expect(chunks.nodes.flatMap(({ events }) => events)).toContain('merged');
-  expect(chunks.objects('/chunks/').length).toBeGreaterThan(2);
-});
+    expect(checked).toBeGreaterThan(5);
+    expect(newest, 'writes in the last checkpoint').toBeGreaterThan(30);
+    expect(chunks.nodes.flatMap(({ events }) => events)).toContain('merged');
+    expect(chunks.objects('/chunks/').length).toBeGreaterThan(2);
+  },
+);

@@ -60,20 +60,24 @@ it('a browser that connects again goes on after the last event', async () => {
   expect(eventsIn(await again.text()).map(([, data]) => data)[0]).toBe('two');
 });
 
-it('live reads end when the stream is deleted, the right to read is taken, or the node stops', async () => {
-  const deleted = await fixture.ask('GET', 'a?offset=-1&live=sse');
-  await fixture.ask('DELETE', 'a');
-  expect(await deleted.text()).toContain('one');
-  await fixture.ask('PUT', 'a', { headers: text });
-  const forbidden = await fixture.ask('GET', 'a?offset=now&live=sse');
-  fixture.forbid();
-  await fixture.ask('POST', 'a', { headers: text, body: 'secret' });
-  expect(await forbidden.text()).not.toContain('secret');
-  const poll = fixture.ask('GET', 'a?offset=now&live=long-poll');
-  fixture.route.drain();
-  expect((await poll).status).toBe(204);
-  expect(fixture.tails.size).toBe(0);
-});
+it(
+  'live reads end when the stream is deleted, the right to read is taken, or the node stops',
+  { tags: ['slow'] },
+  async () => {
+    const deleted = await fixture.ask('GET', 'a?offset=-1&live=sse');
+    await fixture.ask('DELETE', 'a');
+    expect(await deleted.text()).toContain('one');
+    await fixture.ask('PUT', 'a', { headers: text });
+    const forbidden = await fixture.ask('GET', 'a?offset=now&live=sse');
+    fixture.forbid();
+    await fixture.ask('POST', 'a', { headers: text, body: 'secret' });
+    expect(await forbidden.text()).not.toContain('secret');
+    const poll = fixture.ask('GET', 'a?offset=now&live=long-poll');
+    fixture.route.drain();
+    expect((await poll).status).toBe(204);
+    expect(fixture.tails.size).toBe(0);
+  },
+);
 
 it('a long-poll answers when a message comes, and with 204 when none does', async () => {
   const poll = fixture.ask('GET', 'a?offset=now&live=long-poll');

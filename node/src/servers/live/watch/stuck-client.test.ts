@@ -100,7 +100,7 @@ async function startStuck(count: number) {
   return { live, stuck };
 }
 
-it('a client that takes nothing costs the text of one event, less than 256 KiB', { timeout: 90_000 }, async () => {
+it('a client that takes nothing costs the text of one event, less than 256 KiB', { tags: ['slow'] }, async () => {
   const { live, stuck } = await startStuck(clients);
   const withThem = await leastUsedBytes();
   for (const client of stuck) client.close();
@@ -110,7 +110,7 @@ it('a client that takes nothing costs the text of one event, less than 256 KiB',
   await live.server.close();
 });
 
-it('a client that took nothing has exactly what there is once it goes on', { timeout: 90_000 }, async () => {
+it('a client that took nothing has exactly what there is once it goes on', { tags: ['slow'] }, async () => {
   const { live, stuck } = await startStuck(2);
   await live.kv.put({ key: utf8('kend'), value: utf8('end') }, { timeoutMs: 5000 });
   for (const known of await Promise.all(stuck.map(async (client) => client.valuesOnce('kend'))))

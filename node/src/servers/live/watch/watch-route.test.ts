@@ -189,18 +189,22 @@ describe('what passes by itself is an event stream that ends, and says when to c
   });
 });
 
-it('a token that is taken back ends the watch, and the client learns why when it comes back', async () => {
-  let tokens = testTokens;
-  await restart({ tokens: () => tokens });
-  using reader = await live.watch('key=k');
-  await reader.untilMark();
-  tokens = [];
-  await put('k', '1');
-  while ((await reader.next()) !== undefined);
-  expect((await live.ask('key=k')).status).toBe(401);
-});
+it(
+  'a token that is taken back ends the watch, and the client learns why when it comes back',
+  { tags: ['slow'] },
+  async () => {
+    let tokens = testTokens;
+    await restart({ tokens: () => tokens });
+    using reader = await live.watch('key=k');
+    await reader.untilMark();
+    tokens = [];
+    await put('k', '1');
+    while ((await reader.next()) !== undefined);
+    expect((await live.ask('key=k')).status).toBe(401);
+  },
+);
 
-it('a watch ends with its right, and those beside it go on', async () => {
+it('a watch ends with its right, and those beside it go on', { tags: ['slow'] }, async () => {
   const entries = (grants: string) => [pageEntry(grants), ...testTokens.slice(0, 2)];
   let tokens = entries('watch key=k');
   await restart({ tokens: () => tokens });
@@ -215,7 +219,7 @@ it('a watch ends with its right, and those beside it go on', async () => {
   expect(other.text).toContain('"value":"1"');
 });
 
-it('a client that takes nothing is closed, and the others go on', async () => {
+it('a client that takes nothing is closed, and the others go on', { tags: ['slow'] }, async () => {
   await restart({ stuckAfterMs: 300 });
   using stuck = await live.watch('prefix=');
   using other = await live.watch('key=small');

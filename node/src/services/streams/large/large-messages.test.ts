@@ -67,7 +67,7 @@ async function valuesOf(name: string, from = 0): Promise<readonly Uint8Array[]> 
   return values;
 }
 
-it('a large message is one message, with its length and digest', async () => {
+it('a large message is one message, with its length and digest', { tags: ['slow'] }, async () => {
   expect(await appendTo('a', pieces(3 * mib + 1))).toMatchObject({ verdict: 'done', first: 1, next: 2 });
   const page = await streams.read('a', 0, query);
   const sha256 = createHash('sha256')
