@@ -22,7 +22,7 @@ import { newChangeService } from '../services/changes/changes.ts';
 import type { ChangeService } from '../services/changes/changes.ts';
 import { newKvService } from '../services/kv/kv.ts';
 import type { KvService } from '../services/kv/kv.ts';
-import { ownHostSet } from '../services/links/allowed-urls.ts';
+import { ownHostSet, publicHosts } from '../services/links/allowed-urls.ts';
 import { newLinksService } from '../services/links/links.ts';
 import type { LinksService } from '../services/links/links.ts';
 import { newIndexRouter } from '../services/search/index-router.ts';
@@ -73,7 +73,7 @@ export interface ServicePorts extends ShardPorts {
 export function newServices(config: Config, shares: EngineShares, ports: ServicePorts): Services {
   const { engine, shards } = connectShards(shares, ports);
   const random = new SystemRandom();
-  const ownHosts = new Set(ownHostSet(config.links.ownHosts));
+  const ownHosts = new Set(ownHostSet([...config.links.ownHosts, ...publicHosts(config.links.publicUrl)]));
   // No link may lead to a node of this cluster, since such redirects could form a loop.
   engine.onMap((map) => {
     for (const host of ownHostSet(map.nodes.flatMap((node) => [node.addresses.redirect, node.addresses.api])))

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { ownHostSet, parseDestination } from './allowed-urls.ts';
+import { ownHostSet, parseDestination, publicHosts } from './allowed-urls.ts';
 
 const policy = { schemes: new Set(['http', 'https']), ownHosts: ownHostSet(['Go.Example.com', 'localhost:8080']) };
 
@@ -104,3 +104,7 @@ describe.skipIf(!existsSync(file))(
     });
   },
 );
+
+test('the host of the public URL is an own host, unless the URL has a path', () => {
+  expect(['', 'https://go:8443/', 'https://example.com/s'].map(publicHosts)).toEqual([[], ['go:8443'], []]);
+});

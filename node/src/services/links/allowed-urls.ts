@@ -78,6 +78,11 @@ export function ownHostSet(hosts: readonly string[]): ReadonlySet<string> {
   return new Set(hosts.map(canonicalHost));
 }
 
+/** Returns the host of `links.publicUrl`, unless the URL has a path: such a host also serves other content. */
+export function publicHosts(publicUrl: string): readonly string[] {
+  return /^https?:\/\/([^/]+)\/*$/.exec(publicUrl)?.slice(1) ?? [];
+}
+
 function canonicalHost(text: string): string {
   const port = /:(\d+)$/.exec(text)?.[1];
   const name = port === undefined ? text : text.slice(0, -port.length - 1);
