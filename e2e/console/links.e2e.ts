@@ -17,7 +17,7 @@ const update = async (code: string, body: Api.LinkChanges) => site.api.updateLin
 test('creates a link with options, and keeps rejected input for correction', async () => {
   await create('taken');
   const page = await site.open('/', { timezoneId: 'Asia/Kolkata' });
-  await field(page, 'Long URL').fill('not a URL');
+  await field(page, 'Long URL').fill('go.example.com/loop');
   await press(page, 'Shorten');
   await page.getByRole('alert').getByText('URL').waitFor();
   expect(await field(page, 'Long URL').getAttribute('aria-invalid')).toBe('true');
@@ -36,7 +36,7 @@ test('creates a link with options, and keeps rejected input for correction', asy
     tags: ['one', 'two'],
     expiresAt: '2090-01-01T06:30:00.000Z',
   });
-  await page.getByRole('listitem').getByRole('link', { name: 'team/a.b' }).click();
+  await press(page, 'Edit /team/a.b');
   await expectText(page, 'QR code');
   expect(await field(page, 'Expires').inputValue()).toBe('2090-01-01T12:00');
 });

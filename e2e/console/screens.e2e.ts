@@ -24,11 +24,12 @@ async function capture(page: Page, name: string, expectedText: string | RegExp):
   await page.mouse.move(0, 0);
   for (const [width, viewport] of Object.entries(viewports)) {
     await page.setViewportSize(viewport);
+    // A full-page screenshot would show fixed bars in the middle of the page.
+    await page.setViewportSize({ ...viewport, height: await page.evaluate<number>('document.body.scrollHeight') });
     for (const colorScheme of ['dark', 'light'] as const) {
       await page.emulateMedia({ colorScheme });
       await page.screenshot({
         path: `.reports/console/${name}-${width}-${colorScheme}.png`,
-        fullPage: true,
         caret: 'initial',
       });
       await expectAccessible(page);
@@ -84,12 +85,16 @@ test('every screen is accessible and fits its viewport', { timeout: 600_000 }, a
   await capture(page, 'cluster', 'Healthy.');
   await site.cluster.node(2).kill();
   await capture(page, 'cluster-degraded', /node2 is (suspect|down)/);
+  await site.cluster.node(1).kill();
+  await capture(page, 'cluster-without-quorum', 'Waiting for a leader');
 
   await site.cluster.node(0).kill();
   await navigate(page, 'Trash');
   await page.getByRole('progressbar').waitFor();
   await capture(page, 'loading', 'Trash');
   await capture(page, 'error', 'Could not load the trash');
+  await press(page, 'Try again');
+  await page.getByRole('progressbar').waitFor();
 
   await press(page, 'Switch theme');
   expect(await page.evaluate('getComputedStyle(document.body).colorScheme')).toBe('dark');

@@ -65,7 +65,7 @@ function KeyTable(): VNode {
           ) : (
             <div class="card">
               <Table
-                rows={apiKeys}
+                rows={apiKeys.toSorted((a, b) => b.createdAt.localeCompare(a.createdAt))}
                 columns={{
                   Name: (key) => (
                     <>

@@ -5,7 +5,7 @@ import { api } from '../state/api.ts';
 import { useQuery } from '../state/use-query.ts';
 import { capitalize, formatBytes } from '../text/format.ts';
 import { Card, PageHeader, Table } from '../ui/layout.tsx';
-import { ErrorNotice, Loaded, Notice } from '../ui/states.tsx';
+import { Loaded, Notice } from '../ui/states.tsx';
 import { HashRing, nodeColor } from './hash-ring.tsx';
 import { nodeName, pendingWork } from './pending-work.ts';
 
@@ -17,7 +17,13 @@ const maxDrawnChunks = 200;
 const tones = { ALIVE: 'good', SUSPECT: 'warn', DOWN: 'bad', OUT: 'bad' } as const;
 
 export function ClusterPage({ user }: { readonly user: Api.Session }): VNode {
-  const query = useQuery('cluster', async (options) => api.getCluster({}, options));
+  const query = useQuery('cluster', async (options) => {
+    const cluster = await api.getCluster({}, options);
+    return {
+      ...cluster,
+      nodes: cluster.nodes.toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })),
+    };
+  });
   // A separate query: listing chunks needs a quorum in every shard, and this screen matters most without one.
   const chunks = useQuery('chunks', async (options) =>
     user.role === 'admin' ? (await api.listChunks({ limit: maxDrawnChunks }, options)).shards : [],
@@ -39,7 +45,7 @@ export function ClusterPage({ user }: { readonly user: Api.Session }): VNode {
             <div class="cluster-columns">
               <Card title="Hash ring">
                 <HashRing cluster={cluster} chunks={chunks.data?.flatMap((shard) => shard.chunks) ?? []} />
-                <ErrorNotice error={chunks.error} />
+                {chunks.error !== undefined && <Notice tone="warn">Could not list the chunks.</Notice>}
               </Card>
               <Card title="Shards">
                 <Shards cluster={cluster} />
@@ -78,9 +84,7 @@ function NodeLabel({ cluster, id }: ClusterProps & { readonly id: string }): VNo
 }
 
 function Nodes({ cluster }: ClusterProps): VNode {
-  const rows = cluster.nodes
-    .map((node) => ({ ...node, usage: cluster.ring?.nodes.find(({ id }) => id === node.id) }))
-    .toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+  const rows = cluster.nodes.map((node) => ({ ...node, usage: cluster.ring?.nodes.find(({ id }) => id === node.id) }));
   const size = (bytes: number | null | undefined): string => (typeof bytes === 'number' ? formatBytes(bytes) : '–');
   return (
     <Table

@@ -22,7 +22,7 @@ export function pendingWork(cluster: Api.Cluster, chunks: readonly Api.ShardChun
   const leaderless = shards.filter((shard) => shard.leaderNodeId === null).length;
   const learners = shards.flatMap((shard) => shard.replicas).filter(({ role }) => role === 'learner').length;
   return [
-    self.waitingFor !== null && `${self.name} is waiting: ${self.waitingFor}`,
+    self.waitingFor !== null && `${self.name} is waiting for ${self.waitingFor}`,
     leaderless > 0 && `Waiting for a leader in ${plural(leaderless, 'shard')}`,
     ...ringWork(cluster),
     ...nodes.map(({ name, state }) => state === 'draining' && `${name} is moving its data to other nodes`),

@@ -30,15 +30,18 @@ export function Filters({ user }: { readonly user: Api.Session }): VNode {
   return (
     <search class="filters">
       <SearchBox query={params.get('q') ?? ''} />
-      <select
-        aria-label="Status"
-        value={params.get('status') ?? ''}
-        onChange={(event) => setParam('status', event.currentTarget.value)}
-      >
-        <option value="">Any status</option>
-        <option value="active">Active</option>
-        <option value="disabled">Disabled</option>
-      </select>
+      <div class="select">
+        <select
+          aria-label="Status"
+          value={params.get('status') ?? ''}
+          onChange={(event) => setParam('status', event.currentTarget.value)}
+        >
+          <option value="">Any status</option>
+          <option value="active">Active</option>
+          <option value="disabled">Disabled</option>
+        </select>
+        <Icon name="down" />
+      </div>
       <div class="chips">
         {creator && (
           <button

@@ -48,7 +48,7 @@ export function LinkList({ links }: LinksProps): VNode {
       </div>
       <ul aria-label="Links">
         {links.map((link) => (
-          <li key={link.code}>
+          <li key={link.code} data-disabled={link.disabled}>
             {canEdit() && (
               <input
                 type="checkbox"
@@ -64,14 +64,7 @@ export function LinkList({ links }: LinksProps): VNode {
             <small class="age wide-only">
               <Time value={link.createdAt} />
             </small>
-            {canEdit() && (
-              <Button
-                variant="quiet"
-                icon="trash"
-                label={`Delete /${link.code}`}
-                onClick={async () => deleteLinks([link])}
-              />
-            )}
+            {canEdit() && <RowActions link={link} />}
           </li>
         ))}
       </ul>
@@ -79,12 +72,26 @@ export function LinkList({ links }: LinksProps): VNode {
   );
 }
 
+function RowActions({ link }: { readonly link: Api.Link }): VNode {
+  return (
+    <div class="row-actions">
+      <Button
+        variant="quiet"
+        icon="edit"
+        label={`Edit /${link.code}`}
+        onClick={() => location.assign(`#/links/${link.code}`)}
+      />
+      <Button variant="quiet" icon="trash" label={`Delete /${link.code}`} onClick={async () => deleteLinks([link])} />
+    </div>
+  );
+}
+
 function Badges({ link: { disabled, expiresAt, tags = [] } }: { readonly link: Api.Link }): VNode {
   return (
     <div class="badges">
-      {disabled && <span class="badge warn">Disabled</span>}
+      {disabled && <span class="badge outlined">Disabled</span>}
       {expiresAt && (
-        <span class="badge">
+        <span class="badge outlined">
           Expires <Time value={expiresAt} />
         </span>
       )}

@@ -87,12 +87,14 @@ export function ShortenForm(): VNode {
           Shorten
         </Button>
       </div>
-      <div class="field-grid" hidden={!isExpanded}>
-        <Field label="Custom code" placeholder="Random" {...bind('code')} />
-        <Field label="Title" {...bind('title')} />
-        <Field label="Tags" placeholder="docs, launch" {...bind('tags')} />
-        <Field label="Expires" type="datetime-local" {...bind('expiresAt')} />
-      </div>
+      {isExpanded && (
+        <div class="field-grid">
+          <Field label="Custom code" placeholder="Random" {...bind('code')} />
+          <Field label="Title" {...bind('title')} />
+          <Field label="Tags" placeholder="docs, launch" {...bind('tags')} />
+          <Field label="Expires" type="datetime-local" {...bind('expiresAt')} />
+        </div>
+      )}
       <ErrorNotice error={error} />
       {created && <Result {...created} />}
     </form>

@@ -43,6 +43,8 @@ export function useQuery<T>(key: string, load: (options: { signal: AbortSignal }
       }
       if (!document.hidden) timer = setTimeout(() => void poll(), pollMs);
     };
+    // A retry shows the loading state again.
+    setResult((last) => (last.data === undefined ? {} : last));
     if (status === 'signedIn') void poll();
     return () => {
       controller.abort();

@@ -18,6 +18,7 @@ export function usePagedQuery<T extends { readonly nextCursor?: string | undefin
   load: (page: { limit: number; cursor?: string }, options: { signal: AbortSignal }) => Promise<T>,
 ): PagedQuery<T> {
   const [visited, setVisited] = useState<{ key: string; cursors: readonly string[] }>({ key, cursors: [] });
+  if (visited.key !== key) setVisited({ key, cursors: [] });
   const cursors = visited.key === key ? visited.cursors : [];
   const cursor = cursors.at(-1);
   const query = useQuery(`${key} ${cursor}`, async (options) =>
