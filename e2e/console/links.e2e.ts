@@ -136,6 +136,17 @@ test('merges concurrent edits, and asks about fields that both sides changed', a
   });
 });
 
+test('a double click deletes only one row', async () => {
+  for (const code of ['twice1', 'twice2']) await create(code);
+  const page = await site.open('/?q=twice');
+  await press(page, 'Delete /twice2');
+  await expectCodes(page, ['twice1']);
+  await page.mouse.down({ clickCount: 2 });
+  await page.mouse.up({ clickCount: 2 });
+  await press(page, 'Undo');
+  await expectCodes(page, ['twice2', 'twice1']);
+});
+
 test('restores a version from the history', async () => {
   const { revision } = await create('versions');
   for (const path of ['second', 'third']) await update('versions', { url: url + path });

@@ -70,7 +70,10 @@ export class ClientListeners {
       ...services,
       authenticator: access.authenticator,
       signed: access.signed,
-      consoleSite: new ConsoleSite(loadConsoleBundle, shortUrlBase(config.links.publicUrl, config.redirect.address)),
+      consoleSite: new ConsoleSite(loadConsoleBundle, {
+        shortUrlBase: shortUrlBase(config.links.publicUrl, config.redirect.address),
+        historyDays: config.links.historyDays,
+      }),
       allowedHosts: config.auth.allowedHosts,
       strictHostCheck: config.auth.strictHostCheck,
       metrics,

@@ -2,6 +2,8 @@
 // Changes one or more links, reports the outcome, and offers to undo it. Every write is conditional on a revision.
 import type { Api } from '@shortlink/client';
 import { api } from '../state/api.ts';
+import { nodeSettings } from '../state/node-settings.ts';
+import { session } from '../state/session.ts';
 import { refreshQueries } from '../state/use-query.ts';
 import { errorText } from '../text/error-text.ts';
 import { plural } from '../text/format.ts';
@@ -15,15 +17,25 @@ interface Step {
 
 /** Browsers open six connections to a host; queued requests would time out. */
 const concurrency = 4;
+const historyLevel = 4;
+
+/** Whether the cluster records history. A session proves the feature level, because sessions need the same one. */
+async function hasHistory(): Promise<boolean> {
+  if (nodeSettings.historyDays === 0) return false;
+  if (session.value.user?.expiresAt !== undefined) return true;
+  return ((await api.getCluster()).ring?.level?.current ?? 0) >= historyLevel;
+}
 
 export async function deleteLinks(links: readonly Api.Link[]): Promise<void> {
+  const canUndo = await hasHistory();
+  if (!canUndo && !confirm(`Delete ${plural(links.length, 'link')} permanently? Link history is unavailable.`)) return;
   await runSteps(
     'Deleted',
     links.map((link) => ({
       code: link.code,
       run: async () => {
         await api.deleteLink({ code: link.code, ifRevision: link.revision });
-        return undeleteStep(link);
+        return canUndo ? undeleteStep(link) : undefined;
       },
     })),
   );

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds short URLs from the base that the node writes into the page.
-const meta = document.querySelector<HTMLMetaElement>('meta[name=short-url-base]');
-const configured = decodeURIComponent(meta?.content ?? '');
+import { nodeSettings } from '../state/node-settings.ts';
+
+const configured = nodeSettings.shortUrlBase;
 
 /** A node that listens on all interfaces and has no `links.publicUrl` provides only `:PORT`. */
 export const isBaseGuessed: boolean = configured.startsWith(':');

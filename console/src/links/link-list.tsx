@@ -72,9 +72,14 @@ export function LinkList({ links }: LinksProps): VNode {
   );
 }
 
+/** The second click of a double click would hit the row that replaces a deleted one. */
+function ignoreRepeatedClick(event: MouseEvent): void {
+  if (event.detail > 1) event.stopPropagation();
+}
+
 function RowActions({ link }: { readonly link: Api.Link }): VNode {
   return (
-    <div class="row-actions">
+    <div class="row-actions" onClickCapture={ignoreRepeatedClick}>
       <Button
         variant="quiet"
         icon="edit"

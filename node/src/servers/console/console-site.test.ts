@@ -3,13 +3,15 @@ import { gunzipSync } from 'node:zlib';
 import { expect, test, vi } from 'vitest';
 import { ConsoleSite, shortUrlBase } from './console-site.ts';
 
-const bundle = { 'index.html': '<meta content="%SHORT_URL_BASE%">', 'console.js': 'run()' };
-const site = new ConsoleSite(async () => bundle, 'https://go/"');
+const bundle = { 'index.html': '<meta content="%SETTINGS%">', 'console.js': 'run()' };
+const settings = { shortUrlBase: 'https://go/"', historyDays: 30 };
+const site = new ConsoleSite(async () => bundle, settings);
 const get = async (path: string, headers = {}, from = site) => from.respond(path, { method: 'GET', headers });
 
-test('serves the page with the encoded base URL and a strict policy', async () => {
+test('serves the page with the encoded settings and a strict policy', async () => {
   const page = await get('/console/');
-  expect(String(page?.bytes)).toBe('<meta content="https%3A%2F%2Fgo%2F%22">');
+  const [, content = ''] = String(page?.bytes).split('"');
+  expect(JSON.parse(decodeURIComponent(content))).toEqual(settings);
   expect(page?.headers['content-security-policy']).toMatch(/^default-src 'none';.* frame-ancestors 'none'/);
   expect(page?.headers['content-security-policy']).not.toMatch(/unsafe|\*|data:/);
 });
@@ -28,7 +30,9 @@ test.each([
 test('responds 304 until the content changes', async () => {
   const condition = { 'if-none-match': (await get('/console/'))?.headers['etag'] };
   expect(await get('/console/', condition)).toMatchObject({ status: 304 });
-  expect(await get('/console/', condition, new ConsoleSite(async () => bundle, 'https://new'))).toMatchObject({
+  expect(
+    await get('/console/', condition, new ConsoleSite(async () => bundle, { ...settings, historyDays: 0 })),
+  ).toMatchObject({
     status: 200,
   });
 });
@@ -52,7 +56,7 @@ test('rejects other methods', async () => {
 
 test('loads on first use, retries after a failure, and then keeps the files', async () => {
   const load = vi.fn<() => Promise<typeof bundle>>(async () => bundle).mockRejectedValueOnce(new Error('build failed'));
-  const lazy = new ConsoleSite(load, '');
+  const lazy = new ConsoleSite(load, settings);
   expect(load).not.toHaveBeenCalled();
   await expect(get('/console/', {}, lazy)).rejects.toThrow('build failed');
   await Promise.all([get('/console/', {}, lazy), get('/console/console.js', {}, lazy)]);

@@ -14,6 +14,12 @@ export interface ConsoleResponse {
   readonly bytes?: Uint8Array;
 }
 
+/** Written into the page, which is served without authentication. */
+interface ConsoleSettings {
+  readonly shortUrlBase: string;
+  readonly historyDays: number;
+}
+
 interface Asset {
   readonly etag: string;
   readonly plain: Uint8Array;
@@ -62,12 +68,12 @@ export function shortUrlBase(publicUrl: string, redirectAddress: string): string
 /** Loads the files on the first request, so the console adds nothing to node startup. */
 export class ConsoleSite {
   readonly #loadBundle: () => Promise<ConsoleBundle>;
-  readonly #shortUrlBase: string;
+  readonly #settings: ConsoleSettings;
   #assets: Promise<ReadonlyMap<string, Asset>> | undefined;
 
-  constructor(loadBundle: () => Promise<ConsoleBundle>, base: string) {
+  constructor(loadBundle: () => Promise<ConsoleBundle>, settings: ConsoleSettings) {
     this.#loadBundle = loadBundle;
-    this.#shortUrlBase = base;
+    this.#settings = settings;
   }
 
   /** Returns undefined if there is no such file. */
@@ -96,7 +102,7 @@ export class ConsoleSite {
   async #load(): Promise<ReadonlyMap<string, Asset>> {
     const assets = new Map<string, Asset>();
     for (const [name, text] of Object.entries(await this.#loadBundle())) {
-      const plain = Buffer.from(text.replace('%SHORT_URL_BASE%', encodeURIComponent(this.#shortUrlBase)));
+      const plain = Buffer.from(text.replace('%SETTINGS%', encodeURIComponent(JSON.stringify(this.#settings))));
       assets.set(name, {
         plain,
         gzipped: await promisify(gzip)(plain),

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, test } from 'vitest';
+import { useSite } from './testing/site.ts';
+import { expectText, press } from './testing/steps.ts';
+
+const site = useSite({ authentication: false, set: ['links.historyDays=0'] });
+
+test('asks before a delete that cannot be undone', async () => {
+  const url = 'https://example.com/';
+  for (const code of ['kept', 'deleted']) await site.api.createLink({ body: { url, code } });
+  const page = await site.open();
+  page.once('dialog', (dialog) => void dialog.dismiss());
+  await press(page, 'Delete /kept');
+  page.once('dialog', (dialog) => void dialog.accept());
+  await press(page, 'Delete /deleted');
+  await expectText(page, 'Deleted /deleted');
+  expect(await page.getByRole('button', { name: 'Undo' }).count()).toBe(0);
+  expect([await site.visit('kept'), await site.visit('deleted')]).toEqual([url, 410]);
+});
