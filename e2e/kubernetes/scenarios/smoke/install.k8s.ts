@@ -34,6 +34,7 @@ scenario(
     );
     expect(await visit(target, 'first')).toEqual({ status: 302, location: 'https://example.com/first' });
     world.measure('apply to first redirect', (performance.now() - startMs) / 1000, 's');
+    expect(await fetch(`${target.api}/console/`)).toHaveProperty('status', 200);
     await cluster.untilWhole(120_000);
     expect((await cluster.read())?.status).toMatchObject({
       readyReplicas: 3,
