@@ -118,8 +118,10 @@ export class ApiServer {
     if (isConsolePath(path)) return this.#serveConsole(message, path);
     const match = this.#route(message.method ?? '', path);
     if (this.#options.strictHostCheck === true || !lenientOperations.has(match.id)) this.#checkHost(message);
+    // Any page can send a POST without a CORS preflight, unless it needs a JSON body.
+    const skipsPreflight = match.operation.method === 'POST' && match.operation.body === undefined;
     const credentials = {
-      ...credentialsOf(message, message.headers.authorization, isPage),
+      ...credentialsOf(message, message.headers.authorization, isPage || skipsPreflight),
       session: sessionTokenOf(message.headers),
     };
     const authenticate = async (): Promise<Principal> => this.#authenticate(credentials);

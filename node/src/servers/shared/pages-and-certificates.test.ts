@@ -39,13 +39,17 @@ it.skipIf(!hasOpenssl()).each(['api', 'live'])(
           });
     const { port } = await server.listen({ host: '127.0.0.1', port: 0 });
     onTestFinished(async () => server.close());
-    const statusFrom = async (headers: Record<string, string>) => {
-      const target = { host: '127.0.0.1', port, path: '/api/v1/cluster', headers, agent: false };
+    const statusFrom = async (headers: Record<string, string>, method = 'GET', path = '/api/v1/cluster') => {
+      const target = { host: '127.0.0.1', port, method, path, headers, agent: false };
       const [answer] = await once(request({ ...target, ...pair, ca: pair.cert }).end(), 'response');
       return (answer as IncomingMessage).resume().statusCode;
     };
     expect(await statusFrom({})).toBe(200);
     expect(await statusFrom({ origin: `https://127.0.0.1:${port}` })).toBe(200);
     expect(await statusFrom({ origin: named })).toBe(401);
+    // A form needs no CORS preflight, so an unlisted origin can send this request.
+    const form = listener === 'api' ? ['POST', '/api/v1/admin/nodes/1:remove'] : [];
+    expect(await statusFrom({ origin: 'https://b.example' }, ...form)).toBe(401);
+    expect(await statusFrom({}, ...form)).not.toBe(401);
   },
 );
