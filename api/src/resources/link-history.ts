@@ -24,6 +24,7 @@ const trashedLink = link
   .extend({ removedAt: timestamp, reason: z.enum(['deleted', 'expired']), removedBy: actor })
   .meta({ id: 'TrashedLink' });
 
+/** `code` and `creatorId` grants, which web pages often hold, must not reveal or restore what was removed. */
 export const linkHistoryOperations = {
   linkHistory: operation({
     method: 'GET',
@@ -40,7 +41,7 @@ export const linkHistoryOperations = {
     },
     errors: ['notFound', 'gone', 'preconditionFailed'],
     access: 'api',
-    permissions: ({ code }) => [read('code', code)],
+    permissions: () => [read('links', 'all')],
   }),
   restoreLink: operation({
     method: 'POST',
@@ -64,7 +65,7 @@ export const linkHistoryOperations = {
     },
     errors: ['notFound', 'gone'],
     access: 'api',
-    permissions: ({ body }) => [write('code', body.code)],
+    permissions: () => [write('links', 'all')],
   }),
   listTrash: operation({
     method: 'GET',
@@ -89,6 +90,9 @@ export const linkHistoryOperations = {
     },
     errors: ['preconditionFailed'],
     access: 'api',
-    permissions: ({ creatorId }) => [creatorId === undefined ? read('links', 'all') : read('creatorId', creatorId)],
+    permissions: ({ creatorId }) => [
+      read('links', 'all'),
+      ...(creatorId === undefined ? [] : [read('creatorId', creatorId)]),
+    ],
   }),
 };

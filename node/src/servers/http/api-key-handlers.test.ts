@@ -107,6 +107,7 @@ describe('an API key', () => {
     ['name', { role: 'viewer', name: ' ' }],
     ['name', { role: 'viewer', name: 'é'.repeat(65) }],
     ['creatorId', { role: 'member', creatorId: '' }],
+    ['creatorId', { role: 'member', name: 'anonymous' }],
     ['creatorId', { grants: ['read owner=ann'], creatorId: 'bob' }],
     ['expiresAt', { role: 'viewer', expiresAt: '2001-01-01T00:00:00Z' }],
     ['grants', { grants: ['write owner=ann', 'read links=all'] }],
@@ -136,6 +137,21 @@ test.each([
     await status(token, 'GET /keys'),
     await status(token, 'GET /api-keys'),
   ]).toEqual(expected);
+});
+
+test.each([
+  [['read code=a', 'write code=a', 'read creatorId=ann'], 403],
+  [['read owner=ann', 'write owner=ann'], 200],
+  [['read links=all', 'write links=all'], 200],
+])('with the grants %j, history, trash and restore return %i', async (grants, expected) => {
+  await call(apiToken, 'POST /links', { url, code: 'a', creatorId: 'ann' });
+  await call(apiToken, 'DELETE /links/a');
+  const { token } = await newKey({ grants });
+  expect([
+    await status(token, 'GET /links:history?code=a'),
+    await status(token, 'GET /links:trash?creatorId=ann'),
+    await status(token, 'POST /links:restore', { code: 'a' }),
+  ]).toEqual([expected, expected, expected]);
 });
 
 describe('a member', () => {
@@ -179,6 +195,7 @@ describe('a member', () => {
 
   test.each([
     ['GET /links?creatorId=bob'],
+    ['GET /links:trash?creatorId=bob'],
     ['POST /links', { url, creatorId: 'bob' }],
     ['POST /links:batch', { links: [{ url }, { url, creatorId: 'bob' }] }],
     ['POST /changes', [{ createLink: { url, code: 'a', creatorId: 'bob' } }]],
@@ -187,6 +204,10 @@ describe('a member', () => {
     ['POST /tokens', { grants: ['read owner=bob'] }],
   ])('is forbidden to %s %j', async (request, body?: unknown) => {
     expect(await status(token, request, body)).toBe(403);
+  });
+
+  test("sees no other creator's link in the trash", async () => {
+    expect((await call(token, 'GET /links:trash')).body).toEqual({ links: [] });
   });
 
   test('passes its restriction on to signed tokens', async () => {

@@ -5,6 +5,7 @@ import type { apiKey, apiKeyOperations, newApiKey } from '@shortlink/api/resourc
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ApiKey, ApiKeys, NewApiKey } from '../../services/access/api-keys.ts';
+import { anonymousCreatorId } from '../../services/links/link-fields.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
 import { authenticationDisabled } from '../auth/authorization.ts';
 import { checkGrants, grantWarning, ownerOf } from '../auth/grants.ts';
@@ -50,6 +51,10 @@ function newKeyOf({ name, role, grants, creatorId, expiresAt }: Json<typeof newA
     throw new ServiceError('invalid', `creatorId must match the owner in the grants, "${owner}"`, {
       field: 'creatorId',
     });
+  if (role === 'member' && creatorId === undefined && name === anonymousCreatorId) {
+    const message = `a member named "${name}" would own every link that has no creator; choose another name or set creatorId`;
+    throw new ServiceError('invalid', message, { field: 'creatorId' });
+  }
   return {
     name,
     role: role ?? 'custom',
