@@ -6,9 +6,17 @@ function checkOrigin(text: string): string | undefined {
   if (text === '*') return undefined;
   const url = URL.parse(text);
   const isOrigin = url !== null && /^https?:$/.test(url.protocol) && url.origin === text;
-  if (!isOrigin) return 'must be * or an origin such as https://example.com';
-  const hasOtherWildcard = url.hostname.replace(/^\*\.(?=.+\..|localhost$)/, '').includes('*');
-  return hasOtherWildcard ? 'a wildcard is allowed only for subdomains, as in https://*.example.com' : undefined;
+  return isOrigin ? undefined : 'must be * or an origin such as https://example.com';
+}
+
+/** Drops origins with a misplaced wildcard. They are not errors, because release 0.2 starts with them. */
+export function usableOrigins(origins: readonly string[], warnings: string[]): readonly string[] {
+  return origins.filter((origin) => {
+    const host = URL.parse(origin)?.hostname ?? '';
+    if (!host.replace(/^\*\.(?=.+\..|localhost$)/, '').includes('*')) return true;
+    warnings.push(`live.origins: ${origin} is ignored; a wildcard is allowed only for subdomains, as in https://*.example.com`);
+    return false;
+  });
 }
 
 function checkBaseUrl(text: string): string | undefined {

@@ -181,6 +181,13 @@ describe('the live listener', () => {
     expect(accepted({ argv: [...needed, '--live.address='] }).live.address).toBe('');
   });
 
+  test.each(['https://*', 'https://*.com', 'https://*example.com'])('ignores the origin %s with a warning', (origin) => {
+    expect(load({ argv: [...needed, `--live.origins=${origin},https://*.example.org`] })).toMatchObject({
+      config: { live: { origins: ['https://*.example.org'] } },
+      warnings: [expect.stringContaining(origin)],
+    });
+  });
+
   test('is for pages of origins, which have no path', () => {
     const origins = (...all: string[]): string[] => [...needed, ...all.map((one) => `--live.origins=${one}`)];
     expect(accepted({ argv: origins('https://a.example', 'http://b:8000') }).live.origins).toHaveLength(2);
@@ -344,8 +351,6 @@ test('accepts internationalized host names and subdomain wildcards', () => {
     argv: [...needed, '--links.ownHosts=bücher.example', '--live.origins=https://*.example.com'],
   });
   expect([...ownHostSet(links.ownHosts), ...live.origins]).toEqual(['xn--bcher-kva.example', 'https://*.example.com']);
-  for (const origin of ['https://*', 'https://*.com', 'https://*example.com'])
-    expect(problems({ argv: [...needed, `--live.origins=${origin}`] })[0]).toContain('only for subdomains');
 });
 
 test('treats an empty variable as unset, unless empty is a valid value', () => {

@@ -13,6 +13,7 @@ import {
 } from '@shortlink/common/options.ts';
 import type { OptionLayer, OptionProblem } from '@shortlink/common/options.ts';
 import { parseDocument } from 'yaml';
+import { usableOrigins } from './live-options.ts';
 import { normalize } from './normalize.ts';
 import { options } from './options.ts';
 import type { Config } from './options.ts';
@@ -54,7 +55,9 @@ export function loadConfig(sources: ConfigSources): Loaded {
   const normalized = normalize(resolved.values, new Set(problems.map((problem) => problem.option)));
   problems.push(...normalized.problems);
   if (problems.length > 0) return { problems };
-  return { config: freezeDeep(nestValues(normalized.values)), warnings };
+  const config: Config = nestValues(normalized.values);
+  const live = { ...config.live, origins: usableOrigins(config.live.origins, warnings) };
+  return { config: freezeDeep({ ...config, live }), warnings };
 }
 
 function flagLayer(argv: readonly string[], problems: OptionProblem[]): OptionLayer {
