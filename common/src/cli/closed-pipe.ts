@@ -15,7 +15,7 @@ interface NodeInternals {
 }
 
 interface Socket {
-  on(event: 'error', listener: () => void): Socket;
+  on(event: 'error', listener: (error: { readonly code?: string }) => void): Socket;
   resume(): Socket;
   unref(): Socket;
 }
@@ -31,7 +31,11 @@ export function onStdoutPipeClosed(process: object, listener: () => void): void 
     const fd = fs.openSync('/proc/self/fd/1', fs.constants.O_WRONLY | fs.constants.O_NONBLOCK);
     const handle = new TCP(constants.SOCKET);
     if (handle.open(fd) !== 0) return;
-    new (node.getBuiltinModule('net').Socket)({ handle, writable: false }).on('error', listener).resume().unref();
+    const onError = ({ code }: { readonly code?: string }): void => {
+      // Any other error means that polling is unsupported, which must not stop the command.
+      if (code === 'EBADF') listener();
+    };
+    new (node.getBuiltinModule('net').Socket)({ handle, writable: false }).on('error', onError).resume().unref();
   } catch (error) {
     // Opening a named pipe fails in this way if its reader has already exited.
     if ((error as { readonly code?: string }).code === 'ENXIO') listener();

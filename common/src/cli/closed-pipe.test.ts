@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, it, vi } from 'vitest';
+import { onStdoutPipeClosed } from './closed-pipe.ts';
+
+/** A process whose standard output is a pipe, and whose read from it fails with the given code. */
+function processWith(code: string) {
+  class Handle {
+    open = (): number => 0;
+    resume = (): this => this;
+    unref = (): this => this;
+    on(_: string, listener: (error: object) => void): this {
+      listener({ code });
+      return this;
+    }
+  }
+  const modules = { constants: {}, fstatSync: () => ({ isFIFO: () => true }), openSync: () => 3, Socket: Handle };
+  return { binding: () => ({ TCP: Handle, constants: {} }), getBuiltinModule: () => modules };
+}
+
+it.each([
+  ['reports that the reader has exited', processWith('EBADF'), 1],
+  ['reports nothing if Node.js refuses to poll the pipe', processWith('ENOTCONN'), 0],
+  ['reports nothing without process.binding', { ...processWith('EBADF'), binding: undefined }, 0],
+])('%s', (_, process, calls) => {
+  const listener = vi.fn<() => void>();
+  onStdoutPipeClosed(process, listener);
+  expect(listener).toHaveBeenCalledTimes(calls);
+});
