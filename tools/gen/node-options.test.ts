@@ -24,7 +24,7 @@ const ownOptions = [
   /^objectStore\.credentialsFile$/,
   /^raft\.(?:tickMs|electionTicks|heartbeatTicks)$/,
   /^stateHash\./,
-  // A node without a majority is not ready, so the Service of the cluster sends no visitors to it.
+  // These matter only with spec.redirect.serveWithoutQuorum, and can be set through the pod template.
   /^redirect\.stale/,
   // Pages of any origin may watch: they need a token anyway.
   /^live\.origins$/,
