@@ -49,6 +49,8 @@ interface CommandSpec<F extends OptionTable, A extends readonly ArgumentSpec[]> 
   readonly details?: readonly string[];
   readonly args: A;
   readonly flags: F;
+  /** Returns a line to print on standard error before the command runs. */
+  readonly warning?: (flags: RawValues<NoInfer<F>>) => string | undefined;
   /** @throws CliError */
   readonly run: (invocation: Invocation<F, A>) => Promise<void>;
 }
@@ -80,6 +82,8 @@ export function command<const F extends OptionTable, const A extends readonly Ar
             : argumentOf(arg, parsed.positionals[i]),
         ]),
       );
+      const warning = spec.warning?.(resolved.values);
+      if (warning !== undefined) io.err(warning);
       return spec.run({ flags: resolved.values, args: args as Arguments<A>, io });
     },
   };

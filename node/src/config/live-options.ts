@@ -14,7 +14,9 @@ export function usableOrigins(origins: readonly string[], warnings: string[]): r
   return origins.filter((origin) => {
     const host = URL.parse(origin)?.hostname ?? '';
     if (!host.replace(/^\*\.(?=.+\..|localhost$)/, '').includes('*')) return true;
-    warnings.push(`live.origins: ${origin} is ignored; a wildcard is allowed only for subdomains, as in https://*.example.com`);
+    warnings.push(
+      `live.origins: ${origin} is ignored; a wildcard is allowed only for subdomains, as in https://*.example.com`,
+    );
     return false;
   });
 }

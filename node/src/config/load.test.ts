@@ -181,12 +181,15 @@ describe('the live listener', () => {
     expect(accepted({ argv: [...needed, '--live.address='] }).live.address).toBe('');
   });
 
-  test.each(['https://*', 'https://*.com', 'https://*example.com'])('ignores the origin %s with a warning', (origin) => {
-    expect(load({ argv: [...needed, `--live.origins=${origin},https://*.example.org`] })).toMatchObject({
-      config: { live: { origins: ['https://*.example.org'] } },
-      warnings: [expect.stringContaining(origin)],
-    });
-  });
+  test.each(['https://*', 'https://*.com', 'https://*example.com'])(
+    'ignores the origin %s with a warning',
+    (origin) => {
+      expect(load({ argv: [...needed, `--live.origins=${origin},https://*.example.org`] })).toMatchObject({
+        config: { live: { origins: ['https://*.example.org'] } },
+        warnings: [expect.stringContaining(origin)],
+      });
+    },
+  );
 
   test('is for pages of origins, which have no path', () => {
     const origins = (...all: string[]): string[] => [...needed, ...all.map((one) => `--live.origins=${one}`)];

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the flags `--api`, `--grpc`, `--token` and `--timeout`.
-import type { OptionTable } from '@shortlink/common/options.ts';
+import type { OptionTable, RawValues } from '@shortlink/common/options.ts';
 import { checkReachableAddress } from '../../config/addresses.ts';
 import { outputFlags } from '../output/print-result.ts';
 import type { Api } from './api-client.ts';
@@ -50,9 +50,9 @@ export const grpcFlags = {
   'grpc-tls': {
     kind: 'bool',
     default: false,
-    help: 'Use TLS for gRPC. Implied if a certificate file is given, or if a token is used with addresses discovered from an HTTPS --api.',
+    help: 'Use TLS for gRPC. Implied if a certificate file is given.',
   },
-  'grpc-plaintext': { kind: 'bool', default: false, help: 'Allow plaintext gRPC even though --api uses HTTPS.' },
+  'grpc-plaintext': { kind: 'bool', default: false, help: 'Do not warn about plaintext gRPC when --api uses HTTPS.' },
   'grpc-ca-file': {
     kind: 'string',
     unit: 'FILE',
@@ -61,6 +61,25 @@ export const grpcFlags = {
   'grpc-cert-file': { kind: 'string', unit: 'FILE', help: 'PEM file with a client certificate, for mutual TLS.' },
   'grpc-key-file': { kind: 'string', unit: 'FILE', help: 'PEM file with the private key for --grpc-cert-file.' },
 } as const satisfies OptionTable;
+
+export interface GrpcTlsFlags extends RawValues<typeof grpcFlags> {
+  readonly api: readonly string[];
+  readonly token: string | undefined;
+}
+
+export const tlsFileFlags = ['grpc-ca-file', 'grpc-key-file', 'grpc-cert-file'] as const;
+
+/** Returns the name of a flag that selects TLS for gRPC, if any was given. */
+export function tlsFlagOf(flags: GrpcTlsFlags): string | undefined {
+  return flags['grpc-tls'] ? 'grpc-tls' : tlsFileFlags.find((name) => flags[name] !== undefined);
+}
+
+/** Nodes advertise their plaintext gRPC port, and scripts written for release 0.2 rely on it, so this is not an error. */
+export function plaintextWarning(flags: GrpcTlsFlags): string | undefined {
+  if (flags['grpc-plaintext'] || tlsFlagOf(flags) !== undefined || tokenOf(flags) === undefined) return undefined;
+  if (!flags.api.some((url) => /^https:/i.test(url))) return undefined;
+  return 'shortlink: warning: --api uses HTTPS, but gRPC sends the token unencrypted; pass --grpc-tls with the TLS port in --grpc, or --grpc-plaintext to hide this warning';
+}
 
 /** Flags of commands that read links or keys. */
 export const readFlags = {

@@ -11,8 +11,8 @@ import { checkedHostPort } from '@shortlink/common/host-port.ts';
 import { isForbidden } from './api-client.ts';
 import type { Api } from './api-client.ts';
 import { tokenOf } from './client-flags.ts';
+import type { GrpcTlsFlags } from './client-flags.ts';
 import { explainConnectionError } from './grpc-tls.ts';
-import type { GrpcTlsFlags } from './grpc-tls.ts';
 import { readCluster } from './read-cluster.ts';
 
 /** The default HTTP/2 window of 64 KiB would limit downloads to 64 KiB per round trip. */

@@ -8,6 +8,8 @@ import { expect, it, onTestFinished } from 'vitest';
 import { newAuthenticator } from '../../servers/auth/authenticator.ts';
 import { startGrpc } from '../../servers/grpc/testing/grpc-fixture.ts';
 import { runCli } from '../testing/fake-io.ts';
+import { plaintextWarning } from './client-flags.ts';
+import { tlsContextOf } from './grpc-tls.ts';
 
 it.skipIf(!hasOpenssl())('authenticates with a client certificate, and rejects unusable TLS flags', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'shortlink-tls-'));
@@ -31,4 +33,20 @@ it.skipIf(!hasOpenssl())('authenticates with a client certificate, and rejects u
   expect((await list(cert, `--grpc-key-file=${folder}/node.key`)).err).toContain('cannot use the client certificate');
   expect((await list(cert, `--grpc-key-file=${import.meta.filename}`)).err).toContain('not a PEM file');
   expect((await list('--grpc-plaintext')).err).toContain('cannot be combined');
+});
+
+it('uses plaintext for addresses discovered over HTTPS, and warns if that exposes a token', () => {
+  const files = { 'grpc-ca-file': undefined, 'grpc-cert-file': undefined, 'grpc-key-file': undefined };
+  const flags = {
+    ...files,
+    api: ['https://a.example'],
+    token: 't',
+    grpc: [],
+    'grpc-tls': false,
+    'grpc-plaintext': false,
+  };
+  expect(tlsContextOf(flags)).toBeUndefined();
+  expect(plaintextWarning(flags)).toContain('--grpc-tls');
+  for (const other of [{ 'grpc-tls': true }, { 'grpc-plaintext': true }, { token: undefined }, { api: ['http://a'] }])
+    expect(plaintextWarning({ ...flags, ...other })).toBeUndefined();
 });

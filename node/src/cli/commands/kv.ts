@@ -6,7 +6,7 @@ import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import type { Row, StreamRangeResponse } from '@shortlink/proto/kv.ts';
-import { clientFlags, grpcFlags, readFlags } from '../client/client-flags.ts';
+import { clientFlags, grpcFlags, plaintextWarning, readFlags } from '../client/client-flags.ts';
 import { AnswerAge } from '../output/answer-age.ts';
 import { bytesJson, bytesText } from '../output/bytes-text.ts';
 import { printResult } from '../output/print-result.ts';
@@ -32,6 +32,7 @@ export const setCommand = command({
   summary: 'Set the value of a key',
   args: [keyArgument, { name: 'value', verbatim: true, help: 'the value, as text' }],
   flags: { ...mutationFlags, ...kvFlags },
+  warning: plaintextWarning,
   run: async ({ flags, args, io }) => {
     if (args.value === '-' && io.hasPipedInput?.() === true)
       io.err(
@@ -58,6 +59,7 @@ export const getCommand = command({
     ...readFlags,
     output: { kind: 'enum', values: ['table', 'json', 'raw'], default: 'table', help: 'Output format.' },
   },
+  warning: plaintextWarning,
   run: async ({ flags, args, io }) => {
     const { withKv, newGet, consistencies, ageMsOf } = await import('../client/kv-client.ts');
     const answerAge = new AnswerAge();
@@ -76,6 +78,7 @@ export const deleteCommand = command({
   summary: 'Delete a key',
   args: [keyArgument],
   flags: { ...mutationFlags, ...kvFlags },
+  warning: plaintextWarning,
   run: async ({ flags, args, io }) => {
     const request = mutationOf(flags, args.key);
     const { withKv, newDelete } = await import('../client/kv-client.ts');
@@ -113,6 +116,7 @@ export const scanCommand = command({
     ...kvFlags,
     ...readFlags,
   },
+  warning: plaintextWarning,
   run: async ({ flags, args, io }) => {
     const range = rangeOf(flags.prefix, args.start, args.end);
     const { withKv, newStreamRange, consistencies, ageMsOf } = await import('../client/kv-client.ts');

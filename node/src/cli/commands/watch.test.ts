@@ -189,8 +189,6 @@ test.each([
   [[], 'nothing to watch: specify CODE, --key'],
   [['no code!'], 'is not a link code'],
   [['--stream', 'orders.>.paid'], 'allowed only at the end'],
-  [['--stream', 'news/*'], 'whole dot-separated segment'],
-  [['--stream', 'news*'], 'whole dot-separated segment'],
   [['-token=geheim'], '-token: use --token (two dashes)'],
 ])('what cannot be followed is refused: %j', async (args, message) => {
   const env = { SHORTLINK_TOKEN: apiToken, SHORTLINK_GRPC: `127.0.0.1:${grpc.port}` };
@@ -213,4 +211,13 @@ test('a token without permission ends the command', async () => {
   const ran = await runCli(['watch', 'a', '--grpc', `127.0.0.1:${grpc.port}`], { SHORTLINK_TOKEN: 'wrong' });
   expect(ran).toMatchObject({ exitCode: 1, out: '' });
   expect(ran.err).toContain('valid token');
+});
+
+test.each(['news/*', 'news*'])('watches %s as a literal stream name, with a warning', async (name) => {
+  const env = { SHORTLINK_TOKEN: apiToken, SHORTLINK_GRPC: `127.0.0.1:${grpc.port}` };
+  await runCli(['stream', 'append', name, 'one', '--create'], env);
+  const { out, err, stop } = watch(['--stream', name, '--key', 'stop', '--json']);
+  await expect.poll(() => events(out)).toContainEqual(expect.objectContaining({ id: name, value: expect.anything() }));
+  expect(await stop()).toBe(0);
+  expect(err).toEqual([expect.stringContaining('whole dot-separated segment')]);
 });

@@ -3,7 +3,7 @@
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { apiOf, clientFlags, grpcFlags } from '../client/client-flags.ts';
+import { apiOf, clientFlags, grpcFlags, plaintextWarning } from '../client/client-flags.ts';
 import { clusterTimeoutMs, untilStopped } from '../output/until-stopped.ts';
 
 const namesFlag = { kind: 'list', default: [], maxItems: 1000, oneItemPerFlag: true, verbatim: true } as const;
@@ -35,6 +35,7 @@ export const watchCommand = command({
     api: clientFlags.api,
     token: clientFlags.token,
   },
+  warning: plaintextWarning,
   run: async ({ flags, args, io }) => {
     const watched = {
       codes: [...args.code],
@@ -45,6 +46,9 @@ export const watchCommand = command({
     };
     if (Object.values(watched).every(({ length }) => length === 0))
       throw new CliError('usage', 'nothing to watch: specify CODE, --key, --prefix, --creator-id or --stream');
+    const { patternWarning } = await import('../../services/watch/stream-pattern.ts');
+    for (const warning of flags.stream.flatMap((name) => patternWarning(name) ?? []))
+      io.err(`shortlink: warning: ${warning}`);
     const { followChanges } = await import('../client/watch-client.ts');
     const { grpcAddresses, metadataOf } = await import('../client/grpc-access.ts');
     const { eventJsonLines, eventTextLines } = await import('../output/watch-text.ts');

@@ -4,7 +4,7 @@ import { keyText } from '@shortlink/api/permissions.ts';
 import type { Permission } from '@shortlink/api/permissions.ts';
 import { prefixEnd } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { coversPattern, patternProblem } from '../../services/watch/stream-pattern.ts';
+import { coversPattern, patternProblem, patternWarning } from '../../services/watch/stream-pattern.ts';
 
 const form = /^(append|read|watch|write) (code|creatorId|key|links|owner|prefix|stream)=(\S*)$/;
 const linkItems: ReadonlySet<Permission['item']> = new Set(['code', 'creatorId', 'links', 'owner']);
@@ -46,7 +46,7 @@ export function checkGrants(texts: readonly string[]): readonly Permission[] {
 /** Explains why a valid grant probably does not cover what its author intended. */
 export function grantWarning(text: string): string | undefined {
   const [grant, , item, encoded = ''] = form.exec(text.trim()) ?? [];
-  if (item === 'stream') return patternProblem(encoded);
+  if (item === 'stream') return patternProblem(encoded) ?? patternWarning(encoded);
   if (!encoded.includes('*')) return undefined;
   const instead = item === 'key' || item === 'prefix' ? 'prefix= without "*"' : 'links=all or owner=ID';
   return `"*" is not a wildcard in "${grant}"; use ${instead}, or %2A for a literal asterisk`;

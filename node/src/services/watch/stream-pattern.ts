@@ -12,14 +12,16 @@ export function isPattern(text: string): boolean {
   return segmentsOf(text).some((segment) => segment === '*' || segment === '>');
 }
 
-/** Explains why a pattern cannot match what its author intended, as with `news/*` or `news*`. */
 export function patternProblem(text: string): string | undefined {
-  const segments = segmentsOf(text);
-  if (segments.slice(0, -1).includes('>'))
-    return `stream pattern "${text}" is invalid: ">" is allowed only at the end; use "*" to match one segment`;
-  if (segments.some((segment) => /.\*$|(?:^|\/)\*\/|\/>$/.test(segment.replaceAll(/\{[^}]*\}/g, '{}'))))
-    return `stream pattern "${text}" is invalid: a wildcard must be a whole dot-separated segment, as in "news.*" or "news.>"`;
-  return undefined;
+  if (!segmentsOf(text).slice(0, -1).includes('>')) return undefined;
+  return `stream pattern "${text}" is invalid: ">" is allowed only at the end; use "*" to match one segment`;
+}
+
+/** `news/*` and `news*` are valid stream names, but their author probably meant a pattern. */
+export function patternWarning(text: string): string | undefined {
+  const literal = segmentsOf(text).find((one) => /.\*$|(?:^|\/)\*\/|\/>$/.test(one.replaceAll(/\{[^}]*\}/g, '{}')));
+  if (literal === undefined) return undefined;
+  return `"${literal}" is matched literally: a wildcard must be a whole dot-separated segment, as in "news.*" or "news.>"`;
 }
 
 /** Hidden streams match no pattern. */

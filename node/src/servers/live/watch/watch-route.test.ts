@@ -256,3 +256,12 @@ it('from=now begins with a mark, and a browser that comes back with that address
   using second = await live.watch(query, { 'last-event-id': lastEventId });
   expect(await toldTo(second)).toEqual(news);
 });
+
+it('accepts a literal asterisk in a stream name, and warns in a comment', async () => {
+  const { status, body } = await live.ask('stream=news/*');
+  expect(status).toBe(200);
+  let text = '';
+  for await (const part of body?.pipeThrough(new TextDecoderStream()) ?? [])
+    if ((text += part).includes('event: mark')) break;
+  expect(text).toMatch(/^: warning: .*whole dot-separated segment/m);
+});

@@ -5,6 +5,7 @@
 import type { ServerResponse } from 'node:http';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
 import type { Random } from '../../../ports/random.ts';
+import { patternWarning } from '../../../services/watch/stream-pattern.ts';
 import type { Watch, WatchEvent } from '../../../services/watch/watch.ts';
 import type { WatchService } from '../../../services/watch/watches.ts';
 import type { MetricsSink } from '../../../telemetry/sink.ts';
@@ -79,6 +80,8 @@ class WatchStreams {
     this.#add(request, watch);
     try {
       response.writeHead(200, streamHeaders).write(`retry: ${this.#retryMs()}\n\n`);
+      for (const warning of interest.streams?.flatMap((name) => patternWarning(name) ?? []) ?? [])
+        response.write(`: warning: ${warning}\n\n`);
       const writer = new EventWriter(token, lastEventId);
       while (await this.#tellNext(watch, writer, response));
     } catch (error) {
