@@ -16,4 +16,9 @@ test('asks before a delete that cannot be undone', async () => {
   await expectText(page, 'Deleted /deleted');
   expect(await page.getByRole('button', { name: 'Undo' }).count()).toBe(0);
   expect([await site.visit('kept'), await site.visit('deleted')]).toEqual([url, 410]);
+
+  await page.getByRole('checkbox', { name: '/kept' }).check();
+  await press(page, 'Disable');
+  await expectText(page, 'Disabled /kept');
+  expect(await page.getByRole('button', { name: 'Undo' }).count()).toBe(0);
 });

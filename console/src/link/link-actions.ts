@@ -64,10 +64,16 @@ export async function setDisabled(links: readonly Api.Link[], disabled: boolean)
   await updateLinks(disabled ? 'Disabled' : 'Enabled', links, () => ({ disabled }));
 }
 
+/** Undo restores versions from history, so it is offered only if the cluster records history. */
+async function undoAction(reverts: readonly Step[]): Promise<(() => Promise<void>) | undefined> {
+  const canUndo = reverts.length > 0 && (await hasHistory().catch(() => false));
+  return canUndo ? async () => runSteps('Restored', reverts) : undefined;
+}
+
 /** Unlike `updateLinks`, throws on failure, so that the form can show the error. */
 export async function saveLink(link: Api.Link, body: Api.LinkChanges): Promise<Api.Link> {
   const saved = await api.updateLink({ code: link.code, ifRevision: link.revision, body });
-  showToast({ text: `Saved /${link.code}`, undo: async () => runSteps('Restored', [revertStep(link, saved)]) });
+  showToast({ text: `Saved /${link.code}`, undo: await undoAction([revertStep(link, saved)]) });
   return saved;
 }
 
@@ -108,7 +114,7 @@ async function runSteps(verb: string, steps: readonly Step[]): Promise<void> {
   if (done.length > 0) parts.push(`${verb} ${done.length === 1 ? `/${done[0]}` : plural(done.length, 'link')}`);
   if (failures.length > 0)
     parts.push(`Could not change ${failures.length > 1 ? `${failures.length} links, including ` : ''}${failures[0]}`);
-  const undo = reverts.length === 0 ? undefined : async () => runSteps('Restored', reverts);
+  const undo = await undoAction(reverts);
   showToast({ text: parts.join('. '), isError: failures.length > 0, undo });
   refreshQueries();
 }
