@@ -102,7 +102,7 @@ it('a page of another origin changes nothing', async ({ skip }) => {
 });
 
 it.for([
-  [{ live: undefined }, 'name the addresses for watches and streams'],
+  [{ live: undefined }, 'pass connect({ nodes, live })'],
   [{ token: 'wrong' }, 'ShortlinkError'],
 ] as const)('a page learns what is wrong with %o', async ([options, cause], { skip }) => {
   await using browser = await startBrowser(skip);
@@ -114,7 +114,7 @@ it('a page learns that a message is too large', async ({ skip }) => {
   await using browser = await startBrowser(skip);
   const client = await connectPage(browser);
   await expect(client.evaluate(async ({ stream }) => stream('first').append('x'.repeat(2e7)))).rejects.toThrow(
-    'at most',
+    'the request body exceeds the limit',
   );
 });
 

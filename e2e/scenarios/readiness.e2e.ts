@@ -44,7 +44,7 @@ it('answers redirects and is not ready while its engine hangs, and recovers', as
   execFileSync('mkfifo', [zone]);
   await eventually(
     'the node to notice',
-    async () => (await node.health())?.waitingFor?.includes('hangs') === true,
+    async () => (await node.health())?.waitingFor?.includes('stalled storage engine') === true,
     60_000,
   );
   expect(await verdicts(node)).toEqual([false, false, false]);

@@ -38,7 +38,7 @@ scenario(
     } else {
       await cluster.until(
         'the status to say that the storage class cannot grow volumes',
-        (seen) => /storage class does not allow volumes to grow/.test(condition(seen, 'Degraded')?.message ?? ''),
+        (seen) => /storage class does not allow expansion/.test(condition(seen, 'Degraded')?.message ?? ''),
         120_000,
       );
       world.measure('volumes', `class ${name} cannot, and the cluster says so`);
