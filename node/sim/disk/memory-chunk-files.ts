@@ -16,7 +16,7 @@ export class MemoryChunkFiles implements ChunkFiles {
     return [...this.files].map(([name, { length: sizeBytes }]) => ({ name, sizeBytes }));
   }
 
-  roomBytes(): number {
+  availableBytes(): number {
     return this.maxBytes - this.#used();
   }
 

@@ -36,7 +36,7 @@ export function changedReader(reader: KvReader, changed: Partial<KvReader>): KvR
 export function changedFiles(files: ChunkFiles, changed: Partial<ChunkFiles>): ChunkFiles {
   return {
     list: async () => files.list(),
-    roomBytes: () => files.roomBytes(),
+    availableBytes: () => files.availableBytes(),
     create: async (name) => files.create(name),
     read: async (name, offset, length) => files.read(name, offset, length),
     remove: async (name) => files.remove(name),

@@ -16,8 +16,8 @@ export class WatchedChunkFiles implements ChunkFiles {
     return this.#files.list();
   }
 
-  roomBytes(): number {
-    return this.#files.roomBytes();
+  availableBytes(): number {
+    return this.#files.availableBytes();
   }
 
   async create(name: string): Promise<ChunkFileWriter> {

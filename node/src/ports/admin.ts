@@ -60,7 +60,7 @@ export interface NodeStatus {
   /** The leader of each group, as far as this node knows. */
   readonly leaders: readonly { readonly shard: ShardId; readonly nodeId: NodeId }[];
   /** Shards that refuse messages of streams, or more, because a disk of their nodes is nearly full. */
-  readonly lackRoom: readonly ShardId[];
+  readonly lowDiskShards: readonly ShardId[];
 }
 
 export type AdminResponse =

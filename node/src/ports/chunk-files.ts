@@ -29,7 +29,7 @@ export class ChunkDiskFullError extends Error {
 export interface ChunkFiles {
   list(): Promise<readonly ChunkFile[]>;
   /** Returns how many bytes of new copies the disk has room for; Infinity where nobody can tell. */
-  roomBytes(): number;
+  availableBytes(): number;
   /** @throws ChunkDiskFullError, also from `append` and `finish`. */
   create(name: string): Promise<ChunkFileWriter>;
   /**

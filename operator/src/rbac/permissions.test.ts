@@ -53,7 +53,7 @@ async function lifeOfCluster(): Promise<ReadonlySet<string>> {
   return scene.life.asked;
 }
 
-function withRights(rights: Parameters<typeof authorized>[1]['rights']): {
+function withPermissions(rights: Parameters<typeof authorized>[1]['rights']): {
   api: KubeApi;
   asked: Set<string>;
   double: KubeDouble;
@@ -64,7 +64,7 @@ function withRights(rights: Parameters<typeof authorized>[1]['rights']): {
 }
 
 async function tokens(): Promise<ReadonlySet<string>> {
-  const { api, asked, double } = withRights(clusterPermissions);
+  const { api, asked, double } = withPermissions(clusterPermissions);
   const scene = new Scene();
   await scene.want({});
   const cluster = await scene.settle();
@@ -73,7 +73,7 @@ async function tokens(): Promise<ReadonlySet<string>> {
 }
 
 async function events(): Promise<ReadonlySet<string>> {
-  const { api, asked, double } = withRights(clusterPermissions);
+  const { api, asked, double } = withPermissions(clusterPermissions);
   const { clock } = double;
   const recorder = new EventRecorder({
     api,
@@ -95,7 +95,7 @@ async function events(): Promise<ReadonlySet<string>> {
 }
 
 async function election(): Promise<ReadonlySet<string>> {
-  const { api, asked, double } = withRights(leasePermissions);
+  const { api, asked, double } = withPermissions(leasePermissions);
   const client = new LeaseClient({
     api,
     key: { namespace: 'default', name: 'shortlink-operator' },
@@ -117,7 +117,7 @@ describe('the rights of the operator', () => {
   });
 
   it('are enforced in the tests as by the API server', async () => {
-    const { api } = withRights(machinePermissions);
+    const { api } = withPermissions(machinePermissions);
     await expect(api.get(pods, { namespace: 'default', name: 'links-0' }, never)).rejects.toThrow(
       'forbidden: the operator cannot get pods',
     );

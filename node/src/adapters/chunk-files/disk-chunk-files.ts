@@ -38,25 +38,25 @@ export class DiskChunkReader implements ChunkCopies {
 export class DiskChunkFiles implements ChunkFiles {
   readonly #folder: string;
   readonly #reader: DiskChunkReader;
-  readonly roomBytes: () => number;
+  readonly availableBytes: () => number;
   #attempts = 0;
 
-  private constructor(folder: string, roomBytes: () => number) {
+  private constructor(folder: string, availableBytes: () => number) {
     this.#folder = folder;
-    this.roomBytes = roomBytes;
+    this.availableBytes = availableBytes;
     this.#reader = new DiskChunkReader(folder);
   }
 
   /**
    * Creates the folder when it is missing, and removes copies that a crash left unfinished.
-   * `roomBytes` measures the disk.
+   * `availableBytes` measures the disk.
    */
-  static async open(folder: string, roomBytes = () => Number.POSITIVE_INFINITY): Promise<DiskChunkFiles> {
+  static async open(folder: string, availableBytes = () => Number.POSITIVE_INFINITY): Promise<DiskChunkFiles> {
     await mkdir(folder, { recursive: true });
     for (const name of await readdir(folder)) {
       if (name.startsWith(unfinishedPrefix)) await rm(join(folder, name), { force: true });
     }
-    return new DiskChunkFiles(folder, roomBytes);
+    return new DiskChunkFiles(folder, availableBytes);
   }
 
   async list(): Promise<readonly ChunkFile[]> {

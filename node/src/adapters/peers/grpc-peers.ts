@@ -22,7 +22,7 @@ import { Pacer } from './pacer.ts';
 import type { PeerCertificates } from './peer-certificates.ts';
 import type { PeerLink } from './peer-link.ts';
 import type { PeersObserver } from './peers-observer.ts';
-import { Questions } from './questions.ts';
+import { FormationClient } from './formation-client.ts';
 import { widenServerWindows } from './server-window.ts';
 import { SnapshotReceiver } from './snapshot-receiver.ts';
 import { SnapshotSender } from './snapshot-sender.ts';
@@ -67,7 +67,7 @@ class GrpcTransport implements Peers {
   readonly #encoder = new FrameEncoder(limits.peerFrameMaxBytes);
   readonly #dialers = new Map<NodeId, Dialer>();
   readonly #snapshots: SnapshotSender;
-  readonly #questions: Questions;
+  readonly #formationClient: FormationClient;
   readonly #server = new Server(serverOptions);
   readonly #unflushed = new Set<PeerLink>();
   #addresses: ReadonlyMap<NodeId, string> = new Map();
@@ -80,7 +80,7 @@ class GrpcTransport implements Peers {
     const { self, timers, observer, clock, handler } = options;
     this.#channels = new Channels(options.tls);
     this.#links = new LinkTable(handler, observer);
-    this.#questions = new Questions(this.#channels, timers);
+    this.#formationClient = new FormationClient(this.#channels, timers);
     this.#snapshots = new SnapshotSender({
       self,
       channels: this.#channels,
@@ -179,7 +179,7 @@ class GrpcTransport implements Peers {
   }
 
   ask(address: string, question: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
-    return this.#questions.ask(address, question, timeoutMs);
+    return this.#formationClient.ask(address, question, timeoutMs);
   }
 
   async close(): Promise<void> {
@@ -189,7 +189,7 @@ class GrpcTransport implements Peers {
     for (const dialer of this.#dialers.values()) dialer.stop();
     this.#dialers.clear();
     this.#snapshots.close();
-    this.#questions.close();
+    this.#formationClient.close();
     this.#stopWidening();
     await new Promise<void>((resolve) => {
       const cancel = this.#options.timers.after(shutdownGraceMs, () => {

@@ -28,7 +28,7 @@ function plan(fields: Partial<MergeInput>) {
     runs: runsOf(chunks),
     merge: undefined,
     policy: { maxCandidates: 4, targetBytes: 10 },
-    roomBytes: Number.POSITIVE_INFINITY,
+    availableBytes: Number.POSITIVE_INFINITY,
     placement,
     verifiers: ['n3', 'n1', 'n2'],
     verified: undefined,
@@ -66,19 +66,19 @@ describe('a merge', () => {
       const work = plan({ runs: runsOf(chunks.slice(1)), erases: { chunk: 'c3', deadBytes: 0 }, ...fields });
       return work?.kind === 'propose' && work.command.type === 'merge' ? work.command.inputs.length : 0;
     };
-    expect([143, 144].map((roomBytes) => inputs({ roomBytes }))).toEqual([0, 2]);
+    expect([143, 144].map((availableBytes) => inputs({ availableBytes }))).toEqual([0, 2]);
     const alone = { ...placement, nodes: ['n1'] };
-    expect([199, 200].map((roomBytes) => inputs({ roomBytes, placement: alone }))).toEqual([0, 2]);
+    expect([199, 200].map((availableBytes) => inputs({ availableBytes, placement: alone }))).toEqual([0, 2]);
     const trimmed = { chunk: 'c3', deadBytes: 190 };
     expect(
-      [9, 10].map((roomBytes) => inputs({ roomBytes, erases: trimmed })),
+      [9, 10].map((availableBytes) => inputs({ availableBytes, erases: trimmed })),
       'little is left',
     ).toEqual([0, 2]);
   });
 
   it('that is due takes fewer runs when the disk lacks room for the outputs of all, and none when it lacks room for two', () => {
-    const inputs = (roomBytes: number): unknown => {
-      const work = plan({ roomBytes });
+    const inputs = (availableBytes: number): unknown => {
+      const work = plan({ availableBytes });
       return work?.kind === 'propose' && work.command.type === 'merge' ? work.command.inputs : undefined;
     };
     expect(inputs(277)).toEqual(['c4', 'c3', 'c2', 'c1']);

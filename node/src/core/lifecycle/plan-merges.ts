@@ -26,7 +26,7 @@ export interface MergeInput {
   readonly policy: MergePolicy;
   readonly erases?: Erasure | undefined;
   /** Room on the disk of this node for copies of outputs, beside those of the inputs. */
-  readonly roomBytes: number;
+  readonly availableBytes: number;
   /** The nodes that take chunks now. */
   readonly placement: Placement;
   /** All nodes, in the order in which they should verify the merge. Every node computes the same order. */
@@ -99,10 +99,10 @@ function withRoom(due: readonly ChunkRecord[], input: MergeInput): readonly Chun
 }
 
 /** The inputs keep their copies until the outputs have all of theirs. The ring spreads these evenly, but one may be more than its part. */
-function hasRoom(chunks: readonly ChunkRecord[], { placement, policy, roomBytes }: MergeInput, deadBytes = 0): boolean {
+function hasRoom(chunks: readonly ChunkRecord[], { placement, policy, availableBytes }: MergeInput, deadBytes = 0): boolean {
   const bytes = Math.max(0, bytesOf({ chunks }) - deadBytes);
   const share = Math.min(1, placement.redundancy / placement.nodes.length);
-  return Math.min(bytes, share * bytes + policy.targetBytes) <= roomBytes;
+  return Math.min(bytes, share * bytes + policy.targetBytes) <= availableBytes;
 }
 
 function lacksCopies({ outputs }: MergeResult, placement: Placement): boolean {

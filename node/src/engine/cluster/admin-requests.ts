@@ -180,7 +180,7 @@ export class Admin {
         const leader = router.leaderOf(shard);
         return leader === undefined ? [] : [{ shard, nodeId: leader }];
       }),
-      lackRoom: shards.filter((shard) => room.of(shard) !== undefined),
+      lowDiskShards: shards.filter((shard) => room.of(shard) !== undefined),
     };
   }
 }

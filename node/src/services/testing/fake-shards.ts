@@ -169,7 +169,7 @@ export class FakeShards implements Shards {
       waitingFor: this.formed ? undefined : 'the other nodes',
       map: this.map(),
       replicas: [...this.#shards.values()].map(({ info, state }) => fakeReplica(info.id, state)),
-      lackRoom: [],
+      lowDiskShards: [],
       leaders: this.#map.shards.map(({ id }) => ({ shard: id, nodeId: 'aaaaaaaaaaaaaaaa' })),
     };
     return { type: 'status', status };

@@ -25,7 +25,7 @@ export class ApplyWindow {
     this.maxBytes = maxBytes;
   }
 
-  roomBytes(): number {
+  availableBytes(): number {
     return this.maxBytes - this.#bytes;
   }
 

@@ -188,7 +188,7 @@ export class RaftLog {
   nextCommittedEntries(allowUnstable: boolean, isHeavy?: (entry: Entry) => boolean): readonly Entry[] {
     if (!this.hasNextCommittedEntries(allowUnstable)) return [];
     const hi = this.maxAppliableIndex(allowUnstable) + 1;
-    const maxBytes = Math.min(this.window.roomBytes(), this.#wasCut ? bytesAfterCut : Infinity);
+    const maxBytes = Math.min(this.window.availableBytes(), this.#wasCut ? bytesAfterCut : Infinity);
     const entries = this.slice(this.window.applying + 1, hi, maxBytes);
     if (entries === 'compacted') return broken(`unapplied entries from ${this.window.applying + 1} are compacted`);
     const heavy = entries.findIndex((entry, i) => i < entries.length - 1 && isHeavy?.(entry) === true);

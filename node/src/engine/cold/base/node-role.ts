@@ -28,7 +28,7 @@ export interface NodeRole {
   readonly terms: ReadonlyMap<ShardId, number>;
   readonly leads: ReadonlySet<ShardId>;
   /** Shards that refuse messages of streams, or more, because a disk of their nodes is nearly full. */
-  readonly lackRoom: ReadonlySet<ShardId>;
+  readonly lowDiskShards: ReadonlySet<ShardId>;
   readonly replicas: ReadonlyMap<ShardId, LocalReplica>;
   readonly ring: Ring;
   readonly placement: Placement;
@@ -51,7 +51,7 @@ export class RoleReader {
     const map = this.#context.shards.map();
     const status = await this.#status();
     if (map === undefined || status?.nodeId === undefined) return undefined;
-    const { nodeId: self, leaders, replicas, lackRoom } = status;
+    const { nodeId: self, leaders, replicas, lowDiskShards } = status;
     const members = ringMembers(map.nodes);
     if (members.length === 0) return undefined;
     if (this.#ring?.epoch !== map.ringEpoch) this.#ring = buildRing(map.ringEpoch, members);
@@ -61,7 +61,7 @@ export class RoleReader {
       map,
       terms: termsLed(replicas),
       leads: new Set(leaders.filter(({ nodeId }) => nodeId === self).map(({ shard }) => shard)),
-      lackRoom: new Set(lackRoom),
+      lowDiskShards: new Set(lowDiskShards),
       replicas: this.#localReplicas(),
       ring: this.#ring,
       placement: {

@@ -19,9 +19,9 @@ const pieceBytes = 1024 * 1024;
 export async function fetchChunk(context: ChunkContext, held: HeldObject): Promise<void> {
   const { object, holders, freesRows = false } = held;
   try {
-    const roomBytes = context.files.roomBytes();
-    if (!freesRows && object.sizeBytes > roomBytes)
-      throw new ChunkDiskFullError(`it needs ${object.sizeBytes} bytes, but only ${roomBytes} are available on disk`);
+    const availableBytes = context.files.availableBytes();
+    if (!freesRows && object.sizeBytes > availableBytes)
+      throw new ChunkDiskFullError(`it needs ${object.sizeBytes} bytes, but only ${availableBytes} are available on disk`);
     // A holder may have a damaged copy without knowing it. The object in the store was read back before it counted.
     const isCopied =
       (await tryFetch(context, { object, holders })) || (await tryFetch(context, { object, holders: [] }));

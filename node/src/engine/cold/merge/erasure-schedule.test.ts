@@ -11,7 +11,7 @@ import { ErasureSchedule } from './erasure-schedule.ts';
 
 const clusterId = '00000000-0000-4000-8000-000000000001';
 const settings = { rewriteAfterMs: 500_000, searchEveryMs: 100_000 };
-const role = { leads: new Set([1]), lackRoom: new Set<number>() };
+const role = { leads: new Set([1]), lowDiskShards: new Set<number>() };
 
 function chunk(name: string): MadeChunk {
   return chunkWithDeadMessage(`${chunkPrefix(clusterId, 1)}${name}`, 'events');

@@ -38,7 +38,7 @@ interface Search {
   readonly shard: ShardId;
   readonly tenure: Tenure;
   readonly period: number;
-  readonly lacksRoom: boolean;
+  readonly isLowOnDisk: boolean;
 }
 
 /** Delays a new leader's first scan, so that a rolling restart causes one scan instead of one per node. */
@@ -92,7 +92,7 @@ export class ErasureSchedule {
     this.#work.stop();
   }
 
-  round(shards: readonly WatchedShard[], { leads, lackRoom }: Pick<NodeRole, 'leads' | 'lackRoom'>): void {
+  round(shards: readonly WatchedShard[], { leads, lowDiskShards }: Pick<NodeRole, 'leads' | 'lowDiskShards'>): void {
     for (const shard of this.#tenures.keys()) if (!leads.has(shard)) this.#tenures.delete(shard);
     const { clock, observer } = this.#context;
     for (const { shard, records } of shards) {
@@ -105,7 +105,7 @@ export class ErasureSchedule {
       const period = Math.floor(clock.nowMs() / this.#settings.searchEveryMs + spread * shard);
       const tenure = this.#tenures.get(shard) ?? { sinceMs: clock.monotonicMs(), period };
       this.#tenures.set(shard, tenure);
-      const search = { shard, tenure, period, lacksRoom: lackRoom.has(shard) };
+      const search = { shard, tenure, period, isLowOnDisk: lowDiskShards.has(shard) };
       if (this.#isDue(search))
         this.#work.start(`the search for deleted messages in shard ${shard}`, async () => this.#run(search));
     }
@@ -129,11 +129,11 @@ export class ErasureSchedule {
     return Math.max(0, foundMs, unknownMs);
   }
 
-  #isDue({ shard, tenure, period, lacksRoom }: Search): boolean {
+  #isDue({ shard, tenure, period, isLowOnDisk }: Search): boolean {
     const nowMs = this.#context.clock.monotonicMs();
     if ((this.#pausedUntilMs.get(shard) ?? 0) > nowMs) return false;
     const restedMs = nowMs - (this.#searchedAtMs.get(shard) ?? Number.NEGATIVE_INFINITY);
-    if (lacksRoom && restedMs >= urgentEveryMs) return true;
+    if (isLowOnDisk && restedMs >= urgentEveryMs) return true;
     const settleMs = Math.min(settleMaxMs, settleShare * this.#settings.searchEveryMs);
     const isSettled = period !== tenure.period || nowMs - tenure.sinceMs >= settleMs;
     return isSettled && this.#searches.get(shard) !== period;
@@ -156,11 +156,11 @@ export class ErasureSchedule {
   }
 
   async #search(search: Search): Promise<void> {
-    const { shard, period, lacksRoom } = search;
+    const { shard, period, isLowOnDisk } = search;
     const latest = (): WatchedShard | undefined => this.#latest(search);
     const chunks = (): readonly ChunkRecord[] => latest()?.records.chunks ?? [];
     const { rewriteAfterMs, searchEveryMs } = this.#settings;
-    const ageMs = lacksRoom ? 0 : rewriteAfterMs - searchEveryMs;
+    const ageMs = isLowOnDisk ? 0 : rewriteAfterMs - searchEveryMs;
     const written = await oldChunks(this.#context, shard, chunks().filter(mayHaveStreams), ageMs);
     if (!chunks().some((chunk) => mayHaveStreams(chunk) && written.has(chunk.object.name))) return;
     const dead = await findDeadMessages(this.#context, latest);
@@ -168,7 +168,7 @@ export class ErasureSchedule {
     const last = this.#suspects.get(shard);
     const before = last !== undefined && last.period >= period - 1 ? last.chunks : dead.chunks;
     this.#suspects.set(shard, { period, chunks: dead.chunks });
-    const isWorthwhile = lacksRoom && dead.bytes >= worthwhile * bytesOf({ chunks: chunks() });
+    const isWorthwhile = isLowOnDisk && dead.bytes >= worthwhile * bytesOf({ chunks: chunks() });
     const oldMs = this.#context.clock.nowMs() - (isWorthwhile ? 0 : rewriteAfterMs);
     const isDue = (name: string): boolean =>
       dead.chunks.has(name) && before.has(name) && (written.get(name) ?? oldMs + 1) <= oldMs;

@@ -157,7 +157,7 @@ it('messages are not erased while the disk lacks room for the merge, and are onc
   await change(chunks, 'events', { action: 'trim', number: 20 });
   await idle(chunks, 20);
   const { files, events } = defined(chunks.nodes[0], 'node');
-  const room = vi.spyOn(files, 'roomBytes').mockReturnValue(0);
+  const room = vi.spyOn(files, 'availableBytes').mockReturnValue(0);
   await idle(chunks, 10 * 60);
   expect(events).not.toContain('merged');
   expect(mentions(await contents(chunks), 'to-go-1-').length).toBeGreaterThan(0);

@@ -86,7 +86,7 @@ export class MergeDriver {
       merge,
       policy: this.#settings.policy,
       erases,
-      roomBytes: mayBegin ? this.#context.files.roomBytes() : 0,
+      availableBytes: mayBegin ? this.#context.files.availableBytes() : 0,
       placement,
       verifiers: merge === undefined ? [] : place(ring, `merge ${merge.id} of ${shard}`, placement.nodes.length),
       verified: this.#verified.get(shard),

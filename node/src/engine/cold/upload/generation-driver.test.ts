@@ -19,7 +19,7 @@ const role: NodeRole = {
   map,
   terms: new Map(),
   leads: new Set([1]),
-  lackRoom: new Set<number>(),
+  lowDiskShards: new Set<number>(),
   replicas: new Map(),
   ring: buildRing(1, ringMembers(map.nodes)),
   placement: { ringEpoch: 1, nodes: ['n1'], redundancy: 1 },

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+// Asks other nodes for their state while a cluster forms or this node joins one.
+import { create } from '@bufbuild/protobuf';
+import type { Client } from '@grpc/grpc-js';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { serviceClient } from '@shortlink/proto/grpc-service.ts';
+import { FormationRequestSchema, Peer } from '@shortlink/proto/peer.ts';
+import type { CancelTimer, Timers } from '../../ports/clock.ts';
+import type { Channels } from './channels.ts';
+
+const maxChannels = 64;
+/** Nodes ask every second or two. The channel stays open between two requests. */
+const idleMs = 10_000;
+
+interface Connection {
+  readonly client: Client;
+  waiting: number;
+  cancelIdle: CancelTimer;
+}
+
+/** Sends requests to addresses whose nodes need not be peers yet. */
+export class FormationClient {
+  readonly #channels: Channels;
+  readonly #timers: Timers;
+  readonly #connectionByAddress = new Map<string, Connection>();
+  #closed = false;
+
+  constructor(channels: Channels, timers: Timers) {
+    this.#channels = channels;
+    this.#timers = timers;
+  }
+
+  /** @throws ServiceError `unavailable` when no response arrives in time */
+  async ask(address: string, payload: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
+    const connection = this.#connectionTo(address);
+    connection.waiting++;
+    connection.cancelIdle();
+    try {
+      const deadline = Date.now() + timeoutMs;
+      const request = create(FormationRequestSchema, { payload });
+      const response = await serviceClient(Peer, connection.client).formation(request, { deadline });
+      return response.payload;
+    } catch (error) {
+      // A failed channel waits before it connects again, and may keep an old address of a name: the next request needs a new one.
+      this.#drop(address, connection);
+      throw new ServiceError('unavailable', `${address} did not respond: ${reasonOf(error)}`, { cause: error });
+    } finally {
+      connection.waiting--;
+      if (connection.waiting === 0) connection.cancelIdle = this.#timers.after(idleMs, () => this.#drop(address, connection));
+    }
+  }
+
+  close(): void {
+    this.#closed = true;
+    for (const [address, connection] of this.#connectionByAddress) this.#drop(address, connection);
+  }
+
+  #connectionTo(address: string): Connection {
+    if (this.#closed) throw new ServiceError('unavailable', 'the node is shutting down');
+    const known = this.#connectionByAddress.get(address);
+    if (known !== undefined) return known;
+    if (this.#connectionByAddress.size >= maxChannels)
+      throw new ServiceError('overloaded', `requests to ${maxChannels} addresses are already in progress`);
+    const connection = { client: this.#channels.open(address), waiting: 0, cancelIdle: () => {} };
+    this.#connectionByAddress.set(address, connection);
+    return connection;
+  }
+
+  #drop(address: string, connection: Connection): void {
+    connection.cancelIdle();
+    if (this.#connectionByAddress.get(address) !== connection) return;
+    this.#connectionByAddress.delete(address);
+    connection.client.close();
+  }
+}
+
+function reasonOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
