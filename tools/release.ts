@@ -39,7 +39,7 @@ async function build(sources: Sources): Promise<void> {
   if (missing !== undefined) throw new Error(missing);
   const reasons = await buildRelease(root, sources);
   await check();
-  if (reasons.length > 0) process.stdout.write(`It is no release because ${reasons.join(', and ')}.\n`);
+  if (reasons.length > 0) process.stdout.write(`This is not a release build because ${reasons.join(', and ')}.\n`);
 }
 
 async function check(): Promise<void> {

@@ -143,7 +143,7 @@ export function toHex(bytes: Uint8Array): string {
 
 /** @throws RangeError when the text does not consist of pairs of hexadecimal digits */
 export function fromHex(text: string): Uint8Array {
-  if (!/^(?:[0-9a-f]{2})*$/i.test(text)) throw new RangeError('not pairs of hexadecimal digits');
+  if (!/^(?:[0-9a-f]{2})*$/i.test(text)) throw new RangeError('expected pairs of hexadecimal digits');
   const out = new Uint8Array(text.length / 2);
   for (let i = 0; i < out.length; i++) out[i] = Number.parseInt(text.slice(i * 2, i * 2 + 2), 16);
   return out;

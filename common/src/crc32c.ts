@@ -34,7 +34,7 @@ function viewOf(bytes: Uint8Array): DataView {
  */
 export function crc32c(bytes: Uint8Array, start = 0, end = bytes.length, seed = 0): number {
   if (start < 0 || end > bytes.length || start > end)
-    throw new RangeError(`[${start}, ${end}) of ${bytes.length} bytes`);
+    throw new RangeError(`range [${start}, ${end}) is invalid for ${bytes.length} bytes`);
   const view = viewOf(bytes);
   const t = tables;
   let crc = ~seed;

@@ -50,7 +50,7 @@ it('asks the next node when one is dead, and names the node that does not answer
   expect(await cli(cluster, 'link', 'create', 'https://example.com')).toMatchObject({ exitCode: 0 });
   const ping = await cli(cluster, 'ping');
   expect(ping).toMatchObject({ exitCode: 5 });
-  expect(ping.err).toContain('no answer from node0');
+  expect(ping.err).toContain('no response from node0');
   cluster.node(0).start();
   await cluster.ready();
   expect(await cli(cluster, 'ping')).toMatchObject({ exitCode: 0 });

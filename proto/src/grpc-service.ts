@@ -118,7 +118,7 @@ function clientCall(client: Client, method: DescMethod): unknown {
             metadata,
             options,
             (error, reply) => {
-              if (error !== null || reply === undefined) reject(error ?? new Error(`${path} ended without an answer`));
+              if (error !== null || reply === undefined) reject(error ?? new Error(`${path} ended without a response`));
               else resolve(reply);
             },
           );
@@ -139,7 +139,7 @@ function clientCall(client: Client, method: DescMethod): unknown {
           metadata,
           options,
           (error, reply) => {
-            if (error !== null || reply === undefined) reject(error ?? new Error(`${path} ended without an answer`));
+            if (error !== null || reply === undefined) reject(error ?? new Error(`${path} ended without a response`));
             else resolve(reply);
           },
         );

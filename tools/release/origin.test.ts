@@ -31,10 +31,10 @@ test('a release has a version of its own, a commit, and base images with a diges
 test('anything else is a local build, with its reasons', () => {
   writeFileSync(join(root, 'package.json'), '{ "version": "1.2.3-dev" }');
   expect(reasonsToBeLocal(root, { buildImage: 'node:24', runtimeImage: undefined })).toEqual([
-    '1.2.3-dev is the version of a development',
+    '1.2.3-dev is a development version',
     'there are changes that are not committed',
-    'BUILD_IMAGE names no digest',
-    'RUNTIME_IMAGE names no digest',
+    'BUILD_IMAGE is not pinned to a digest',
+    'RUNTIME_IMAGE is not pinned to a digest',
   ]);
   expect(imageArguments({ buildImage: 'node:24', runtimeImage: undefined }, false)).toBe(
     '--build-arg BUILD=local --build-arg BUILD_IMAGE=node:24',

@@ -15,10 +15,10 @@ export function reasonsToBeLocal(root: string, { buildImage = '', runtimeImage =
   const version = versionOf(root);
   const changes = execFileSync('git', ['status', '--porcelain'], { cwd: root, encoding: 'utf8' });
   return [
-    ...(version.includes('-') ? [`${version} is the version of a development`] : []),
+    ...(version.includes('-') ? [`${version} is a development version`] : []),
     ...(changes === '' ? [] : ['there are changes that are not committed']),
-    ...(digest.test(buildImage) ? [] : ['BUILD_IMAGE names no digest']),
-    ...(digest.test(runtimeImage) ? [] : ['RUNTIME_IMAGE names no digest']),
+    ...(digest.test(buildImage) ? [] : ['BUILD_IMAGE is not pinned to a digest']),
+    ...(digest.test(runtimeImage) ? [] : ['RUNTIME_IMAGE is not pinned to a digest']),
   ];
 }
 

@@ -29,7 +29,7 @@ const renderedPlace =
  * @throws Error when a file has another version than the package of `root`; then no file is changed
  */
 export function setVersion(root: string, version: string): void {
-  if (!versionPattern.test(version)) throw new Error(`${version} is no version, such as 0.2.0 or 0.3.0-dev`);
+  if (!versionPattern.test(version)) throw new Error(`${version} is not a valid version, such as 0.2.0 or 0.3.0-dev`);
   const current = versionOf(root);
   const read = (path: string): string => readFileSync(join(root, path), 'utf8');
   const changed = new Map([[lockFile, lockWith(version, current, JSON.parse(read(lockFile)) as Lock)]]);

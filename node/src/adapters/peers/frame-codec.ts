@@ -181,7 +181,7 @@ function readFrame(reader: WireReader): PeerFrame {
     else if (field === fields.silence) silentNodes = reader.nested(readSilence);
     else reader.skip();
     if (raft.length + requests.length + replies.length + (leases?.length ?? 0) > partMaxItems)
-      throw new WireError(`more than ${partMaxItems} messages`);
+      throw new WireError(`the batch has more than ${partMaxItems} messages`);
   }
   for (const { message } of raft) {
     const fault = faultOf(message);

@@ -37,7 +37,7 @@ export function readLease(reader: WireReader): GroupLease {
     else if (field === 4) from = reader.uint32();
     else reader.skip();
   }
-  if (from === 0 || to === 0) throw new WireError('a lease message without a sender or a receiver');
+  if (from === 0 || to === 0) throw new WireError('a lease message has no sender or no receiver');
   return { shard, message: messageOf(kind, { from, to }, values) };
 }
 

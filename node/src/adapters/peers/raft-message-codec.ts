@@ -81,7 +81,7 @@ export function readRaftMessage(reader: WireReader): GroupMessage {
       entries.push(reader.nested(readEntry));
     } else readMessageField(reader, field, message);
   }
-  if (!known) throw new WireError('a raft message without a type');
+  if (!known) throw new WireError('a Raft message has no type');
   if (entries.length > 0) message.entries = entries;
   return { shard, message };
 }

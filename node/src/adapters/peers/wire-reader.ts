@@ -42,7 +42,7 @@ export class WireReader {
     const tag = this.#varint();
     this.#wire = tag & 7;
     const field = Math.floor(tag / 8);
-    if (field === 0) throw new WireError('field number 0');
+    if (field === 0) throw new WireError('invalid field number 0');
     return field;
   }
 
@@ -53,7 +53,7 @@ export class WireReader {
 
   uint32(): number {
     const value = this.uint();
-    if (value > 0xffff_ffff) throw new WireError('a number above 32 bits');
+    if (value > 0xffff_ffff) throw new WireError('a number exceeds 32 bits');
     return value;
   }
 
@@ -91,7 +91,7 @@ export class WireReader {
 
   /** Counts a log entry, before it is read. */
   countEntry(): void {
-    if (++this.#entries > maxEntries) throw new WireError(`more than ${maxEntries} entries`);
+    if (++this.#entries > maxEntries) throw new WireError(`the message has more than ${maxEntries} entries`);
   }
 
   /** Skips a field that this version does not know. */
@@ -111,27 +111,27 @@ export class WireReader {
         this.#advance(4);
         return;
       default:
-        throw new WireError(`wire type ${this.#wire}`);
+        throw new WireError(`unsupported wire type ${this.#wire}`);
     }
   }
 
   #listedUint32(): number {
-    if (++this.#listed > listedMaxNumbers) throw new WireError(`more than ${listedMaxNumbers} numbers in lists`);
+    if (++this.#listed > listedMaxNumbers) throw new WireError(`the message lists more than ${listedMaxNumbers} numbers`);
     return this.uint32();
   }
 
   #expect(wire: number): void {
-    if (this.#wire !== wire) throw new WireError(`wire type ${this.#wire}, expected ${wire}`);
+    if (this.#wire !== wire) throw new WireError(`unsupported wire type ${this.#wire}, expected ${wire}`);
   }
 
   #length(): number {
     const length = this.#varint();
-    if (length > this.#end - this.#at) throw new WireError('a field that is longer than its message');
+    if (length > this.#end - this.#at) throw new WireError('a field extends past the end of its message');
     return length;
   }
 
   #advance(count: number): void {
-    if (count > this.#end - this.#at) throw new WireError('a field that is longer than its message');
+    if (count > this.#end - this.#at) throw new WireError('a field extends past the end of its message');
     this.#at += count;
   }
 
@@ -151,6 +151,6 @@ export class WireReader {
       if (value > Number.MAX_SAFE_INTEGER) break;
       return value;
     }
-    throw new WireError('a number above 2^53');
+    throw new WireError('a number exceeds 2^53');
   }
 }

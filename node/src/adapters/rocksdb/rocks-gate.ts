@@ -59,6 +59,6 @@ export class RocksGate {
       if (Atomics.load(this.words, activeWord) === 0) return;
       await new Promise((resolve) => setTimeout(resolve, pollMs));
     }
-    throw new InvariantError(`${Atomics.load(this.words, activeWord)} calls still use the store that is to close`);
+    throw new InvariantError(`${Atomics.load(this.words, activeWord)} calls are still using the store, so it cannot be closed`);
   }
 }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keeps the key with which a node signs tokens in a file of its data directory.
+// Stores the node's token signing key in its data directory.
 import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { readFileIfPresent, writeFileAtomic } from './atomic-file.ts';
 import { dataDirPaths } from './data-dir.ts';
 
-/** Returns the private key. Makes a new one where there is none that can be read: then the tokens of the old one end. */
+/** Returns the private key. Replaces a missing or unreadable key, which invalidates the tokens that it signed. */
 export function openTokenKey(dataDir: string): KeyObject {
   const { tokenKeyFile } = dataDirPaths(dataDir);
   const known = readKey(readFileIfPresent(tokenKeyFile));

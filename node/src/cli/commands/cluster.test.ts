@@ -54,7 +54,7 @@ describe('ping', () => {
     const other = await apiWithBodies(cluster(node('aa', 'a', here), node('bb', 'b', there)));
     const ran = await runCli(['ping', '--api', other.url]);
     expect(ran.exitCode).toBe(5);
-    expect(ran.err).toContain('no answer from b');
+    expect(ran.err).toContain('no response from b');
     expect(ran.out).toMatch(/^a +http\S+ +\d+\.\d$/m);
   });
 });

@@ -61,7 +61,7 @@ export const pingCommand = command({
       ),
     );
     const silent = results.filter((one) => one.problem !== undefined).map((one) => one.name);
-    if (silent.length > 0) throw new CliError('unavailable', `no answer from ${silent.join(', ')}`);
+    if (silent.length > 0) throw new CliError('unavailable', `no response from ${silent.join(', ')}`);
   },
 });
 

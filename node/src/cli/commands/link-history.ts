@@ -46,7 +46,7 @@ export const linkRestore = command({
     },
     'if-revision': {
       ...revisionFlag,
-      help: 'Fail unless the latest version has this revision; with 0, unless the link is deleted or expired.',
+      help: 'Fail unless the latest version has this revision. 0 requires a deleted or expired link.',
     },
     ...mutationFlags,
     ...clientFlags,

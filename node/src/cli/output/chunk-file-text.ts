@@ -129,7 +129,7 @@ function knownRow(key: Uint8Array, value: Uint8Array): Record<string, unknown> {
     case namespaces.kv:
       return pairJson(key.subarray(1), value);
     default:
-      throw new DecodeError('a row of another kind');
+      throw new DecodeError('unexpected row kind');
   }
 }
 

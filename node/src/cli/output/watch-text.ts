@@ -23,7 +23,7 @@ export function eventJsonLines(event: WatchEvent): readonly string[] {
 export function eventTextLines(event: WatchEvent, nowMs: number): readonly string[] {
   const time = new Date(nowMs).toISOString();
   if (event.case === 'changes') return event.value.changes.map((change) => `${time}  ${changeText(change)}`);
-  return event.case === 'reset' ? [`${time}  forget what was told before: all of it is told again`] : [];
+  return event.case === 'reset' ? [`${time}  reset: discard the earlier state; the full state follows`] : [];
 }
 
 function changeJson({ change, revision }: Change): Readonly<Record<string, unknown>> {

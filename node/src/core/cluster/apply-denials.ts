@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keeps the ids of denied tokens in the cluster map, in bounded room and without forgetting a denial (ADR 0041).
+// Stores the IDs of revoked tokens in the cluster map, in bounded space and without losing a revocation (ADR 0041).
 import { signedTokenLevel } from '@shortlink/common/levels.ts';
 import { denialLimits, parseTokenId } from '@shortlink/common/token-id.ts';
 import { levelOf } from './cluster-map.ts';
@@ -15,7 +15,7 @@ export function denyTokens(
   { ids, nowMs }: { readonly ids: readonly string[]; readonly nowMs: number },
 ): Outcome {
   if (levelOf(map) < signedTokenLevel) return refused(state, noDenialsYet);
-  // One clock that is ahead must not end a denial.
+  // A single fast clock must not expire a revocation.
   const overMs = Math.min(state.timeMs, nowMs) - denialLimits.marginMs;
   const before = map.deniedTokens ?? [];
   const lists = withIds(before, ids)
@@ -55,12 +55,12 @@ function countWithin(lists: readonly DeniedTokens[], room: number): number {
   return lists.reduce((sum, { ids }) => sum + Math.min(ids.length, room), 0);
 }
 
-/** Replaces the oldest ids by the time up to which they were issued. */
+/** Replaces the oldest IDs with a cutoff time that revokes all tokens issued until then. */
 function shortened(list: DeniedTokens, room: number): DeniedTokens {
   if (list.ids.length <= room) return list;
   const newestFirst = list.ids.map(issuedAtMsOf).toSorted((a, b) => b - a);
   const issuedUpToMs = Math.max(list.issuedUpToMs, newestFirst[room] ?? 0);
-  // Those that end with them must not come back: their holders cannot sign out meanwhile.
+  // Other tokens that the cutoff covers must stay invalid, because their holders cannot sign out while it applies.
   const endsAtMs = Math.max(list.endsAtMs, issuedUpToMs + denialLimits.tokenLifeMs);
   return { ...list, issuedUpToMs, endsAtMs, ids: list.ids.filter((id) => issuedAtMsOf(id) > issuedUpToMs) };
 }

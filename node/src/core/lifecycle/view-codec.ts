@@ -59,7 +59,7 @@ function readSummary(reader: ByteReader): GenerationSummary {
 
 function readState(place: number): GenerationState {
   const state = generationStates[place];
-  if (state === undefined) throw new DecodeError(`generation in the unknown state ${place}`);
+  if (state === undefined) throw new DecodeError(`unknown generation state ${place}`);
   return state;
 }
 

@@ -31,7 +31,7 @@ export function decodeBlock(bytes: Uint8Array, context: BlockContext): Block {
   if (encoding === blockEncodings.links)
     return new LinkBlock(reader, rowCount, { codec, model: model.links, namespace, rawBytes: context.rawBytes });
   if (encoding === blockEncodings.indexRows) return new IndexBlock(reader, rowCount, { codec, namespace });
-  if (encoding !== blockEncodings.rows) throw new DecodeError(`block of unknown encoding ${encoding}`);
+  if (encoding !== blockEncodings.rows) throw new DecodeError(`unknown block encoding ${encoding}`);
   const frame = { codec, maxBytes: chunkLimits.blockMaxRawBytes, dictionary: model.rowDictionary };
   const payload = readFrame(reader, frame);
   reader.end();

@@ -81,11 +81,11 @@ class IndexBlockDecoder {
     this.#codeLength = reader.uint8();
     const runCount = reader.varint();
     if (this.#codeLength > codeMaxDigits || runCount > rowCount)
-      throw new DecodeError(`${runCount} runs in ${rowCount} rows`);
+      throw new DecodeError(`invalid run count ${runCount} for ${rowCount} rows`);
     this.#kinds = decodeNumbers(reader.bytes(), rowCount);
-    if (this.#kinds.some((kind) => kind > opaque)) throw new DecodeError('an index row of unknown kind');
+    if (this.#kinds.some((kind) => kind > opaque)) throw new DecodeError('unknown index row kind');
     const inRuns = this.#kinds.filter((kind) => kind !== opaque).length;
-    if (inRuns < runCount) throw new DecodeError(`${runCount} runs of ${inRuns} rows`);
+    if (inRuns < runCount) throw new DecodeError(`run count ${runCount} does not match the ${inRuns} rows in runs`);
     this.#runRows = decodeNumbers(reader.bytes(), runCount);
     this.#firstNumbers = decodeNumbers(reader.bytes(), runCount);
     this.#differences = decodeNumbers(reader.bytes(), inRuns - runCount);
@@ -96,7 +96,7 @@ class IndexBlockDecoder {
     this.#others = new ByteReader(text);
     this.#heads = Array.from({ length: runCount }, () => {
       const head = this.#others.bytes();
-      if (head.length > headMaxBytes) throw new DecodeError(`an index row with a head of ${head.length} bytes`);
+      if (head.length > headMaxBytes) throw new DecodeError(`invalid index row head length ${head.length}`);
       return head;
     });
   }
@@ -110,7 +110,7 @@ class IndexBlockDecoder {
       }
       this.#advance();
       const head = this.#heads[this.#run];
-      if (head === undefined) throw new DecodeError('an index row outside of every run');
+      if (head === undefined) throw new DecodeError('an index row does not belong to any run');
       const isTombstone = (kind & tombstone) !== 0;
       rows.push(joinIndexRow(namespace, { head, number: this.#number, code: this.#readCode(kind), isTombstone }));
     }
@@ -126,7 +126,7 @@ class IndexBlockDecoder {
       if (this.#left === 0) throw new DecodeError('empty run of index rows');
     } else {
       this.#number += this.#differences[this.#nextDifference++] ?? 0;
-      if (!Number.isSafeInteger(this.#number)) throw new DecodeError('a number of an index row is beyond 2^53');
+      if (!Number.isSafeInteger(this.#number)) throw new DecodeError('a number in an index row exceeds 2^53');
     }
     this.#left--;
   }
@@ -134,7 +134,7 @@ class IndexBlockDecoder {
   #readCode(kind: number): Uint8Array {
     if ((kind & namedCode) !== 0) {
       const code = this.#others.bytes();
-      if (code.length > indexCodeMaxBytes) throw new DecodeError(`an index row with a code of ${code.length} bytes`);
+      if (code.length > indexCodeMaxBytes) throw new DecodeError(`invalid code length ${code.length} in an index row`);
       return code;
     }
     const code = new Uint8Array(this.#codeLength);

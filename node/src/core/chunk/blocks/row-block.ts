@@ -35,7 +35,7 @@ export class RowBlock implements Block {
       at += length;
       if (at > payload.length) throw new DecodeError('a row group extends past the end of its block');
     }
-    if (at !== payload.length) throw new DecodeError('the groups of a block do not fill it');
+    if (at !== payload.length) throw new DecodeError('the row group sizes do not add up to the block size');
     this.#starts[groups] = at;
     this.memoryBytes = payload.length + this.#starts.byteLength;
   }
@@ -55,7 +55,7 @@ export class RowBlock implements Block {
         rawBytes += row.key.length + row.value.length;
       }
       // This limit is needed because a few bytes can repeat a long key many times.
-      if (rawBytes > this.#rawBytes) throw new DecodeError(`more than ${this.#rawBytes} bytes of rows`);
+      if (rawBytes > this.#rawBytes) throw new DecodeError(`the rows exceed the declared size of ${this.#rawBytes} bytes`);
     }
     return rows;
   }

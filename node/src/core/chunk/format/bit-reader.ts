@@ -30,8 +30,8 @@ export class BitReader {
    */
   end(): void {
     const left = this.#bytes.length * 8 - this.position;
-    if (left < 0 || left >= 8) throw new DecodeError(`${left} bits after the end of a column`);
-    if (this.#read(left) !== 0) throw new DecodeError('a column is not filled with zeros');
+    if (left < 0 || left >= 8) throw new DecodeError(`${left} unexpected bits after the end of a column`);
+    if (this.#read(left) !== 0) throw new DecodeError('a column has nonzero padding');
   }
 
   /** Returns the next 32 bits as a signed integer without advancing. */

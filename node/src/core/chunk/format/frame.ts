@@ -47,10 +47,10 @@ export interface FrameOptions {
  */
 export function readFrame(reader: ByteReader, { codec, maxBytes, dictionary }: FrameOptions): Uint8Array {
   const method = reader.uint8();
-  if (method > zstdWithDictionary) throw new DecodeError(`frame of unknown method ${method}`);
+  if (method > zstdWithDictionary) throw new DecodeError(`unknown frame compression method ${method}`);
   const length = method === stored ? undefined : reader.varint();
   const bytes = reader.bytes();
-  if ((length ?? bytes.length) > maxBytes) throw new DecodeError(`frame of more than ${maxBytes} bytes`);
+  if ((length ?? bytes.length) > maxBytes) throw new DecodeError(`a frame exceeds the limit of ${maxBytes} bytes`);
   if (length === undefined) return bytes;
   if (method === zstd) return codec.decompress(bytes, length, undefined);
   if (dictionary === undefined) throw new DecodeError('a frame needs a dictionary that the chunk does not have');

@@ -57,7 +57,7 @@ export class NumberColumn {
     this.#start = head.offset;
     this.#width = mode < riceMode ? mode : undefined;
     this.#parameter = mode - riceMode;
-    if ((this.#width ?? this.#parameter) > safeBits) throw new DecodeError(`column of mode ${mode}`);
+    if ((this.#width ?? this.#parameter) > safeBits) throw new DecodeError(`unknown column mode ${mode}`);
   }
 
   /** Returns all values. */
@@ -87,7 +87,7 @@ export class NumberColumn {
 
   #next(bits: BitReader): number {
     const value = this.#base + (this.#width === undefined ? readRice(bits, this.#parameter) : bits.bits(this.#width));
-    if (value > Number.MAX_SAFE_INTEGER) throw new DecodeError('a value of a column is beyond 2^53');
+    if (value > Number.MAX_SAFE_INTEGER) throw new DecodeError('a column value exceeds 2^53');
     return value;
   }
 }

@@ -67,7 +67,7 @@ function readPrefixes(reader: ByteReader): Uint8Array[] {
   return Array.from({ length: count }, () => {
     const prefix = reader.bytes();
     if (prefix.length === 0 || prefix.length > chunkLimits.urlPrefixMaxBytes)
-      throw new DecodeError(`URL prefix of ${prefix.length} bytes`);
+      throw new DecodeError(`invalid URL prefix length ${prefix.length}`);
     return prefix;
   });
 }
@@ -109,6 +109,6 @@ function readDictionary(reader: ByteReader, codec: ChunkCodec): Uint8Array | und
 
 function countOf(reader: ByteReader, max: number, what: string): number {
   const count = reader.varint();
-  if (count > max) throw new DecodeError(`${count} ${what}, more than ${max}`);
+  if (count > max) throw new DecodeError(`found ${count} ${what}, but the limit is ${max}`);
   return count;
 }

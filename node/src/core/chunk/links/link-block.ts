@@ -43,7 +43,7 @@ export class LinkBlock implements Block {
     this.rowCount = rowCount;
     this.#context = context;
     this.#codeLength = reader.uint8();
-    if (this.#codeLength > codeMaxDigits) throw new DecodeError(`codes of ${this.#codeLength} digits`);
+    if (this.#codeLength > codeMaxDigits) throw new DecodeError(`invalid code length ${this.#codeLength}`);
     this.#firstCode = reader.varint();
     this.#columns = new LinkColumns(reader, rowCount);
     this.#urlBytes = reader.varint();
@@ -197,6 +197,6 @@ export class LinkBlock implements Block {
  */
 function timeOf(guessMs: number, difference: number): number {
   const timeMs = guessMs + unzigzag(difference);
-  if (timeMs < 0 || timeMs > Number.MAX_SAFE_INTEGER) throw new DecodeError(`a time of ${timeMs} ms`);
+  if (timeMs < 0 || timeMs > Number.MAX_SAFE_INTEGER) throw new DecodeError(`timestamp ${timeMs} ms is out of range`);
   return timeMs;
 }

@@ -100,7 +100,7 @@ export class LinkColumns {
     const kinds = new Uint8Array(rowCount);
     for (let row = 0; row < rowCount; row++) {
       const kind = this.#known[places[row] ?? 0];
-      if (kind === undefined) throw new DecodeError(`a link block lists no kind ${places[row]}`);
+      if (kind === undefined) throw new DecodeError(`a link block has no row kind at index ${places[row]}`);
       kinds[row] = kind;
     }
     return kinds;

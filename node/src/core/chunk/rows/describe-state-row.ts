@@ -17,7 +17,7 @@ export function describeStateRow(key: Uint8Array, value: Uint8Array): RowFacts {
       return { revision, expiresAtMs, tombstone: isDead };
     }
     case namespaces.linkByCreator: {
-      if (key.length < 1 + 8) throw new DecodeError(`key of ${key.length} bytes in the index of creators`);
+      if (key.length < 1 + 8) throw new DecodeError(`invalid key length ${key.length} in the creator index`);
       return { revision: getUint64(key, key.length - 8), expiresAtMs: undefined, tombstone: isIndexTombstone(value) };
     }
     case namespaces.linkByExpiry:

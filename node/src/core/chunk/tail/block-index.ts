@@ -183,7 +183,7 @@ export class BlockIndex {
 
 function readFilters(reader: ByteReader): FilterEntry[] {
   const policy = reader.uint8();
-  if (policy !== filterPolicy) throw new DecodeError(`filter of unknown policy ${policy}`);
+  if (policy !== filterPolicy) throw new DecodeError(`unknown filter policy ${policy}`);
   const count = reader.varint();
   if (count > chunkLimits.blocksMax) throw new DecodeError(`invalid filter part count ${count}`);
   const filters: FilterEntry[] = [];

@@ -52,7 +52,7 @@ export function encodeFooter(footer: ChunkFooter, codec: ChunkCodec): Uint8Array
  * @throws DecodeError
  */
 export function decodeFooter(bytes: Uint8Array, codec: ChunkCodec): ChunkFooter {
-  if (bytes.length !== footerBytes) throw new DecodeError(`footer of ${bytes.length} bytes instead of ${footerBytes}`);
+  if (bytes.length !== footerBytes) throw new DecodeError(`the footer is ${bytes.length} bytes, expected ${footerBytes}`);
   const checked = footerBytes - magic.length - 4;
   if (!equalBytes(bytes.subarray(footerBytes - magic.length), magic))
     throw new DecodeError('the file is not a chunk, or is truncated');

@@ -137,7 +137,7 @@ function readNamespace(reader: ByteReader): NamespaceProperties {
     firstKey: copyBytes(reader.bytes()),
     lastKey: copyBytes(reader.bytes()),
   };
-  if (properties.blockCount === 0) throw new DecodeError(`namespace ${properties.namespace} without blocks`);
+  if (properties.blockCount === 0) throw new DecodeError(`namespace ${properties.namespace} has no blocks`);
   return properties;
 }
 

@@ -55,7 +55,7 @@ export class ChunkTail {
     const footer = decodeFooter(bytes.subarray(Math.max(0, bytes.length - footerBytes)), codec);
     this.tailBytes = checkLengths(footer);
     if (bytes.length !== this.tailBytes)
-      throw new DecodeError(`tail of ${bytes.length} bytes instead of ${this.tailBytes}`);
+      throw new DecodeError(`the tail is ${bytes.length} bytes, expected ${this.tailBytes}`);
     this.chunkBytes = footer.chunkBytes;
     this.filterBytes = footer.filterBytes;
     this.indexBytes = footer.index.bytes;
@@ -69,7 +69,7 @@ export class ChunkTail {
     this.index = new BlockIndex(section('index', footer.index));
     this.properties = decodeChunkProperties(section('properties', footer.properties));
     if (this.index.dataBytes !== this.chunkBytes - this.tailBytes)
-      throw new DecodeError('the blocks do not fill the chunk');
+      throw new DecodeError('the block sizes do not add up to the chunk size');
     this.#runs = runsOf(this.properties.namespaces, this.index.blockCount);
     this.#filter = readFilter(filter, this.index.filters, codec);
     const filtered = this.#runs.reduce(
@@ -142,7 +142,7 @@ function runsOf(namespaces: readonly NamespaceProperties[], blockCount: number):
     if (properties.hasFilter) firstFiltered += properties.blockCount;
   }
   if (firstBlock !== blockCount)
-    throw new DecodeError(`${firstBlock} blocks in namespaces, ${blockCount} in the index`);
+    throw new DecodeError(`the namespaces have ${firstBlock} blocks, but the index has ${blockCount}`);
   return runs;
 }
 
@@ -157,6 +157,6 @@ function readFilter(bytes: Uint8Array, entries: readonly FilterEntry[], codec: C
       endFiltered,
     };
   });
-  if (end !== bytes.length) throw new DecodeError('the parts of the filter do not fill it');
+  if (end !== bytes.length) throw new DecodeError('the filter part sizes do not add up to the filter size');
   return parts;
 }

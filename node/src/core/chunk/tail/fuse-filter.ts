@@ -68,7 +68,7 @@ export class FuseFilter {
         mayHaveTwins = false;
       }
     }
-    throw new InvariantError(`no filter of ${keys} keys in any shape`);
+    throw new InvariantError(`cannot build a filter for ${keys} keys`);
   }
 
   /**
@@ -84,7 +84,7 @@ export class FuseFilter {
       throw new DecodeError('invalid filter dimensions');
     const slots = reader.raw(reader.remaining);
     const expected = slotCount({ segmentBits, segments });
-    if (slots.length !== expected) throw new DecodeError(`filter of ${slots.length} slots instead of ${expected}`);
+    if (slots.length !== expected) throw new DecodeError(`the filter has ${slots.length} slots, expected ${expected}`);
     return new FuseFilter({ segmentBits, segments }, seed, slots);
   }
 

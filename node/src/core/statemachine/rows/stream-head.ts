@@ -115,7 +115,7 @@ export function decodeStreamHead(bytes: Uint8Array): StreamHead {
   const reader = new ByteReader(bytes);
   expectVersion(reader, formatVersion, 'head of a stream');
   const flags = reader.uint8();
-  if (flags > (deleted | closed | startsClosed)) throw new DecodeError(`head of a stream with unknown flags ${flags}`);
+  if (flags > (deleted | closed | startsClosed)) throw new DecodeError(`stream head has unknown flags ${flags}`);
   const incarnation = reader.varint();
   const lineage = reader.varint();
   const first = reader.varint();
