@@ -22,7 +22,7 @@ export function manifestOf(version: string, url: string, archives: readonly Plug
       version: `v${version}`,
       shortDescription: 'Look after clusters of short links',
       description:
-        'Shows what the operator of ShortLinkClusters does and waits for, and asks it for work, with your own rights.',
+        'Inspects and manages ShortLinkClusters using your own Kubernetes credentials.',
       platforms: archives.map(({ platform, file, sha256 }) => {
         const [os = '', cpu = ''] = platform.split('-');
         return {

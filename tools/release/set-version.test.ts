@@ -48,7 +48,7 @@ test('every file gets the version, and changes in nothing else', () => {
 
 test('what is no version is refused, and no file changes', () => {
   for (const wrong of ['', 'v1.0.0', '1.0', '1.0.0+build'])
-    expect(() => setVersion(copy, wrong)).toThrow('is no version');
+    expect(() => setVersion(copy, wrong)).toThrow('is not a valid version');
   expect(texts(copy)).toEqual(texts(root));
 });
 

@@ -285,7 +285,7 @@ it('refuses more replica ids than a part may hold, however they are spread and e
     const packed = toBinary(PeerFrameSchema, fromBinary(PeerFrameSchema, single));
     return [single, packed].map(decodeFrame).map((frame) => ('fault' in frame ? frame.fault : 'accepted'));
   };
-  const fault = 'more than 16384 numbers in lists';
+  const fault = 'more than 16384 numbers';
   expect(outcomes([withIds(4096)])).toEqual(['accepted', 'accepted']);
   expect(outcomes([withIds(4096), withIds(1)])).toEqual([fault, fault]);
 });

@@ -121,7 +121,7 @@ export class WireReader {
   }
 
   #expect(wire: number): void {
-    if (this.#wire !== wire) throw new WireError(`unsupported wire type ${this.#wire}, expected ${wire}`);
+    if (this.#wire !== wire) throw new WireError(`wire type is ${this.#wire}, expected ${wire}`);
   }
 
   #length(): number {
