@@ -25,7 +25,7 @@ const userAgent = 'kubectl-shortlink';
 /** A user waits for the answers, so requests may come faster than those of the operator. */
 const rate = { perSecond: 50, burst: 100 };
 
-/** Connects `kubectl shortlink` to Kubernetes and to the nodes, with the kubeconfig and the rights of the user. */
+/** Connects `kubectl shortlink` to Kubernetes and to the nodes, with the kubeconfig and the permissions of the user. */
 export function connectSession(target: KubeTarget): Session {
   const config = kubeconfigOf(target);
   const metrics = new PromMetrics().sink(restMetrics);

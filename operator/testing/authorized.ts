@@ -18,16 +18,16 @@ export function askedText({ verb, resource, subresource }: Asked): string {
   return `${verb} ${resource.plural}${part}${group === '' ? '' : `.${group}`}`;
 }
 
-/** Returns all requests that the rights allow, in the form of askedText. */
-export function allowedBy(rights: readonly Permission[]): ReadonlySet<string> {
-  const each = rights.flatMap(({ verbs, resource, subresource }) =>
+/** Returns all requests that the permissions allow, in the form of askedText. */
+export function allowedBy(permissions: readonly Permission[]): ReadonlySet<string> {
+  const each = permissions.flatMap(({ verbs, resource, subresource }) =>
     verbs.map((verb) => askedText({ verb, resource, subresource })),
   );
   return new Set(each);
 }
 
 export interface Account {
-  readonly rights: readonly Permission[];
+  readonly permissions: readonly Permission[];
   /** Collects all requests, in the form of askedText. */
   readonly asked: Set<string>;
   /** An API without restrictions. */
@@ -35,12 +35,12 @@ export interface Account {
 }
 
 /**
- * Wraps the API for a client that has only these rights, and refuses everything else like a server with RBAC. An apply
+ * Wraps the API for a client that has only these permissions, and refuses everything else like a server with RBAC. An apply
  * needs the right to patch and, when it creates the object, the right to create. Creating an object that blocks the
  * deletion of its owner needs the right to the owner's finalizers (OwnerReferencesPermissionEnforcement).
  */
-export function authorized(api: KubeApi, { rights, asked, all }: Account): KubeApi {
-  const allowed = allowedBy(rights);
+export function authorized(api: KubeApi, { permissions, asked, all }: Account): KubeApi {
+  const allowed = allowedBy(permissions);
   const check = (verb: PermissionVerb, resource: Asked['resource'], subresource?: Asked['subresource']): void => {
     const text = askedText({ verb, resource, subresource });
     asked.add(text);

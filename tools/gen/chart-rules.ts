@@ -16,8 +16,8 @@ export function chartRules(): Generated {
   return { path: 'charts/shortlink-operator/templates/_rules.tpl', text: `${text}\n` };
 }
 
-function rules(name: string, rights: readonly Permission[]): string {
-  const lines = rights.flatMap(({ resource, subresource, verbs, ofLease, reason }) => [
+function rules(name: string, permissions: readonly Permission[]): string {
+  const lines = permissions.flatMap(({ resource, subresource, verbs, ofLease, reason }) => [
     `# ${reason}`,
     `- apiGroups: [${groupOf(resource.apiVersion)}]`,
     `  resources: [${resource.plural}${subresource === undefined ? '' : `/${subresource}`}]`,

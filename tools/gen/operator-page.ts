@@ -25,8 +25,8 @@ export function operatorPage(): string {
   ]);
 }
 
-function section(title: string, rights: readonly Permission[]): string {
-  const rows = rights.map(({ resource, subresource, verbs, ofLease, reason }) => {
+function section(title: string, permissions: readonly Permission[]): string {
+  const rows = permissions.map(({ resource, subresource, verbs, ofLease, reason }) => {
     const group = resource.apiVersion.includes('/') ? (resource.apiVersion.split('/')[0] ?? '') : '';
     const name = `${resource.plural}${subresource === undefined ? '' : `/${subresource}`}`;
     return [

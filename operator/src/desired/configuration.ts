@@ -36,7 +36,7 @@ export function settledInitialReplicas(found: KubeObject | undefined): number | 
   return /^[1-9]\d?$/.test(text) ? Number(text) : undefined;
 }
 
-/** A ServiceAccount without rights, since nodes do not use the Kubernetes API. */
+/** A ServiceAccount without permissions, since nodes do not use the Kubernetes API. */
 export function serviceAccount(cluster: ClusterInput): ServiceAccount {
   return {
     ...head(cluster, resources.serviceAccount, objectNames(cluster.name).serviceAccount, {

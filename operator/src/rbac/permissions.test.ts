@@ -53,14 +53,14 @@ async function lifeOfCluster(): Promise<ReadonlySet<string>> {
   return scene.life.asked;
 }
 
-function withPermissions(rights: Parameters<typeof authorized>[1]['rights']): {
+function withPermissions(permissions: Parameters<typeof authorized>[1]['permissions']): {
   api: KubeApi;
   asked: Set<string>;
   double: KubeDouble;
 } {
   const double = new KubeDouble();
   const asked = new Set<string>();
-  return { api: authorized(double.connect(), { rights, asked, all: double.connect() }), asked, double };
+  return { api: authorized(double.connect(), { permissions, asked, all: double.connect() }), asked, double };
 }
 
 async function tokens(): Promise<ReadonlySet<string>> {
@@ -109,7 +109,7 @@ async function election(): Promise<ReadonlySet<string>> {
   return asked;
 }
 
-describe('the rights of the operator', () => {
+describe('the permissions of the operator', () => {
   it('are what it asks for, all of it and nothing else', { tags: ['slow'] }, async () => {
     const asked = [await lifeOfCluster(), await tokens(), await events(), await election()].flatMap((one) => [...one]);
     const allowed = allowedBy([...clusterPermissions, ...machinePermissions, ...leasePermissions]);

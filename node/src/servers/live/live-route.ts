@@ -12,7 +12,7 @@ export interface LiveRequest {
   /** The raw query string, without the question mark. */
   readonly query: string;
   /** Checks permissions and returns the caller. Call it before any lookup. @throws ServiceError forbidden */
-  readonly demand: (...rights: readonly Permission[]) => Caller;
+  readonly demand: (...permissions: readonly Permission[]) => Caller;
   /** Rechecks those permissions, because a token can expire or be revoked during a response. */
   readonly isAllowed: () => boolean;
 }

@@ -132,8 +132,8 @@ export class LiveServer {
     if (response.destroyed) return;
     const wanted: Permission[] = [];
     const check = (): Caller => checkAny(authenticator, credentials, wanted);
-    const demand = (...rights: readonly Permission[]): Caller => {
-      wanted.push(...rights);
+    const demand = (...permissions: readonly Permission[]): Caller => {
+      wanted.push(...permissions);
       return check();
     };
     check();

@@ -18,7 +18,7 @@ export interface KubeTarget {
   readonly namespace: string | undefined;
 }
 
-/** The access of a command to Kubernetes and to the nodes, with the rights of the user. */
+/** The access of a command to Kubernetes and to the nodes, with the permissions of the user. */
 export interface Session {
   readonly kube: KubeApi;
   readonly pods: PodAccess;

@@ -40,7 +40,7 @@ export async function withUidOfExisting(api: KubeApi, wanted: DesiredObject, sig
   }
 }
 
-/** Reads the object by the rights that the operator has: watched kinds may be listed, the others only read by name. */
+/** Reads the object by the permissions that the operator has: watched kinds may be listed, the others only read by name. */
 async function named(
   api: KubeApi,
   { resource, object }: DesiredObject,

@@ -123,7 +123,7 @@ export class WarningReader {
   }
 
   /**
-   * Returns no events when they cannot be read, such as by an operator with the rights of an older release, or not in time: a
+   * Returns no events when they cannot be read, such as by an operator with the permissions of an older release, or not in time: a
    * cluster is looked after without them, too.
    */
   async #list(namespace: string | undefined, uid: string, signal: AbortSignal): Promise<readonly EventObject[]> {

@@ -49,7 +49,7 @@ export class OperatorLife {
     this.gateway = new Gateway(double.connect(), points);
     points.onCrash(() => this.end());
     const account = {
-      rights: [...clusterPermissions, ...machinePermissions],
+      permissions: [...clusterPermissions, ...machinePermissions],
       asked: this.asked,
       all: double.connect(),
     };

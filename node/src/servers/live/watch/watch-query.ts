@@ -9,7 +9,7 @@ import type { Interest, KeyBounds } from '../../../services/watch/interest.ts';
 export interface WatchQuery {
   readonly interest: Interest;
   /** The permissions that the watch requires. */
-  readonly rights: readonly Permission[];
+  readonly permissions: readonly Permission[];
   /** The resume token. */
   readonly from: string | undefined;
 }
@@ -23,11 +23,11 @@ export function readWatchQuery(query: string): WatchQuery {
   const ranges: KeyBounds[] = [];
   const creators: string[] = [];
   const streams: string[] = [];
-  const rights: Permission[] = [];
+  const permissions: Permission[] = [];
   let from: string | undefined;
   for (const { name, value } of parametersOf(query)) {
-    const right = rightFor(name, value);
-    if (right !== undefined) rights.push(right);
+    const permission = rightFor(name, value);
+    if (permission !== undefined) permissions.push(permission);
     if (name === 'code') codes.push(textOf(name, value));
     else if (name === 'key') keys.push(value);
     else if (name === 'prefix') ranges.push({ gte: value, lt: prefixEnd(value) });
@@ -41,7 +41,7 @@ export function readWatchQuery(query: string): WatchQuery {
   }
   const interest = { codes, keys, ranges, creators, streams };
   checkInterest(interest);
-  return { interest, rights, from: from === '' ? undefined : from };
+  return { interest, permissions, from: from === '' ? undefined : from };
 }
 
 function rightFor(name: string, value: Uint8Array): Permission | undefined {

@@ -64,8 +64,8 @@ class WatchStreams {
 
   async serve(request: LiveRequest): Promise<void> {
     const { message, response } = request;
-    const { interest, from, rights } = readWatchQuery(request.query);
-    request.demand(...rights);
+    const { interest, from, permissions } = readWatchQuery(request.query);
+    request.demand(...permissions);
     const lastEventId = lastEventIdOf(message, new URLSearchParams(request.query));
     const token = lastEventId ?? from;
     let watch: Watch;

@@ -58,8 +58,8 @@ export async function serveStreams(
       response,
       path,
       query,
-      demand: (...rights) => {
-        demanded.push(...rights);
+      demand: (...permissions) => {
+        demanded.push(...permissions);
         return { name: 'app' };
       },
       isAllowed: () => isAllowed,
