@@ -20,9 +20,8 @@ export function manifestOf(version: string, url: string, archives: readonly Plug
     metadata: { name: 'shortlink' },
     spec: {
       version: `v${version}`,
-      shortDescription: 'Look after clusters of short links',
-      description:
-        'Inspects and manages ShortLinkClusters using your own Kubernetes credentials.',
+      shortDescription: 'Manage shortlink URL shortener clusters',
+      description: 'Inspects and manages ShortLinkClusters using your own Kubernetes credentials.',
       platforms: archives.map(({ platform, file, sha256 }) => {
         const [os = '', cpu = ''] = platform.split('-');
         return {

@@ -46,7 +46,8 @@ export class FormationClient {
       throw new ServiceError('unavailable', `${address} did not respond: ${reasonOf(error)}`, { cause: error });
     } finally {
       connection.waiting--;
-      if (connection.waiting === 0) connection.cancelIdle = this.#timers.after(idleMs, () => this.#drop(address, connection));
+      if (connection.waiting === 0)
+        connection.cancelIdle = this.#timers.after(idleMs, () => this.#drop(address, connection));
     }
   }
 

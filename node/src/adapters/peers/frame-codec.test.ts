@@ -285,7 +285,7 @@ it('refuses more replica ids than a part may hold, however they are spread and e
     const packed = toBinary(PeerFrameSchema, fromBinary(PeerFrameSchema, single));
     return [single, packed].map(decodeFrame).map((frame) => ('fault' in frame ? frame.fault : 'accepted'));
   };
-  const fault = 'more than 16384 numbers';
+  const fault = 'the message lists more than 16384 numbers';
   expect(outcomes([withIds(4096)])).toEqual(['accepted', 'accepted']);
   expect(outcomes([withIds(4096), withIds(1)])).toEqual([fault, fault]);
 });
@@ -314,7 +314,7 @@ it('refuses more entries than a part may hold, however they are spread', () => {
     return 'fault' in frame ? frame.fault : 'accepted';
   };
   expect(outcome([2 ** 19])).toBe('accepted');
-  expect(outcome([2 ** 19, 1])).toBe('more than 524288 entries');
+  expect(outcome([2 ** 19, 1])).toBe('the message has more than 524288 entries');
 });
 
 it('passes over fields of a later version', () => {

@@ -62,7 +62,8 @@ export function readSilence(reader: WireReader): readonly NodeId[] {
   for (let field = reader.next(); field !== 0; field = reader.next()) {
     if (field === 1) nodes.push(textOf(reader.bytes(), 'node ID'));
     else reader.skip();
-    if (nodes.length > silenceMaxNodes) throw new WireError(`the message lists more than ${silenceMaxNodes} silent nodes`);
+    if (nodes.length > silenceMaxNodes)
+      throw new WireError(`the message lists more than ${silenceMaxNodes} silent nodes`);
   }
   return nodes;
 }

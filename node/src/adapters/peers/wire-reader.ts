@@ -116,7 +116,8 @@ export class WireReader {
   }
 
   #listedUint32(): number {
-    if (++this.#listed > listedMaxNumbers) throw new WireError(`the message lists more than ${listedMaxNumbers} numbers`);
+    if (++this.#listed > listedMaxNumbers)
+      throw new WireError(`the message lists more than ${listedMaxNumbers} numbers`);
     return this.uint32();
   }
 

@@ -59,6 +59,8 @@ export class RocksGate {
       if (Atomics.load(this.words, activeWord) === 0) return;
       await new Promise((resolve) => setTimeout(resolve, pollMs));
     }
-    throw new InvariantError(`${Atomics.load(this.words, activeWord)} calls are still using the store, so it cannot be closed`);
+    throw new InvariantError(
+      `${Atomics.load(this.words, activeWord)} calls are still using the store, so it cannot be closed`,
+    );
   }
 }

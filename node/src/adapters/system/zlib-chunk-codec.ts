@@ -31,7 +31,8 @@ function decompress(bytes: Uint8Array, rawLength: number, dictionary: Uint8Array
     chunkSize: Math.max(minChunkSize, rawLength),
   };
   const raw = decompressOrThrow(bytes, withDictionary(options, dictionary));
-  if (raw.length !== rawLength) throw new DecodeError(`a zstd frame decompressed to ${raw.length} bytes, expected ${rawLength}`);
+  if (raw.length !== rawLength)
+    throw new DecodeError(`a zstd frame decompressed to ${raw.length} bytes, expected ${rawLength}`);
   return raw;
 }
 

@@ -45,6 +45,6 @@ describe('level', () => {
   test('is 1 while a node of release 0.1 leads', async () => {
     const { level: _, ...ring } = cluster.ring;
     const api = await apiWithBodies({ ...cluster, ring });
-    expect((await runCli(['level', '--api', api.url])).err).toContain('release 0.1: level 1');
+    expect((await runCli(['level', '--api', api.url])).err).toContain('the cluster is at level 1');
   });
 });

@@ -26,7 +26,8 @@ export const levelCommand = command({
     if (flags.raise !== undefined) await clientOf(api).raiseLevel({ body: { level: flags.raise } });
     const { cluster, status } = await readRing(api);
     const { level } = status;
-    if (level === null) throw new CliError('unavailable', 'the leader of the meta group runs release 0.1, so the cluster is at level 1');
+    if (level === null)
+      throw new CliError('unavailable', 'the leader of the meta group runs release 0.1, so the cluster is at level 1');
     const nameOf = (id: string): string => cluster.nodes.find((node) => node.id === id)?.name ?? id;
     printResult(io, flags.output, level, () => levelText(level, nameOf, status.operatorEpoch > 0));
   },

@@ -19,7 +19,9 @@ const incompleteWarning =
 export const linkSearch = command({
   path: ['link', 'search'],
   summary: 'Search or list all links, newest first',
-  args: [{ name: 'word', repeated: true, help: 'a word or word prefix to find in the code, URL, title, tags or notes' }],
+  args: [
+    { name: 'word', repeated: true, help: 'a word or word prefix to find in the code, URL, title, tags or notes' },
+  ],
   flags: {
     tag: { kind: 'list', default: [], maxItems: maxLabels, help: 'Only links with all of these tags.' },
     'creator-id': creatorFlag,

@@ -18,7 +18,9 @@ const check = async (...args: string[]) => runCli(['object-store', 'check', ...a
 test('a folder is a safe store, and nothing is left in it', { tags: ['slow'] }, async () => {
   const ran = await check(pathToFileURL(folder).href);
   expect(ran).toMatchObject({ exitCode: 0, err: '' });
-  expect(ran.out).toMatch(/^only one concurrent create succeeds +needed +kept +\d+ races of 32 writers, one winner each$/m);
+  expect(ran.out).toMatch(
+    /^only one concurrent create succeeds +needed +kept +\d+ races of 32 writers, one winner each$/m,
+  );
   expect(ran.out.split('\n').at(-1)).toBe('safe: the store provides all required guarantees');
   expect(readdirSync(folder, { recursive: true })).toEqual(['.uploads']);
 });

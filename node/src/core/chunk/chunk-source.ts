@@ -44,11 +44,13 @@ export interface OpenOptions {
 export async function openTail(source: ChunkSource, options: OpenOptions): Promise<ChunkTail> {
   const { codec, chunkBytes } = options;
   const tailBytes = options.tailBytes ?? (await tailLength(source, options));
-  if (tailBytes > chunkBytes) throw new ChunkCorruptError(`invalid tail length ${tailBytes} for a chunk of ${chunkBytes} bytes`);
+  if (tailBytes > chunkBytes)
+    throw new ChunkCorruptError(`invalid tail length ${tailBytes} for a chunk of ${chunkBytes} bytes`);
   const bytes = await readExactly(source, chunkBytes - tailBytes, tailBytes);
   return decoding('the tail', () => {
     const tail = new ChunkTail(bytes, codec);
-    if (tail.chunkBytes !== chunkBytes) throw new DecodeError(`the chunk is ${chunkBytes} bytes, expected ${tail.chunkBytes}`);
+    if (tail.chunkBytes !== chunkBytes)
+      throw new DecodeError(`the chunk is ${chunkBytes} bytes, expected ${tail.chunkBytes}`);
     return tail;
   });
 }

@@ -99,7 +99,11 @@ function withRoom(due: readonly ChunkRecord[], input: MergeInput): readonly Chun
 }
 
 /** The inputs keep their copies until the outputs have all of theirs. The ring spreads these evenly, but one may be more than its part. */
-function hasRoom(chunks: readonly ChunkRecord[], { placement, policy, availableBytes }: MergeInput, deadBytes = 0): boolean {
+function hasRoom(
+  chunks: readonly ChunkRecord[],
+  { placement, policy, availableBytes }: MergeInput,
+  deadBytes = 0,
+): boolean {
   const bytes = Math.max(0, bytesOf({ chunks }) - deadBytes);
   const share = Math.min(1, placement.redundancy / placement.nodes.length);
   return Math.min(bytes, share * bytes + policy.targetBytes) <= availableBytes;

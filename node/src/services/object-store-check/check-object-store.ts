@@ -23,7 +23,13 @@ interface PromiseCheck {
 const promises: readonly PromiseCheck[] = [
   { id: 'create-once', title: 'only one concurrent create succeeds', isNeeded: true, isShort: true, run: checkPutRace },
   { id: 'no-overwrite', title: 'an object is never replaced', isNeeded: true, isShort: true, run: checkOverwrite },
-  { id: 'upload-once', title: 'only one concurrent upload succeeds', isNeeded: true, isShort: false, run: checkUploadRace },
+  {
+    id: 'upload-once',
+    title: 'only one concurrent upload succeeds',
+    isNeeded: true,
+    isShort: false,
+    run: checkUploadRace,
+  },
   {
     id: 'upload-no-overwrite',
     title: 'uploads never overwrite an object',

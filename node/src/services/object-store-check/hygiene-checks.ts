@@ -32,7 +32,9 @@ export async function checkAbort(bench: Bench): Promise<Finding> {
   await upload.abort(bench.call);
   if ((await upload.complete(bench.call)) !== 'gone') return broken('an aborted upload could be completed');
   const names = await bench.list(folder);
-  return names.length === 0 ? kept('no object or part remains') : broken(`an aborted upload left ${names.join(' ')} behind`);
+  return names.length === 0
+    ? kept('no object or part remains')
+    : broken(`an aborted upload left ${names.join(' ')} behind`);
 }
 
 /** Uploads that were neither completed nor aborted can be found and removed. */

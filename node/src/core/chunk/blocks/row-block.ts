@@ -55,7 +55,8 @@ export class RowBlock implements Block {
         rawBytes += row.key.length + row.value.length;
       }
       // This limit is needed because a few bytes can repeat a long key many times.
-      if (rawBytes > this.#rawBytes) throw new DecodeError(`the rows exceed the declared size of ${this.#rawBytes} bytes`);
+      if (rawBytes > this.#rawBytes)
+        throw new DecodeError(`the rows exceed the declared size of ${this.#rawBytes} bytes`);
     }
     return rows;
   }

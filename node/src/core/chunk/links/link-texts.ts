@@ -109,7 +109,8 @@ function findMarks(text: Uint8Array, urlBytes: number, count: number): Uint32Arr
     for (let i = 0; i < 4; i++) look(at + i);
   }
   for (let at = words; at < urlBytes; at++) look(at);
-  if (found !== count || (marks[0] ?? 0) !== 0) throw new DecodeError(`a block has ${found} URL markers, expected ${count}`);
+  if (found !== count || (marks[0] ?? 0) !== 0)
+    throw new DecodeError(`a block has ${found} URL markers, expected ${count}`);
   marks[count] = urlBytes;
   return marks;
 }

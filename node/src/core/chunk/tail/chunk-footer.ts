@@ -52,7 +52,8 @@ export function encodeFooter(footer: ChunkFooter, codec: ChunkCodec): Uint8Array
  * @throws DecodeError
  */
 export function decodeFooter(bytes: Uint8Array, codec: ChunkCodec): ChunkFooter {
-  if (bytes.length !== footerBytes) throw new DecodeError(`the footer is ${bytes.length} bytes, expected ${footerBytes}`);
+  if (bytes.length !== footerBytes)
+    throw new DecodeError(`the footer is ${bytes.length} bytes, expected ${footerBytes}`);
   const checked = footerBytes - magic.length - 4;
   if (!equalBytes(bytes.subarray(footerBytes - magic.length), magic))
     throw new DecodeError('the file is not a chunk, or is truncated');

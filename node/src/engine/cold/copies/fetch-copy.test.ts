@@ -14,7 +14,10 @@ it('a copy is begun only when the disk has room for all of it', async () => {
   bucket.put('one', bytes, 0);
   const held = { object: objectOf('one', summary), holders: [] };
   const fetchWith = async (availableBytes: number, fields = {}): Promise<void> =>
-    fetchChunk({ ...context, files: changedFiles(files, { availableBytes: () => availableBytes }) }, { ...held, ...fields });
+    fetchChunk(
+      { ...context, files: changedFiles(files, { availableBytes: () => availableBytes }) },
+      { ...held, ...fields },
+    );
 
   await fetchWith(bytes.length - 1);
   expect([events.includes('diskFull'), files.files.has('one')]).toEqual([true, false]);

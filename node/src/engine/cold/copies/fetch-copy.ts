@@ -21,7 +21,9 @@ export async function fetchChunk(context: ChunkContext, held: HeldObject): Promi
   try {
     const availableBytes = context.files.availableBytes();
     if (!freesRows && object.sizeBytes > availableBytes)
-      throw new ChunkDiskFullError(`it needs ${object.sizeBytes} bytes, but only ${availableBytes} are available on disk`);
+      throw new ChunkDiskFullError(
+        `it needs ${object.sizeBytes} bytes, but only ${availableBytes} are available on disk`,
+      );
     // A holder may have a damaged copy without knowing it. The object in the store was read back before it counted.
     const isCopied =
       (await tryFetch(context, { object, holders })) || (await tryFetch(context, { object, holders: [] }));
