@@ -349,3 +349,9 @@ it('says what is wrong with a file of credentials, and nothing of what is in it'
   await expect(store.put('a', body, call)).rejects.toMatchObject({ kind: 'denied' });
   expect(stub.requests).toEqual([]);
 });
+
+it('treats an object that is listed without a timestamp as new, so that it is not collected by age', async () => {
+  stub.script(answer(200, '<ListBucketResult><Contents><Key>p/a</Key></Contents></ListBucketResult>'));
+  const { objects } = await store.list({ prefix: '', limit: 1 }, call);
+  expect(objects[0]?.modifiedMs).toBeGreaterThan(Date.UTC(2020, 0));
+});

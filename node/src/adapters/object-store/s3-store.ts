@@ -126,7 +126,7 @@ export class S3ObjectStore implements ObjectStore {
       return undefined;
     }
     const size = defined(found.ContentLength, 'the size of an object');
-    return { name, size, modifiedMs: found.LastModified?.getTime() ?? 0, checksum: reportedChecksum(found) };
+    return { name, size, modifiedMs: found.LastModified?.getTime() ?? Date.now(), checksum: reportedChecksum(found) };
   }
 
   async list({ prefix, limit, cursor }: ListQuery, { timeoutMs }: CallOptions): Promise<ObjectPage> {
@@ -144,7 +144,7 @@ export class S3ObjectStore implements ObjectStore {
       const name = this.#calls.nameOf(Key);
       // Another program put an object there whose name cannot be one of ours.
       if (name === undefined || checkObjectName(name) !== undefined) return [];
-      return [{ name, size: Size ?? 0, modifiedMs: LastModified?.getTime() ?? 0 }];
+      return [{ name, size: Size ?? 0, modifiedMs: LastModified?.getTime() ?? Date.now() }];
     });
     return { objects, nextCursor: page.IsTruncated === true ? page.NextContinuationToken : undefined };
   }
