@@ -22,19 +22,18 @@ export interface StreamState {
   readonly expiresAt?: string;
 }
 
-/** The current state of a link, key or stream. */
+/** The current state of a link, key or stream. Test for a deletion with `'deleted' in change`, which narrows the type. */
 export type Change = { readonly revision: number } & (
-  | { readonly kind: 'link'; readonly id: string; readonly value: Link; readonly deleted?: undefined }
-  | { readonly kind: 'key'; readonly id: string; readonly value: string; readonly deleted?: undefined }
+  | { readonly kind: 'link'; readonly id: string; readonly value: Link }
+  | { readonly kind: 'key'; readonly id: string; readonly value: string }
   /** A key or value that is not valid UTF-8. `idBase64` then replaces `id`, and `valueBase64` replaces `value`. */
   | {
       readonly kind: 'key';
       readonly idBase64?: string;
-      readonly id: string;
+      readonly id?: string;
       readonly valueBase64?: string;
-      readonly deleted?: undefined;
     }
-  | { readonly kind: 'stream'; readonly id: string; readonly value: StreamState; readonly deleted?: undefined }
+  | { readonly kind: 'stream'; readonly id: string; readonly value: StreamState }
   | { readonly kind: 'link' | 'key' | 'stream'; readonly id: string; readonly deleted: true }
 );
 

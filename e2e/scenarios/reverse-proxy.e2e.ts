@@ -149,7 +149,7 @@ async function consume(prefix: string, browser: Browser, signal: AbortSignal): P
   run(async () => {
     for await (const { changes } of client.watch({ streams: ['log'], signal }))
       for (const change of changes)
-        if (!change.deleted && change.kind === 'stream') seen.watch = change.value.nextNumber - 1;
+        if (!('deleted' in change) && change.kind === 'stream') seen.watch = change.value.nextNumber - 1;
   });
   for (const live of ['sse', 'long-poll'] as const)
     run(async () => {
