@@ -101,9 +101,11 @@ describe.skipIf(isSkipped).each(prefixes)('behind nginx at "%s/"', (prefix) => {
 
   it('routes the console to the API port, and the other host to redirects', async () => {
     const { client, url } = through(prefix);
-    const direct = await fetch(`${cluster.node(0).api}/console/`);
+    // Each node names its own redirect address in the page.
+    const pages = await Promise.all(cluster.nodes.map(async ({ api }) => (await fetch(`${api}/console/`)).text()));
     const proxied = await fetch(`${url}/console/`);
-    expect([proxied.status, await proxied.text()]).toEqual([direct.status, await direct.text()]);
+    expect(proxied.status).toBe(200);
+    expect(pages).toContain(await proxied.text());
     const link = await client.links.create({ url: `https://example.com/${'a'.repeat(8000)}` });
     const request = get(new URL(`/${link.code}`, url), {
       headers: { host: 'go.example.com' },
