@@ -8,7 +8,7 @@ import { WorkerThread } from './worker-thread.ts';
 import type { WorkerEvents } from './worker-thread.ts';
 
 /** By default, a scan would grow the young generation to many times the size of a batch. */
-const resourceLimits = { maxYoungGenerationSizeMb: 12 };
+const resourceLimits = { maxYoungGenerationSizeMb: 6 };
 
 /** The main thread's handle on search-thread.ts. */
 export class SearchWorker {

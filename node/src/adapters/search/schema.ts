@@ -18,7 +18,7 @@ export const settings = `
   PRAGMA journal_mode = WAL;
   PRAGMA synchronous = NORMAL;
   PRAGMA journal_size_limit = 8388608;
-  PRAGMA cache_size = -24576;
+  PRAGMA cache_size = -4096;
   PRAGMA temp_store = MEMORY;
   PRAGMA cell_size_check = ON;
 `;
