@@ -45,43 +45,45 @@ interface Scene {
 }
 
 describe.for(releases)('release $version and this version', ({ version, tags, hasStreams, rejection }) => {
-  const options = { timeout, tags: [...tags] };
+  it(
+    'support upgrade and rollback under load until the feature level is raised',
+    { timeout, tags: [...tags] },
+    async (context) => {
+      await using cluster = await startReleased(context, version, 1);
+      const released = cluster.node(0).program;
+      if (hasStreams) await streamsReady(cluster.nodes.map(({ live }) => live));
+      await using workload = new Workload(
+        [0, 1, 2].map((first) => roundRobin(cluster, first)),
+        pace,
+      );
+      const scene = { cluster, workload };
+      await workload.awaitWrites(50);
 
-  it('support upgrade and rollback under load until the feature level is raised', options, async (context) => {
-    await using cluster = await startReleased(context, version, 1);
-    const released = cluster.node(0).program;
-    if (hasStreams) await streamsReady(cluster.nodes.map(({ live }) => live));
-    await using workload = new Workload(
-      [0, 1, 2].map((first) => roundRobin(cluster, first)),
-      pace,
-    );
-    const scene = { cluster, workload };
-    await workload.awaitWrites(50);
+      const records = new Records(cluster.nodes);
+      let answers: readonly AnsweredQuestion[] | undefined;
+      const expectSameAnswers = async (): Promise<void> => {
+        const now = await records.answers();
+        answers ??= now;
+        expect(now).toEqual(answers);
+      };
+      const endMs = performance.now() + minutes * 60_000;
+      do {
+        await rollTo(shortlink, scene, async () => records.write({ hasStreams }));
+        await rollTo(released, scene, async () => records.write({ hasStreams }));
+      } while (performance.now() < endMs);
+      await rollTo(shortlink, scene, expectSameAnswers);
 
-    const records = new Records(cluster.nodes);
-    let answers: readonly AnsweredQuestion[] | undefined;
-    const expectSameAnswers = async (): Promise<void> => {
-      const now = await records.answers();
-      answers ??= now;
-      expect(now).toEqual(answers);
-    };
-    const endMs = performance.now() + minutes * 60_000;
-    do {
-      await rollTo(shortlink, scene, async () => records.write({ hasStreams }));
-      await rollTo(released, scene, async () => records.write({ hasStreams }));
-    } while (performance.now() < endMs);
-    await rollTo(shortlink, scene, expectSameAnswers);
+      expect(await cli(cluster, 'level', '--raise', String(newestLevel))).toMatchObject({ exitCode: 0 });
+      await haveNewestLevel(cluster.nodes);
+      expect(await failedStart(cluster.node(0), released)).toMatch(rejection);
+      await start(cluster, cluster.node(0), shortlink);
+      await workload.awaitWrites(50);
+      await expectNoLoss(scene);
+      await expectSameAnswers();
+    },
+  );
 
-    expect(await cli(cluster, 'level', '--raise', String(newestLevel))).toMatchObject({ exitCode: 0 });
-    await haveNewestLevel(cluster.nodes);
-    expect(await failedStart(cluster.node(0), released)).toMatch(rejection);
-    await start(cluster, cluster.node(0), shortlink);
-    await workload.awaitWrites(50);
-    await expectNoLoss(scene);
-    await expectSameAnswers();
-  });
-
-  it('join each other to replace a released node', options, async (context) => {
+  it('join each other to replace a released node', { timeout, tags: ['slow'] }, async (context) => {
     await using cluster = await startReleased(context, version, 2);
     await using workload = new Workload(
       [0, 1].map((first) => roundRobin(cluster, first)),

@@ -69,6 +69,7 @@ export function integrationStages(): Stage[] {
 
 /** `make test-full`. */
 export function fullStages(): Stage[] {
+  const scenarios = globSync('{e2e,compat}/**/*.e2e.ts', { exclude: ['**/node_modules/**', ...Object.values(files)] });
   const raft = [node, 'node/src/core/raft/conformance/main.ts'];
   const etcdScripts = join(conformanceData, 'etcd-raft');
   const histories = join(conformanceData, 'linearizability');
@@ -81,8 +82,8 @@ export function fullStages(): Stage[] {
     // Fails if no run takes one of the marked branches. About one seed in 30 takes the rarest.
     simulator('sim-production', '--seeds=1..70', '--production', '--marks'),
     stage('mutants', [node, 'node/sim/main.ts', 'mutants'], 'mutants'),
-    vitest('processes', ['processes'], ...Object.values(files).map((file) => `--exclude=${file}`)),
-    vitest('mixed-versions-0.1', ['processes'], slow, files.mixedVersions),
+    vitest('processes', ['processes'], ...scenarios),
+    vitest('mixed-versions-slow', ['processes'], slow, files.mixedVersions),
     vitest('operator-processes', ['operator-processes']),
     vitest('package', ['package']),
     onKind(vitest('kind-zones', ['kubernetes'])),
