@@ -56,7 +56,7 @@ describe('a node that cannot start says why in one sentence', () => {
     expect(await run(flags())).toEqual({ code: 1, lines: [expect.stringMatching(sentence)] });
   });
 
-  it('with the peer port of another process', async () => {
+  it('with the peer port of another process', { tags: ['slow'] }, async () => {
     const { code, lines } = await run(['--peer.address', takenAddress]);
     expect(code).toBe(1);
     // The library for gRPC logs a line of its own before.

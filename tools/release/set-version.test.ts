@@ -31,7 +31,7 @@ function texts(folder: string): Record<string, string> {
   );
 }
 
-test('every file gets the version, and changes in nothing else', () => {
+test('every file gets the version, and changes in nothing else', { tags: ['slow'] }, () => {
   setVersion(copy, '7.8.9');
   const changed = texts(copy);
   for (const [path, text] of Object.entries(texts(root))) {

@@ -96,7 +96,7 @@ describe('the reader of tarballs', () => {
 });
 
 describe('the input', () => {
-  test('recognizes seen texts while the set grows', () => {
+  test('recognizes seen texts while the set grows', { tags: ['slow'] }, () => {
     const seen = new SeenSet();
     const texts = Array.from({ length: 100_000 }, (_, i) => `https://example.com/${i}`);
     expect(texts.every((text) => seen.add(text))).toBe(true);

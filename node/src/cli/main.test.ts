@@ -54,7 +54,7 @@ test.runIf(process.platform === 'linux')('text that is not UTF-8 is refused, not
   expect(await runShell(shell('\uFFFD'))).toContain('"127.0.0.1:x" is not');
 });
 
-test('a data folder that cannot be used is named in one line', { timeout }, async () => {
+test('a data folder that cannot be used is named in one line', { tags: ['slow'] }, async () => {
   const folder = `${main}/data`;
   const ports = ['redirect', 'api', 'grpc', 'peer', 'ops'].map((name, i) => `--${name}.address=127.0.0.1:${9000 + i}`);
   const ran = await run(

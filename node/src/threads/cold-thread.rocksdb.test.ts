@@ -113,7 +113,7 @@ it('answers while a thread makes a chunk and does not pause', { tags: ['slow'] }
   port.close();
 });
 
-it('reads around a copy that is wrong and says so, until there is a new one', async () => {
+it('reads around a copy that is wrong and says so, until there is a new one', { tags: ['slow'] }, async () => {
   const files = await DiskChunkFiles.open(dataDirPaths(folder).chunks);
   const port = cold.connect((other) => ({ type: 'serve', port: other }));
   const blocksEnd = bytes.length - summary.tailBytes;

@@ -17,7 +17,7 @@ async function degradedAfter(change: Readonly<Record<string, unknown>>) {
 }
 
 describe('fewer replicas before the cluster has formed', () => {
-  it('are refused with the way out, and take effect once it has', async () => {
+  it('are refused with the way out, and take effect once it has', { tags: ['slow'] }, async () => {
     await degradedAfter({ replicas: 5, image });
     expect(await degradedAfter({ replicas: 3 })).toMatchObject({
       reason: 'Refused',

@@ -333,7 +333,7 @@ describe('a drain', () => {
     }
   });
 
-  it('counts for the budget no longer than its pod is wanted', async () => {
+  it('counts for the budget no longer than its pod is wanted', { tags: ['slow'] }, async () => {
     const scene = new Scene();
     await scene.want({ replicas: 4, drainedNodes: ['links-3'] });
     await scene.settle();

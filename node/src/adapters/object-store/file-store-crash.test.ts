@@ -36,7 +36,7 @@ async function killAfter(created: number, run: string): Promise<string[]> {
 }
 
 describe('a writer that is killed', () => {
-  it('leaves every object of which it was told, and none that is not whole', async () => {
+  it('leaves every object of which it was told, and none that is not whole', { tags: ['slow'] }, async () => {
     const told: string[] = [];
     for (const [i, created] of [1, 8, 23].entries()) {
       told.push(...(await killAfter(created, `run-${i}`)));

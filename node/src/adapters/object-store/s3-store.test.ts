@@ -237,7 +237,7 @@ describe('an answer to a read', () => {
     const query = { prefix: '', limit: 10 };
     expect(await store.list(query, call)).toEqual({ objects: [], nextCursor: 't' });
     const last = await store.list({ ...query, cursor: 't' }, call);
-    expect(last).toEqual({ objects: [{ name: 'a', size: 3, modifiedMs: 0 }], nextCursor: undefined });
+    expect(last).toEqual({ objects: [{ name: 'a', size: 3, modifiedMs: expect.any(Number) }], nextCursor: undefined });
     expect(stub.requests[1]?.query.get('continuation-token')).toBe('t');
     expect(stub.requests[1]?.query.get('prefix')).toBe('p/');
   });

@@ -71,7 +71,7 @@ test.each(['c1 OR c2', 'example NOT c1', '*', '"', 'xample', '_c616e6e', '京都
   expect(codes(indexOf([link(1, { title: '東京の都' }), link(2)]), { text })).toEqual([]);
 });
 
-test('any title is found by its own text', () => {
+test('any title is found by its own text', { tags: ['slow'] }, () => {
   const index = indexOf([]);
   const unit = fc.oneof(fc.string({ unit: 'binary' }), fc.string({ unit: 'grapheme' }), fc.string());
   fc.assert(

@@ -65,7 +65,7 @@ test('stale answers say on stderr what they may lack, also when there is no such
   }
 });
 
-test('the next node is asked when one accepts the connection and never answers', { timeout: 60_000 }, async () => {
+test('the next node is asked when one accepts the connection and never answers', { tags: ['slow'] }, async () => {
   const silent = await silentAddress();
   const ran = await run(['set', 'a', 'b', '--timeout', '1h'], `${silent.host},${address}`);
   expect(ran).toMatchObject({ exitCode: 0, err: '' });

@@ -33,7 +33,7 @@ describe('link create', () => {
     });
   });
 
-  test('asks the next node when one hangs, with the same idempotency key', { timeout: 60_000 }, async () => {
+  test('asks the next node when one hangs, with the same idempotency key', { tags: ['slow'] }, async () => {
     const hung = await apiWith('hang');
     const api = await apiWith({ status: 201, body: link });
     const argv = ['link', 'create', link.url, '--api', `${hung.url},${api.url}`, '--timeout', '1h'];

@@ -104,7 +104,7 @@ describe('shard upload --wait', () => {
     ]);
   });
 
-  test('shows on a terminal how far it is and what it waits for', async () => {
+  test('shows on a terminal how far it is and what it waits for', { tags: ['slow'] }, async () => {
     const steps = ['export', 'readback', 'placement', 'holders', 'retire'] as const;
     const api = await apiWith(
       ok(upload(1, 7, 7)),

@@ -9,7 +9,7 @@ import type { ChunkOrigin } from './tail/chunk-properties.ts';
 import { buildChunk, codec, openBytes, smallBlocks, testOrigin, verifyBytes } from './testing/chunks.ts';
 import { kvRow } from './testing/state-rows.ts';
 
-it('a block ends at the most rows that a reader takes, however large it may be', async () => {
+it('a block ends at the most rows that a reader takes, however large it may be', { tags: ['slow'] }, async () => {
   const rows = Array.from({ length: chunkLimits.blockMaxRows + 1 }, (_, i) =>
     kvRow(Uint8Array.of(i >> 16, i >> 8, i), undefined, 1),
   );

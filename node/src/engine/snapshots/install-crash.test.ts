@@ -132,19 +132,23 @@ describe('C9 and CL-I15: a crash in the middle of an install', () => {
     { of: 'receiver', survives: 'everything' },
     { of: 'sender', survives: 'nothing' },
     { of: 'sender', survives: 'everything' },
-  ])('of its $of, where $survives survives that was not synchronized, leaves one slot', async (crash) => {
-    const first = Math.min(...staged) - 1;
-    const last = Math.max(...staged) + 3;
-    const found = new Set<number | undefined>();
-    const problems: string[] = [];
-    for (let step = first; step <= last; step++) {
-      const outcome = await comeBack(behind, { ...crash, step });
-      problems.push(...outcome.problems.map((problem) => `step ${step}: ${problem}`));
-      found.add(outcome.restarted?.index);
-    }
-    expect(problems).toEqual([]);
-    if (crash.of === 'sender') return;
-    expect(found, 'the old rows').toContain(behind.slots[behind.node]?.index);
-    expect(found.size, 'and newer ones').toBeGreaterThan(1);
-  });
+  ])(
+    'of its $of, where $survives survives that was not synchronized, leaves one slot',
+    { tags: ['slow'] },
+    async (crash) => {
+      const first = Math.min(...staged) - 1;
+      const last = Math.max(...staged) + 3;
+      const found = new Set<number | undefined>();
+      const problems: string[] = [];
+      for (let step = first; step <= last; step++) {
+        const outcome = await comeBack(behind, { ...crash, step });
+        problems.push(...outcome.problems.map((problem) => `step ${step}: ${problem}`));
+        found.add(outcome.restarted?.index);
+      }
+      expect(problems).toEqual([]);
+      if (crash.of === 'sender') return;
+      expect(found, 'the old rows').toContain(behind.slots[behind.node]?.index);
+      expect(found.size, 'and newer ones').toBeGreaterThan(1);
+    },
+  );
 });

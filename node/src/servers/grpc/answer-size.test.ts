@@ -42,24 +42,30 @@ test('a client can read the largest pages of keys', async () => {
   expect(nextPageToken).not.toBe('');
 });
 
-test('a batch with a large answer creates its links, and a client with a higher limit gets the answer', async () => {
-  // Three times as long once it is stored.
-  const url = `https://example.org/${'短'.repeat(890)}`;
-  const links = Array.from({ length: 600 }, () => ({ url }));
-  const batch = create(linksProto.BatchCreateLinksRequestSchema, { links, idempotencyKey: 'k' });
-  const withDefaults = serviceClient(linksProto.LinksService, grpc.client);
-  await expect(withDefaults.batchCreateLinks(batch, asApp)).rejects.toMatchObject({ code: status.RESOURCE_EXHAUSTED });
-  const query = { timeoutMs: 5000, consistency: 'linearizable' } as const;
-  const created = await grpc.links.list({ creatorId: 'anonymous', limit: 1000 }, query);
-  expect(created.links).toHaveLength(600);
+test(
+  'a batch with a large answer creates its links, and a client with a higher limit gets the answer',
+  { tags: ['slow'] },
+  async () => {
+    // Three times as long once it is stored.
+    const url = `https://example.org/${'短'.repeat(890)}`;
+    const links = Array.from({ length: 600 }, () => ({ url }));
+    const batch = create(linksProto.BatchCreateLinksRequestSchema, { links, idempotencyKey: 'k' });
+    const withDefaults = serviceClient(linksProto.LinksService, grpc.client);
+    await expect(withDefaults.batchCreateLinks(batch, asApp)).rejects.toMatchObject({
+      code: status.RESOURCE_EXHAUSTED,
+    });
+    const query = { timeoutMs: 5000, consistency: 'linearizable' } as const;
+    const created = await grpc.links.list({ creatorId: 'anonymous', limit: 1000 }, query);
+    expect(created.links).toHaveLength(600);
 
-  const options = { 'grpc.max_receive_message_length': 16 * 1024 * 1024 };
-  const client = new Client(`127.0.0.1:${grpc.port}`, credentials.createInsecure(), options);
-  const { results } = await serviceClient(linksProto.LinksService, client).batchCreateLinks(batch, asApp);
-  client.close();
-  const codes = results.map(({ outcome }) => (outcome.case === 'link' ? outcome.value.code : outcome.case));
-  expect(codes.sort()).toEqual(created.links.map(({ code }) => code).sort());
-});
+    const options = { 'grpc.max_receive_message_length': 16 * 1024 * 1024 };
+    const client = new Client(`127.0.0.1:${grpc.port}`, credentials.createInsecure(), options);
+    const { results } = await serviceClient(linksProto.LinksService, client).batchCreateLinks(batch, asApp);
+    client.close();
+    const codes = results.map(({ outcome }) => (outcome.case === 'link' ? outcome.value.code : outcome.case));
+    expect(codes.sort()).toEqual(created.links.map(({ code }) => code).sort());
+  },
+);
 
 const bytesOf = (length: number) => ({ headers: [], value: new Uint8Array(length) });
 const manyHeaders = { headers: Array.from({ length: 4000 }, () => ['a', 'b'] as const), value: new Uint8Array(0) };

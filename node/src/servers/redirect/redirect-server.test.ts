@@ -283,7 +283,7 @@ describe('connections', () => {
 });
 
 describe('drain', () => {
-  test('answers what was asked, then closes; new connections are refused', async () => {
+  test('answers what was asked, then closes; new connections are refused', { tags: ['slow'] }, async () => {
     const gate = Promise.withResolvers<void>();
     const asked = Promise.withResolvers<void>();
     const gated = {

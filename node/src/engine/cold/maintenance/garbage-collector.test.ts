@@ -87,7 +87,7 @@ describe('objects that nothing refers to any more', () => {
     await chunks.until('nothing left to do', () => isClean(chunks, 4), 600);
   });
 
-  it('are overdue from the time at which they are old enough until they are deleted', async () => {
+  it('are overdue from the time at which they are old enough until they are deleted', { tags: ['slow'] }, async () => {
     const minAgeMs = 500_000;
     const chunks = await ChunkCluster.start({ nodes: 3, merges, collector: { ...collector, minAgeMs } });
     const { observer } = chunks.nodes[0]?.context ?? expect.fail('no node');

@@ -121,23 +121,27 @@ describe('chunks', () => {
     await readAll(chunks, 120);
   });
 
-  it('are not replaced until another node has read the merge again and nodes hold the outputs', async () => {
-    const chunks = await ChunkCluster.start({ nodes: 3, merges });
-    await load(chunks, 0, 120);
-    await chunks.until('a merge', () => recordsOf(chunks).merge !== undefined);
-    const merger = chunks.nodes.find(({ engine }) => engine.nodeId === recordsOf(chunks).merge?.node);
-    for (const node of chunks.nodes) node.isAway = node !== merger;
-    const place = chunks.nodes.findIndex((node) => node === merger);
-    await chunks.until('outputs', () => recordsOf(chunks, place).merge?.result !== undefined);
-    for (let round = 0; round < 50; round++) await chunks.round();
-    const { merge } = recordsOf(chunks, place);
-    expect(merge?.result?.outputs.every(({ holders }) => holders.length < 2)).toBe(true);
-    expect(count(chunks, 'mergeVerified')).toBe(0);
-    await readAll(chunks, 120);
-    for (const node of chunks.nodes) node.isAway = false;
-    await settle(chunks, 4);
-    await readAll(chunks, 120);
-  });
+  it(
+    'are not replaced until another node has read the merge again and nodes hold the outputs',
+    { tags: ['slow'] },
+    async () => {
+      const chunks = await ChunkCluster.start({ nodes: 3, merges });
+      await load(chunks, 0, 120);
+      await chunks.until('a merge', () => recordsOf(chunks).merge !== undefined);
+      const merger = chunks.nodes.find(({ engine }) => engine.nodeId === recordsOf(chunks).merge?.node);
+      for (const node of chunks.nodes) node.isAway = node !== merger;
+      const place = chunks.nodes.findIndex((node) => node === merger);
+      await chunks.until('outputs', () => recordsOf(chunks, place).merge?.result !== undefined);
+      for (let round = 0; round < 50; round++) await chunks.round();
+      const { merge } = recordsOf(chunks, place);
+      expect(merge?.result?.outputs.every(({ holders }) => holders.length < 2)).toBe(true);
+      expect(count(chunks, 'mergeVerified')).toBe(0);
+      await readAll(chunks, 120);
+      for (const node of chunks.nodes) node.isAway = false;
+      await settle(chunks, 4);
+      await readAll(chunks, 120);
+    },
+  );
 });
 
 function dedup(byte: number) {
