@@ -123,13 +123,12 @@ async function runUnfenced(config: Config, shared: ProcessParts, reasons: StopRe
   parts.defer(() => removePidFile(paths, process.pid));
 
   const onNotice = (message: string): void => void (notice = message);
-  const chunks = startChunks(config, { engine, started, hub, onNotice, onFatal });
+  const chunks = await startChunks(config, { engine, started, hub, onNotice, onFatal });
   parts.defer(async () => chunks?.stop());
 
   const given = { access, engine, shares, chunks, metrics, hub, openFiles, onFatal, onError };
   const listeners = new ClientListeners(config, { ...given, isReady: () => ops.readiness.ready });
-  // The threads load their code concurrently. Requests for cold rows queue in their channel until the reader runs.
-  await Promise.all([listeners.listen(), chunks?.started()]);
+  await listeners.listen();
   parts.defer(async () => listeners.close());
 
   parts.defer(lookAfterThreads(metrics, engine));
@@ -166,10 +165,10 @@ interface ChunkDependencies {
 }
 
 /** Undefined without an object store: then every row stays on the nodes. */
-function startChunks(
+async function startChunks(
   config: Config,
   { engine, started, hub, onNotice, onFatal }: ChunkDependencies,
-): ChunkThreads | undefined {
+): Promise<ChunkThreads | undefined> {
   if (config.objectStore.url === '') return undefined;
   const chunks = new ChunkThreads({
     config,
@@ -180,6 +179,8 @@ function startChunks(
     onNotice,
     onFatal,
   });
+  // Started together with the listeners, these threads would inherit the heap headroom of the `live` thread.
+  await chunks.started();
   engine.useColdTier(chunks.connect());
   return chunks;
 }
