@@ -40,7 +40,7 @@ await check(`the operator is ready at ${OPERATOR}`, async () => {
 await check(`the operator runs version ${VERSION}, like the chart`, async () => {
   const response = await fetch(`${OPERATOR}/metrics`, { signal: AbortSignal.timeout(limitMs) });
   const running = /^shortlink_operator_build_info\{.*?version="([^"]*)"/m.exec(await response.text())?.[1];
-  if (running !== VERSION)
+  if (running?.split('+')[0] !== VERSION)
     throw new Error(`it runs ${running ?? 'an unknown version'}; set image.tag to the new image`);
 });
 
