@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { createHash } from 'node:crypto';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { recordLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { options } from '../../src/config/options.ts';
-import { levelOf } from '../../src/core/cluster/cluster-map.ts';
 import type { KvRow } from '../../src/core/statemachine/reads/reads.ts';
 import type { Link } from '../../src/core/statemachine/rows/link.ts';
 import type { FromEngine, ToEngine } from '../../src/engine/client/channel.ts';
@@ -26,7 +24,6 @@ import type { CreateOutcome } from '../../src/services/links/propose-links.ts';
 import { newRedirectService } from '../../src/services/links/redirect.ts';
 import type { Resolution, Resolver } from '../../src/services/links/redirect.ts';
 import { StaleLinks } from '../../src/services/links/stale-links.ts';
-import { currentMap } from '../../src/services/shared/find-shard.ts';
 import { StreamTails } from '../../src/services/streams/stream-tails.ts';
 import { newStreamService } from '../../src/services/streams/streams.ts';
 import type { StreamService } from '../../src/services/streams/streams.ts';
@@ -195,7 +192,7 @@ export class Gateway {
 
   async updateLink(code: string, url: string, idempotencyKey: string | undefined): Promise<void> {
     // Some links get attributes, so that snapshots, chunks and backups carry both row formats.
-    const title = url.endsWith('1') && levelOf(currentMap(this.#shards)) >= recordLevel ? url : undefined;
+    const title = url.endsWith('/titled') ? url : undefined;
     await this.#links.update(code, { url, title }, { timeoutMs: this.timeoutMs, idempotencyKey });
   }
 

@@ -80,7 +80,9 @@ export class Visitors {
       let isKnown = await edit({ f: 'create', key, value });
       this.#codes[editor] = key;
       for (let changes = 0; isKnown && changes < changesPerLink; changes++) {
-        const update = { f: 'update', key, value: `https://example.com/${key}/${changes}` } as const;
+        // Decided once for each update, so that its retries are the same request even if the feature level rises.
+        const suffix = hasHistory() && changes % 3 === 1 ? '/titled' : '';
+        const update = { f: 'update', key, value: `https://example.com/${key}/${changes}${suffix}` } as const;
         if (hasHistory() && random.chance(mistakeChance)) {
           const mistake = random.pick<OperationInput>([update, { f: 'delete', key }]);
           isKnown = (await edit(mistake)) && (await edit({ f: 'restore', key, value }));
