@@ -24,6 +24,9 @@ export const watchReadLevel = 2;
 /** From this level on there are streams. */
 export const streamLevel = 3;
 
+/** Nodes that support this level have node channels (docs/spec/node-channel.md), whatever the level of their cluster is. */
+export const channelLevel = 4;
+
 /** From this level on, commands in the log name the tokens that sent them. */
 export const actorLevel = 3;
 

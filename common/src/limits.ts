@@ -42,6 +42,8 @@ export const limits = {
   forwardMaxHops: 3,
   /** Size of a gRPC message between nodes. Must be larger than a proposal. */
   peerFrameMaxBytes: 8 * 1024 * 1024,
+  /** Size of a message, request or response on a node channel. */
+  channelMessageMaxBytes: 4 * 1024 * 1024,
   /** Bytes of a chunk that a node reads from another node at a time. Raft messages wait behind them on the same stream. */
   copyReadMaxBytes: 256 * 1024,
   /** Size of a part of a snapshot stream. Must hold a whole row, and the meta group keeps its state in a single row. */

@@ -17,6 +17,8 @@ import {
 import { decodeResult, encodeResult } from '../../node/src/core/statemachine/results/result-codec.ts';
 import * as arbitraries from '../../node/src/core/statemachine/testing/arbitraries.ts';
 import { lifecycleCommand } from '../../node/src/core/statemachine/testing/lifecycle-arbitraries.ts';
+import { decodePacket, encodePacket } from '../../node/src/engine/channel/packet.ts';
+import type { Packet } from '../../node/src/engine/channel/packet.ts';
 import { readQuestion } from '../../node/src/engine/cluster/formation-messages.ts';
 import {
   decodePart,
@@ -69,6 +71,21 @@ export const targets: readonly Target[] = [
     errors: [],
   },
   { name: 'peer-hello', samples: [encodeHello('c', self, 'n2')], parse: decodeHello, errors: [] },
+  codecTarget<Packet>('channel-packet', {
+    values: [
+      { from: 7, to: 0, offset: 0, received: 0, wantsAck: false, items: [] },
+      {
+        from: 7,
+        to: 9,
+        offset: 70,
+        received: 64,
+        wantsAck: true,
+        items: [{ kind: 'request', id: 1, payload: row.value }],
+      },
+    ],
+    encode: encodePacket,
+    decode: decodePacket,
+  }),
   codecTarget('command', {
     values: [...sampled(arbitraries.command), ...sampled(lifecycleCommand)],
     encode: encodeCommand,

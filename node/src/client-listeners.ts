@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Opens the ports for clients (`redirect.address`, those of the APIs and of `live`), and closes them at a shutdown.
 import { checkedHostPort } from '@shortlink/common/host-port.ts';
+import type { NodeId } from '@shortlink/common/ids.ts';
 import { widenServerWindows } from './adapters/peers/server-window.ts';
 import { dataDirPaths, removeSearchIndex } from './adapters/system/data-dir.ts';
 import { systemClock } from './adapters/system/system-clock.ts';
@@ -27,6 +28,7 @@ import { newServices } from './threads/services.ts';
 import type { WorkerEvents } from './threads/worker-thread.ts';
 
 export interface ListenerDependencies {
+  readonly nodeId: NodeId;
   readonly access: ClientAccess;
   readonly engine: EngineWorker;
   readonly shares: EngineShares;

@@ -126,7 +126,7 @@ async function runUnfenced(config: Config, shared: ProcessParts, reasons: StopRe
   const chunks = await startChunks(config, { engine, started, hub, onNotice, onFatal });
   parts.defer(async () => chunks?.stop());
 
-  const given = { access, engine, shares, chunks, metrics, hub, openFiles, onFatal, onError };
+  const given = { nodeId, access, engine, shares, chunks, metrics, hub, openFiles, onFatal, onError };
   const listeners = new ClientListeners(config, { ...given, isReady: () => ops.readiness.ready });
   await listeners.listen();
   parts.defer(async () => listeners.close());

@@ -132,6 +132,7 @@ function copyFrame(frame: PeerFrame): PeerFrame {
     requests: frame.requests.map((request) => ({ ...request, payload: request.payload.slice() })),
     replies: frame.replies.map((reply) => ({ ...reply, payload: reply.payload.slice() })),
     leases: frame.leases?.slice(),
+    packet: frame.packet,
     heartbeat: frame.heartbeat === undefined ? undefined : { ...frame.heartbeat },
     silentNodes: frame.silentNodes?.slice(),
     clockMs: frame.clockMs,

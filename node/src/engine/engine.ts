@@ -7,6 +7,7 @@ import type { LeaseMessage } from '../core/lease/lease-message.ts';
 import type { AdminRequest, AdminResponse } from '../ports/admin.ts';
 import type { NodeFacts, PeerFrame, PeerHandler, SnapshotSink } from '../ports/peers.ts';
 import type { ChunkCounts } from '../ports/ring-report.ts';
+import { Relay } from './channel/relay.ts';
 import { Admin } from './cluster/admin-requests.ts';
 import { ClusterMember } from './cluster/cluster-member.ts';
 import { DiskSpaceGuard } from './cluster/disk-space-guard.ts';
@@ -51,6 +52,7 @@ export class Engine implements EngineApi, PeerHandler {
   readonly router: Router;
   readonly ring: RingWatch;
   readonly member: ClusterMember;
+  readonly relay: Relay;
   /** The clock by which reads judge expiry, 0 while it is not trusted: then only the time of the shard counts. */
   readonly readNowMs: () => number;
   /** Returns the answer to probes. */
@@ -120,6 +122,7 @@ export class Engine implements EngineApi, PeerHandler {
     this.router = router;
     this.ring = ring;
     this.member = member;
+    this.relay = new Relay(base);
     this.health = health;
     this.readNowMs = readNowMs;
     this.#clockGuard = clockGuard;
@@ -128,7 +131,7 @@ export class Engine implements EngineApi, PeerHandler {
     this.#maps = maps;
     this.#admin = new Admin({ ...base, name: config.name, router, ring, driver: member.driver, health });
     this.#barrier = new ReadBarrier({ ...base, lostMajorities });
-    this.#input = new PeerInput({ ...base, router, transfers, ring, member });
+    this.#input = new PeerInput({ ...base, router, transfers, ring, member, relay: this.relay });
 
     lifecycle.recover();
     if (volume.map === undefined && volume.clusterId !== undefined && volume.promise !== undefined)
@@ -157,6 +160,7 @@ export class Engine implements EngineApi, PeerHandler {
     for (const loss of this.#losses) loss.tick(ticks);
     this.host.tick(ticks);
     this.#forwarder.tick();
+    this.relay.tick();
     for (const run of this.#onTick.splice(0)) run();
     // Without a trusted clock this node cannot stamp writes: another one should lead.
     if (this.#clockGuard.trustedNowMs(this.volume.map?.nodes.length ?? 1) === undefined)

@@ -3,6 +3,7 @@ import type { NodeId } from '@shortlink/common/ids.ts';
 import { replicasOf } from '../core/cluster/meta-state.ts';
 import { StoreFailedError } from '../ports/kv-engine.ts';
 import type { PeerFrame, PeerHandler, SnapshotSink } from '../ports/peers.ts';
+import type { Relay } from './channel/relay.ts';
 import type { ClusterMember } from './cluster/cluster-member.ts';
 import type { DiskSpaceGuard } from './cluster/disk-space-guard.ts';
 import type { RingWatch } from './cluster/ring-watch.ts';
@@ -26,6 +27,7 @@ export interface PeerInputOptions {
   readonly ring: RingWatch;
   readonly room: DiskSpaceGuard;
   readonly member: ClusterMember;
+  readonly relay: Relay;
   readonly observer: EngineObserver;
   readonly onFatal: (error: unknown) => void;
 }
@@ -59,14 +61,16 @@ export class PeerInput implements PeerHandler {
       });
     }
     for (const reply of frame.replies) forwarder.onReply(reply);
+    if (frame.packet !== undefined) this.#options.relay.onPacket(from, frame.packet);
     if (frame.mapEpoch > replicas.mapEpoch) member.fetchMap(from);
     if (frame.silentNodes !== undefined) ring.learnSilence(frame.silentNodes);
     if (frame.heartbeat !== undefined) this.#onHeartbeat(from, frame);
   }
 
   onDisconnect(node: NodeId): void {
-    const { volume, replicas, forwarder, ring } = this.#options;
+    const { volume, replicas, forwarder, ring, relay } = this.#options;
     forwarder.onDisconnect(node);
+    relay.onDisconnect(node);
     ring.lost(node);
     const map = volume.map;
     for (const { shard, raw } of replicas.byShard.values()) {

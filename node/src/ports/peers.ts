@@ -73,12 +73,20 @@ export interface NodeHeartbeat extends NodeFacts {
   readonly supportedLevel: number;
 }
 
+/** A packet of a `NodeChannel`, which the transport does not decode. */
+export interface ChannelPacket {
+  readonly service: number;
+  readonly payload: Uint8Array;
+}
+
 /** Everything that one node sends to another in one phase of a turn, for all groups together. */
 export interface PeerFrame {
   readonly raft: readonly GroupMessage[];
   readonly requests: readonly ForwardRequest[];
   readonly replies: readonly ForwardReply[];
   readonly leases?: readonly GroupLease[] | undefined;
+  /** Sent in a frame of its own, which a congested transport drops before any Raft message. */
+  readonly packet?: ChannelPacket | undefined;
   readonly heartbeat?: NodeHeartbeat | undefined;
   /** From the leader of the meta group, as the answer to a heartbeat: nodes that traffic should avoid. */
   readonly silentNodes?: readonly NodeId[] | undefined;

@@ -207,22 +207,26 @@ async function start(): Promise<(order: EngineOrder) => void> {
   const shares = { handle: kv.handle, linkVersions: linkVersions.words, leases: leaseBoard.words, pulse: pulse.words };
   root.report({ type: 'opened', start: { nodeId: engine.nodeId, shares } });
 
-  return (order) => {
-    switch (order.type) {
-      case 'serve':
-        return serveEngine(engine, portChannel(order.port), atOnce);
-      case 'coldTier':
-        coldTier = new RemoteColdTier(portChannel(order.port), atOnce);
-        return undefined;
-      case 'search':
-        search = connectSearch(order.port);
-        return undefined;
-      case 'drain':
-        return void engine
-          .drain(Math.ceil(order.timeoutMs / config.raft.tickMs))
-          .then(() => root.report({ type: 'drained' }));
-    }
-  };
+  return (order) => handleOrder(engine, order);
+}
+
+function handleOrder(engine: Engine, order: EngineOrder): void {
+  switch (order.type) {
+    case 'serve':
+      return serveEngine(engine, portChannel(order.port), atOnce);
+    case 'coldTier':
+      coldTier = new RemoteColdTier(portChannel(order.port), atOnce);
+      return undefined;
+    case 'search':
+      search = connectSearch(order.port);
+      return undefined;
+    case 'channel':
+      return engine.relay.attach(order.service, portChannel(order.port));
+    case 'drain':
+      return void engine
+        .drain(Math.ceil(order.timeoutMs / config.raft.tickMs))
+        .then(() => root.report({ type: 'drained' }));
+  }
 }
 
 root.run(start);

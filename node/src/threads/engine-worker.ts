@@ -5,6 +5,7 @@ import { RocksKeeper } from '../adapters/rocksdb/rocks-keeper.ts';
 import { dataDirPaths } from '../adapters/system/data-dir.ts';
 import type { Config } from '../config/options.ts';
 import type { EngineHealth } from '../engine/contract/engine-api.ts';
+import type { ChannelService } from '../ports/node-channel.ts';
 import type { EngineOrder, EngineReport, EngineStart, EngineThreadData } from './messages.ts';
 import { WorkerThread } from './worker-thread.ts';
 import type { WorkerEvents } from './worker-thread.ts';
@@ -83,6 +84,11 @@ export class EngineWorker {
   /** Returns the port on which searches from other nodes arrive. */
   connectSearch(): MessagePort {
     return this.#thread.connect((port) => ({ type: 'search', port }));
+  }
+
+  /** Returns the port of a service's node channel. Call it once for each service. */
+  connectChannel(service: ChannelService): MessagePort {
+    return this.#thread.connect((port) => ({ type: 'channel', service, port }));
   }
 
   /** The engine reads rows in chunks through this port from now on. */

@@ -4,6 +4,7 @@ import type { MessagePort } from 'node:worker_threads';
 import type { RocksHandle } from '../adapters/rocksdb/rocks-kv-engine.ts';
 import type { Config } from '../config/options.ts';
 import type { EngineHealth } from '../engine/contract/engine-api.ts';
+import type { ChannelService } from '../ports/node-channel.ts';
 import type { MetricsReport } from '../telemetry/local-metrics.ts';
 import type { ConnectionPool } from './connection-budget.ts';
 
@@ -28,6 +29,8 @@ export type EngineOrder =
   | { readonly type: 'coldTier'; readonly port: MessagePort }
   /** Searches that other nodes forward are passed on through this port. */
   | { readonly type: 'search'; readonly port: MessagePort }
+  /** A service exchanges the packets of its node channel through this port. */
+  | { readonly type: 'channel'; readonly service: ChannelService; readonly port: MessagePort }
   /** Hand the leaderships over; answered by `drained`. */
   | { readonly type: 'drain'; readonly timeoutMs: number };
 

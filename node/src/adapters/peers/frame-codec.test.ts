@@ -33,6 +33,7 @@ function decoded(parts: readonly Uint8Array[]): PeerFrame {
     leases: leases.length === 0 ? undefined : leases,
     requests: frames.flatMap((frame) => frame.requests),
     replies: frames.flatMap((frame) => frame.replies),
+    packet: frames.find((frame) => frame.packet !== undefined)?.packet,
     heartbeat: frames.find((frame) => frame.heartbeat !== undefined)?.heartbeat,
     silentNodes: frames.find((frame) => frame.silentNodes !== undefined)?.silentNodes,
     clockMs: frames[0]?.clockMs ?? -1,

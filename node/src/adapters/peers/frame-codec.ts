@@ -3,6 +3,7 @@
 // size.
 import type { NodeId } from '@shortlink/common/ids.ts';
 import type {
+  ChannelPacket,
   ForwardReply,
   ForwardRequest,
   GroupLease,
@@ -36,6 +37,7 @@ const fields = {
   heartbeat: 9,
   silence: 10,
   leases: 11,
+  packet: 65,
 } as const;
 
 /** Limit of messages, requests and replies in one gRPC message, so that none makes a receiver allocate millions of objects. */
@@ -74,6 +76,7 @@ export class FrameEncoder {
     for (const lease of frame.leases ?? []) this.#add(frame, lease, writeLeaseField);
     for (const request of frame.requests) this.#add(frame, request, writeRequestField);
     for (const reply of frame.replies) this.#add(frame, reply, writeReplyField);
+    if (frame.packet !== undefined) this.#add(frame, frame.packet, writePacketField);
     // When all items were left out, only a frame that was empty from the start is sent for its stamp.
     if (this.#items > 0 || (this.#parts.length === 0 && this.#tooLarge === 0)) this.#cut(this.#writer.length);
     this.#writer.reset();
@@ -144,6 +147,24 @@ function writeSilenceField(writer: WireWriter, nodes: readonly NodeId[]): void {
   writeSilence(writer, fields.silence, nodes);
 }
 
+function writePacketField(writer: WireWriter, { service, payload }: ChannelPacket): void {
+  const start = writer.begin(fields.packet, payload.length + 8);
+  writer.uint(1, service);
+  writer.bytes(2, payload);
+  writer.end(start);
+}
+
+function readPacket(reader: WireReader): ChannelPacket {
+  let service = 0;
+  let payload: Uint8Array = new Uint8Array(0);
+  for (let field = reader.next(); field !== 0; field = reader.next()) {
+    if (field === 1) service = reader.uint32();
+    else if (field === 2) payload = reader.bytes();
+    else reader.skip();
+  }
+  return { service, payload };
+}
+
 export interface FaultyFrame {
   /** Describes the fault, for the log. */
   readonly fault: string;
@@ -164,6 +185,7 @@ function readFrame(reader: WireReader): PeerFrame {
   const requests: ForwardRequest[] = [];
   const replies: ForwardReply[] = [];
   let leases: GroupLease[] | undefined;
+  let packet: ChannelPacket | undefined;
   let clockMs = 0;
   let mapEpoch = 0;
   let heartbeat: NodeHeartbeat | undefined;
@@ -179,6 +201,7 @@ function readFrame(reader: WireReader): PeerFrame {
     else if (field === fields.mapEpoch) mapEpoch = reader.uint();
     else if (field === fields.heartbeat) heartbeat = reader.nested(readNodeHeartbeat);
     else if (field === fields.silence) silentNodes = reader.nested(readSilence);
+    else if (field === fields.packet) packet = reader.nested(readPacket);
     else reader.skip();
     if (raft.length + requests.length + replies.length + (leases?.length ?? 0) > partMaxItems)
       throw new WireError(`the batch has more than ${partMaxItems} messages`);
@@ -187,5 +210,5 @@ function readFrame(reader: WireReader): PeerFrame {
     const fault = faultOf(message);
     if (fault !== undefined) throw new WireError(fault);
   }
-  return { raft, requests, replies, leases, heartbeat, silentNodes, clockMs, mapEpoch };
+  return { raft, requests, replies, leases, packet, heartbeat, silentNodes, clockMs, mapEpoch };
 }

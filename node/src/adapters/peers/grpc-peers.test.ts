@@ -240,3 +240,12 @@ it('drops the messages of Raft when a peer takes them too slowly, and its replie
   a.peers.send('node-b', frameOf({ raft: [{ shard: 1, message: appendOf(21) }] }));
   await fixture.until(() => handlers.b.messages().length === 3);
 });
+
+it('drops channel packets while the queue still has space for Raft messages', async () => {
+  const { a } = await pair({ queueMaxBytes: 250_000 });
+  const packet = { service: 1, payload: new Uint8Array(50_000) };
+  for (let i = 0; i < 20; i++) a.peers.send('node-b', frameOf({ packet }));
+  a.peers.send('node-b', frameOf({ raft: [{ shard: 1, message: appendOf(1) }] }));
+  await fixture.until(() => handlers.b.messages().length === 1);
+  expect(handlers.b.frames.filter(({ frame }) => frame.packet !== undefined)).toHaveLength(4);
+});

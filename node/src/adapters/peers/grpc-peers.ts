@@ -31,6 +31,8 @@ import { SnapshotSender } from './snapshot-sender.ts';
 const shutdownGraceMs = 500;
 /** After a few passes of the event loop, the window of the peer must be full, and more passes do not help. */
 const flushMaxPasses = 4;
+/** Packets of node channels are dropped before Raft messages are. */
+const channelShareOfQueue = 0.75;
 
 export interface GrpcPeersOptions {
   readonly self: Self;
@@ -142,7 +144,8 @@ class GrpcTransport implements Peers {
   send(to: NodeId, frame: PeerFrame): void {
     const link = this.#links.get(to);
     const { queueMaxBytes, observer } = this.#options;
-    if (link === undefined || link.pendingBytes > 2 * queueMaxBytes) {
+    const maxBytes = queueMaxBytes * (frame.packet === undefined ? 2 : channelShareOfQueue);
+    if (link === undefined || link.pendingBytes > maxBytes) {
       observer.count('frameDropped');
       return;
     }

@@ -15,7 +15,7 @@ import type { Message, UnknownEnum } from "@bufbuild/protobuf";
  * Describes the file shortlink/peer/v1/peer.proto.
  */
 export const file_shortlink_peer_v1_peer: GenFile = /*@__PURE__*/
-  fileDesc("ChxzaG9ydGxpbmsvcGVlci92MS9wZWVyLnByb3RvEhFzaG9ydGxpbmsucGVlci52MSLkAwoJUGVlckZyYW1lEicKBWhlbGxvGAEgASgLMhguc2hvcnRsaW5rLnBlZXIudjEuSGVsbG8SMAoIbWVzc2FnZXMYAiADKAsyHi5zaG9ydGxpbmsucGVlci52MS5SYWZ0TWVzc2FnZRIsCghyZXF1ZXN0cxgDIAMoCzIaLnNob3J0bGluay5wZWVyLnYxLkZvcndhcmQSMAoHcmVwbGllcxgEIAMoCzIfLnNob3J0bGluay5wZWVyLnYxLkZvcndhcmRSZXBseRIwCgpoZWFydGJlYXRzGAUgAygLMhwuc2hvcnRsaW5rLnBlZXIudjEuSGVhcnRiZWF0EjkKE2hlYXJ0YmVhdF9yZXNwb25zZXMYBiADKAsyHC5zaG9ydGxpbmsucGVlci52MS5IZWFydGJlYXQSEAoIY2xvY2tfbXMYByABKAQSEQoJbWFwX2Vwb2NoGAggASgEEjMKCWhlYXJ0YmVhdBgJIAEoCzIgLnNob3J0bGluay5wZWVyLnYxLk5vZGVIZWFydGJlYXQSKwoHc2lsZW5jZRgKIAEoCzIaLnNob3J0bGluay5wZWVyLnYxLlNpbGVuY2USKAoGbGVhc2VzGAsgAygLMhguc2hvcnRsaW5rLnBlZXIudjEuTGVhc2UiwQEKBUxlYXNlEg0KBWdyb3VwGAEgASgNEioKBGtpbmQYAiABKA4yHC5zaG9ydGxpbmsucGVlci52MS5MZWFzZUtpbmQSCgoCdG8YAyABKA0SDAoEZnJvbRgEIAEoDRIMCgR0ZXJtGAUgASgEEgsKA2FzaxgGIAEoBBINCgVyb3VuZBgHIAEoBBITCgtkdXJhdGlvbl9tcxgIIAEoDRISCgpsYXN0X2luZGV4GAkgASgEEhAKCHJlbGVhc2VkGAogASgEIhsKB1NpbGVuY2USEAoIbm9kZV9pZHMYASADKAki4QEKDU5vZGVIZWFydGJlYXQSEwoLY2h1bmtzX2hlbGQYASABKA0SEwoLY2h1bmtfYnl0ZXMYAiABKAQSHAoPZGlza19mcmVlX2J5dGVzGAMgASgESACIAQESFQoNY2h1bmtfcHJvYmxlbRgEIAEoCRIVCg1zdG9yZV9wcm9ibGVtGAUgASgJEhcKD3N1cHBvcnRlZF9sZXZlbBgGIAEoDRItCghzaG9ydGFnZRgHIAEoDjIbLnNob3J0bGluay5wZWVyLnYxLlNob3J0YWdlQhIKEF9kaXNrX2ZyZWVfYnl0ZXMijwEKBUhlbGxvEhIKCmNsdXN0ZXJfaWQYASABKAkSFAoMZnJvbV9ub2RlX2lkGAIgASgJEhIKCnRvX25vZGVfaWQYAyABKAkSGAoQcHJvdG9jb2xfdmVyc2lvbhgEIAEoDRIXCg9zdXBwb3J0ZWRfbGV2ZWwYBSABKA0SFQoNY2x1c3Rlcl9sZXZlbBgGIAEoDSLSAgoLUmFmdE1lc3NhZ2USDQoFZ3JvdXAYASABKA0SLAoEdHlwZRgCIAEoDjIeLnNob3J0bGluay5wZWVyLnYxLk1lc3NhZ2VUeXBlEgoKAnRvGAMgASgNEgwKBGZyb20YBCABKA0SDAoEdGVybRgFIAEoBBIQCghsb2dfdGVybRgGIAEoBBINCgVpbmRleBgHIAEoBBIpCgdlbnRyaWVzGAggAygLMhguc2hvcnRsaW5rLnBlZXIudjEuRW50cnkSDgoGY29tbWl0GAkgASgEEgwKBHZvdGUYCiABKA0SDgoGcmVqZWN0GAsgASgIEhMKC3JlamVjdF9oaW50GAwgASgEEhQKB2NvbnRleHQYDSABKAxIAIgBARItCghzbmFwc2hvdBgOIAEoCzIbLnNob3J0bGluay5wZWVyLnYxLlNuYXBzaG90QgoKCF9jb250ZXh0Il4KBUVudHJ5EgwKBHRlcm0YASABKAQSDQoFaW5kZXgYAiABKAQSKgoEdHlwZRgDIAEoDjIcLnNob3J0bGluay5wZWVyLnYxLkVudHJ5VHlwZRIMCgRkYXRhGAQgASgMImcKCFNuYXBzaG90EjAKCmNvbmZfc3RhdGUYASABKAsyHC5zaG9ydGxpbmsucGVlci52MS5Db25mU3RhdGUSDQoFaW5kZXgYAiABKAQSDAoEdGVybRgDIAEoBBIMCgRkYXRhGAQgASgMInEKCUNvbmZTdGF0ZRIOCgZ2b3RlcnMYASADKA0SEAoIbGVhcm5lcnMYAiADKA0SFwoPdm90ZXJzX291dGdvaW5nGAMgAygNEhUKDWxlYXJuZXJzX25leHQYBCADKA0SEgoKYXV0b19sZWF2ZRgFIAEoCCJ0CglIZWFydGJlYXQSDQoFZ3JvdXAYASABKA0SDAoEZnJvbRgCIAEoDRIKCgJ0bxgDIAEoDRIMCgR0ZXJtGAQgASgEEg4KBmNvbW1pdBgFIAEoBBIUCgdjb250ZXh0GAYgASgMSACIAQFCCgoIX2NvbnRleHQihQEKB0ZvcndhcmQSCgoCaWQYASABKAQSDAoEaG9wcxgCIAEoDRINCgVzaGFyZBgDIAEoDRISCgp0aW1lb3V0X21zGAQgASgNEiwKBGtpbmQYBSABKA4yHi5zaG9ydGxpbmsucGVlci52MS5Gb3J3YXJkS2luZBIPCgdwYXlsb2FkGAYgASgMIq0BCgxGb3J3YXJkUmVwbHkSCgoCaWQYASABKAQSMAoGc3RhdHVzGAIgASgOMiAuc2hvcnRsaW5rLnBlZXIudjEuRm9yd2FyZFN0YXR1cxIPCgdwYXlsb2FkGAMgASgMEhMKBmFnZV9tcxgEIAEoBEgAiAEBEhYKDmxhY2tzX21ham9yaXR5GAUgASgIEhYKDnJldHJ5X2FmdGVyX21zGAYgASgEQgkKB19hZ2VfbXMifwoNU25hcHNob3RDaHVuaxIxCgZoZWFkZXIYASABKAsyIS5zaG9ydGxpbmsucGVlci52MS5TbmFwc2hvdEhlYWRlchIQCghzZXF1ZW5jZRgCIAEoDRIMCgRkYXRhGAMgASgMEg0KBWNyYzMyGAQgASgHEgwKBGxhc3QYBSABKAgiXgoOU25hcHNob3RIZWFkZXISEgoKY2x1c3Rlcl9pZBgBIAEoCRIUCgxmcm9tX25vZGVfaWQYAiABKAkSEgoKdG9fbm9kZV9pZBgDIAEoCRIOCgZoZWFkZXIYBCABKAwiMQoMU25hcHNob3REb25lEhAKCGFjY2VwdGVkGAEgASgIEg8KB21lc3NhZ2UYAiABKAkiMQoQRm9ybWF0aW9uUmVxdWVzdBIMCgRraW5kGAEgASgJEg8KB3BheWxvYWQYAiABKAwiMgoRRm9ybWF0aW9uUmVzcG9uc2USDAoEa2luZBgBIAEoCRIPCgdwYXlsb2FkGAIgASgMKoEBCglMZWFzZUtpbmQSGgoWTEVBU0VfS0lORF9VTlNQRUNJRklFRBAAEhIKDkxFQVNFX0tJTkRfQVNLEAESFAoQTEVBU0VfS0lORF9HUkFOVBACEhcKE0xFQVNFX0tJTkRfUkVMRUFTRUQQAxIVChFMRUFTRV9LSU5EX1JFVFVSThAEKk0KCFNob3J0YWdlEhgKFFNIT1JUQUdFX1VOU1BFQ0lGSUVEEAASFAoQU0hPUlRBR0VfU1RSRUFNUxABEhEKDVNIT1JUQUdFX1JPV1MQAirIBgoLTWVzc2FnZVR5cGUSHAoYTUVTU0FHRV9UWVBFX1VOU1BFQ0lGSUVEEAASGAoUTUVTU0FHRV9UWVBFX01TR19IVVAQARIZChVNRVNTQUdFX1RZUEVfTVNHX0JFQVQQAhIZChVNRVNTQUdFX1RZUEVfTVNHX1BST1AQAxIYChRNRVNTQUdFX1RZUEVfTVNHX0FQUBAEEh0KGU1FU1NBR0VfVFlQRV9NU0dfQVBQX1JFU1AQBRIZChVNRVNTQUdFX1RZUEVfTVNHX1ZPVEUQBhIeChpNRVNTQUdFX1RZUEVfTVNHX1ZPVEVfUkVTUBAHEhkKFU1FU1NBR0VfVFlQRV9NU0dfU05BUBAIEh4KGk1FU1NBR0VfVFlQRV9NU0dfSEVBUlRCRUFUEAkSIwofTUVTU0FHRV9UWVBFX01TR19IRUFSVEJFQVRfUkVTUBAKEiAKHE1FU1NBR0VfVFlQRV9NU0dfVU5SRUFDSEFCTEUQCxIgChxNRVNTQUdFX1RZUEVfTVNHX1NOQVBfU1RBVFVTEAwSIQodTUVTU0FHRV9UWVBFX01TR19DSEVDS19RVU9SVU0QDRIkCiBNRVNTQUdFX1RZUEVfTVNHX1RSQU5TRkVSX0xFQURFUhAOEiAKHE1FU1NBR0VfVFlQRV9NU0dfVElNRU9VVF9OT1cQDxIfChtNRVNTQUdFX1RZUEVfTVNHX1JFQURfSU5ERVgQEBIkCiBNRVNTQUdFX1RZUEVfTVNHX1JFQURfSU5ERVhfUkVTUBAREh0KGU1FU1NBR0VfVFlQRV9NU0dfUFJFX1ZPVEUQEhIiCh5NRVNTQUdFX1RZUEVfTVNHX1BSRV9WT1RFX1JFU1AQExIjCh9NRVNTQUdFX1RZUEVfTVNHX1NUT1JBR0VfQVBQRU5EEBQSKAokTUVTU0FHRV9UWVBFX01TR19TVE9SQUdFX0FQUEVORF9SRVNQEBUSIgoeTUVTU0FHRV9UWVBFX01TR19TVE9SQUdFX0FQUExZEBYSJwojTUVTU0FHRV9UWVBFX01TR19TVE9SQUdFX0FQUExZX1JFU1AQFxIiCh5NRVNTQUdFX1RZUEVfTVNHX0ZPUkdFVF9MRUFERVIQGCp5CglFbnRyeVR5cGUSGgoWRU5UUllfVFlQRV9VTlNQRUNJRklFRBAAEhUKEUVOVFJZX1RZUEVfTk9STUFMEAESGgoWRU5UUllfVFlQRV9DT05GX0NIQU5HRRACEh0KGUVOVFJZX1RZUEVfQ09ORl9DSEFOR0VfVjIQAyq6AQoLRm9yd2FyZEtpbmQSHAoYRk9SV0FSRF9LSU5EX1VOU1BFQ0lGSUVEEAASFgoSRk9SV0FSRF9LSU5EX1dSSVRFEAESFQoRRk9SV0FSRF9LSU5EX1JFQUQQAhIUChBGT1JXQVJEX0tJTkRfTUFQEAMSGAoURk9SV0FSRF9LSU5EX0NPTlRST0wQBBIVChFGT1JXQVJEX0tJTkRfQ09QWRAFEhcKE0ZPUldBUkRfS0lORF9TRUFSQ0gQBiq9AQoNRm9yd2FyZFN0YXR1cxIeChpGT1JXQVJEX1NUQVRVU19VTlNQRUNJRklFRBAAEhUKEUZPUldBUkRfU1RBVFVTX09LEAESHgoaRk9SV0FSRF9TVEFUVVNfVU5BVkFJTEFCTEUQAhIdChlGT1JXQVJEX1NUQVRVU19PVkVSTE9BREVEEAMSGgoWRk9SV0FSRF9TVEFUVVNfVElNRU9VVBAEEhoKFkZPUldBUkRfU1RBVFVTX1JFRlVTRUQQBTL/AQoEUGVlchJKCghFeGNoYW5nZRIcLnNob3J0bGluay5wZWVyLnYxLlBlZXJGcmFtZRocLnNob3J0bGluay5wZWVyLnYxLlBlZXJGcmFtZSgBMAESUwoMU2VuZFNuYXBzaG90EiAuc2hvcnRsaW5rLnBlZXIudjEuU25hcHNob3RDaHVuaxofLnNob3J0bGluay5wZWVyLnYxLlNuYXBzaG90RG9uZSgBElYKCUZvcm1hdGlvbhIjLnNob3J0bGluay5wZWVyLnYxLkZvcm1hdGlvblJlcXVlc3QaJC5zaG9ydGxpbmsucGVlci52MS5Gb3JtYXRpb25SZXNwb25zZWIGcHJvdG8z");
+  fileDesc("ChxzaG9ydGxpbmsvcGVlci92MS9wZWVyLnByb3RvEhFzaG9ydGxpbmsucGVlci52MSKWBAoJUGVlckZyYW1lEicKBWhlbGxvGAEgASgLMhguc2hvcnRsaW5rLnBlZXIudjEuSGVsbG8SMAoIbWVzc2FnZXMYAiADKAsyHi5zaG9ydGxpbmsucGVlci52MS5SYWZ0TWVzc2FnZRIsCghyZXF1ZXN0cxgDIAMoCzIaLnNob3J0bGluay5wZWVyLnYxLkZvcndhcmQSMAoHcmVwbGllcxgEIAMoCzIfLnNob3J0bGluay5wZWVyLnYxLkZvcndhcmRSZXBseRIwCgpoZWFydGJlYXRzGAUgAygLMhwuc2hvcnRsaW5rLnBlZXIudjEuSGVhcnRiZWF0EjkKE2hlYXJ0YmVhdF9yZXNwb25zZXMYBiADKAsyHC5zaG9ydGxpbmsucGVlci52MS5IZWFydGJlYXQSEAoIY2xvY2tfbXMYByABKAQSEQoJbWFwX2Vwb2NoGAggASgEEjMKCWhlYXJ0YmVhdBgJIAEoCzIgLnNob3J0bGluay5wZWVyLnYxLk5vZGVIZWFydGJlYXQSKwoHc2lsZW5jZRgKIAEoCzIaLnNob3J0bGluay5wZWVyLnYxLlNpbGVuY2USKAoGbGVhc2VzGAsgAygLMhguc2hvcnRsaW5rLnBlZXIudjEuTGVhc2USMAoGcGFja2V0GEEgASgLMiAuc2hvcnRsaW5rLnBlZXIudjEuQ2hhbm5lbFBhY2tldCIxCg1DaGFubmVsUGFja2V0Eg8KB3NlcnZpY2UYASABKA0SDwoHcGF5bG9hZBgCIAEoDCLBAQoFTGVhc2USDQoFZ3JvdXAYASABKA0SKgoEa2luZBgCIAEoDjIcLnNob3J0bGluay5wZWVyLnYxLkxlYXNlS2luZBIKCgJ0bxgDIAEoDRIMCgRmcm9tGAQgASgNEgwKBHRlcm0YBSABKAQSCwoDYXNrGAYgASgEEg0KBXJvdW5kGAcgASgEEhMKC2R1cmF0aW9uX21zGAggASgNEhIKCmxhc3RfaW5kZXgYCSABKAQSEAoIcmVsZWFzZWQYCiABKAQiGwoHU2lsZW5jZRIQCghub2RlX2lkcxgBIAMoCSLhAQoNTm9kZUhlYXJ0YmVhdBITCgtjaHVua3NfaGVsZBgBIAEoDRITCgtjaHVua19ieXRlcxgCIAEoBBIcCg9kaXNrX2ZyZWVfYnl0ZXMYAyABKARIAIgBARIVCg1jaHVua19wcm9ibGVtGAQgASgJEhUKDXN0b3JlX3Byb2JsZW0YBSABKAkSFwoPc3VwcG9ydGVkX2xldmVsGAYgASgNEi0KCHNob3J0YWdlGAcgASgOMhsuc2hvcnRsaW5rLnBlZXIudjEuU2hvcnRhZ2VCEgoQX2Rpc2tfZnJlZV9ieXRlcyKPAQoFSGVsbG8SEgoKY2x1c3Rlcl9pZBgBIAEoCRIUCgxmcm9tX25vZGVfaWQYAiABKAkSEgoKdG9fbm9kZV9pZBgDIAEoCRIYChBwcm90b2NvbF92ZXJzaW9uGAQgASgNEhcKD3N1cHBvcnRlZF9sZXZlbBgFIAEoDRIVCg1jbHVzdGVyX2xldmVsGAYgASgNItICCgtSYWZ0TWVzc2FnZRINCgVncm91cBgBIAEoDRIsCgR0eXBlGAIgASgOMh4uc2hvcnRsaW5rLnBlZXIudjEuTWVzc2FnZVR5cGUSCgoCdG8YAyABKA0SDAoEZnJvbRgEIAEoDRIMCgR0ZXJtGAUgASgEEhAKCGxvZ190ZXJtGAYgASgEEg0KBWluZGV4GAcgASgEEikKB2VudHJpZXMYCCADKAsyGC5zaG9ydGxpbmsucGVlci52MS5FbnRyeRIOCgZjb21taXQYCSABKAQSDAoEdm90ZRgKIAEoDRIOCgZyZWplY3QYCyABKAgSEwoLcmVqZWN0X2hpbnQYDCABKAQSFAoHY29udGV4dBgNIAEoDEgAiAEBEi0KCHNuYXBzaG90GA4gASgLMhsuc2hvcnRsaW5rLnBlZXIudjEuU25hcHNob3RCCgoIX2NvbnRleHQiXgoFRW50cnkSDAoEdGVybRgBIAEoBBINCgVpbmRleBgCIAEoBBIqCgR0eXBlGAMgASgOMhwuc2hvcnRsaW5rLnBlZXIudjEuRW50cnlUeXBlEgwKBGRhdGEYBCABKAwiZwoIU25hcHNob3QSMAoKY29uZl9zdGF0ZRgBIAEoCzIcLnNob3J0bGluay5wZWVyLnYxLkNvbmZTdGF0ZRINCgVpbmRleBgCIAEoBBIMCgR0ZXJtGAMgASgEEgwKBGRhdGEYBCABKAwicQoJQ29uZlN0YXRlEg4KBnZvdGVycxgBIAMoDRIQCghsZWFybmVycxgCIAMoDRIXCg92b3RlcnNfb3V0Z29pbmcYAyADKA0SFQoNbGVhcm5lcnNfbmV4dBgEIAMoDRISCgphdXRvX2xlYXZlGAUgASgIInQKCUhlYXJ0YmVhdBINCgVncm91cBgBIAEoDRIMCgRmcm9tGAIgASgNEgoKAnRvGAMgASgNEgwKBHRlcm0YBCABKAQSDgoGY29tbWl0GAUgASgEEhQKB2NvbnRleHQYBiABKAxIAIgBAUIKCghfY29udGV4dCKFAQoHRm9yd2FyZBIKCgJpZBgBIAEoBBIMCgRob3BzGAIgASgNEg0KBXNoYXJkGAMgASgNEhIKCnRpbWVvdXRfbXMYBCABKA0SLAoEa2luZBgFIAEoDjIeLnNob3J0bGluay5wZWVyLnYxLkZvcndhcmRLaW5kEg8KB3BheWxvYWQYBiABKAwirQEKDEZvcndhcmRSZXBseRIKCgJpZBgBIAEoBBIwCgZzdGF0dXMYAiABKA4yIC5zaG9ydGxpbmsucGVlci52MS5Gb3J3YXJkU3RhdHVzEg8KB3BheWxvYWQYAyABKAwSEwoGYWdlX21zGAQgASgESACIAQESFgoObGFja3NfbWFqb3JpdHkYBSABKAgSFgoOcmV0cnlfYWZ0ZXJfbXMYBiABKARCCQoHX2FnZV9tcyJ/Cg1TbmFwc2hvdENodW5rEjEKBmhlYWRlchgBIAEoCzIhLnNob3J0bGluay5wZWVyLnYxLlNuYXBzaG90SGVhZGVyEhAKCHNlcXVlbmNlGAIgASgNEgwKBGRhdGEYAyABKAwSDQoFY3JjMzIYBCABKAcSDAoEbGFzdBgFIAEoCCJeCg5TbmFwc2hvdEhlYWRlchISCgpjbHVzdGVyX2lkGAEgASgJEhQKDGZyb21fbm9kZV9pZBgCIAEoCRISCgp0b19ub2RlX2lkGAMgASgJEg4KBmhlYWRlchgEIAEoDCIxCgxTbmFwc2hvdERvbmUSEAoIYWNjZXB0ZWQYASABKAgSDwoHbWVzc2FnZRgCIAEoCSIxChBGb3JtYXRpb25SZXF1ZXN0EgwKBGtpbmQYASABKAkSDwoHcGF5bG9hZBgCIAEoDCIyChFGb3JtYXRpb25SZXNwb25zZRIMCgRraW5kGAEgASgJEg8KB3BheWxvYWQYAiABKAwqgQEKCUxlYXNlS2luZBIaChZMRUFTRV9LSU5EX1VOU1BFQ0lGSUVEEAASEgoOTEVBU0VfS0lORF9BU0sQARIUChBMRUFTRV9LSU5EX0dSQU5UEAISFwoTTEVBU0VfS0lORF9SRUxFQVNFRBADEhUKEUxFQVNFX0tJTkRfUkVUVVJOEAQqTQoIU2hvcnRhZ2USGAoUU0hPUlRBR0VfVU5TUEVDSUZJRUQQABIUChBTSE9SVEFHRV9TVFJFQU1TEAESEQoNU0hPUlRBR0VfUk9XUxACKsgGCgtNZXNzYWdlVHlwZRIcChhNRVNTQUdFX1RZUEVfVU5TUEVDSUZJRUQQABIYChRNRVNTQUdFX1RZUEVfTVNHX0hVUBABEhkKFU1FU1NBR0VfVFlQRV9NU0dfQkVBVBACEhkKFU1FU1NBR0VfVFlQRV9NU0dfUFJPUBADEhgKFE1FU1NBR0VfVFlQRV9NU0dfQVBQEAQSHQoZTUVTU0FHRV9UWVBFX01TR19BUFBfUkVTUBAFEhkKFU1FU1NBR0VfVFlQRV9NU0dfVk9URRAGEh4KGk1FU1NBR0VfVFlQRV9NU0dfVk9URV9SRVNQEAcSGQoVTUVTU0FHRV9UWVBFX01TR19TTkFQEAgSHgoaTUVTU0FHRV9UWVBFX01TR19IRUFSVEJFQVQQCRIjCh9NRVNTQUdFX1RZUEVfTVNHX0hFQVJUQkVBVF9SRVNQEAoSIAocTUVTU0FHRV9UWVBFX01TR19VTlJFQUNIQUJMRRALEiAKHE1FU1NBR0VfVFlQRV9NU0dfU05BUF9TVEFUVVMQDBIhCh1NRVNTQUdFX1RZUEVfTVNHX0NIRUNLX1FVT1JVTRANEiQKIE1FU1NBR0VfVFlQRV9NU0dfVFJBTlNGRVJfTEVBREVSEA4SIAocTUVTU0FHRV9UWVBFX01TR19USU1FT1VUX05PVxAPEh8KG01FU1NBR0VfVFlQRV9NU0dfUkVBRF9JTkRFWBAQEiQKIE1FU1NBR0VfVFlQRV9NU0dfUkVBRF9JTkRFWF9SRVNQEBESHQoZTUVTU0FHRV9UWVBFX01TR19QUkVfVk9URRASEiIKHk1FU1NBR0VfVFlQRV9NU0dfUFJFX1ZPVEVfUkVTUBATEiMKH01FU1NBR0VfVFlQRV9NU0dfU1RPUkFHRV9BUFBFTkQQFBIoCiRNRVNTQUdFX1RZUEVfTVNHX1NUT1JBR0VfQVBQRU5EX1JFU1AQFRIiCh5NRVNTQUdFX1RZUEVfTVNHX1NUT1JBR0VfQVBQTFkQFhInCiNNRVNTQUdFX1RZUEVfTVNHX1NUT1JBR0VfQVBQTFlfUkVTUBAXEiIKHk1FU1NBR0VfVFlQRV9NU0dfRk9SR0VUX0xFQURFUhAYKnkKCUVudHJ5VHlwZRIaChZFTlRSWV9UWVBFX1VOU1BFQ0lGSUVEEAASFQoRRU5UUllfVFlQRV9OT1JNQUwQARIaChZFTlRSWV9UWVBFX0NPTkZfQ0hBTkdFEAISHQoZRU5UUllfVFlQRV9DT05GX0NIQU5HRV9WMhADKroBCgtGb3J3YXJkS2luZBIcChhGT1JXQVJEX0tJTkRfVU5TUEVDSUZJRUQQABIWChJGT1JXQVJEX0tJTkRfV1JJVEUQARIVChFGT1JXQVJEX0tJTkRfUkVBRBACEhQKEEZPUldBUkRfS0lORF9NQVAQAxIYChRGT1JXQVJEX0tJTkRfQ09OVFJPTBAEEhUKEUZPUldBUkRfS0lORF9DT1BZEAUSFwoTRk9SV0FSRF9LSU5EX1NFQVJDSBAGKr0BCg1Gb3J3YXJkU3RhdHVzEh4KGkZPUldBUkRfU1RBVFVTX1VOU1BFQ0lGSUVEEAASFQoRRk9SV0FSRF9TVEFUVVNfT0sQARIeChpGT1JXQVJEX1NUQVRVU19VTkFWQUlMQUJMRRACEh0KGUZPUldBUkRfU1RBVFVTX09WRVJMT0FERUQQAxIaChZGT1JXQVJEX1NUQVRVU19USU1FT1VUEAQSGgoWRk9SV0FSRF9TVEFUVVNfUkVGVVNFRBAFMv8BCgRQZWVyEkoKCEV4Y2hhbmdlEhwuc2hvcnRsaW5rLnBlZXIudjEuUGVlckZyYW1lGhwuc2hvcnRsaW5rLnBlZXIudjEuUGVlckZyYW1lKAEwARJTCgxTZW5kU25hcHNob3QSIC5zaG9ydGxpbmsucGVlci52MS5TbmFwc2hvdENodW5rGh8uc2hvcnRsaW5rLnBlZXIudjEuU25hcHNob3REb25lKAESVgoJRm9ybWF0aW9uEiMuc2hvcnRsaW5rLnBlZXIudjEuRm9ybWF0aW9uUmVxdWVzdBokLnNob3J0bGluay5wZWVyLnYxLkZvcm1hdGlvblJlc3BvbnNlYgZwcm90bzM");
 
 /**
  * All messages for one peer from one engine turn, batched into a single write.
@@ -89,6 +89,13 @@ export type PeerFrame = Message<"shortlink.peer.v1.PeerFrame"> & {
    * @generated from field: repeated shortlink.peer.v1.Lease leases = 11;
    */
   leases: Lease[];
+
+  /**
+   * Sent only to nodes that support feature level 4.
+   *
+   * @generated from field: shortlink.peer.v1.ChannelPacket packet = 65;
+   */
+  packet?: ChannelPacket | undefined;
 };
 
 /**
@@ -97,6 +104,32 @@ export type PeerFrame = Message<"shortlink.peer.v1.PeerFrame"> & {
  */
 export const PeerFrameSchema: GenMessage<PeerFrame> = /*@__PURE__*/
   messageDesc(file_shortlink_peer_v1_peer, 0);
+
+/**
+ * A packet of a node channel (docs/spec/node-channel.md).
+ *
+ * @generated from message shortlink.peer.v1.ChannelPacket
+ */
+export type ChannelPacket = Message<"shortlink.peer.v1.ChannelPacket"> & {
+  /**
+   * 1 for rooms, 2 for caches. A packet for an unknown service is ignored.
+   *
+   * @generated from field: uint32 service = 1;
+   */
+  service: number;
+
+  /**
+   * @generated from field: bytes payload = 2;
+   */
+  payload: Uint8Array;
+};
+
+/**
+ * Describes the message shortlink.peer.v1.ChannelPacket.
+ * Use `create(ChannelPacketSchema)` to create a new message.
+ */
+export const ChannelPacketSchema: GenMessage<ChannelPacket> = /*@__PURE__*/
+  messageDesc(file_shortlink_peer_v1_peer, 1);
 
 /**
  * A read lease protocol message between two replicas of a group.
@@ -170,7 +203,7 @@ export type Lease = Message<"shortlink.peer.v1.Lease"> & {
  * Use `create(LeaseSchema)` to create a new message.
  */
 export const LeaseSchema: GenMessage<Lease> = /*@__PURE__*/
-  messageDesc(file_shortlink_peer_v1_peer, 1);
+  messageDesc(file_shortlink_peer_v1_peer, 2);
 
 /**
  * Nodes that have missed heartbeats for long enough that traffic should avoid them.
@@ -189,7 +222,7 @@ export type Silence = Message<"shortlink.peer.v1.Silence"> & {
  * Use `create(SilenceSchema)` to create a new message.
  */
 export const SilenceSchema: GenMessage<Silence> = /*@__PURE__*/
-  messageDesc(file_shortlink_peer_v1_peer, 2);
+  messageDesc(file_shortlink_peer_v1_peer, 3);
 
 /**
  * Reports the sender's liveness, chunks and disk space.
@@ -246,7 +279,7 @@ export type NodeHeartbeat = Message<"shortlink.peer.v1.NodeHeartbeat"> & {
  * Use `create(NodeHeartbeatSchema)` to create a new message.
  */
 export const NodeHeartbeatSchema: GenMessage<NodeHeartbeat> = /*@__PURE__*/
-  messageDesc(file_shortlink_peer_v1_peer, 3);
+  messageDesc(file_shortlink_peer_v1_peer, 4);
 
 /**
  * @generated from message shortlink.peer.v1.Hello
@@ -294,7 +327,7 @@ export type Hello = Message<"shortlink.peer.v1.Hello"> & {
  * Use `create(HelloSchema)` to create a new message.
  */
 export const HelloSchema: GenMessage<Hello> = /*@__PURE__*/
-  messageDesc(file_shortlink_peer_v1_peer, 4);
+  messageDesc(file_shortlink_peer_v1_peer, 5);
 
 /**
  * @generated from message shortlink.peer.v1.RaftMessage
@@ -380,7 +413,7 @@ export type RaftMessage = Message<"shortlink.peer.v1.RaftMessage"> & {
  * Use `create(RaftMessageSchema)` to create a new message.
  */
 export const RaftMessageSchema: GenMessage<RaftMessage> = /*@__PURE__*/
-  messageDesc(file_shortlink_peer_v1_peer, 5);
+  messageDesc(file_shortlink_peer_v1_peer, 6);
 
 /**
  * @generated from message shortlink.peer.v1.Entry
@@ -412,7 +445,7 @@ export type Entry = Message<"shortlink.peer.v1.Entry"> & {
  * Use `create(EntrySchema)` to create a new message.
  */
 export const EntrySchema: GenMessage<Entry> = /*@__PURE__*/
-  messageDesc(file_shortlink_peer_v1_peer, 6);
+  messageDesc(file_shortlink_peer_v1_peer, 7);
 
 /**
  * @generated from message shortlink.peer.v1.Snapshot
@@ -444,7 +477,7 @@ export type Snapshot = Message<"shortlink.peer.v1.Snapshot"> & {
  * Use `create(SnapshotSchema)` to create a new message.
  */
 export const SnapshotSchema: GenMessage<Snapshot> = /*@__PURE__*/
-  messageDesc(file_shortlink_peer_v1_peer, 7);
+  messageDesc(file_shortlink_peer_v1_peer, 8);
 
 /**
  * @generated from message shortlink.peer.v1.ConfState
@@ -481,7 +514,7 @@ export type ConfState = Message<"shortlink.peer.v1.ConfState"> & {
  * Use `create(ConfStateSchema)` to create a new message.
  */
 export const ConfStateSchema: GenMessage<ConfState> = /*@__PURE__*/
-  messageDesc(file_shortlink_peer_v1_peer, 8);
+  messageDesc(file_shortlink_peer_v1_peer, 9);
 
 /**
  * @generated from message shortlink.peer.v1.Heartbeat
@@ -523,7 +556,7 @@ export type Heartbeat = Message<"shortlink.peer.v1.Heartbeat"> & {
  * Use `create(HeartbeatSchema)` to create a new message.
  */
 export const HeartbeatSchema: GenMessage<Heartbeat> = /*@__PURE__*/
-  messageDesc(file_shortlink_peer_v1_peer, 9);
+  messageDesc(file_shortlink_peer_v1_peer, 10);
 
 /**
  * A request forwarded to a node that can serve it.
@@ -575,7 +608,7 @@ export type Forward = Message<"shortlink.peer.v1.Forward"> & {
  * Use `create(ForwardSchema)` to create a new message.
  */
 export const ForwardSchema: GenMessage<Forward> = /*@__PURE__*/
-  messageDesc(file_shortlink_peer_v1_peer, 10);
+  messageDesc(file_shortlink_peer_v1_peer, 11);
 
 /**
  * @generated from message shortlink.peer.v1.ForwardReply
@@ -625,7 +658,7 @@ export type ForwardReply = Message<"shortlink.peer.v1.ForwardReply"> & {
  * Use `create(ForwardReplySchema)` to create a new message.
  */
 export const ForwardReplySchema: GenMessage<ForwardReply> = /*@__PURE__*/
-  messageDesc(file_shortlink_peer_v1_peer, 11);
+  messageDesc(file_shortlink_peer_v1_peer, 12);
 
 /**
  * @generated from message shortlink.peer.v1.SnapshotChunk
@@ -668,7 +701,7 @@ export type SnapshotChunk = Message<"shortlink.peer.v1.SnapshotChunk"> & {
  * Use `create(SnapshotChunkSchema)` to create a new message.
  */
 export const SnapshotChunkSchema: GenMessage<SnapshotChunk> = /*@__PURE__*/
-  messageDesc(file_shortlink_peer_v1_peer, 12);
+  messageDesc(file_shortlink_peer_v1_peer, 13);
 
 /**
  * @generated from message shortlink.peer.v1.SnapshotHeader
@@ -702,7 +735,7 @@ export type SnapshotHeader = Message<"shortlink.peer.v1.SnapshotHeader"> & {
  * Use `create(SnapshotHeaderSchema)` to create a new message.
  */
 export const SnapshotHeaderSchema: GenMessage<SnapshotHeader> = /*@__PURE__*/
-  messageDesc(file_shortlink_peer_v1_peer, 13);
+  messageDesc(file_shortlink_peer_v1_peer, 14);
 
 /**
  * @generated from message shortlink.peer.v1.SnapshotDone
@@ -726,7 +759,7 @@ export type SnapshotDone = Message<"shortlink.peer.v1.SnapshotDone"> & {
  * Use `create(SnapshotDoneSchema)` to create a new message.
  */
 export const SnapshotDoneSchema: GenMessage<SnapshotDone> = /*@__PURE__*/
-  messageDesc(file_shortlink_peer_v1_peer, 14);
+  messageDesc(file_shortlink_peer_v1_peer, 15);
 
 /**
  * @generated from message shortlink.peer.v1.FormationRequest
@@ -752,7 +785,7 @@ export type FormationRequest = Message<"shortlink.peer.v1.FormationRequest"> & {
  * Use `create(FormationRequestSchema)` to create a new message.
  */
 export const FormationRequestSchema: GenMessage<FormationRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_peer_v1_peer, 15);
+  messageDesc(file_shortlink_peer_v1_peer, 16);
 
 /**
  * @generated from message shortlink.peer.v1.FormationResponse
@@ -774,7 +807,7 @@ export type FormationResponse = Message<"shortlink.peer.v1.FormationResponse"> &
  * Use `create(FormationResponseSchema)` to create a new message.
  */
 export const FormationResponseSchema: GenMessage<FormationResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_peer_v1_peer, 16);
+  messageDesc(file_shortlink_peer_v1_peer, 17);
 
 /**
  * @generated from enum shortlink.peer.v1.LeaseKind
