@@ -4,6 +4,16 @@ import { options } from '../../src/config/options.ts';
 import type { RingSettings } from '../../src/core/cluster/liveness.ts';
 import type { EngineConfig } from '../../src/engine/contract/engine-config.ts';
 
+const defaultBalancing: EngineConfig['balancing'] = {
+  splits: options['balancing.splits'].default,
+  splitSizeBytes: options['balancing.splitSizeBytes'].default,
+  splitWrites: options['balancing.splitWrites'].default,
+  splitKeys: options['balancing.splitKeys'].default,
+  maxShards: options['balancing.maxShards'].default,
+  windowMs: options['balancing.windowMs'].default,
+  mergeAfterMs: options['balancing.mergeAfterMs'].default,
+};
+
 export interface ClusterShape {
   readonly name: string;
   /** The names of the nodes that form the cluster. */
@@ -60,6 +70,7 @@ export function engineConfig({
       maxInflightBytes: 16 * 1024 * 1024,
     },
     ring: ring ?? { suspectAfterMs: 5_000, downAfterMs: 15_000, outAfterMs: 600_000, brakePercent: 34 },
+    balancing: defaultBalancing,
     compactEntries: compactEntries ?? 50,
     compactBytes: compactBytes ?? 1024 * 1024,
     maxHotBytes,

@@ -3,6 +3,7 @@
 import type { Nested, OptionTable, RawValues, Values } from '@shortlink/common/options.ts';
 import { checkListenAddress, checkNamedAddress, checkOptionalAddress, checkReachableAddress } from './addresses.ts';
 import { authOptions } from './auth-options.ts';
+import { balancingOptions } from './balancing-options.ts';
 import { chunkOptions } from './chunk-options.ts';
 import { linkOptions } from './link-options.ts';
 import { liveOptions } from './live-options.ts';
@@ -89,6 +90,8 @@ export const options = {
     max: 7,
     help: 'Number of voting replicas per shard, limited by the number of nodes.',
   },
+
+  ...balancingOptions,
 
   'ring.suspectAfterMs': {
     kind: 'durationMs',

@@ -42,6 +42,7 @@ export function engineConfig(config: Config): EngineConfig {
       maxInflightBytes: Math.max(raft.maxInflightBytes, maxSizePerMsgBytes),
     },
     ring: config.ring,
+    balancing: config.balancing,
     compactEntries: raft.compactEntries,
     compactBytes: raft.compactBytes,
     maxHotBytes: config.objectStore.url === '' ? undefined : config.chunks.maxHotBytes,

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides when leaderships and replicas of shards move to other nodes to balance the load.
+// Decides when leaderships and replicas of shards move to other nodes. A shard weighs 1 plus its load, and the load of a
+// node is the weight of the shards that it leads, or of which it holds replicas. Every move lowers the sum of the squares
+// of these loads, so the moves end while the weights stay the same (P-I16).
 import type { NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import type { NodeInfo } from './cluster-map.ts';
 import type { Fleet } from './fleet.ts';
@@ -19,28 +21,35 @@ export interface ReplicaMove {
   readonly reason: string;
 }
 
-/**
- * Plans at most one leadership transfer in each round, and only if it makes the numbers of leaders more equal.
- * Otherwise leaders would move back and forth.
- */
+/** A shard moves only if its weight is at most this share of the difference between the two nodes. */
+const hysteresis = 0.8;
+
+/** Returns by how much a move lowers the sum of squares (halved), or 0 if the move is not worth making. */
+function gainOf(weight: number, fromLoad: number, toLoad: number): number {
+  const difference = fromLoad - toLoad;
+  return weight <= hysteresis * difference ? weight * (difference - weight) : 0;
+}
+
+/** Plans the leadership transfer that evens out the load of the leaders the most. */
 export function balanceLeaders(fleet: Fleet, shards: readonly GroupView[]): LeaderMove | undefined {
-  const ledByNode = new Map<NodeId, number>();
-  for (const group of shards) {
-    const node = leaderNode(group);
-    if (node !== undefined) ledByNode.set(node, (ledByNode.get(node) ?? 0) + 1);
-  }
+  const loads = new Map<NodeId | undefined, number>();
+  const load = (id: NodeId | undefined): number => loads.get(id) ?? 0;
+  for (const group of shards) loads.set(leaderNode(group), load(leaderNode(group)) + fleet.weightOf(group.shard));
+  let best: LeaderMove | undefined;
+  let bestGain = 0;
   for (const group of shards) {
     const from = leaderNode(group);
     // The new leader might be the replica that the learner is to replace.
     if (from === undefined || group.planned.some(({ role }) => role === 'learner')) continue;
-    const led = ledByNode.get(from) ?? 0;
-    const to = group.planned.find(
-      (replica) =>
-        fleet.canLead(replica) && isReadyVoter(group, replica.id) && (ledByNode.get(replica.nodeId) ?? 0) <= led - 2,
-    );
-    if (to !== undefined) return { shard: group.shard, to: to.id, reason: `node ${from} leads ${led} shards` };
+    for (const to of group.planned) {
+      const gain = gainOf(fleet.weightOf(group.shard), load(from), load(to.nodeId));
+      if (gain <= bestGain || !fleet.canLead(to) || !isReadyVoter(group, to.id)) continue;
+      const reason = `node ${from} leads shards of weight ${load(from)}, node ${to.nodeId} of weight ${load(to.nodeId)}`;
+      best = { shard: group.shard, to: to.id, reason };
+      bestGain = gain;
+    }
   }
-  return undefined;
+  return best;
 }
 
 /**
@@ -69,24 +78,25 @@ export function spreadReplicas(fleet: Fleet, groups: readonly GroupView[]): Repl
 }
 
 /**
- * Plans one more replica for the node that has the fewest. The shard's surplus replica, which is dropped later, must
- * then be on a node with at least two more. Each such move makes the load more equal, so the moves end. Leaders are not
- * moved.
+ * Plans one more replica for the node with the least load, if the shard's surplus replica, which is dropped later, is on
+ * a node with sufficiently more. Heavy shards move first. Leaders are not moved.
  */
 export function balanceReplicas(fleet: Fleet, shards: readonly GroupView[]): ReplicaMove | undefined {
   const loads = new Map<NodeId, number>(fleet.map.nodes.map((node) => [node.id, 0]));
-  for (const { planned } of shards) for (const { nodeId } of planned) loads.set(nodeId, (loads.get(nodeId) ?? 0) + 1);
   const load = (id: NodeId): number => loads.get(id) ?? 0;
+  for (const { shard, planned } of shards)
+    for (const { nodeId } of planned) loads.set(nodeId, load(nodeId) + fleet.weightOf(shard));
+  const heaviestFirst = shards.toSorted((a, b) => fleet.weightOf(b.shard) - fleet.weightOf(a.shard));
   const targets = fleet.map.nodes
     .filter((node) => fleet.isFit(node.id) && !fleet.isFull(node.id))
     .toSorted((a, b) => load(a.id) - load(b.id) || (a.id < b.id ? -1 : 1));
   for (const to of targets) {
-    for (const { shard, planned, observed } of shards) {
+    for (const { shard, planned, observed } of heaviestFirst) {
       if (planned.some(({ nodeId }) => nodeId === to.id)) continue;
       const grown = [...planned, { id: Number.MAX_SAFE_INTEGER, nodeId: to.id, role: 'voter' as const }];
       const from = surplusReplica(fleet, grown, [observed.leader])?.nodeId;
-      if (from === undefined || load(from) < load(to.id) + 2) continue;
-      const reason = `node ${from} holds ${load(from)} replicas of shards, node ${to.id} ${load(to.id)}`;
+      if (from === undefined || gainOf(fleet.weightOf(shard), load(from), load(to.id)) === 0) continue;
+      const reason = `node ${from} holds replicas of weight ${load(from)}, node ${to.id} of weight ${load(to.id)}`;
       return { shard, toNodeId: to.id, reason };
     }
   }

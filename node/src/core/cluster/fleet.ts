@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { NodeId, ReplicaId } from '@shortlink/common/ids.ts';
+import type { NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import { overlap } from '../placement/failure-domains.ts';
 import { takesData } from './cluster-map.ts';
 import type { ClusterMap, NodeInfo, ReplicaInfo } from './cluster-map.ts';
@@ -11,6 +11,8 @@ export interface PlacementConstraints {
   readonly paused: ReadonlySet<ReplicaId>;
   /** Nodes that have had no room for rows on their disks lately (P-I18). */
   readonly full: ReadonlySet<NodeId>;
+  /** The weight of each shard, by its load. Groups that are not listed weigh 1. */
+  readonly weights?: ReadonlyMap<ShardId, number> | undefined;
 }
 
 /** Tells which nodes may keep or get replicas, from the cluster map and the liveness of the nodes. */
@@ -21,11 +23,13 @@ export class Fleet {
   readonly #silent: ReadonlySet<NodeId>;
   readonly #paused: ReadonlySet<ReplicaId>;
   readonly #full: ReadonlySet<NodeId>;
+  readonly #weights: PlacementConstraints['weights'];
 
-  constructor(map: ClusterMap, liveness: ClusterLiveness, { paused, full }: PlacementConstraints) {
+  constructor(map: ClusterMap, liveness: ClusterLiveness, { paused, full, weights }: PlacementConstraints) {
     this.map = map;
     this.#paused = paused;
     this.#full = full;
+    this.#weights = weights;
     this.#nodes = new Map(map.nodes.map((node) => [node.id, node]));
     this.#alive = new Set(
       liveness.nodes.filter(({ state, isHeard }) => state === 'ALIVE' && isHeard).map(({ id }) => id),
@@ -47,6 +51,10 @@ export class Fleet {
   /** Returns true if the node gets only those replicas that a group lacks, and that no other node can take. */
   isFull(id: NodeId): boolean {
     return this.#full.has(id);
+  }
+
+  weightOf(shard: ShardId): number {
+    return this.#weights?.get(shard) ?? 1;
   }
 
   /** Returns true if the replica may be offered a leadership. */

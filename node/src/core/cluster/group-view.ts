@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides when a learner has caught up and may vote, and which replica could take over the leadership.
 import type { ReplicaId, ShardId } from '@shortlink/common/ids.ts';
+import type { ShardLoad } from '../balance/shard-load.ts';
 import type { ConfState } from '../raft/model/types.ts';
 import type { ReplicaInfo } from './cluster-map.ts';
 
@@ -14,6 +15,8 @@ export interface GroupObservation {
   readonly generations: readonly { readonly id: number; readonly rows: number }[];
   /** `match` is 0 for a replica that waits for a snapshot: it can acknowledge no entry before it has that. */
   readonly progress: readonly { readonly id: ReplicaId; readonly match: number; readonly recentActive: boolean }[];
+  /** Undefined for the meta group, and from leaders of release 0.2 or earlier. */
+  readonly load?: ShardLoad | undefined;
 }
 
 /** A group as the map plans it and as its leader reports it. */

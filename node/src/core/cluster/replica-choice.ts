@@ -1,24 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 // Chooses the node that gets a new replica, and the replica that is removed when there are too many.
+import { metaShardId } from '@shortlink/common/ids.ts';
 import type { NodeId, ReplicaId } from '@shortlink/common/ids.ts';
-import type { ClusterMap, NodeInfo, ReplicaInfo } from './cluster-map.ts';
+import type { NodeInfo, ReplicaInfo } from './cluster-map.ts';
 import type { Fleet } from './fleet.ts';
 
-/** Returns the number of replicas on each node, over all groups. */
-export function replicaLoads(map: ClusterMap): ReadonlyMap<NodeId, number> {
+/** Returns the total weight of the replicas on each node, over all groups. */
+function replicaLoads(fleet: Fleet): ReadonlyMap<NodeId, number> {
+  const { map } = fleet;
   const loads = new Map<NodeId, number>(map.nodes.map((node) => [node.id, 0]));
-  for (const replicas of [map.meta, ...map.shards.map((shard) => shard.replicas)]) {
-    for (const { nodeId } of replicas) loads.set(nodeId, (loads.get(nodeId) ?? 0) + 1);
+  for (const { id, replicas } of [{ id: metaShardId, replicas: map.meta }, ...map.shards]) {
+    for (const { nodeId } of replicas) loads.set(nodeId, (loads.get(nodeId) ?? 0) + fleet.weightOf(id));
   }
   return loads;
 }
 
 /**
- * Returns the node that should get a replica: one with room on its disk, then in the least used zone and machine, then with the fewest
- * replicas, then with the smallest id.
+ * Returns the node that should get a replica: one with room on its disk, then in the least used zone and machine, then with the least
+ * load, then with the smallest id.
  */
 export function bestNode(fleet: Fleet, planned: readonly ReplicaInfo[]): NodeInfo | undefined {
-  const loads = replicaLoads(fleet.map);
+  const loads = replicaLoads(fleet);
   const crowd = ({ id }: NodeInfo): number => fleet.crowding(planned, id);
   const load = ({ id }: NodeInfo): number => loads.get(id) ?? 0;
   const fullness = ({ id }: NodeInfo): number => Number(fleet.isFull(id));
@@ -29,7 +31,7 @@ export function bestNode(fleet: Fleet, planned: readonly ReplicaInfo[]): NodeInf
 
 /**
  * Returns the replica that should be removed if there are too many: on a node that is draining or OUT, a dead one first; then
- * in the most used zone and machine, then on the node with the most replicas, then the newest one.
+ * in the most used zone and machine, then on the node with the most load, then the newest one.
  * @param excluded replicas that must stay, such as the leader.
  */
 export function surplusReplica(
@@ -37,7 +39,7 @@ export function surplusReplica(
   replicas: readonly ReplicaInfo[],
   excluded: readonly ReplicaId[],
 ): ReplicaInfo | undefined {
-  const loads = replicaLoads(fleet.map);
+  const loads = replicaLoads(fleet);
   const crowd = ({ nodeId }: ReplicaInfo): number => fleet.crowding(replicas, nodeId);
   const load = ({ nodeId }: ReplicaInfo): number => loads.get(nodeId) ?? 0;
   const use = ({ nodeId }: ReplicaInfo): number => (fleet.keeps(nodeId) ? 2 : Number(fleet.isAlive(nodeId)));

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides which shard executes a command.
+import { drawnCodes } from './codes/code-list.ts';
 import { inRange } from './codes/code-space.ts';
 import type { CodeRange } from './codes/code-space.ts';
 import { specOf } from './commands/table.ts';
@@ -17,4 +18,15 @@ export function isOwned(command: Command, range: CodeRange): boolean {
   return specOf(command)
     .routingKeys(command)
     .every((key) => inRange(range, key));
+}
+
+/** Returns the routing key of each write in a command whose codes are drawn. */
+export function writtenKeys(command: Command): readonly Uint8Array[] {
+  return command.type === 'createLinks' ? drawnCodes(command) : specOf(command).routingKeys(command);
+}
+
+export function mutationsOf(command: Command): number {
+  if (command.type === 'createLinks') return command.count;
+  if (command.type === 'atomicChange') return command.parts.length;
+  return command.type === 'kvWrites' ? command.operations.length : 1;
 }

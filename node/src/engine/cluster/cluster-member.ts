@@ -83,6 +83,7 @@ export class ClusterMember {
         const meta = replicas.byShard.get(metaShardId);
         return meta !== undefined && meta.status().lastIndex > meta.machine.appliedIndex;
       },
+      balancing: config.balancing,
       drainUploadMs: config.drainUploadMs,
       removalNoticeMs: config.removalNoticeMs,
     });

@@ -59,7 +59,7 @@ export class GroupControl {
       case 'observe':
         return order.needsQuorum === true
           ? this.#observeWithQuorum(replica, answer)
-          : answer('ok', encodeJson(observe(replica)));
+          : answer('ok', encodeJson(observe(replica, this.#clock.monotonicMs())));
       case 'ring': {
         const report = replica.isMeta ? this.#ring.report() : undefined;
         return report === undefined
@@ -89,7 +89,7 @@ export class GroupControl {
   /** Reports as a linearizable read, which a replaced leader cannot answer from what it knew (P-I13). */
   #observeWithQuorum(replica: Replica, answer: Answer): void {
     replica.reads.add({
-      ready: () => answer('ok', encodeJson(observe(replica))),
+      ready: () => answer('ok', encodeJson(observe(replica, this.#clock.monotonicMs()))),
       failed: (message) => answer('unavailable', explain(message)),
       deadlineMs: this.#clock.monotonicMs() + quorumTimeoutMs,
     });
@@ -112,7 +112,7 @@ const isOrder = isVariant<'type', GroupOrder>('type', {
   transfer: hasFields<{ readonly to: ReplicaId }>({ to: isCount }),
 });
 
-export function observe(replica: Replica): GroupObservation {
+export function observe(replica: Replica, nowMs: number): GroupObservation {
   const status = replica.fullStatus();
   const shard: ShardId = replica.shard;
   return {
@@ -126,5 +126,6 @@ export function observe(replica: Replica): GroupObservation {
       match: state === 'snapshot' ? 0 : match,
       recentActive,
     })),
+    load: replica.load(nowMs),
   };
 }

@@ -2,6 +2,7 @@
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { signedTokenLevel } from '@shortlink/common/levels.ts';
 import { expect, it, vi } from 'vitest';
+import { testBalancing } from '../../core/balance/testing/settings.ts';
 import { decodeJson, encodeJson } from '../../core/cluster/map-codec.ts';
 import { FakeGroups } from '../../core/cluster/testing/fake-groups.ts';
 import { formed, nodeInfo, run } from '../../core/cluster/testing/maps.ts';
@@ -30,6 +31,7 @@ class Driven {
       router: { call: async (request) => this.#answer(request) },
       room: { wasFull: () => false },
       clock: { nowMs: () => 0, monotonicMs: () => 0 },
+      balancing: testBalancing,
       drainUploadMs: 0,
       removalNoticeMs: 0,
       observer: silentObserver,

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
+import { LoadHistory } from '../../core/balance/load-history.ts';
+import type { BalancingSettings } from '../../core/balance/shard-load.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { GroupObservation } from '../../core/cluster/group-view.ts';
 import { encodeJson, readShape } from '../../core/cluster/map-codec.ts';
@@ -36,6 +38,7 @@ export interface DriverOptions {
   readonly router: Pick<Router, 'call'>;
   readonly room: Pick<DiskSpaceGuard, 'wasFull'>;
   readonly clock: Clock;
+  readonly balancing: BalancingSettings;
   /** See DrainUploads. */
   readonly drainUploadMs: number;
   /** See RemovalNotices. */
@@ -54,6 +57,8 @@ export class MembershipDriver {
   readonly #pauses = new TransferPauses();
   /** The highest commit index that a leader of each group has reported. */
   readonly #commits = new Map<ShardId, number>();
+  /** The loads that this node has observed in its current term as the leader. */
+  #loads: { readonly term: number; readonly history: LoadHistory } | undefined;
   #busy = false;
 
   constructor(options: DriverOptions) {
@@ -84,7 +89,8 @@ export class MembershipDriver {
       const staying = this.#notices.stayingNodes(current, heard, nowMs);
       const paused = this.#pauses.pausedReplicas(current, known, nowMs);
       const full = new Set(current.nodes.map(({ id }) => id).filter((id) => room.wasFull(id)));
-      for (const planned of planMembership(current, free, heard, { paused, full })) {
+      const weights = this.#recordLoads(current, known, term).weights();
+      for (const planned of planMembership(current, free, heard, { paused, full, weights })) {
         if (await this.#mayRemoveMember(planned)) continue;
         // The router would forward a command to the successor. In this node's own log, Raft drops it or puts it before
         // all that the successor does (P-I12).
@@ -104,6 +110,14 @@ export class MembershipDriver {
       payload: encodeJson([command]),
     });
     return answer === undefined ? undefined : readShape(answer, isMetaResults)?.[0];
+  }
+
+  #recordLoads(map: ClusterMap, observations: readonly GroupObservation[], term: number): LoadHistory {
+    const { balancing, clock } = this.#options;
+    if (this.#loads?.term !== term) this.#loads = { term, history: new LoadHistory(balancing) };
+    const reported = new Map(observations.map(({ shard, load }) => [shard, load]));
+    this.#loads.history.record(new Map(map.shards.map(({ id }) => [id, reported.get(id)])), clock.monotonicMs());
+    return this.#loads.history;
   }
 
   /**

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { BalancingSettings } from '../../core/balance/shard-load.ts';
 import type { NodeAddresses } from '../../core/cluster/cluster-map.ts';
 import type { InitialShards } from '../../core/cluster/initial-splits.ts';
 import type { RingSettings } from '../../core/cluster/liveness.ts';
@@ -35,6 +36,7 @@ export interface EngineConfig {
   readonly staleMaxMs?: number | undefined;
   readonly raft: RaftSettings;
   readonly ring: RingSettings;
+  readonly balancing: BalancingSettings;
   /**
    * Bytes of a shard's rows in the hot tier beyond which writes are refused until the object store takes some; undefined
    * without one.

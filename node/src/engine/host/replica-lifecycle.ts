@@ -36,6 +36,7 @@ export interface LifecycleOptions extends LeaseTools {
   readonly kv: KvEngine;
   readonly observer: EngineObserver;
   readonly settings: RaftSettings;
+  readonly balancing: { readonly windowMs: number };
   readonly random: Random;
   readonly transfers: SnapshotTransfers;
   readonly openMachine: OpenMachine;
@@ -165,6 +166,7 @@ export class ReplicaLifecycle {
       key: { shard, replicaId },
       openMachine: () => this.#options.openMachine(shard, slot),
       settings,
+      loadWindowMs: this.#options.balancing.windowMs,
       random: (bound) => random.int(bound),
       onRaftLog: (text) => observer.log('info', text, { shard }),
       leases: this.#options,

@@ -2,6 +2,8 @@
 import { assert } from '@shortlink/common/assert.ts';
 import type { ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
+import { LoadMeter } from '../../core/balance/load-meter.ts';
+import type { ShardLoad } from '../../core/balance/shard-load.ts';
 import type { SnapshotTemporarilyUnavailable } from '../../core/raft/log/storage.ts';
 import { decodeConfChangeEntry } from '../../core/raft/model/conf-change-codec.ts';
 import type { ConfState, Entry, Message, Snapshot } from '../../core/raft/model/types.ts';
@@ -29,6 +31,7 @@ export interface ReplicaOptions {
   readonly key: ReplicaKey;
   readonly openMachine: () => Machine;
   readonly settings: RaftSettings;
+  readonly loadWindowMs: number;
   readonly random: (bound: number) => number;
   readonly onRaftLog: (text: string) => void;
   readonly leases: LeaseTools;
@@ -66,6 +69,7 @@ export class Replica {
   readonly spares: SpareFollowers;
   readonly silence: FollowerSilence;
   readonly snapshotPauses: SnapshotPauses;
+  readonly meter: LoadMeter;
   readonly pace = new ProposalPace();
   /** True while writes wait for group commit; a timer activates the replica when the next bundle is due. */
   isPaced = false;
@@ -104,6 +108,7 @@ export class Replica {
     const salt = options.random(0x7fff_ffff);
     this.reads = new ReadTracker(options.key.replicaId, salt);
     this.proposals = new ProposalQueue();
+    this.meter = new LoadMeter(options.loadWindowMs);
     this.raw = new RawNode({
       id: options.key.replicaId,
       storage: this.log,
@@ -159,6 +164,12 @@ export class Replica {
 
   fullStatus(): Status {
     return this.raw.status();
+  }
+
+  /** Returns the size of the shard, and the writes that this replica has led. Undefined for the meta group. */
+  load(nowMs: number): ShardLoad | undefined {
+    const size = this.machine.size?.();
+    return size && { ...size, ...this.meter.rates(nowMs) };
   }
 
   /** Applies committed entries into `batch`. Returns the function that answers their requests once the batch is written. */

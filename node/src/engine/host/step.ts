@@ -34,6 +34,7 @@ export function stepReplica(replica: Replica, context: StepContext): void {
     replica.tick(context.nowMs, ticks);
   }
   replica.lead = raw.basicStatus().lead;
+  replica.meter.setLeading(replica.isLeader, context.nowMs);
   propose(replica, context);
   const read = replica.reads.startRound();
   if (read !== undefined) raw.readIndex(read);
@@ -77,6 +78,7 @@ function propose(replica: Replica, context: StepContext): void {
     const needsAll = replica.isMeta || replica.machine.changedLinks(built.data).length > 0;
     replica.spares.proposed({ index: status.lastIndex, bytes: built.data.length, needsAll }, context.nowMs);
     context.observer.proposed(built.mutations);
+    replica.meter.record(built.routingKeys ?? [], built.data.length, context.nowMs);
     writes += built.mutations;
     let from = 0;
     const proposed = bundle.flatMap((request, i) => {

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { ShardSize } from '../../core/balance/shard-load.ts';
 import type { ConfState, Entry } from '../../core/raft/model/types.ts';
 import type { ColdFound, ColdOverlay } from '../../core/statemachine/reads/cold-overlay.ts';
 import type { ColdQuery } from '../../ports/cold-tier.ts';
@@ -16,6 +17,8 @@ export interface BuiltEntry {
   readonly areAboutLinks: readonly boolean[];
   /** Number of mutations: each link of a batch counts. */
   readonly mutations: number;
+  /** The routing key of each client write, by which the load of a shard is measured. */
+  readonly routingKeys?: readonly Uint8Array[];
 }
 
 /** The state of the leader when it builds an entry. */
@@ -56,6 +59,8 @@ export interface Machine {
   /** True when replicas may have read leases, so that changes must be released. */
   readonly hasLeases: boolean;
   status(): MachineStatus;
+  /** Only shards have a size. */
+  size?(): ShardSize;
   /** Returns whether a write may cost far more to apply than its bytes say. */
   isHeavyRequest(payload: Uint8Array): boolean;
   /** Returns whether an entry has such a write. */

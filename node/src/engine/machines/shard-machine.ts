@@ -2,6 +2,7 @@
 import { assert } from '@shortlink/common/assert.ts';
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { leaseLevel, recordLevel, streamLevel } from '@shortlink/common/levels.ts';
+import type { ShardSize } from '../../core/balance/shard-load.ts';
 import type { ShardInfo } from '../../core/cluster/cluster-map.ts';
 import type { ConfState } from '../../core/raft/model/types.ts';
 import { applyEntry } from '../../core/statemachine/apply.ts';
@@ -24,6 +25,7 @@ import { decodeReadOp, encodeReadResult } from '../../core/statemachine/reads/re
 import { linkBeside } from '../../core/statemachine/reads/table.ts';
 import type { CommandResult } from '../../core/statemachine/results/command-result.ts';
 import { encodeResult } from '../../core/statemachine/results/result-codec.ts';
+import { mutationsOf, writtenKeys } from '../../core/statemachine/routing.ts';
 import {
   firstGeneration,
   generationRangesThrough,
@@ -60,6 +62,7 @@ import type {
   Refuse,
 } from './machine.ts';
 import { ShardHousekeeping } from './shard-housekeeping.ts';
+import { SizeGauge } from './size-gauge.ts';
 
 export interface ShardMachineOptions {
   readonly kv: KvEngine;
@@ -101,12 +104,14 @@ export class ShardMachine implements Machine {
   /** Link codes whose rows the last `apply` wrote, in any generation. */
   #touchedCodes: Uint8Array[] = [];
   readonly #housekeeping: ShardHousekeeping;
+  readonly #size: SizeGauge;
   /** The store has the rows of all entries up to this index. */
   #writtenIndex: number;
 
   constructor(options: ShardMachineOptions) {
     this.#options = options;
     this.#reader = stateReader(options.kv);
+    this.#size = new SizeGauge(this.#reader, options.scope);
     this.#housekeeping = new ShardHousekeeping({
       ...options,
       reader: this.#reader,
@@ -151,6 +156,10 @@ export class ShardMachine implements Machine {
     return { revision, timeMs, stateHash, generations: generations.map(({ id, rows }) => ({ id, rows })) };
   }
 
+  size(): ShardSize {
+    return this.#size.of(this.#state);
+  }
+
   isHeavyRequest(payload: Uint8Array): boolean {
     const areHeavy = decodeRequest(payload, isHeavyCommand);
     return typeof areHeavy !== 'string' && areHeavy.includes(true);
@@ -178,7 +187,7 @@ export class ShardMachine implements Machine {
     const content = { ...time, commands: this.#withOwners(actedAt(this.#state.level, commands)) };
     const mutations = commands.reduce((sum, command) => sum + mutationsOf(command), 0);
     const areAboutLinks = asked.map((list) => singleCommands(list).some(({ type }) => type.endsWith('Link')));
-    return { data: encodeEntry(content), counts, areAboutLinks, mutations };
+    return { data: encodeEntry(content), counts, areAboutLinks, mutations, routingKeys: commands.flatMap(writtenKeys) };
   }
 
   /** Adds who had the links that the commands may change or remove: their tombstones do not say it. */
@@ -385,10 +394,4 @@ function prepareRequests(
     return 0;
   });
   return { commands, counts };
-}
-
-function mutationsOf(command: Command): number {
-  if (command.type === 'createLinks') return command.count;
-  if (command.type === 'atomicChange') return command.parts.length;
-  return command.type === 'kvWrites' ? command.operations.length : 1;
 }

@@ -26,6 +26,6 @@ it('a replica that has entries has not caught up either while it waits for a sna
   await leaveBehind(cluster, leader, follower);
   const snapshots = new HeldSnapshots(cluster);
   await cluster.until('the snapshot', () => snapshots.opened > 0);
-  const group = { shard: 1, planned: [], observed: observe(replicaAt(cluster, leader)) };
+  const group = { shard: 1, planned: [], observed: observe(replicaAt(cluster, leader), 0) };
   expect(isCaughtUp(group, replicaAt(cluster, follower).replicaId)).toBe(false);
 });

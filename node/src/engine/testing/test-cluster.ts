@@ -2,6 +2,7 @@
 import { newestLevel } from '@shortlink/common/levels.ts';
 import { FakeDisk, FakePlatter } from '../../../sim/disk/disk.ts';
 import { SimStore } from '../../../sim/disk/sim-store.ts';
+import { testBalancing } from '../../core/balance/testing/settings.ts';
 import type { ChunkCopies } from '../../ports/chunk-peers.ts';
 import type { CancelTimer } from '../../ports/clock.ts';
 import { noColdTier } from '../../ports/cold-tier.ts';
@@ -38,6 +39,7 @@ export const testConfig: Omit<EngineConfig, 'name' | 'addresses' | 'initialNodes
     maxInflightBytes: 1024 * 1024,
   },
   ring: { suspectAfterMs: 5_000, downAfterMs: 15_000, outAfterMs: 600_000, brakePercent: 34 },
+  balancing: testBalancing,
   maxHotBytes: undefined,
   drainUploadMs: 0,
   removalNoticeMs: 0,

@@ -25,6 +25,7 @@ export class FakeGroups {
   /** Nodes whose replicas do not answer their leaders, although the nodes count as ALIVE. */
   readonly stalled = new Set<NodeId>();
   brake: string | undefined;
+  weights: ReadonlyMap<number, number> = new Map();
 
   constructor(state: MetaState) {
     this.state = state;
@@ -101,7 +102,8 @@ export class FakeGroups {
   }
 
   plan(): readonly PlannedAction[] {
-    return planMembership(this.map, this.observe(), this.liveness(), { paused: new Set(), full: this.full });
+    const { full, weights } = this;
+    return planMembership(this.map, this.observe(), this.liveness(), { paused: new Set(), full, weights });
   }
 
   act(action: MembershipAction): void {

@@ -140,7 +140,16 @@ it('finds the copy of a holder behind those that have left the cluster', async (
 it('waits for two holders at most, so that time is left for the object store', async () => {
   const { lookUp, asked } = newLibrary({ holders: ['slow1', 'gone', 'slow2', 'slow3'] });
   expect(await lookUp(rowOf(0).key)).toMatchObject({ value: rowOf(0).value, tiers: ['store', 'store'] });
-  expect(new Set(asked)).toEqual(new Set(['slow1', 'gone', 'slow2']));
+  // Two for the tail, and two for the block.
+  expect(asked.filter((node) => node.startsWith('slow'))).toHaveLength(4);
+});
+
+it('spreads the reads of a chunk over its holders', async () => {
+  const { lookUp, copies, asked } = newLibrary({ holders: ['a', 'self', 'b', 'c'], diskCacheBytes: 0 });
+  copies.files.set(name, built.bytes);
+  for (let i = 0; i < 60; i++) await lookUp(rowOf(Math.floor((i * links.length) / 60)).key);
+  const shares = ['a', 'b', 'c'].map((node) => asked.filter((one) => one === node).length / asked.length);
+  expect(Math.min(...shares)).toBeGreaterThan(0.1);
 });
 
 describe('the cache on disk', () => {

@@ -133,7 +133,8 @@ export class ChunkLibrary {
       if (local !== undefined) return counted('local', local);
       const kept = await diskCache?.read(name, offset, length);
       if (kept !== undefined) return counted('cache', kept);
-      const near = mayHaveCopies ? await readFromHolders({ peers, others }, { name, offset, length }) : undefined;
+      const spread = { peers, others: rotated(others, offset) };
+      const near = mayHaveCopies ? await readFromHolders(spread, { name, offset, length }) : undefined;
       // An object that is cut off fails before it gives any.
       if (near === undefined) asked.add('store');
       const bytes = near ?? (await remote.read(offset, length));
@@ -142,6 +143,12 @@ export class ChunkLibrary {
     };
     return { read };
   }
+}
+
+/** Spreads the blocks of a chunk over its holders. Each block has one preferred holder, whose page cache then has it. */
+function rotated(holders: readonly NodeId[], offset: number): readonly NodeId[] {
+  const first = offset % Math.max(1, holders.length);
+  return [...holders.slice(first), ...holders.slice(0, first)];
 }
 
 /** A source that cannot answer makes the request unavailable. It never means that the row does not exist. */

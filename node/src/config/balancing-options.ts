@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { OptionTable } from '@shortlink/common/options.ts';
+
+const gib = 2 ** 30;
+const minuteMs = 60 * 1000;
+const dayMs = 24 * 60 * minuteMs;
+
+/** Options of the balancer. The values of the meta group leader apply, so set the same ones on every node. */
+export const balancingOptions = {
+  'balancing.splits': {
+    kind: 'enum',
+    values: ['manual', 'auto'],
+    default: 'manual',
+    help:
+      'With auto, shards split by size and write load, and merge again when they are small and quiet. With manual, ' +
+      'only "shard split" and "shard merge" change them. Requires feature level 4.',
+  },
+  'balancing.splitSizeBytes': {
+    kind: 'bytes',
+    default: 2 * gib,
+    min: 64 * 1024,
+    max: 1024 * gib,
+    help: 'Split a shard automatically when its hot rows and chunks together exceed this size.',
+  },
+  'balancing.splitWrites': {
+    kind: 'int',
+    default: 3000,
+    min: 30,
+    max: 1_000_000,
+    unit: 'writes/s',
+    help:
+      'Split a shard automatically when its load exceeds this rate for two windows. Every 4 KiB written count as one ' +
+      'more write. Leaders and replicas move by load from a thirtieth of this rate on.',
+  },
+  'balancing.splitKeys': {
+    kind: 'bool',
+    default: false,
+    help:
+      'Allow automatic splits between the keys of the key-value API. A batch or transaction whose keys are then in ' +
+      'different shards is rejected.',
+  },
+  'balancing.maxShards': {
+    kind: 'int',
+    default: 64,
+    min: 1,
+    max: 1024,
+    help: 'Stop splitting automatically at this number of shards, or at 8 shards per node if that is fewer.',
+  },
+  'balancing.windowMs': {
+    kind: 'durationMs',
+    default: 5 * minuteMs,
+    min: 1000,
+    max: dayMs,
+    help: 'Period over which the load of a shard is averaged. Placement uses the highest average of 12 windows.',
+  },
+  'balancing.mergeAfterMs': {
+    kind: 'durationMs',
+    default: 7 * dayMs,
+    min: 1000,
+    max: 365 * dayMs,
+    help: 'How long two shards must be small and quiet before an automatic split between them is merged again.',
+  },
+} as const satisfies OptionTable;

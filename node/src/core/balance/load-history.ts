@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+// Remembers the load of each shard on the meta group leader, and provides the hysteresis of the balancer. A shard is
+// placed by its peak load, so load that alternates between shards moves each of them once at most. Windows in which the
+// whole cluster is idle do not age the peaks, so a quiet night moves nothing. This state is not replicated: a new meta
+// group leader starts from the current averages, which only delays splits and merges.
+import type { ShardId } from '@shortlink/common/ids.ts';
+import { loadOf, sizeOf } from './shard-load.ts';
+import type { BalancingSettings, ShardLoad } from './shard-load.ts';
+
+export interface ShardTrend {
+  readonly sizeBytes: number;
+  /** The latest average over a whole window, in writes per second. */
+  readonly load: number;
+  /** How long that average has exceeded `splitWrites`; undefined if it does not. */
+  readonly overloadedMs: number | undefined;
+  /** How long it has been low enough for a merge. */
+  readonly quietMs: number;
+}
+
+interface Entry {
+  sizeBytes: number;
+  load: number;
+  /** The highest load in each recent window, newest first. */
+  peaks: number[];
+  overloadedSinceMs: number | undefined;
+  quietSinceMs: number;
+}
+
+const peakWindows = 12;
+/** A shard at the split threshold weighs this much more than an idle one. */
+const weightAtSplit = 30;
+/** Two quiet shards together have at most a quarter of the load that splits one. */
+const quietShare = 1 / 8;
+
+export class LoadHistory {
+  readonly #settings: Pick<BalancingSettings, 'splitWrites' | 'windowMs'>;
+  readonly #entries = new Map<ShardId, Entry>();
+  #windowStartMs: number | undefined;
+
+  constructor(settings: Pick<BalancingSettings, 'splitWrites' | 'windowMs'>) {
+    this.#settings = settings;
+  }
+
+  /** Records one round of reports. It must list every shard, with undefined for those that did not report. */
+  record(reports: ReadonlyMap<ShardId, ShardLoad | undefined>, nowMs: number): void {
+    for (const shard of this.#entries.keys()) if (!reports.has(shard)) this.#entries.delete(shard);
+    this.#advance(nowMs);
+    for (const [shard, report] of reports) if (report !== undefined) this.#recordShard(shard, report, nowMs);
+  }
+
+  /** Returns the weight by which each shard is placed: 1 plus its peak load. */
+  weights(): ReadonlyMap<ShardId, number> {
+    return new Map([...this.#entries].map(([shard, { peaks }]) => [shard, 1 + this.#units(Math.max(0, ...peaks))]));
+  }
+
+  trends(nowMs: number): ReadonlyMap<ShardId, ShardTrend> {
+    const trendOf = ({ sizeBytes, load, overloadedSinceMs, quietSinceMs }: Entry): ShardTrend => ({
+      sizeBytes,
+      load,
+      overloadedMs: overloadedSinceMs === undefined ? undefined : nowMs - overloadedSinceMs,
+      quietMs: nowMs - quietSinceMs,
+    });
+    return new Map([...this.#entries].map(([shard, entry]) => [shard, trendOf(entry)]));
+  }
+
+  #recordShard(shard: ShardId, report: ShardLoad, nowMs: number): void {
+    const { splitWrites } = this.#settings;
+    const entry = this.#entries.get(shard) ?? {
+      sizeBytes: 0,
+      load: 0,
+      peaks: [],
+      overloadedSinceMs: undefined,
+      quietSinceMs: nowMs,
+    };
+    this.#entries.set(shard, entry);
+    entry.sizeBytes = sizeOf(report);
+    // After a leader change, the load of the previous leader stays in effect, so a move counts at once.
+    if (report.isComplete) entry.load = loadOf(report);
+    entry.peaks[0] = Math.max(entry.peaks[0] ?? 0, entry.load);
+    entry.overloadedSinceMs = entry.load > splitWrites ? (entry.overloadedSinceMs ?? nowMs) : undefined;
+    if (Math.max(entry.load, loadOf(report)) > quietShare * splitWrites) entry.quietSinceMs = nowMs;
+  }
+
+  #advance(nowMs: number): void {
+    this.#windowStartMs ??= nowMs;
+    if (nowMs - this.#windowStartMs < this.#settings.windowMs) return;
+    this.#windowStartMs = nowMs;
+    const entries = [...this.#entries.values()];
+    if (entries.every(({ load }) => this.#units(load) === 0)) return;
+    for (const entry of entries) entry.peaks = [0, ...entry.peaks.slice(0, peakWindows)];
+  }
+
+  /** Rounds down, so that shards with little load are balanced by their number. */
+  #units(load: number): number {
+    return Math.floor((load * weightAtSplit) / this.#settings.splitWrites);
+  }
+}

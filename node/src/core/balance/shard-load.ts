@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+// Defines the size and load that a shard's leader reports, and the settings by which the balancer judges them.
+
+export interface BalancingSettings {
+  readonly splits: 'manual' | 'auto';
+  readonly splitSizeBytes: number;
+  readonly splitWrites: number;
+  readonly splitKeys: boolean;
+  readonly maxShards: number;
+  readonly windowMs: number;
+  readonly mergeAfterMs: number;
+}
+
+export interface ShardSize {
+  readonly hotBytes: number;
+  readonly chunkBytes: number;
+}
+
+/** Averages over the last window, or over the current leadership if that is shorter. */
+export interface WriteRates {
+  /** Each link, key, append and counter of a batch is one write. */
+  readonly writesPerSecond: number;
+  readonly bytesPerSecond: number;
+  /** False until the leader has measured for a whole window. */
+  readonly isComplete: boolean;
+}
+
+export type ShardLoad = ShardSize & WriteRates;
+
+/** Replicating this many bytes costs about as much as one small write. */
+const bytesPerWrite = 4096;
+
+/** Combines both rates into one, in writes per second. */
+export function loadOf({ writesPerSecond, bytesPerSecond }: WriteRates): number {
+  return writesPerSecond + bytesPerSecond / bytesPerWrite;
+}
+
+export function sizeOf({ hotBytes, chunkBytes }: ShardSize): number {
+  return hotBytes + chunkBytes;
+}
