@@ -11,6 +11,7 @@ export const tags = {
   keys: 'An ordered key-value store.',
   changes: 'Transactions over a link, a key and streams.',
   streams: 'Streams and their messages. Use the live listener to subscribe to them.',
+  series: 'Counters and time series.',
   access: 'API keys and browser sessions.',
   tokens: 'Short-lived signed tokens.',
   cluster: 'Nodes, shards and replicas.',
@@ -31,7 +32,7 @@ export interface Operation<
   Output extends z.ZodType = z.ZodType,
 > {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
-  /** `{code}`, `{key}` and `{stream}` may contain slashes. Other parameters match one segment, up to a colon. */
+  /** `{code}`, `{key}`, `{series}` and `{stream}` may contain slashes. Other parameters match one segment, up to a colon. */
   readonly path: string;
   readonly tag: keyof typeof tags;
   readonly summary: string;
@@ -57,6 +58,8 @@ export interface Operation<
   permissions?(input: Input<P, Body>): readonly Permission[];
   /** Marks a POST that is safe to repeat without an idempotency key. */
   readonly isIdempotent?: true;
+  /** An idempotency key changes the behaviour, so clients do not generate one, and do not retry without one. */
+  readonly isKeyExplicit?: true;
 }
 
 /** Operations by operation ID. */

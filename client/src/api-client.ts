@@ -12,6 +12,8 @@ export interface ApiRequest {
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body?: string;
+  /** Repeating the request would repeat its effect, so it may be retried only after a definite rejection. */
+  readonly isAtMostOnce?: boolean;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -28,15 +30,16 @@ export function apiMethods(send: (request: ApiRequest) => Promise<unknown>): Met
   return Object.fromEntries(methods) as Methods;
 }
 
-function requestOf({ method, path, hasIdempotencyKey }: Route, input: Input): ApiRequest {
+function requestOf({ method, path, hasIdempotencyKey, isKeyExplicit }: Route, input: Input): ApiRequest {
   const { body, idempotencyKey, ifRevision, ifAbsent, consistency = 'linearizable', ...parameters } = input;
   const headers: Record<string, string> = {};
+  const isAtMostOnce = isKeyExplicit === true && idempotencyKey === undefined;
   // Every attempt carries the same key, so a retry after a lost response has no second effect.
-  if (hasIdempotencyKey) headers['idempotency-key'] = idempotencyKey ?? randomId();
+  if (hasIdempotencyKey && !isAtMostOnce) headers['idempotency-key'] = idempotencyKey ?? randomId();
   if (ifRevision !== undefined) headers['if-match'] = `"${ifRevision}"`;
   if (ifAbsent === true) headers['if-none-match'] = '*';
   if (consistency !== 'linearizable') headers['x-shortlink-consistency'] = consistency;
-  const request = { method, path: expand(path, parameters), headers };
+  const request = { method, path: expand(path, parameters), headers, ...(isAtMostOnce && { isAtMostOnce }) };
   if (body === undefined) return request;
   return { ...request, headers: { 'content-type': 'application/json', ...headers }, body: JSON.stringify(body) };
 }

@@ -5,11 +5,13 @@ export interface Route {
   readonly method: string;
   readonly path: string;
   readonly hasIdempotencyKey: boolean;
+  /** The key is sent only if the caller supplies one. */
+  readonly isKeyExplicit?: boolean;
 }
 
 /** Inputs that are sent as request headers. */
 export interface HeaderOptions {
-  /** Generated if omitted. Set it to make a retry safe across calls or restarts. */
+  /** Generated if omitted, except for `addToSeries`. Set it to make a retry safe across calls or restarts. */
   readonly idempotencyKey?: string | undefined;
   /** Rejects the request unless the resource has this revision. */
   readonly ifRevision?: number | undefined;

@@ -188,6 +188,33 @@ export interface Methods {
     readonly number: number;
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
   }, options?: CallOptions) => Promise<void>;
+  /** Add to the sums of a series. The first addition creates the series. Without an idempotency key, the node buffers the addition even if it has no quorum, and repeating the request adds again. With a key, the addition is committed directly and can be retried safely. */
+  readonly addToSeries: (input: {
+    /** The series name. It may contain slashes. */
+    readonly series: string;
+    readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
+    readonly body: Loose<SeriesAddition>;
+  }, options?: CallOptions) => Promise<SeriesAdded>;
+  /** Get the totals of a series, or a time range. Includes the additions that this node has buffered. A series without additions is empty. A range spans at most 2000 buckets, which are aligned to UTC. */
+  readonly getSeries: (input: {
+    /** The series name. It may contain slashes. */
+    readonly series: string;
+    /** The bucket size. Omit it to get only the totals. */
+    readonly resolution?: "minute" | "hour" | "day" | undefined;
+    /** The start of the range. Defaults to 60 minutes, 24 hours or 30 days before its end. */
+    readonly from?: string | undefined;
+    /** The exclusive end of the range. Defaults to the end of the current bucket. */
+    readonly to?: string | undefined;
+  }, options?: CallOptions) => Promise<Series>;
+  /** Set the retention of a series. It also applies to existing buckets. The totals never expire. */
+  readonly configureSeries: (input: {
+    /** The series name. It may contain slashes. */
+    readonly series: string;
+    readonly body: Loose<SeriesRetention>;
+  }, options?: CallOptions) => Promise<{
+    /** How long a bucket is retained after its end; 0 means no limit. */
+    readonly keepSeconds: number;
+  }>;
   /** Issue a signed token. Signed tokens are meant for browsers. Every node accepts them, and none stores them. */
   readonly issueToken: (input: {
     readonly body: Loose<NewToken>;
@@ -900,6 +927,42 @@ export interface SearchPage {
   readonly nextCursor?: string;
   /** False if the search index is being built, is behind a shard, or has exceeded its size limit. */
   readonly complete: boolean;
+}
+
+export interface Series {
+  readonly name: string;
+  /** The sums of all additions, regardless of the range and the retention. */
+  readonly totals: Readonly<Record<string, number>>;
+  /** The buckets in the range that have additions, in time order. Present if a resolution is given. */
+  readonly buckets?: ReadonlyArray<{
+    readonly start: string;
+    readonly sums: Readonly<Record<string, number>>;
+  }>;
+  /** How long a bucket is retained after its end; 0 means no limit. */
+  readonly keepSeconds: number;
+  /** Whether additions may be missing because part of the cluster is unreachable. */
+  readonly partial: boolean;
+  /** nodeUnreachable: an unreachable node may hold buffered additions. stale: the values come from a replica without a quorum. pendingOnly: no stored values could be read, so only this node’s buffered additions are included. */
+  readonly partialReason?: "nodeUnreachable" | "stale" | "pendingOnly";
+}
+
+export interface SeriesAdded {
+  /** buffered: the node holds the addition in memory and will commit it, so do not send it again. committed: the addition is durable on a quorum. */
+  readonly state: "buffered" | "committed";
+}
+
+export interface SeriesAddition {
+  /** Positive or negative integer amounts, by the name of the sum. */
+  readonly sums: Readonly<Record<string, number>>;
+  /** Selects the buckets. Defaults to the current time. */
+  readonly time?: string;
+  /** Flushes immediately, and waits up to 3 seconds for the commit. */
+  readonly wait?: boolean;
+}
+
+export interface SeriesRetention {
+  /** How long a bucket is retained after its end; 0 means no limit. */
+  readonly keepSeconds: number;
 }
 
 export interface Session {

@@ -37,6 +37,13 @@ export function isFinal(error: unknown): boolean {
   return error instanceof UsageError || (error instanceof ShortlinkError && !error.isRetryable);
 }
 
+/** Whether a failed request was certainly not executed: the connection was refused, or a node rejected it. */
+export function hadNoEffect(error: unknown): boolean {
+  if (error instanceof ShortlinkError) return ['overloaded', 'unauthenticated', 'unavailable'].includes(error.kind);
+  const cause: unknown = error instanceof TypeError ? error.cause : undefined;
+  return cause instanceof Error && 'code' in cause && cause.code === 'ECONNREFUSED';
+}
+
 /** Whether a status, possibly from a proxy, indicates a temporary failure. */
 export function isTransient(status: number): boolean {
   return status >= 500 || status === 408 || status === 429;

@@ -9,7 +9,7 @@ import { apiMethods } from './api-client.ts';
 import type { Methods } from './api.gen.ts';
 import { CallToken } from './call-token.ts';
 import type { TokenSource } from './call-token.ts';
-import { errorOf, isTransient, ShortlinkError, UsageError, webPageError } from './errors.ts';
+import { errorOf, hadNoEffect, isTransient, ShortlinkError, UsageError, webPageError } from './errors.ts';
 
 export interface ConnectOptions {
   /** Base URLs of nodes or of a proxy in front of them, such as `https://example.com/shortlink`. */
@@ -43,6 +43,8 @@ export interface Request {
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
+  /** Retry only after a definite rejection. */
+  readonly isAtMostOnce?: boolean;
   /** Send the request to the live port, which serves watches and streams. */
   readonly isLive?: boolean;
   readonly signal?: AbortSignal | undefined;
@@ -127,7 +129,7 @@ export class Transport {
     return leastMs;
   }
 
-  /** Retries until a node has sent a complete response or the deadline passes. The request must be idempotent. */
+  /** Retries until a node has sent a complete response or the deadline passes. */
   async ask(request: Request, patience: Patience = {}): Promise<Response> {
     const { endMs = performance.now() + this.timeoutMs, silenceMs = defaultSilenceMs } = patience;
     const token = this.newToken();
@@ -144,6 +146,7 @@ export class Transport {
         if (request.signal?.aborted === true && endMs === Infinity) throw error;
         // Fail over even if this call gives up, so that the next call avoids the node.
         this.change(turn);
+        if (request.isAtMostOnce === true && !hadNoEffect(error)) throw error;
         const pause = pauseMs(attempt);
         // Give up immediately if Retry-After exceeds the deadline, for example when a disk is full.
         const leastMs = error instanceof ShortlinkError ? (error.retryAfterMs ?? 0) : 0;

@@ -21,6 +21,14 @@ export const limits = {
   historyMaxVersions: 20,
   recordIdMaxBytes: 512,
   recordValueMaxBytes: 64 * 1024,
+  seriesNameMaxBytes: 255,
+  sumNameMaxBytes: 64,
+  /** Distinct names in the totals, and in each bucket, of a series that clients write. */
+  seriesMaxSums: 100,
+  /** The same limit for internal series. */
+  rowMaxSums: 1000,
+  /** Buckets that one read of a series may span. */
+  seriesRangeMaxBuckets: 2000,
   kvKeyMaxBytes: 4096,
   kvValueMaxBytes: 1024 * 1024,
   kvBatchMaxOperations: 1000,

@@ -13,6 +13,7 @@ import type { Config } from './config/options.ts';
 import { loadConsoleBundle } from './servers/console/console-bundle.ts';
 import { ConsoleSite, shortUrlBase } from './servers/console/console-site.ts';
 import { checkFree } from './servers/shared/listen.ts';
+import type { CountBuffer } from './services/counters/count-buffer.ts';
 import type { StreamJanitor } from './services/streams/maintenance/stream-janitor.ts';
 import type { LocalMetrics } from './telemetry/local-metrics.ts';
 import type { MetricsHub } from './telemetry/metrics-hub.ts';
@@ -46,6 +47,8 @@ export interface ListenerDependencies {
 
 /** The listeners of clients: the HTTP API and the gRPC API on the main thread, redirects and watches on threads of their own. */
 export class ClientListeners {
+  /** Additions to series that clients have sent. A graceful shutdown flushes them. */
+  readonly counts: CountBuffer;
   readonly #config: Config;
   readonly #apis: readonly ListeningApi[];
   readonly #startWorkers: () => readonly ListenerWorker[];
@@ -58,12 +61,18 @@ export class ClientListeners {
   constructor(config: Config, dependencies: ListenerDependencies) {
     const { access, engine, shares, chunks, metrics, isReady, onError } = dependencies;
     this.#search = prepareSearch(config, dependencies);
-    const services = newServices(config, shares, {
-      engine: engine.connect(),
-      coldTier: chunks?.connect(),
-      maintenance: chunks?.connectMaintenance(),
-      search: this.#search?.query,
-    });
+    const services = newServices(
+      config,
+      shares,
+      {
+        engine: engine.connect(),
+        coldTier: chunks?.connect(),
+        maintenance: chunks?.connectMaintenance(),
+        search: this.#search?.query,
+      },
+      metrics,
+    );
+    this.counts = services.counts;
     access.attach(services);
     this.#config = config;
     this.#startWorkers = () => startWorkers(config, dependencies);

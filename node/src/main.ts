@@ -139,7 +139,7 @@ async function runUnfenced(config: Config, shared: ProcessParts, reasons: StopRe
   logger.info({ nodeId, version }, 'node started');
 
   await stop;
-  await shutDown(config, reasons, { ops, engine, listeners, parts, logger, onFatal });
+  await shutDown(config, reasons, { ops, engine, listeners, counts: listeners.counts, parts, logger, onFatal });
 }
 
 /** Probes and metrics must work when clients have taken all connections. @returns a function that ends the limit */

@@ -19,6 +19,7 @@ function stop(shutdown: Readonly<Record<string, number>>, parts = new AsyncDispo
     ops: idle,
     engine,
     listeners: idle,
+    counts: { beginShutdown: () => {}, close: async () => 0 },
     parts,
     logger: pino({ level: 'silent' }),
     onFatal: (message) => void fatal.push(message),

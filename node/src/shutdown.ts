@@ -5,11 +5,13 @@ import type { Logger } from 'pino';
 import type { ClientListeners } from './client-listeners.ts';
 import type { Config } from './config/options.ts';
 import type { OpsServer } from './servers/ops-server.ts';
+import type { CountBuffer } from './services/counters/count-buffer.ts';
 import type { EngineWorker } from './threads/engine-worker.ts';
 
 /** Parts of shutdown.timeoutMs, which bounds everything after shutdown.lameDuckMs. */
 const handOverMs = 2000;
 const closeConnectionsMs = 5000;
+const flushCountsMs = 2000;
 
 /**
  * Resolves on SIGTERM or SIGINT. Each is caught once only: when it comes again, Node.js ends the process at once, as it
@@ -34,6 +36,7 @@ export interface RunningNode {
   readonly ops: Pick<OpsServer, 'drain'>;
   readonly engine: Pick<EngineWorker, 'drain'>;
   readonly listeners: Pick<ClientListeners, 'drain'>;
+  readonly counts: Pick<CountBuffer, 'beginShutdown' | 'close'>;
   /** Everything that was started. Disposing it stops the parts in the reverse order of their start. */
   readonly parts: AsyncDisposableStack;
   readonly logger: Logger;
@@ -42,7 +45,7 @@ export interface RunningNode {
 
 /** Stops a node in order, as docs/operations/hosts.md describes it. */
 export async function shutDown(config: Config, { signal, fenced }: StopReasons, node: RunningNode): Promise<void> {
-  const { ops, engine, listeners, parts, logger, onFatal } = node;
+  const { ops, engine, listeners, counts, parts, logger, onFatal } = node;
   await ops.drain();
   // Only failing readiness probes tell the load balancers of a fence, so a fenced node serves until they have noticed.
   // The sender of a signal has told load balancers before.
@@ -51,10 +54,13 @@ export async function shutDown(config: Config, { signal, fenced }: StopReasons, 
     fenced.then(async () => sleep(config.cluster.removalNoticeMs, undefined, { ref: false })),
   ]);
   logger.info({}, 'node stopping');
+  counts.beginShutdown();
   await sleep(config.shutdown.lameDuckMs);
   setTimeout(() => onFatal('graceful shutdown timed out'), config.shutdown.timeoutMs).unref();
   await engine.drain(handOverMs);
   await within(closeConnectionsMs, listeners.drain());
+  const unconfirmed = await counts.close(flushCountsMs);
+  if (unconfirmed > 0) logger.warn({ unconfirmed }, 'buffered additions to series were not confirmed and may be lost');
   await parts.disposeAsync();
   logger.info({}, 'node stopped');
 }

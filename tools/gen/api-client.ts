@@ -21,8 +21,9 @@ export function apiClientFiles(): readonly Generated[] {
         ? `export type ${name} = ${typeOf(schema)};`
         : `export interface ${name} ${typeOf(schema)}`,
     );
-  const routes = callable.map(([id, { method, path, headers = [] }]) => {
-    return `${id}: { method: '${method}', path: '${path}', hasIdempotencyKey: ${headers.includes('idempotencyKey')} },`;
+  const routes = callable.map(([id, { method, path, headers = [], isKeyExplicit }]) => {
+    const explicit = isKeyExplicit === true ? ', isKeyExplicit: true' : '';
+    return `${id}: { method: '${method}', path: '${path}', hasIdempotencyKey: ${headers.includes('idempotencyKey')}${explicit} },`;
   });
   const declarations = [
     `${head}\nimport type { CallOptions, HeaderOptions, Loose } from './api-route.ts';`,
@@ -64,6 +65,9 @@ function typeOf(schema: JsonSchema): string {
   if (typeof type !== 'string') return type.map((one) => typeOf({ ...schema, type: one })).join(' | ');
   if (type === 'array') return `ReadonlyArray<${typeOf(items)}>`;
   if (type !== 'object') return type === 'integer' ? 'number' : type;
+  const valueSchema = schema['additionalProperties'];
+  if (schema.properties === undefined && typeof valueSchema === 'object' && valueSchema !== null)
+    return `Readonly<Record<string, ${typeOf(valueSchema as JsonSchema)}>>`;
   const fields = Object.entries(properties).map(([name, field]) =>
     documented(field.description, `readonly ${name}${required.includes(name) ? '' : '?'}: ${typeOf(field)};`),
   );

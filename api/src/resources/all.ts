@@ -9,6 +9,7 @@ import { keyOperations } from './keys.ts';
 import { linkHistoryOperations } from './link-history.ts';
 import { linkOperations } from './links.ts';
 import { searchOperations } from './search.ts';
+import { seriesOperations } from './series.ts';
 import { streamOperations } from './streams.ts';
 import { tokenOperations } from './tokens.ts';
 
@@ -20,6 +21,7 @@ export const operations = {
   ...keyOperations,
   ...changeOperations,
   ...streamOperations,
+  ...seriesOperations,
   ...tokenOperations,
   ...apiKeyOperations,
   ...sessionOperations,

@@ -23,6 +23,7 @@ import { nodeCommand } from './commands/node.ts';
 import { objectStoreCheckCommand } from './commands/object-store.ts';
 import { removeNodeCommand } from './commands/remove-node.ts';
 import { ringHasten, ringHold, ringRelease, ringStatus } from './commands/ring.ts';
+import { seriesAdd, seriesConfigure, seriesGet } from './commands/series.ts';
 import { shardTrustCommand } from './commands/shard-trust.ts';
 import { shardUploadCommand } from './commands/shard-upload.ts';
 import { streamFollow } from './commands/stream-follow.ts';
@@ -62,6 +63,9 @@ export const shortlink: Program = {
     streamTrim,
     streamConfigure,
     streamDelete,
+    seriesAdd,
+    seriesGet,
+    seriesConfigure,
     apiKeyCreate,
     apiKeyList,
     apiKeyExpire,

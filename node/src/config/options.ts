@@ -5,6 +5,7 @@ import { checkListenAddress, checkNamedAddress, checkOptionalAddress, checkReach
 import { authOptions } from './auth-options.ts';
 import { balancingOptions } from './balancing-options.ts';
 import { chunkOptions } from './chunk-options.ts';
+import { counterOptions } from './counter-options.ts';
 import { linkOptions } from './link-options.ts';
 import { liveOptions } from './live-options.ts';
 import { nodeOptions } from './node-options.ts';
@@ -293,6 +294,7 @@ export const options = {
   ...chunkOptions,
   ...streamOptions,
   ...searchOptions,
+  ...counterOptions,
 
   ...linkOptions,
   'idempotency.windowMs': {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { MetricTable } from '@shortlink/common/metric-table.ts';
 import { byteSizes, counts, secondsFine } from './buckets.ts';
+import { countMetrics } from './count-metrics.ts';
 import { requestMetrics } from './request-metrics.ts';
 import { searchMetrics } from './search-metrics.ts';
 
@@ -296,11 +297,6 @@ export const nodeMetrics = {
     labels: { result: ['committed', 'unavailable', 'overloaded', 'timeout', 'refused'] },
     help: 'Writes that this node handled as leader, by result.',
   },
-  shortlink_node_no_room_total: {
-    type: 'counter',
-    labels: { event: ['stream', 'row'], tier: ['disk', 'hot'] },
-    help: 'Writes that this node rejected as leader because a disk or the hot tier is full. Stream appends are rejected first, then link and key writes.',
-  },
   shortlink_node_read_lease: {
     type: 'gauge',
     merge: 'max',
@@ -381,6 +377,7 @@ export const nodeMetrics = {
 
   ...requestMetrics,
   ...searchMetrics,
+  ...countMetrics,
 
   shortlink_node_event_loop_delay_seconds: {
     type: 'gauge',

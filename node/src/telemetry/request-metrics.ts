@@ -89,4 +89,9 @@ export const requestMetrics = {
     type: 'counter',
     help: 'Live port connections dropped because the connection limit was reached.',
   },
+  shortlink_node_no_room_total: {
+    type: 'counter',
+    labels: { event: ['stream', 'count', 'row'], tier: ['disk', 'hot'] },
+    help: 'Writes that this node rejected as leader because a disk or the hot tier is full. Stream appends and additions to series are rejected first, then link and key writes.',
+  },
 } as const satisfies MetricTable;

@@ -30,6 +30,8 @@ const recorders: { readonly [E in EngineEvent]: (metrics: MetricsSink, times: nu
   writeRefused: (m, n) => m.add('shortlink_node_proposals_total', n, { result: 'refused' }),
   messageWithoutDisk: (m, n) => m.add('shortlink_node_no_room_total', n, { event: 'stream', tier: 'disk' }),
   messageWithoutHotTier: (m, n) => m.add('shortlink_node_no_room_total', n, { event: 'stream', tier: 'hot' }),
+  countWithoutDisk: (m, n) => m.add('shortlink_node_no_room_total', n, { event: 'count', tier: 'disk' }),
+  countWithoutHotTier: (m, n) => m.add('shortlink_node_no_room_total', n, { event: 'count', tier: 'hot' }),
   rowWithoutDisk: (m, n) => m.add('shortlink_node_no_room_total', n, { event: 'row', tier: 'disk' }),
   rowWithoutHotTier: (m, n) => m.add('shortlink_node_no_room_total', n, { event: 'row', tier: 'hot' }),
   readConfirmed: (m, n) => m.add('shortlink_node_read_indexes_total', n, { result: 'ok' }),

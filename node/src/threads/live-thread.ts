@@ -34,7 +34,7 @@ const watchShareOfConnections = 0.95;
 root.run(async () => {
   const access = openClientAccess(config, logger);
   parts.defer(() => access.stop());
-  const services = newServices(config, shares, { engine, coldTier, maintenance: undefined });
+  const services = newServices(config, shares, { engine, coldTier, maintenance: undefined }, metrics);
   const { watches, streams, largeMessages, streamTails: tails } = services;
   access.attach(services);
   const onError = (error: unknown): void =>

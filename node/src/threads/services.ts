@@ -20,6 +20,10 @@ import { newAdminService } from '../services/admin/nodes.ts';
 import type { AdminService } from '../services/admin/nodes.ts';
 import { newChangeService } from '../services/changes/changes.ts';
 import type { ChangeService } from '../services/changes/changes.ts';
+import { CountBuffer } from '../services/counters/count-buffer.ts';
+import { SeriesReader } from '../services/counters/series-reader.ts';
+import { newSeriesService } from '../services/counters/series.ts';
+import type { SeriesService } from '../services/counters/series.ts';
 import { newKvService } from '../services/kv/kv.ts';
 import type { KvService } from '../services/kv/kv.ts';
 import { ownHostSet, publicHosts } from '../services/links/allowed-urls.ts';
@@ -37,6 +41,7 @@ import type { StreamService } from '../services/streams/streams.ts';
 import { ShardFeeds } from '../services/watch/shard-feeds.ts';
 import { newWatchService } from '../services/watch/watches.ts';
 import type { WatchService } from '../services/watch/watches.ts';
+import type { MetricsSink } from '../telemetry/sink.ts';
 import { connectShards } from './connect-shards.ts';
 import type { ShardPorts } from './connect-shards.ts';
 import type { EngineShares } from './messages.ts';
@@ -49,6 +54,9 @@ export interface Services {
   readonly sessions: Sessions;
   readonly kv: KvService;
   readonly changes: ChangeService;
+  readonly counts: CountBuffer;
+  readonly seriesReader: SeriesReader;
+  readonly series: SeriesService;
   readonly watches: WatchService;
   readonly streams: StreamService;
   readonly largeMessages: LargeMessages;
@@ -70,7 +78,7 @@ export interface ServicePorts extends ShardPorts {
 }
 
 /** Creates the services for the thread that calls it. */
-export function newServices(config: Config, shares: EngineShares, ports: ServicePorts): Services {
+export function newServices(config: Config, shares: EngineShares, ports: ServicePorts, metrics: MetricsSink): Services {
   const { engine, shards } = connectShards(shares, ports);
   const random = new SystemRandom();
   const ownHosts = new Set(ownHostSet([...config.links.ownHosts, ...publicHosts(config.links.publicUrl)]));
@@ -101,6 +109,8 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     historyMs: config.links.historyDays * 24 * 3_600_000,
   };
   const indexes = { local: ports.search, nodes: config.search.nodes, remote: remoteSearch(engine) };
+  const counts = new CountBuffer({ ...followed, ...config.counters, metrics });
+  const seriesReader = new SeriesReader(dependencies, counts);
   return {
     links: newLinksService(dependencies, policy),
     search: newSearchService(dependencies, config.search.enabled ? newIndexRouter(dependencies, indexes) : undefined),
@@ -108,6 +118,9 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     sessions: new Sessions(dependencies),
     kv: newKvService(dependencies),
     changes: newChangeService(dependencies, policy),
+    counts,
+    seriesReader,
+    series: newSeriesService(dependencies, counts, seriesReader),
     watches: newWatchService(followed, feeds),
     streams,
     largeMessages: newLargeMessages(partsTools, streams),

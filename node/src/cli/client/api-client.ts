@@ -34,6 +34,7 @@ export function clientOf(api: Api): Methods {
 
 /** Tries the nodes in turn until one responds or the timeout expires, and returns the parsed body. @throws CliError */
 export async function sendRequest(api: Api, request: ApiRequest): Promise<unknown> {
+  if (request.isAtMostOnce === true) return sendAtMostOnce(api, request);
   const isAdminCommand = request.method === 'POST' && request.headers['idempotency-key'] === undefined;
   const reply = await callWithFailover<unknown>({
     addresses: api.endpoints,
@@ -49,6 +50,20 @@ export async function sendRequest(api: Api, request: ApiRequest): Promise<unknow
   );
 }
 
+/** Moves on to the next node only if the request was certainly not executed. @throws CliError */
+async function sendAtMostOnce(api: Api, request: ApiRequest): Promise<unknown> {
+  const signal = AbortSignal.any([AbortSignal.timeout(api.timeoutMs), ...(api.signal ? [api.signal] : [])]);
+  let failure = '';
+  for (const endpoint of api.endpoints) {
+    const reply = await attempt(api, endpoint, { ...request, signal });
+    if ('answer' in reply) return reply.answer;
+    ({ failure } = reply);
+    if (!reply.isRefused && reply.isRejected !== true)
+      throw new CliError('unavailable', `${failure}; the request may have been executed, so it was not retried`);
+  }
+  throw new CliError('unavailable', failure);
+}
+
 /** Whether a call failed because the token lacks a permission. */
 export function isForbidden(error: unknown): error is CliError {
   return error instanceof CliError && isRecord(error.cause) && error.cause['status'] === 403;
@@ -58,7 +73,7 @@ async function attempt(
   api: Api,
   endpoint: string,
   { path, headers, ...init }: ApiRequest & { readonly signal: AbortSignal },
-): Promise<{ readonly answer: unknown } | Failure> {
+): Promise<{ readonly answer: unknown } | (Failure & { readonly isRejected?: boolean })> {
   const url = `${endpoint.replace(/\/$/, '')}${path}`;
   const authorization = api.token === undefined ? {} : { authorization: `Bearer ${api.token}` };
   let response: Response;
@@ -82,7 +97,9 @@ async function attempt(
   if (ok) throw new CliError('failed', `${url} did not return JSON; check that --api points to the HTTP API`);
   const problem = problemText(body);
   const message = problem ?? `${url} responded with status ${status}`;
-  if (retriedStatuses.has(status)) return { failure: message, isRefused: false, isFromNode: problem !== undefined };
+  const isFromNode = problem !== undefined;
+  if (retriedStatuses.has(status))
+    return { failure: message, isRefused: false, isFromNode, isRejected: isFromNode && status === 503 };
   // A 404 from a proxy, or for an unknown path, says nothing about the link or node that the command names.
   if (status === 404 && (problem === undefined || textOf(body?.['type'])?.endsWith('/no-such-resource') === true))
     throw new CliError('failed', `${message}; check --api and the version of the node`);

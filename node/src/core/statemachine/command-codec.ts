@@ -32,6 +32,15 @@ export function decodeCommand(bytes: Uint8Array): Command {
 
 /** Returns whether an encoded command is heavy. Decodes it only if its type may be. @throws DecodeError */
 export function isHeavyCommand(bytes: Uint8Array): boolean {
+  return specOfEncoded(bytes)?.isHeavy !== undefined && isHeavy(decodeCommand(bytes));
+}
+
+/** Returns whether an encoded command is rejected first under overload, without decoding it. @throws DecodeError */
+export function isLowPriorityCommand(bytes: Uint8Array): boolean {
+  return specOfEncoded(bytes)?.isLowPriority === true;
+}
+
+function specOfEncoded(bytes: Uint8Array): ReturnType<typeof specOfNumber> {
   const reader = new ByteReader(bytes);
   expectVersion(reader, formatVersion, 'command');
   let number = reader.uint8();
@@ -39,7 +48,7 @@ export function isHeavyCommand(bytes: Uint8Array): boolean {
     skipActors(reader);
     number = reader.uint8();
   }
-  return specOfNumber(typeNumberOf(number))?.isHeavy !== undefined && isHeavy(decodeCommand(bytes));
+  return specOfNumber(typeNumberOf(number));
 }
 
 /** Writes the actors only if they differ from those of the command `before` it. */

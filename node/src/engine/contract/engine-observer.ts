@@ -33,6 +33,8 @@ export type EngineEvent =
   | 'writeRefused'
   | 'messageWithoutDisk'
   | 'messageWithoutHotTier'
+  | 'countWithoutDisk'
+  | 'countWithoutHotTier'
   | 'rowWithoutDisk'
   | 'rowWithoutHotTier'
   | 'readConfirmed'

@@ -23,6 +23,8 @@ export type Releases = Pick<ReplicaLeases, 'changes' | 'hasChanges' | 'isChangin
 /** Limits for requests that wait for a turn, and for their bytes. More are answered with `overloaded` at once. */
 const maxWaitingRequests = 20_000;
 const maxWaitingBytes = 32 * 1024 * 1024;
+/** Low-priority requests are rejected at this share of the limits. */
+const lowPriorityShare = 1 / 8;
 /** Requests of one turn share log entries of about this size. */
 const entryTargetBytes = 512 * 1024;
 
@@ -32,8 +34,9 @@ export class ProposalQueue {
   #waitingBytes = 0;
   readonly #pendingByIndex = new Map<number, PendingEntry>();
 
-  add(request: WriteRequest): void {
-    if (this.#waiting.length >= maxWaitingRequests || this.#waitingBytes >= maxWaitingBytes) {
+  add(request: WriteRequest, isLowPriority?: (payload: Uint8Array) => boolean): void {
+    const load = Math.max(this.#waiting.length / maxWaitingRequests, this.#waitingBytes / maxWaitingBytes);
+    if (load >= 1 || (load >= lowPriorityShare && isLowPriority?.(request.payload) === true)) {
       request.answer('overloaded', explain('too many writes are queued for this shard; retry with backoff'));
       return;
     }

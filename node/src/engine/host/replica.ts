@@ -19,6 +19,7 @@ import type { WriteRequest } from '../wire/answer.ts';
 import { Acknowledgements } from './acknowledgements.ts';
 import { FollowerSilence } from './follower-silence.ts';
 import { ProposalPace } from './proposal-pace.ts';
+import { isLowPriorityWrite } from './low-priority.ts';
 import { ProposalQueue } from './proposal-queue.ts';
 import { ReadTracker } from './read-tracker.ts';
 import { ReplicaLeases } from './replica-leases.ts';
@@ -227,7 +228,7 @@ export class Replica {
   }
 
   addWrite(request: WriteRequest): void {
-    this.proposals.add(request);
+    this.proposals.add(request, this.isMeta ? undefined : isLowPriorityWrite);
   }
 
   #confStateAfter(entry: Entry): ConfState | undefined {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Refuses writes for which a shard has no room: first messages of streams, and links and keys last.
+// Refuses writes for which a shard has no room: first stream messages and counts, and links and keys last.
 import type { GenerationSummary } from '../../core/lifecycle/view.ts';
 import { isHotTierFull, waitingGenerationsMax } from '../../core/lifecycle/when-to-seal.ts';
 import type { Addition } from '../../core/statemachine/commands/additions.ts';
@@ -18,7 +18,7 @@ export interface Fullness {
   readonly message: string;
 }
 
-/** Streams may use this part of the limits of the hot tier. The rest is for links and keys. */
+/** Streams and counts may use this part of the limits of the hot tier. The rest is for links and keys. */
 const shareOfStreams = 3 / 4;
 /** How long nobody needs to ask again: it takes a while until there is room. */
 export const fullRetryMs = 10_000;
@@ -39,18 +39,19 @@ export function fullnessFor(adds: Addition, { generations, maxHotBytes, shortage
       message: `is rejecting writes: its nodes’ disks are full (data.minFreeBytes); delete data or add disk space, and ${whenToRetry}`,
     };
   if (adds === 'rows') return undefined;
+  const what = adds === 'counts' ? 'additions to series' : 'stream appends';
   if (shortage === 'streams')
     return {
       full: 'disk',
       message:
-        'is rejecting stream appends: a node’s disk is nearly full (streams.minFreeBytes), and the remaining space ' +
+        `is rejecting ${what}: a node’s disk is nearly full (streams.minFreeBytes), and the remaining space ` +
         `is reserved for links and keys; ${whenToRetry}`,
     };
   if (maxHotBytes !== undefined && isHotTierFull(generations, maxHotBytes, shareOfStreams))
     return {
       full: 'hotTier',
       message:
-        `is rejecting stream appends: more than 75% of chunks.maxHotBytes (${maxHotBytes}) is waiting to be ` +
+        `is rejecting ${what}: more than 75% of chunks.maxHotBytes (${maxHotBytes}) is waiting to be ` +
         `uploaded, and the remainder is reserved for links and keys; ${whenToRetry}`,
     };
   return undefined;

@@ -37,6 +37,7 @@ export interface MachineOptions {
 
 const fullEvents = {
   streams: { disk: 'messageWithoutDisk', hotTier: 'messageWithoutHotTier' },
+  counts: { disk: 'countWithoutDisk', hotTier: 'countWithoutHotTier' },
   rows: { disk: 'rowWithoutDisk', hotTier: 'rowWithoutHotTier' },
 } as const;
 

@@ -6,7 +6,9 @@ import { prefixEnd } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { coversPattern, patternProblem, patternWarning } from '../../services/watch/stream-pattern.ts';
 
-const form = /^(append|read|watch|write) (code|creatorId|key|links|owner|prefix|stream)=(\S*)$/;
+const form = /^(append|read|watch|write) (code|creatorId|key|links|owner|prefix|series|stream)=(\S*)$/;
+/** Grants on these items take name patterns, and can be limited to `append`. */
+const patternItems: ReadonlySet<string | undefined> = new Set(['series', 'stream']);
 const linkItems: ReadonlySet<Permission['item']> = new Set(['code', 'creatorId', 'links', 'owner']);
 
 /** Parses a comma-separated list. Returns undefined if any grant is invalid. */
@@ -18,7 +20,8 @@ export function parseGrants(text: string): readonly Permission[] | undefined {
 /** The value may be percent-encoded. Returns undefined if the grant is invalid. */
 export function parseGrant(text: string): Permission | undefined {
   const [, action, item, encoded] = form.exec(text.trim()) ?? [];
-  if (encoded === undefined || (action === 'append' && item !== 'stream')) return undefined;
+  if (encoded === undefined || (action === 'append' && !patternItems.has(item))) return undefined;
+  if (action === 'watch' && item === 'series') return undefined;
   if ((item === 'links' && encoded !== 'all') || (item === 'owner' && encoded === '')) return undefined;
   try {
     const value = decodeURIComponent(encoded);
@@ -46,7 +49,7 @@ export function checkGrants(texts: readonly string[]): readonly Permission[] {
 /** Explains why a valid grant probably does not cover what its author intended. */
 export function grantWarning(text: string): string | undefined {
   const [grant, , item, encoded = ''] = form.exec(text.trim()) ?? [];
-  if (item === 'stream') return patternProblem(encoded) ?? patternWarning(encoded);
+  if (patternItems.has(item)) return patternProblem(encoded) ?? patternWarning(encoded);
   if (!encoded.includes('*')) return undefined;
   const instead = item === 'key' || item === 'prefix' ? 'prefix= without "*"' : 'links=all or owner=ID';
   return `"*" is not a wildcard in "${grant}"; use ${instead}, or %2A for a literal asterisk`;
@@ -84,7 +87,7 @@ function covers(grant: Permission, { item, value, end }: Permission): boolean {
   if (grant.item === 'prefix' && (item === 'key' || item === 'prefix')) return value.startsWith(grant.value);
   if (grant.item === 'prefix' && item === 'range') return value.startsWith(grant.value) && endsWithin(grant.value, end);
   if (grant.item !== item) return false;
-  return grant.value === value || (item === 'stream' && coversPattern(grant.value, value));
+  return grant.value === value || (patternItems.has(item) && coversPattern(grant.value, value));
 }
 
 /** Whether a range that starts inside the prefix also ends inside it. */

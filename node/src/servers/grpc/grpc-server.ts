@@ -14,12 +14,14 @@ import { KvService as KvContract } from '@shortlink/proto/kv.ts';
 import { LinksService as LinksContract } from '@shortlink/proto/links.ts';
 import { ServerReflection as AlphaReflection } from '@shortlink/proto/reflection-v1alpha.ts';
 import { ServerReflection } from '@shortlink/proto/reflection.ts';
+import { SeriesService as SeriesContract } from '@shortlink/proto/series.ts';
 import { StreamService as StreamsContract } from '@shortlink/proto/streams.ts';
 import { WatchService as WatchContract } from '@shortlink/proto/watch.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { ChunkService } from '../../services/admin/chunks.ts';
 import type { AdminService } from '../../services/admin/nodes.ts';
 import type { ChangeService } from '../../services/changes/changes.ts';
+import type { SeriesService } from '../../services/counters/series.ts';
 import type { KvService } from '../../services/kv/kv.ts';
 import type { LinksService } from '../../services/links/links.ts';
 import type { LargeMessages } from '../../services/streams/large/large-messages.ts';
@@ -42,6 +44,7 @@ import { kvHandlers } from './kv-handlers.ts';
 import { linksHandlers } from './links-handlers.ts';
 import { addRawService } from './raw-service.ts';
 import { reflectionHandlers } from './reflection-handlers.ts';
+import { seriesHandlers } from './series-handlers.ts';
 import { streamsHandlers } from './streams-handlers.ts';
 import { watchHandlers } from './watch-handlers.ts';
 import { writeAhead } from './write-ahead.ts';
@@ -50,6 +53,7 @@ export interface GrpcServerOptions {
   readonly links: LinksService;
   readonly kv: KvService;
   readonly changes: ChangeService;
+  readonly series: SeriesService;
   readonly watches: WatchService;
   readonly streams: StreamService;
   readonly largeMessages: LargeMessages;
@@ -75,13 +79,21 @@ const connectionIdleMs = 10 * 60_000;
 const keepaliveTimeMs = 30_000;
 const keepaliveTimeoutMs = 10_000;
 
-const contracts = [LinksContract, KvContract, ChangesContract, WatchContract, StreamsContract, AdminContract] as const;
+const contracts = [
+  LinksContract,
+  KvContract,
+  ChangesContract,
+  WatchContract,
+  StreamsContract,
+  SeriesContract,
+  AdminContract,
+] as const;
 const scopes: ReadonlyMap<string, Scope | undefined> = new Map<string, Scope | undefined>([
   [AdminContract.typeName, 'admin'],
   [Health.typeName, undefined],
 ]);
 
-/** The gRPC API on its own listener: links.v1, kv.v1, changes.v1, watch.v1, streams.v1, admin.v1, health and reflection. */
+/** The gRPC API on its own listener: links.v1, kv.v1, changes.v1, watch.v1, streams.v1, series.v1, admin.v1, health and reflection. */
 export class GrpcServer {
   readonly #grpc: Server;
   readonly #injector: ConnectionInjector;
@@ -108,6 +120,7 @@ export class GrpcServer {
     addRawService(this.#grpc, LinksContract, linksHandlers(context, links));
     addRawService(this.#grpc, KvContract, kvHandlers(context, kv));
     addRawService(this.#grpc, ChangesContract, changesHandlers(context, changes));
+    addRawService(this.#grpc, SeriesContract, seriesHandlers(context, options.series));
     addRawService(this.#grpc, WatchContract, watchHandlers(context, watches));
     addRawService(
       this.#grpc,

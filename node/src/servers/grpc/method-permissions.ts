@@ -12,6 +12,7 @@ import { LinksService } from '@shortlink/proto/links.ts';
 import type { NewLink } from '@shortlink/proto/links.ts';
 import { ServerReflection as AlphaReflection } from '@shortlink/proto/reflection-v1alpha.ts';
 import { ServerReflection } from '@shortlink/proto/reflection.ts';
+import { SeriesService } from '@shortlink/proto/series.ts';
 import { StreamService } from '@shortlink/proto/streams.ts';
 import type { AppendRequest } from '@shortlink/proto/streams.ts';
 import { WatchService } from '@shortlink/proto/watch.ts';
@@ -76,6 +77,11 @@ export const methodPermissions: ReadonlyMap<string, (bytes: Uint8Array) => Permi
     setFence: ({ stream }) => [streamPermission('write', stream)],
     setRetention: ({ stream }) => [streamPermission('write', stream)],
     listStreams: () => [streamPermission('read', '>')],
+  }),
+  ...entriesOf(SeriesService, {
+    add: ({ series }) => [{ action: 'append', item: 'series', value: series }],
+    getSeries: ({ series }) => [{ action: 'read', item: 'series', value: series }],
+    setRetention: ({ series }) => [{ action: 'write', item: 'series', value: series }],
   }),
   ...entriesOf(ChangeService, { change: ({ parts }) => parts.flatMap(permissionsForPart) }),
   // Reflection exposes only the public protobuf definitions.

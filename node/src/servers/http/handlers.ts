@@ -6,6 +6,7 @@ import type { ChunkService } from '../../services/admin/chunks.ts';
 import type { MaintenanceService } from '../../services/admin/maintenance-service.ts';
 import type { AdminService } from '../../services/admin/nodes.ts';
 import type { ChangeService } from '../../services/changes/changes.ts';
+import type { SeriesService } from '../../services/counters/series.ts';
 import type { KvService } from '../../services/kv/kv.ts';
 import type { LinksService } from '../../services/links/links.ts';
 import type { SearchService } from '../../services/search/search.ts';
@@ -30,6 +31,7 @@ import { linkHistoryHandlers } from './link-history-handlers.ts';
 import { liveLocation } from './live-location.ts';
 import type { LiveTarget } from './live-location.ts';
 import { searchHandlers } from './search-handlers.ts';
+import { seriesHandlers } from './series-handlers.ts';
 import { sessionHandlers } from './session-handlers.ts';
 import { streamHandlers } from './stream-handlers.ts';
 import { tokenHandlers } from './token-handlers.ts';
@@ -40,6 +42,7 @@ export interface ApiServices extends StoredCredentials {
   readonly search: SearchService;
   readonly kv: KvService;
   readonly changes: ChangeService;
+  readonly series: SeriesService;
   readonly streams: StreamService;
   readonly admin: AdminService;
   readonly chunks: ChunkService;
@@ -59,6 +62,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     ...keyHandlers(services.kv),
     ...changeHandlers(services.changes),
     ...streamHandlers(streams, new TtlRefresher(streams, signed.clock)),
+    ...seriesHandlers(services.series),
     ...tokenHandlers(signed, new TokenRevoker(admin, signed.clock)),
     ...apiKeyHandlers(services.apiKeys, services.authenticator),
     ...sessionHandlers(services.sessions, services.authenticator),

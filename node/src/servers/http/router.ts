@@ -15,7 +15,7 @@ export interface RouteMatch {
 export type Router = (method: string, path: string) => RouteMatch;
 
 /** These may contain slashes, which proxies decode when they strip a path prefix. */
-const multiSegmentParameters = new Set(['code', 'key', 'stream']);
+const multiSegmentParameters = new Set(['code', 'key', 'series', 'stream']);
 
 export function newRouter(operations: Operations): Router {
   // Longer templates come first, so that `{stream}/messages` takes precedence over `{stream}`.

@@ -9,6 +9,9 @@ import { newChunkService } from '../../services/admin/chunks.ts';
 import { newMaintenanceService } from '../../services/admin/maintenance-service.ts';
 import { newAdminService } from '../../services/admin/nodes.ts';
 import { newChangeService } from '../../services/changes/changes.ts';
+import { CountBuffer } from '../../services/counters/count-buffer.ts';
+import { SeriesReader } from '../../services/counters/series-reader.ts';
+import { newSeriesService } from '../../services/counters/series.ts';
 import { newKvService } from '../../services/kv/kv.ts';
 import { newLinksService } from '../../services/links/links.ts';
 import type { ServiceDependencies } from '../../services/shared/dependencies.ts';
@@ -79,6 +82,8 @@ export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkMain
   const followed = { ...dependencies, clock: systemClock, timers: systemTimers };
   const feeds = new ShardFeeds(followed);
   const streams = newStreamService(dependencies);
+  const counts = new CountBuffer({ ...followed, metrics: noMetrics });
+  const seriesReader = new SeriesReader(dependencies, counts);
   const stored = { apiKeys: new ApiKeys(dependencies), sessions: new Sessions(dependencies) };
   return {
     ...stored,
@@ -94,6 +99,9 @@ export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkMain
     search: memorySearch(dependencies),
     kv: newKvService(dependencies),
     changes: newChangeService(dependencies, linkPolicy),
+    counts,
+    seriesReader,
+    series: newSeriesService(dependencies, counts, seriesReader),
     watches: newWatchService(followed, feeds),
     streams,
     largeMessages: newLargeMessages(

@@ -73,7 +73,7 @@ export function newRecordStore<T>(dependencies: ServiceDependencies, type: Recor
       return result.records.map(decoded)[0];
     },
     list: async (query, options) => {
-      const records = (await list(dependencies, type.kind, query, options)).map(decoded);
+      const records = (await listRecords(dependencies, type.kind, query, options)).map(decoded);
       return { records, next: records.length === query.limit ? records.at(-1)?.id : undefined };
     },
     put: async (id, value, options) =>
@@ -85,8 +85,8 @@ export function newRecordStore<T>(dependencies: ServiceDependencies, type: Recor
 /** Rows per read at least, so that a run of tombstones takes few round trips. */
 const scanMinRows = 256;
 
-async function list(
-  { shards, clock }: ServiceDependencies,
+export async function listRecords(
+  { shards, clock }: Pick<ServiceDependencies, 'shards' | 'clock'>,
   kind: RecordKind,
   { after = '', limit }: RecordQuery,
   options: QueryOptions,

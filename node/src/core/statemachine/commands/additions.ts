@@ -4,8 +4,8 @@ import { countOfMessages } from '../rows/stream-batch.ts';
 import { singleCommands } from './single-commands.ts';
 import type { Command } from './table.ts';
 
-/** Messages of streams, which have to go first when room is short, or links and keys. */
-export type Addition = 'streams' | 'rows';
+/** Stream messages and counts are rejected first when space is short, and links and keys (`rows`) last. */
+export type Addition = 'streams' | 'counts' | 'rows';
 
 /** Returns what the commands add; undefined when they free room or need next to none, as deletions do. */
 export function additionOf(commands: readonly Command[]): Addition | undefined {
@@ -17,6 +17,9 @@ function additionOfOne(command: Command): Addition | undefined {
   switch (command.type) {
     case 'appendStream':
       return command.create === undefined && countOfMessages(command.messages) === 0 ? undefined : 'streams';
+    case 'addCounts':
+    case 'addCountsOnce':
+      return 'counts';
     case 'createLink':
     case 'createLinks':
     case 'updateLink':

@@ -31,6 +31,8 @@ import { updateLink } from './links/update-link.ts';
 import { raiseLevel } from './raise-level.ts';
 import { collectRecords } from './records/collect-records.ts';
 import { writeRecord } from './records/write-record.ts';
+import { addCounts, addCountsOnce } from './series/add-counts.ts';
+import { retainSeries } from './series/retain-series.ts';
 import { stateHashCheck } from './state-hash-check.ts';
 import { appendStream } from './streams/append-stream.ts';
 import { changeStream } from './streams/change-stream.ts';
@@ -68,6 +70,9 @@ const commands = {
   kvWrites,
   writeRecord,
   collectRecords,
+  addCounts,
+  addCountsOnce,
+  retainSeries,
   appendStream,
   changeStream,
   atomicChange,

@@ -33,6 +33,8 @@ export type ReadOp =
   | { readonly type: 'record'; readonly key: Uint8Array }
   /** Records of the kind of `gte`, in key order. */
   | { readonly type: 'records'; readonly gte: Uint8Array; readonly limit: number }
+  /** One page of the records in [gte, lt). */
+  | { readonly type: 'recordRange'; readonly gte: Uint8Array; readonly lt: Uint8Array }
   | { readonly type: 'kvGet'; readonly key: Uint8Array }
   | {
       readonly type: 'stream';

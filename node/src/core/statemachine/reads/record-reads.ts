@@ -14,9 +14,11 @@ import {
   writeOptional,
   writeOptionalNumber,
 } from '../rows/wire-fields.ts';
+import type { HotScan } from '../state/generations.ts';
 import type { ReadSpec, ResultSpec } from './read-spec.ts';
 import type { ReadOpOf, ReadResultOf, RecordEntry } from './reads.ts';
 import { getRow, scanRows } from './tiers.ts';
+import type { Tiers } from './tiers.ts';
 
 export const recordRead: ReadSpec<ReadOpOf<'record'>> = {
   number: 11,
@@ -37,13 +39,17 @@ export const recordsRead: ReadSpec<ReadOpOf<'records'>> = {
   write: (writer, { gte, limit }) => void writer.bytes(gte).varint(limit),
   read: (reader) => ({ type: 'records', gte: reader.bytes(), limit: readPositive(reader, 'limit') }),
   linkBeside: () => false,
-  execute({ gte, limit }, tiers, { state }) {
-    const size = { limit: Math.min(limit, limits.rangePageMaxRows), maxBytes: limits.rangePageMaxBytes };
-    const { rows, more } = scanRows(tiers, namespaces.record, { gte, lt: prefixEnd(gte.subarray(0, 1)), ...size });
-    const records = rows.flatMap(({ key, value }) => entriesOf(key, value, state.timeMs));
-    const last = more ? rows.at(-1) : undefined;
-    return { kind: 'records', records, next: last && recordIdOf(last.key) };
-  },
+  execute: ({ gte, limit }, tiers, { state }) =>
+    readPage(tiers, { gte, lt: prefixEnd(gte.subarray(0, 1)), limit }, state.timeMs),
+};
+
+export const recordRangeRead: ReadSpec<ReadOpOf<'recordRange'>> = {
+  number: 34,
+  level: recordLevel,
+  write: (writer, { gte, lt }) => void writer.bytes(gte).bytes(lt),
+  read: (reader) => ({ type: 'recordRange', gte: reader.bytes(), lt: reader.bytes() }),
+  linkBeside: () => false,
+  execute: ({ gte, lt }, tiers, { state }) => readPage(tiers, { gte, lt, limit: Infinity }, state.timeMs),
 };
 
 export const recordsResult: ResultSpec<ReadResultOf<'records'>> = {
@@ -69,4 +75,16 @@ export const recordsResult: ResultSpec<ReadResultOf<'records'>> = {
 function entriesOf(key: Uint8Array, row: Uint8Array | undefined, timeMs: number): RecordEntry[] {
   const record = unexpired(decodeRecordRow(row), timeMs);
   return record === undefined ? [] : [{ ...record, id: recordIdOf(key) }];
+}
+
+function readPage(
+  tiers: Tiers,
+  { gte, lt, limit }: Pick<HotScan, 'gte' | 'lt' | 'limit'>,
+  timeMs: number,
+): ReadResultOf<'records'> {
+  const size = { limit: Math.min(limit, limits.rangePageMaxRows), maxBytes: limits.rangePageMaxBytes };
+  const { rows, more } = scanRows(tiers, namespaces.record, { gte, lt, ...size });
+  const records = rows.flatMap(({ key, value }) => entriesOf(key, value, timeMs));
+  const last = more ? rows.at(-1) : undefined;
+  return { kind: 'records', records, next: last && recordIdOf(last.key) };
 }

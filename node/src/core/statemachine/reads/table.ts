@@ -8,7 +8,7 @@ import { linkRangeRead, linkRangeResult } from './link-range-reads.ts';
 import { goneResult, linkRead, linkResult, linksRead, linksResult } from './link-reads.ts';
 import type { ReadSpec, ResultSpec } from './read-spec.ts';
 import type { ReadOp, ReadOpOf, ReadResult, ReadResultOf } from './reads.ts';
-import { recordRead, recordsRead, recordsResult } from './record-reads.ts';
+import { recordRangeRead, recordRead, recordsRead, recordsResult } from './record-reads.ts';
 import { coldResult, lifecycleRead, lifecycleResult, notFoundResult } from './shard-reads.ts';
 import { streamRead, streamReadResult, streamsRead, streamsResult } from './stream-reads.ts';
 
@@ -20,6 +20,7 @@ const reads: { readonly [Type in ReadOp['type']]: ReadSpec<ReadOpOf<Type>> } = {
   kvRange: kvRangeRead,
   record: recordRead,
   records: recordsRead,
+  recordRange: recordRangeRead,
   linkHistory: linkHistoryRead,
   trash: trashRead,
   stream: streamRead,

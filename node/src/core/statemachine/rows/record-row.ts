@@ -9,7 +9,14 @@ import { decodeKvValue, encodeKvValue } from './kv-row.ts';
 import { readOptionalNumber, writeOptionalNumber } from './wire-fields.ts';
 
 /** The first byte of a record's key. Never change or reuse a number. */
-export const recordKinds = { linkHistory: 1, apiKey: 2, session: 3 } as const;
+export const recordKinds = {
+  linkHistory: 1,
+  apiKey: 2,
+  session: 3,
+  seriesHead: 4,
+  seriesBucket: 5,
+  countWriter: 6,
+} as const;
 export type RecordKind = keyof typeof recordKinds;
 
 export interface RecordRow {

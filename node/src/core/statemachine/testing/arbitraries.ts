@@ -11,6 +11,7 @@ import type { PointRow } from '../rows/keys.ts';
 import type { Link } from '../rows/link.ts';
 import { newLinkRows, packCodes } from './commands.ts';
 import { attributes, extension, recordCommand, recordRead, recordResult } from './record-arbitraries.ts';
+import { seriesCommand } from './series-arbitraries.ts';
 import {
   appendStream,
   changeStream,
@@ -152,6 +153,7 @@ const plainCommand: fc.Arbitrary<Command> = fc.oneof(
   freeParts,
   freeRows,
   recordCommand,
+  seriesCommand,
   fc.record({ type: fc.constant('collectStream' as const), name: streamName, dueMs: number }),
   fc.record({ type: fc.constant('stateHashCheck' as const), index: number, hash }),
   fc.record({ type: fc.constant('raiseLevel' as const), to: fc.integer({ min: 2, max: 100 }) }),

@@ -36,6 +36,8 @@ export interface CommandSpec<Command> {
    * applies one such entry in a turn. Not asked of the parts of an atomic change: the service takes no heavy one.
    */
   isHeavy?(command: Command): boolean;
+  /** An overloaded shard rejects the command before it rejects others. */
+  readonly isLowPriority?: true;
   /** Returns the streams that get messages, whose numbers are known only when the command is applied, and how many. */
   appends?(command: Command): readonly NewMessages[];
   /**

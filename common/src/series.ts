@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+// Defines the time buckets of series. They are aligned to UTC.
+
+/** The position in this list is part of the log format. */
+export const resolutions = ['minute', 'hour', 'day'] as const;
+export type Resolution = (typeof resolutions)[number];
+
+export const bucketMs: Readonly<Record<Resolution, number>> = { minute: 60_000, hour: 3_600_000, day: 86_400_000 };
+
+/** The start of the year 10000, which RFC 3339 cannot express. Buckets range from 1970 to this time. */
+export const seriesEndMs = 253_402_300_800_000;
+
+/** Returns the start of the bucket that contains a time. */
+export function bucketStart(timeMs: number, resolution: Resolution): number {
+  return timeMs - (timeMs % bucketMs[resolution]);
+}

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { OptionTable } from '@shortlink/common/options.ts';
+
+const mebibyte = 1024 * 1024;
+
+/** Options of the buffers for additions to series. */
+export const counterOptions = {
+  'counters.flushMs': {
+    kind: 'durationMs',
+    default: 2000,
+    min: 10,
+    max: 60_000,
+    help: 'Interval at which buffered additions to series are committed. A crash loses the additions of one interval; a longer interval needs fewer writes.',
+  },
+  'counters.maxBytes': {
+    kind: 'bytes',
+    default: 64 * mebibyte,
+    min: 64 * 1024,
+    max: 1024 * mebibyte,
+    help: 'Memory for uncommitted additions to series, per buffer. When it is full, further additions are rejected.',
+  },
+} as const satisfies OptionTable;

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+// Gives the commands of series access to their many records, in any tier.
+import { assert } from '@shortlink/common/assert.ts';
+import type { ByteReader } from '@shortlink/common/byte-reader.ts';
+import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import { bucketMs, resolutions } from '@shortlink/common/series.ts';
+import { namespaces } from '../../rows/keys.ts';
+import type { PointRow } from '../../rows/keys.ts';
+import { unexpired } from '../../rows/record-row.ts';
+import type { BucketId } from '../../rows/series-row.ts';
+import { readName } from '../../rows/wire-fields.ts';
+import { findRow } from '../base/apply-context.ts';
+import type { ApplyContext } from '../base/apply-context.ts';
+import { coldLookupOf } from '../base/cold-lookup.ts';
+import type { ColdLookupResult, ColdRow } from '../base/cold-lookup.ts';
+import { findRecord, replaceRecord } from '../records/record-rows.ts';
+
+/** The result of the cold check for each row of a command, in order. Empty if there was no check. */
+export type ColdLookups = readonly (ColdLookupResult | undefined)[];
+
+/** Cold lookups carry whole rows of about 8 KiB at most, and must fit into a proposal. */
+export const commandMaxRows = 400;
+
+export const coldCheckOfRecords = {
+  isDrawn: () => false,
+  withColdRows: <Command extends { readonly coldLookups: ColdLookups }>(
+    command: Command,
+    coldRows: readonly ColdRow[],
+  ): Command => ({ ...command, coldLookups: coldRows.map(coldLookupOf) }),
+};
+
+export function recordRows(keys: readonly Uint8Array[]): PointRow[] {
+  return keys.map((suffix) => ({ namespace: namespaces.record, suffix }));
+}
+
+export function writeBucketId(writer: ByteWriter, { resolution, startMs }: BucketId): void {
+  writer.uint8(resolutions.indexOf(resolution)).varint(startMs / bucketMs[resolution]);
+}
+
+/** @throws DecodeError */
+export function readBucketId(reader: ByteReader): BucketId {
+  const resolution = readName(reader, resolutions);
+  return { resolution, startMs: reader.varint() * bucketMs[resolution] };
+}
+
+export interface OpenRecord {
+  /** Returns the current value; undefined if the record is absent or has expired. */
+  get(): Uint8Array | undefined;
+  put(value: Uint8Array, expiresAtMs: number | undefined): void;
+}
+
+/** Returns undefined if the leader must repeat the cold check. All rows are checked first, so a command is atomic. */
+export function openRecords(
+  context: ApplyContext,
+  keys: readonly Uint8Array[],
+  cold: ColdLookups,
+): OpenRecord[] | undefined {
+  const { state } = context;
+  const isUnknown = (key: Uint8Array, i: number): boolean =>
+    findRow(context, namespaces.record, key, cold[i]) === 'lookAgain';
+  if (state.chunkSetVersion !== 0 && keys.some(isUnknown)) return undefined;
+  return keys.map((key, i) => ({
+    get() {
+      const stored = findRecord(context, key, cold[i]);
+      assert(stored !== 'lookAgain', 'every row of the command is known');
+      return unexpired(stored, state.timeMs)?.value;
+    },
+    // No index covers these records, so the previous version is not needed.
+    put: (value, expiresAtMs) =>
+      replaceRecord(context, key, undefined, { value, revision: state.revision, expiresAtMs }),
+  }));
+}

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+// Encodes the records of series (docs/spec/series.md): a head with all-time totals and the retention, one record for
+// each time bucket, and one record for each writing process, which holds the number of its last batch.
+import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
+import { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import { fitsUtf8, utf8 } from '@shortlink/common/bytes.ts';
+import { limits } from '@shortlink/common/limits.ts';
+import { bucketMs, seriesEndMs } from '@shortlink/common/series.ts';
+import type { Resolution } from '@shortlink/common/series.ts';
+import { recordSuffix } from './record-row.ts';
+import { expectVersion, readOptionalNumber, writeOptionalNumber } from './wire-fields.ts';
+
+export type { Resolution } from '@shortlink/common/series.ts';
+
+export type Sums = ReadonlyMap<string, number>;
+
+/** A row holds at most `max` names with this prefix. Amounts for further names are added to `${prefix}other`. */
+export interface SumCap {
+  readonly prefix: string;
+  readonly max: number;
+}
+
+export interface BucketId {
+  readonly resolution: Resolution;
+  readonly startMs: number;
+}
+
+export interface SeriesHead {
+  /** How long a bucket is kept after its end; 0: without limit; undefined: not set. */
+  readonly retentionMs: number | undefined;
+  readonly totals: Sums;
+}
+
+const formatVersion = 1;
+const separator = '\0';
+const bucketDigits = 10;
+const seriesIdMaxBytes = 400;
+
+/** Returns the ID of a series that clients cannot address. It is in the shard of the link or key `routingKey`. */
+export function internalSeries(routingKey: string, qualifier: string): string {
+  return `${routingKey}${separator}${qualifier}`;
+}
+
+/** Returns undefined for a public series. */
+export function internalSeriesParts(
+  series: string,
+): { readonly routingKey: string; readonly qualifier: string } | undefined {
+  const at = series.indexOf(separator);
+  return at === -1 ? undefined : { routingKey: series.slice(0, at), qualifier: series.slice(at + 1) };
+}
+
+export function seriesRoutingKey(series: string): Uint8Array {
+  return utf8(internalSeriesParts(series)?.routingKey ?? series);
+}
+
+export function seriesIdProblem(series: string): string | undefined {
+  const parts = series.split(separator);
+  const isValid = parts.length <= 2 && !parts.includes('') && fitsUtf8(series, seriesIdMaxBytes);
+  return isValid ? undefined : `a series ID must be one or two non-empty parts of at most ${seriesIdMaxBytes} bytes`;
+}
+
+export function sumProblem(name: string, amount: number): string | undefined {
+  if (name === '' || !fitsUtf8(name, limits.sumNameMaxBytes) || name.includes(separator) || !name.isWellFormed())
+    return `the name of a sum must be 1 to ${limits.sumNameMaxBytes} bytes of UTF-8 without NUL`;
+  return Number.isSafeInteger(amount) ? undefined : `an amount must be an integer within ±(2^53 - 1), got ${amount}`;
+}
+
+export function bucketProblem({ resolution, startMs }: BucketId): string | undefined {
+  const isValid = startMs >= 0 && startMs < seriesEndMs && startMs % bucketMs[resolution] === 0;
+  return isValid ? undefined : `${startMs} is not the start of a ${resolution} between 1970 and 9999`;
+}
+
+export function seriesHeadKey(series: string): Uint8Array {
+  return recordSuffix('seriesHead', series);
+}
+
+/** The buckets of one series and resolution are adjacent, in time order. */
+export function bucketKey(series: string, { resolution, startMs }: BucketId): Uint8Array {
+  const number = String(startMs / bucketMs[resolution]).padStart(bucketDigits, '0');
+  return recordSuffix('seriesBucket', `${series}${separator}${separator}${resolution.charAt(0)}${number}`);
+}
+
+export function bucketStartOf(recordId: string, resolution: Resolution): number {
+  return Number(recordId.slice(-bucketDigits)) * bucketMs[resolution];
+}
+
+/** Returns undefined if the bucket never expires. */
+export function bucketExpiry({ resolution, startMs }: BucketId, retentionMs: number | undefined): number | undefined {
+  return retentionMs === undefined || retentionMs === 0 ? undefined : startMs + bucketMs[resolution] + retentionMs;
+}
+
+export function countWriterKey(writer: string): Uint8Array {
+  return recordSuffix('countWriter', writer);
+}
+
+/** The names are one text, because a read of two years of days decodes about 100,000 of them. */
+export function writeSums(writer: ByteWriter, sums: Sums): void {
+  writer.text([...sums.keys()].join(separator));
+  for (const amount of sums.values()) {
+    // Zigzag encoding would exceed the safe integers, so the first byte has the sign and the low six bits.
+    const size = Math.abs(amount);
+    writer.uint8((amount < 0 ? 0x80 : 0) | (size >= 64 ? 0x40 : 0) | (size % 64));
+    if (size >= 64) writer.varint(Math.floor(size / 64));
+  }
+}
+
+/** @throws DecodeError */
+export function readSums(reader: ByteReader): Map<string, number> {
+  const sums = new Map<string, number>();
+  const names = reader.text();
+  if (names === '') return sums;
+  for (const name of names.split(separator)) {
+    const first = reader.uint8();
+    const size = (first & 0x3f) + ((first & 0x40) === 0 ? 0 : reader.varint() * 64);
+    if (size > Number.MAX_SAFE_INTEGER) throw new DecodeError('a sum exceeds 2^53 - 1');
+    sums.set(name, (first & 0x80) === 0 ? size : 0 - size);
+  }
+  return sums;
+}
+
+export function encodeSeriesHead({ retentionMs, totals }: SeriesHead): Uint8Array {
+  const writer = new ByteWriter().uint8(formatVersion);
+  writeOptionalNumber(writer, retentionMs);
+  writeSums(writer, totals);
+  return writer.finish();
+}
+
+/** A missing record is a series without additions. @throws DecodeError */
+export function decodeSeriesHead(bytes: Uint8Array | undefined): SeriesHead & { readonly totals: Map<string, number> } {
+  if (bytes === undefined) return { retentionMs: undefined, totals: new Map() };
+  const reader = new ByteReader(bytes);
+  expectVersion(reader, formatVersion, 'series head');
+  return { retentionMs: readOptionalNumber(reader), totals: readSums(reader) };
+}
+
+export function encodeBucket(sums: Sums): Uint8Array {
+  const writer = new ByteWriter().uint8(formatVersion);
+  writeSums(writer, sums);
+  return writer.finish();
+}
+
+/** @throws DecodeError */
+export function decodeBucket(bytes: Uint8Array | undefined): Map<string, number> {
+  if (bytes === undefined) return new Map();
+  const reader = new ByteReader(bytes);
+  expectVersion(reader, formatVersion, 'series bucket');
+  return readSums(reader);
+}
+
+export function encodeLastBatch(sequence: number): Uint8Array {
+  return new ByteWriter().varint(sequence).finish();
+}
+
+/** Returns 0 for a writer without a record. @throws DecodeError */
+export function decodeLastBatch(bytes: Uint8Array | undefined): number {
+  return bytes === undefined ? 0 : new ByteReader(bytes).varint();
+}

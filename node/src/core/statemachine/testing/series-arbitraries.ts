@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+// Generates the commands of series.
+import { bucketMs, resolutions } from '@shortlink/common/series.ts';
+import fc from 'fast-check';
+import type { Command } from '../commands/table.ts';
+
+const orUndefined = <T>(arbitrary: fc.Arbitrary<T>) => fc.option(arbitrary, { nil: undefined });
+const few = <T>(arbitrary: fc.Arbitrary<T>) => fc.array(arbitrary, { maxLength: 3 });
+const bytes = (length: number) => fc.uint8Array({ minLength: length, maxLength: length });
+const name = fc.stringMatching(/^[a-zé]{1,8}$/);
+const series = fc.oneof(
+  name,
+  name.map((code) => `${code}\0c1`),
+);
+const amount = fc.oneof(fc.integer({ min: -200, max: 200 }), fc.maxSafeInteger());
+const sums = few(fc.tuple(name, amount)).map((entries) => new Map(entries));
+const bucket = fc
+  .tuple(fc.constantFrom(...resolutions), fc.nat(2_000_000))
+  .map(([resolution, number]) => ({ resolution, startMs: number * bucketMs[resolution] }));
+const delta = fc.record({
+  series,
+  caps: few(fc.record({ prefix: name, max: fc.nat() })),
+  defaultRetentionMs: orUndefined(fc.nat()),
+  totals: sums,
+  buckets: few(fc.tuple(bucket, sums).map(([id, amounts]) => ({ ...id, sums: amounts }))),
+});
+const dedup = fc.record({ key: bytes(16), fingerprint: bytes(8) });
+const coldLookups = few(orUndefined(fc.record({ version: fc.nat(), prior: orUndefined(bytes(5)) })));
+
+export const seriesCommand: fc.Arbitrary<Command> = fc.oneof(
+  fc.record({
+    type: fc.constant('addCounts'),
+    writer: name,
+    sequence: fc.integer({ min: 1 }),
+    deltas: fc.array(delta, { minLength: 1, maxLength: 2 }),
+    coldLookups,
+  }),
+  fc.record({ type: fc.constant('addCountsOnce'), dedup, delta, coldLookups }),
+  fc.record({
+    type: fc.constant('retainSeries'),
+    dedup,
+    series,
+    retentionMs: orUndefined(fc.nat()),
+    buckets: few(bucket),
+    coldLookups,
+  }),
+);

@@ -1,0 +1,240 @@
+// SPDX-License-Identifier: Apache-2.0
+// Buffers additions to series and flushes them to their shards (docs/spec/series.md). Additions to one series are
+// summed in memory, so accepting one needs no quorum, and a hot series costs one write per flush. Each shard has at most
+// one numbered batch in flight. That batch is retried unchanged until it is acknowledged, and the shard ignores numbers
+// that it has already applied, so every addition counts exactly once.
+import { assert } from '@shortlink/common/assert.ts';
+import { toHex } from '@shortlink/common/bytes.ts';
+import type { ShardId } from '@shortlink/common/ids.ts';
+import { recordLevel } from '@shortlink/common/levels.ts';
+import { seriesEndMs } from '@shortlink/common/series.ts';
+import { levelOf } from '../../core/cluster/cluster-map.ts';
+import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
+import { writerTtlMs } from '../../core/statemachine/commands/series/add-counts.ts';
+import { sumsProblem } from '../../core/statemachine/commands/series/series-delta.ts';
+import { seriesIdProblem, seriesRoutingKey } from '../../core/statemachine/rows/series-row.ts';
+import type { CancelTimer, Clock, Timers } from '../../ports/clock.ts';
+import type { Random } from '../../ports/random.ts';
+import type { Shards } from '../../ports/shards.ts';
+import type { MetricsSink } from '../../telemetry/sink.ts';
+import { shardOfKey } from '../shared/find-shard.ts';
+import { asServiceError } from '../shared/result-errors.ts';
+import { PendingSeries } from './pending-series.ts';
+import type { CountAddition } from './pending-series.ts';
+import { ShardQueue } from './shard-queue.ts';
+import type { Batch } from './shard-queue.ts';
+
+export interface CountBufferOptions {
+  readonly shards: Shards;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly random: Random;
+  readonly metrics: Pick<MetricsSink, 'add' | 'set'>;
+  readonly flushMs?: number | undefined;
+  readonly maxBytes?: number | undefined;
+}
+
+export type AdditionState = 'committed' | 'buffered' | 'dropped';
+type DropReason = 'bufferFull' | 'unsupported' | 'shutdown' | 'expired';
+
+const defaultFlushMs = 2000;
+const defaultMaxBytes = 64 * 1024 * 1024;
+const shutdownFlushMs = 20;
+const writeTimeoutMs = 10_000;
+/** An older batch is dropped, because the shard may have applied it and then forgotten its number. */
+const batchMaxAgeMs = writerTtlMs - 86_400_000;
+
+export class CountBuffer {
+  readonly #options: CountBufferOptions;
+  #writer: string | undefined;
+  #sequence = 0;
+  #queues = new Map<ShardId, ShardQueue>();
+  #epoch: number | undefined;
+  #bytes = 0;
+  #flushMs: number;
+  #cancelFlush: CancelTimer | undefined;
+  #isClosed = false;
+
+  constructor(options: CountBufferOptions) {
+    this.#options = options;
+    this.#flushMs = options.flushMs ?? defaultFlushMs;
+  }
+
+  /** Identifies this buffer in the shards' deduplication records. */
+  get writer(): string {
+    return (this.#writer ??= toHex(this.#options.random.bytes(16)));
+  }
+
+  /** Returns false if the addition was dropped. The caller must have validated it. */
+  add(addition: CountAddition): boolean {
+    return this.#accept(addition) !== undefined;
+  }
+
+  /** Flushes immediately. After the timeout, the addition stays buffered and is committed later. */
+  async addAndWait(addition: CountAddition, timeoutMs: number): Promise<AdditionState> {
+    const accepted = this.#accept(addition);
+    if (accepted === undefined) return 'dropped';
+    const outcome = this.#outcomeOf(accepted.item, timeoutMs);
+    void this.#send(accepted.shard, accepted.queue);
+    return outcome;
+  }
+
+  /** Returns the uncommitted additions to a series. Their `sequence` is set when they are sent. */
+  pendingOf(series: string): readonly PendingSeries[] {
+    const map = this.#followMap();
+    const queue = map && this.#queues.get(shardOfKey(map, seriesRoutingKey(series)));
+    return queue?.items.filter((item) => item.series === series) ?? [];
+  }
+
+  /** Flushes now, and almost immediately from now on. Call it when a shutdown begins, while peers are still running. */
+  beginShutdown(): void {
+    this.#flushMs = shutdownFlushMs;
+    this.#flush();
+  }
+
+  /** Flushes, and rejects further additions. Returns the number of additions that were not confirmed in time. */
+  async close(timeoutMs: number): Promise<number> {
+    this.#isClosed = true;
+    this.beginShutdown();
+    const all = (): PendingSeries[] => [...this.#queues.values()].flatMap((queue) => queue.items);
+    // A queue is committed in order, so its last item settles last. A split can spread a queue, hence the loop.
+    const deadlineMs = this.#options.clock.monotonicMs() + timeoutMs;
+    for (let last = all().at(-1); last !== undefined; last = all().at(-1))
+      if ((await this.#outcomeOf(last, deadlineMs - this.#options.clock.monotonicMs())) === 'buffered') break;
+    const lost = all();
+    this.#queues = new Map();
+    this.#cancelFlush?.();
+    return this.#settle(lost, 'shutdown');
+  }
+
+  #accept(addition: CountAddition): { shard: ShardId; queue: ShardQueue; item: PendingSeries } | undefined {
+    const { series, atMs, sums, totals = [], count = 1 } = addition;
+    // One invalid addition would block every later batch of its shard.
+    const problem = seriesIdProblem(series) ?? sumsProblem(sums) ?? sumsProblem(totals);
+    assert(problem === undefined, problem ?? '');
+    assert(Number.isInteger(atMs) && atMs >= 0 && atMs < seriesEndMs, 'an addition is between 1970 and 9999');
+    const map = this.#followMap();
+    const reason = this.#reasonToDrop(map);
+    if (reason !== undefined) this.#options.metrics.add('shortlink_node_counts_dropped_total', count, { reason });
+    if (reason !== undefined || map === undefined) return undefined;
+
+    const shard = shardOfKey(map, seriesRoutingKey(series));
+    const queue = this.#queueOf(shard);
+    const open = queue.openItem(series);
+    const item = open ?? new PendingSeries(addition);
+    if (open === undefined) queue.push(item);
+    const before = open?.bytes ?? 0;
+    item.add(addition);
+    this.#bytes += item.bytes - before;
+    this.#scheduleFlush();
+    return { shard, queue, item };
+  }
+
+  #reasonToDrop(map: ClusterMap | undefined): DropReason | undefined {
+    if (this.#isClosed) return 'shutdown';
+    if (levelOf(map) < recordLevel) return 'unsupported';
+    return this.#bytes >= (this.#options.maxBytes ?? defaultMaxBytes) ? 'bufferFull' : undefined;
+  }
+
+  #queueOf(shard: ShardId): ShardQueue {
+    const queue = this.#queues.get(shard) ?? new ShardQueue();
+    this.#queues.set(shard, queue);
+    return queue;
+  }
+
+  /**
+   * Moves the additions for a shard that was split to its successors. Its batch keeps its number: each successor has
+   * a copy of the deduplication record, and so knows whether its part was applied before the split.
+   */
+  #followMap(): ClusterMap | undefined {
+    const map = this.#options.shards.map();
+    if (map === undefined || map.epoch === this.#epoch) return map;
+    this.#epoch = map.epoch;
+    const successorOf = ({ series }: PendingSeries): ShardQueue =>
+      this.#queueOf(shardOfKey(map, seriesRoutingKey(series)));
+    for (const [shard, { batch, waiting }] of this.#queues) {
+      if (map.shards.some(({ id }) => id === shard)) continue;
+      this.#queues.delete(shard);
+      for (const item of waiting) successorOf(item).push(item);
+      if (batch === undefined) continue;
+      for (const item of batch.items) (successorOf(item).batch ??= { ...batch, items: [] }).items.push(item);
+    }
+    return map;
+  }
+
+  #scheduleFlush(): void {
+    this.#cancelFlush ??= this.#options.timers.after(this.#flushMs, () => this.#flush());
+  }
+
+  #flush(): void {
+    this.#cancelFlush?.();
+    this.#cancelFlush = undefined;
+    this.#followMap();
+    this.#options.metrics.set('shortlink_node_counts_buffered_bytes', this.#bytes);
+    if (this.#bytes === 0) return;
+    this.#scheduleFlush();
+    for (const [shard, queue] of this.#queues) void this.#send(shard, queue);
+  }
+
+  /** Sends everything that is queued now. After a failure, the next flush retries the same batch. */
+  async #send(shard: ShardId, queue: ShardQueue): Promise<void> {
+    queue.startFlush();
+    if (queue.isSending) return;
+    queue.isSending = true;
+    for (let batch = this.#nextBatch(queue); batch !== undefined; batch = this.#nextBatch(queue)) {
+      const isExpired = this.#options.clock.monotonicMs() - batch.createdMs > batchMaxAgeMs;
+      if (!isExpired && !(await this.#write(shard, batch))) break;
+      // After a split, the successors' queues own the items.
+      if (this.#queues.get(shard) !== queue) break;
+      queue.batch = undefined;
+      this.#settle(batch.items, isExpired ? 'expired' : undefined);
+    }
+    queue.isSending = false;
+  }
+
+  #nextBatch(queue: ShardQueue): Batch | undefined {
+    if (queue.batch !== undefined) return queue.batch;
+    const items = queue.takeDue();
+    if (items.length === 0) return undefined;
+    const sequence = ++this.#sequence;
+    for (const item of items) item.sequence = sequence;
+    return (queue.batch = { sequence, createdMs: this.#options.clock.monotonicMs(), items });
+  }
+
+  /** Returns whether the batch is committed. */
+  async #write(shard: ShardId, { sequence, items }: Batch): Promise<boolean> {
+    const deltas = items.map(({ delta }) => delta);
+    const command = { type: 'addCounts', writer: this.writer, sequence, deltas, coldLookups: [] } as const;
+    try {
+      await this.#options.shards.write(shard, [command], { timeoutMs: writeTimeoutMs });
+      return true;
+    } catch (error) {
+      asServiceError(error);
+      this.#options.metrics.add('shortlink_node_counts_flush_failures_total', 1);
+      return false;
+    }
+  }
+
+  /** Releases items that were committed, or dropped for `reason`. Returns the number of their additions. */
+  #settle(items: readonly PendingSeries[], reason: DropReason | undefined): number {
+    let count = 0;
+    for (const item of items) {
+      count += item.count;
+      this.#bytes -= item.bytes;
+      for (const waiter of item.waiters) waiter(reason === undefined);
+    }
+    if (reason === undefined) this.#options.metrics.add('shortlink_node_counts_committed_total', count);
+    else if (count > 0) this.#options.metrics.add('shortlink_node_counts_dropped_total', count, { reason });
+    return count;
+  }
+
+  async #outcomeOf(item: PendingSeries, timeoutMs: number): Promise<'committed' | 'buffered'> {
+    const { promise, resolve } = Promise.withResolvers<boolean>();
+    const cancel = this.#options.timers.after(Math.max(0, timeoutMs), () => resolve(false));
+    item.waiters.add(resolve);
+    const isCommitted = await promise;
+    item.waiters.delete(resolve);
+    cancel();
+    return isCommitted ? 'committed' : 'buffered';
+  }
+}

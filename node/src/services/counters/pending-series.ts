@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+// Accumulates uncommitted additions to one series in memory.
+import { bucketStart, resolutions } from '@shortlink/common/series.ts';
+import type { Resolution } from '@shortlink/common/series.ts';
+import type { SeriesDelta } from '../../core/statemachine/commands/series/series-delta.ts';
+import { addAmount } from '../../core/statemachine/rows/add-sums.ts';
+import type { BucketId, SumCap } from '../../core/statemachine/rows/series-row.ts';
+
+/** The layout of a kind of series. All additions to one series must use the same shape. */
+export interface SeriesShape {
+  readonly resolutions: readonly Resolution[];
+  readonly caps: readonly SumCap[];
+  /** Applies unless the series has a retention of its own. */
+  readonly retentionMs?: number | undefined;
+}
+
+/** An array or a map: it is iterated more than once. */
+type Amounts = Iterable<readonly [name: string, amount: number]>;
+
+export interface CountAddition {
+  readonly series: string;
+  readonly shape: SeriesShape;
+  readonly atMs: number;
+  /** Added to the bucket of each resolution. */
+  readonly sums: Amounts;
+  /** Added to the all-time totals. Defaults to `sums`. */
+  readonly totals?: Amounts | undefined;
+  /** The number of events that this addition stands for in metrics. Defaults to 1. */
+  readonly count?: number | undefined;
+}
+
+/** Estimates of heap usage in V8. */
+const seriesBytes = 700;
+const bucketBytes = 350;
+const sumBytes = 80;
+/** Beyond this size, further additions go to a new instance, so that each instance fits into one batch. */
+const fullBytes = 32 * 1024;
+
+/** The additions of one instance are committed atomically. */
+export class PendingSeries {
+  readonly series: string;
+  /** Called with true after the commit, or with false if the additions are dropped. */
+  readonly waiters = new Set<(isCommitted: boolean) => void>();
+  /** The number of the batch that carries it; undefined until it is sent. */
+  sequence: number | undefined;
+  count = 0;
+  bytes = seriesBytes;
+  readonly #shape: SeriesShape;
+  readonly #totals = new Map<string, number>();
+  readonly #buckets = new Map<number, BucketId & { readonly sums: Map<string, number> }>();
+
+  constructor({ series, shape }: CountAddition) {
+    this.series = series;
+    this.#shape = shape;
+  }
+
+  get rows(): number {
+    return 1 + this.#buckets.size;
+  }
+
+  get isFull(): boolean {
+    return this.bytes >= fullBytes;
+  }
+
+  get delta(): SeriesDelta {
+    const { caps, retentionMs: defaultRetentionMs } = this.#shape;
+    return {
+      series: this.series,
+      caps,
+      defaultRetentionMs,
+      totals: this.#totals,
+      buckets: [...this.#buckets.values()],
+    };
+  }
+
+  add({ atMs, sums, totals = sums, count = 1 }: CountAddition): void {
+    this.count += count;
+    this.#addTo(this.#totals, totals);
+    for (const resolution of this.#shape.resolutions) {
+      const startMs = bucketStart(atMs, resolution);
+      // Starts are whole minutes, so the offset makes the key unique.
+      const key = startMs + resolutions.indexOf(resolution);
+      let bucket = this.#buckets.get(key);
+      if (bucket === undefined) {
+        bucket = { resolution, startMs, sums: new Map() };
+        this.#buckets.set(key, bucket);
+        this.bytes += bucketBytes;
+      }
+      this.#addTo(bucket.sums, sums);
+    }
+  }
+
+  #addTo(sums: Map<string, number>, amounts: Amounts): void {
+    for (const [name, amount] of amounts) {
+      if (!sums.has(name)) this.bytes += sumBytes + name.length;
+      addAmount(sums, name, amount);
+    }
+  }
+}

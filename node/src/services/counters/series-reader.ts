@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads series. A read is linearizable if the shard has a quorum, and otherwise falls back to a stale replica, or to no
+// stored data at all. It then adds this node's uncommitted additions. The writer's deduplication record, read together
+// with the rows, shows which of the batches in flight those rows already include.
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { recordLevel } from '@shortlink/common/levels.ts';
+import { bucketMs, bucketStart, seriesEndMs } from '@shortlink/common/series.ts';
+import { levelOf } from '../../core/cluster/cluster-map.ts';
+import { addSums } from '../../core/statemachine/rows/add-sums.ts';
+import {
+  bucketExpiry,
+  decodeBucket,
+  decodeSeriesHead,
+  seriesHeadKey,
+  seriesRoutingKey,
+} from '../../core/statemachine/rows/series-row.ts';
+import type { SeriesHead, Sums } from '../../core/statemachine/rows/series-row.ts';
+import type { CallOptions, ReadOptions } from '../../ports/shards.ts';
+import type { QueryOptions, ServiceDependencies } from '../shared/dependencies.ts';
+import { currentMap, shardOfKey } from '../shared/find-shard.ts';
+import { asServiceError } from '../shared/result-errors.ts';
+import { timeLeft } from '../shared/time-left.ts';
+import type { CountBuffer } from './count-buffer.ts';
+import { NodeReachability } from './node-reachability.ts';
+import type { PendingSeries } from './pending-series.ts';
+import { readStoredPage, recordsOf } from './stored-series.ts';
+import type { BucketRange, StoredPage } from './stored-series.ts';
+
+/**
+ * `nodeUnreachable`: all committed additions are included, but another node may hold uncommitted ones. `stale`: the
+ * rows come from a replica without a quorum. `pendingOnly`: no stored rows could be read.
+ */
+export type PartialReason = 'nodeUnreachable' | 'stale' | 'pendingOnly';
+
+export interface SeriesValues extends SeriesHead {
+  /** Buckets with additions, in time order. */
+  readonly buckets: readonly { readonly startMs: number; readonly sums: Sums }[];
+  readonly partial: PartialReason | undefined;
+}
+
+interface Query {
+  readonly series: string;
+  readonly range: BucketRange | undefined;
+  readonly pending: readonly PendingSeries[];
+}
+
+/** The time for a linearizable read is limited, so that a node in a minority responds promptly. */
+const confirmMaxMs = 2000;
+const attemptsMax = 3;
+const emptyPage: StoredPage = { head: undefined, buckets: [], nextMs: undefined, lastBatch: [0, 0] };
+
+export class SeriesReader {
+  readonly #dependencies: Pick<ServiceDependencies, 'shards' | 'clock'>;
+  readonly #buffer: CountBuffer;
+  readonly #nodes: NodeReachability;
+
+  constructor(dependencies: Pick<ServiceDependencies, 'shards' | 'clock'>, buffer: CountBuffer) {
+    this.#dependencies = dependencies;
+    this.#buffer = buffer;
+    this.#nodes = new NodeReachability(dependencies.shards, dependencies.clock);
+  }
+
+  /** Returns the totals, and the buckets that overlap `range`. Below `recordLevel`, every series is empty. */
+  async read(series: string, range: BucketRange | undefined, { timeoutMs }: CallOptions): Promise<SeriesValues> {
+    const { shards, clock } = this.#dependencies;
+    if (!this.#isSupported()) return { ...decodeSeriesHead(undefined), buckets: [], partial: undefined };
+    const query = { series, range: range && wholeBuckets(range), pending: this.#buffer.pendingOf(series) };
+    const areAllReachable = this.#nodes.areAllReachable();
+    const left = timeLeft(clock, { timeoutMs, consistency: 'stale' } as const);
+    const writer = query.pending.length === 0 ? undefined : this.#buffer.writer;
+    const stored = async (options: () => ReadOptions) =>
+      this.#collect(query, async (rest) => readStoredPage(shards, { series, range: rest, writer }, options())).catch(
+        asServiceError,
+      );
+
+    const limit = { timeoutMs: Math.min(confirmMaxMs, timeoutMs / 2), consistency: 'linearizable' } as const;
+    const confirmed = await stored(timeLeft(clock, limit));
+    if (!(confirmed instanceof ServiceError))
+      return { ...confirmed, partial: (await areAllReachable) ? undefined : 'nodeUnreachable' };
+    const stale = await stored(left);
+    if (!(stale instanceof ServiceError)) return { ...stale, partial: 'stale' };
+    return { ...(await this.#collect(query, async () => emptyPage)), partial: 'pendingOnly' };
+  }
+
+  /** Returns the committed totals of many series, with one read per shard. */
+  async totals(series: readonly string[], options: QueryOptions): Promise<Sums[]> {
+    const { shards } = this.#dependencies;
+    const map = currentMap(shards);
+    const byShard = Map.groupBy(this.#isSupported() ? series : [], (id) => shardOfKey(map, seriesRoutingKey(id)));
+    const heads = new Map<string, Uint8Array>();
+    const reads = [...byShard].map(async ([shard, ids]) => {
+      const operations = ids.map((id) => ({ type: 'record', key: seriesHeadKey(id) }) as const);
+      for (const result of await shards.read(shard, operations, options))
+        for (const { id, value } of recordsOf(result).records) heads.set(id, value);
+    });
+    await Promise.all(reads);
+    return series.map((id) => decodeSeriesHead(heads.get(id)).totals);
+  }
+
+  #isSupported(): boolean {
+    return levelOf(currentMap(this.#dependencies.shards)) >= recordLevel;
+  }
+
+  async #collect(
+    { range, pending }: Query,
+    readPage: (rest: BucketRange | undefined) => Promise<StoredPage>,
+  ): Promise<Omit<SeriesValues, 'partial'>> {
+    const buckets = new Map<number, Map<string, number>>();
+    for (let rest = range; ;) {
+      const page = await unambiguousPage(pending, async () => readPage(rest));
+      const missing = pending
+        .filter(({ sequence = Infinity }) => sequence > page.lastBatch[1])
+        .map(({ delta }) => delta);
+      for (const { startMs, value } of page.buckets) buckets.set(startMs, decodeBucket(value));
+      for (const { caps, buckets: added } of missing)
+        for (const { resolution, startMs, sums } of added) {
+          if (resolution !== rest?.resolution || startMs < rest.fromMs || startMs >= (page.nextMs ?? rest.toMs))
+            continue;
+          const bucket = buckets.get(startMs) ?? new Map<string, number>();
+          buckets.set(startMs, bucket);
+          addSums(bucket, sums, caps);
+        }
+      if (rest !== undefined && page.nextMs !== undefined) {
+        rest = { ...rest, fromMs: page.nextMs };
+        continue;
+      }
+      const head = decodeSeriesHead(page.head);
+      for (const { totals, caps } of missing) addSums(head.totals, totals, caps);
+      return { ...head, buckets: range === undefined ? [] : this.#retained(buckets, range, head) };
+    }
+  }
+
+  #retained(
+    buckets: ReadonlyMap<number, Sums>,
+    { resolution }: BucketRange,
+    head: SeriesHead,
+  ): SeriesValues['buckets'] {
+    const nowMs = this.#dependencies.clock.nowMs();
+    return [...buckets]
+      .filter(([startMs]) => (bucketExpiry({ resolution, startMs }, head.retentionMs) ?? Infinity) > nowMs)
+      .map(([startMs, sums]) => ({ startMs, sums }))
+      .sort((a, b) => a.startMs - b.startMs);
+  }
+}
+
+/** Reads again if a pending batch was applied during the read. The last attempt can omit that batch, but never doubles it. */
+async function unambiguousPage(
+  pending: readonly PendingSeries[],
+  read: () => Promise<StoredPage>,
+): Promise<StoredPage> {
+  for (let attempt = 1; ; attempt++) {
+    const page = await read();
+    const [before, after] = page.lastBatch;
+    if (attempt === attemptsMax || !pending.some(({ sequence = 0 }) => sequence > before && sequence <= after))
+      return page;
+  }
+}
+
+function wholeBuckets({ resolution, fromMs, toMs }: BucketRange): BucketRange {
+  const startOf = (timeMs: number): number => bucketStart(Math.max(0, Math.min(seriesEndMs, timeMs)), resolution);
+  return { resolution, fromMs: startOf(fromMs), toMs: startOf(Math.max(fromMs, toMs + bucketMs[resolution] - 1)) };
+}

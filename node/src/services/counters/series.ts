@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+// Implements the public API of counters and time series (docs/counters.md).
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { recordLevel } from '@shortlink/common/levels.ts';
+import { limits } from '@shortlink/common/limits.ts';
+import { resolutions, seriesEndMs } from '@shortlink/common/series.ts';
+import { encodeCommand } from '../../core/statemachine/command-codec.ts';
+import { retentionMaxMs } from '../../core/statemachine/commands/series/series-delta.ts';
+import { commandMaxRows } from '../../core/statemachine/commands/series/series-rows.ts';
+import { bucketExpiry } from '../../core/statemachine/rows/series-row.ts';
+import type { BucketId } from '../../core/statemachine/rows/series-row.ts';
+import type { CallOptions } from '../../ports/shards.ts';
+import type { MutationOptions, ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
+import { ownDedup, requestDedup } from '../shared/idempotency-keys.ts';
+import { proposeCommand } from '../shared/propose-command.ts';
+import { requireLevel } from '../shared/require-level.ts';
+import { asServiceError, failureOf } from '../shared/result-errors.ts';
+import { timeLeft } from '../shared/time-left.ts';
+import { noDedup } from '../streams/streams.ts';
+import { checkSeriesName, checkSums, checkTime, rangeOf } from './check-series.ts';
+import type { RangeQuery } from './check-series.ts';
+import type { CountBuffer } from './count-buffer.ts';
+import { PendingSeries } from './pending-series.ts';
+import type { CountAddition, SeriesShape } from './pending-series.ts';
+import type { SeriesReader, SeriesValues } from './series-reader.ts';
+import { readStoredPage } from './stored-series.ts';
+import type { BucketRange } from './stored-series.ts';
+
+interface Addition {
+  readonly sums: readonly (readonly [name: string, amount: number])[];
+  /** Defaults to this node's current time. */
+  readonly atMs?: number | undefined;
+  readonly wait?: boolean | undefined;
+}
+
+export interface SeriesService {
+  /** An addition with an idempotency key bypasses the buffer: it is committed, or the call fails. */
+  add(name: string, addition: Addition, options: MutationOptions): Promise<'buffered' | 'committed'>;
+  read(name: string, query: RangeQuery, options: CallOptions): Promise<SeriesValues>;
+  /** 0 keeps buckets without limit. */
+  setRetention(name: string, keepSeconds: number, options: WriteOptions): Promise<void>;
+}
+
+const shape: SeriesShape = { resolutions, caps: [{ prefix: '', max: limits.seriesMaxSums }] };
+const requirement = { level: recordLevel, feature: 'counters and series' };
+/** A wait ends well before the deadlines of the request and of clients, so that the caller learns the state. */
+const waitMaxMs = 3000;
+const waitShareOfTimeout = 0.8;
+const bufferFullRetryMs = 2000;
+
+export function newSeriesService(
+  dependencies: ServiceDependencies,
+  buffer: CountBuffer,
+  reader: SeriesReader,
+): SeriesService {
+  const { clock } = dependencies;
+  return {
+    add: async (series, { sums, atMs, wait = false }, options) => {
+      checkSeriesName(series);
+      checkSums(sums);
+      checkTime('time', atMs);
+      const left = timeLeft(clock, options);
+      await requireLevel(dependencies, requirement, options);
+      const addition = { series, shape, sums, atMs: atMs ?? clock.nowMs() };
+      if (options.idempotencyKey !== undefined) return addOnce(dependencies, addition, atMs !== undefined, left());
+      const waitMs = Math.min(waitMaxMs, left().timeoutMs * waitShareOfTimeout);
+      const state = wait ? await buffer.addAndWait(addition, waitMs) : buffer.add(addition) ? 'buffered' : 'dropped';
+      if (state !== 'dropped') return state;
+      const message = 'the addition was not counted: this node’s buffer is full (counters.maxBytes) or shutting down';
+      throw new ServiceError('overloaded', message, { retryAfterMs: bufferFullRetryMs });
+    },
+    read: async (series, query, options) => {
+      checkSeriesName(series);
+      return reader.read(series, rangeOf(query, clock.nowMs()), options);
+    },
+    setRetention: async (series, keepSeconds, options) => {
+      checkSeriesName(series);
+      if (keepSeconds * 1000 > retentionMaxMs)
+        throw new ServiceError('invalid', 'the retention must be at most 100 years; use 0 for no limit', {
+          field: 'keepSeconds',
+        });
+      await requireLevel(dependencies, requirement, options);
+      await setRetention(dependencies, series, keepSeconds * 1000, timeLeft(clock, options));
+    },
+  };
+}
+
+async function addOnce(
+  dependencies: ServiceDependencies,
+  addition: CountAddition,
+  hasTime: boolean,
+  options: MutationOptions,
+): Promise<'committed'> {
+  const pending = new PendingSeries(addition);
+  pending.add(addition);
+  const { delta } = pending;
+  const command = { type: 'addCountsOnce', dedup: noDedup, delta, coldLookups: [] } as const;
+  // A retry can arrive in a later minute, so the default time is not part of the fingerprint.
+  const canonical = encodeCommand(hasTime ? command : { ...command, delta: { ...delta, buckets: [] } });
+  const dedup = requestDedup(dependencies, options, canonical);
+  const result = await proposeCommand(dependencies.shards, { ...command, dedup }, options);
+  if (result.kind !== 'nothing') throw failureOf(result);
+  return 'committed';
+}
+
+/** Sets the retention, and then rewrites the buckets that have a different expiry. A repeated call skips finished ones. */
+async function setRetention(
+  dependencies: ServiceDependencies,
+  series: string,
+  retentionMs: number,
+  left: () => WriteOptions,
+): Promise<void> {
+  const { shards } = dependencies;
+  const retain = async (change: { retentionMs: number | undefined; buckets: readonly BucketId[] }) =>
+    proposeCommand(
+      shards,
+      { type: 'retainSeries', dedup: ownDedup(dependencies), series, coldLookups: [], ...change },
+      left(),
+    );
+  await retain({ retentionMs, buckets: [] });
+  try {
+    for (const resolution of resolutions.toReversed())
+      for (let fromMs: number | undefined = 0; fromMs !== undefined;) {
+        const range: BucketRange = { resolution, fromMs, toMs: seriesEndMs };
+        const page = await readStoredPage(shards, { series, range }, { ...left(), consistency: 'linearizable' });
+        const outdated = page.buckets
+          .filter(({ startMs, expiresAtMs }) => expiresAtMs !== bucketExpiry({ resolution, startMs }, retentionMs))
+          .map(({ startMs }) => ({ resolution, startMs }));
+        while (outdated.length > 0)
+          await retain({ retentionMs: undefined, buckets: outdated.splice(0, commandMaxRows) });
+        fromMs = page.nextMs;
+      }
+  } catch (error) {
+    const { kind, message } = asServiceError(error);
+    throw new ServiceError(
+      kind,
+      `the retention is set, but some buckets keep their old expiry until you repeat the request: ${message}`,
+    );
+  }
+}

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads the committed records of a series from its shard, one page of buckets at a time.
+import { assert } from '@shortlink/common/assert.ts';
+import { bucketMs } from '@shortlink/common/series.ts';
+import type { Resolution } from '@shortlink/common/series.ts';
+import type { ReadOp, ReadResult, RecordEntry } from '../../core/statemachine/reads/reads.ts';
+import {
+  bucketKey,
+  bucketStartOf,
+  countWriterKey,
+  decodeLastBatch,
+  seriesHeadKey,
+  seriesRoutingKey,
+} from '../../core/statemachine/rows/series-row.ts';
+import type { ReadOptions, Shards } from '../../ports/shards.ts';
+import { currentMap, shardOfKey } from '../shared/find-shard.ts';
+
+/** Covers the buckets that start in [fromMs, toMs). Both are bucket starts. */
+export interface BucketRange {
+  readonly resolution: Resolution;
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+export interface StoredPage {
+  readonly head: Uint8Array | undefined;
+  readonly buckets: readonly (RecordEntry & { readonly startMs: number })[];
+  /** Where the next page starts; undefined on the last page. */
+  readonly nextMs: number | undefined;
+  /** The page includes the writer's batches up to the first number, and none after the second. */
+  readonly lastBatch: readonly [before: number, after: number];
+}
+
+interface PageQuery {
+  readonly series: string;
+  readonly range: BucketRange | undefined;
+  /** The writer whose last batch is reported. */
+  readonly writer?: string | undefined;
+}
+
+export async function readStoredPage(
+  shards: Shards,
+  { series, range, writer }: PageQuery,
+  options: ReadOptions,
+): Promise<StoredPage> {
+  // The operations run in order while entries are applied, so the writer's record is read on both sides.
+  const lastBatch: ReadOp[] = writer === undefined ? [] : [{ type: 'record', key: countWriterKey(writer) }];
+  const operations: ReadOp[] = [{ type: 'record', key: seriesHeadKey(series) }];
+  if (range !== undefined) {
+    const keyAt = (startMs: number): Uint8Array => bucketKey(series, { resolution: range.resolution, startMs });
+    operations.push({ type: 'recordRange', gte: keyAt(range.fromMs), lt: keyAt(range.toMs) });
+  }
+  const shard = shardOfKey(currentMap(shards), seriesRoutingKey(series));
+  const results = (await shards.read(shard, [...lastBatch, ...operations, ...lastBatch], options)).map(recordsOf);
+  const [head, page] = results.slice(lastBatch.length);
+  const batchAt = (i: number): number => (writer === undefined ? 0 : decodeLastBatch(results.at(i)?.records[0]?.value));
+  const common = { head: head?.records[0]?.value, lastBatch: [batchAt(0), batchAt(-1)] } as const;
+  if (range === undefined || page === undefined) return { ...common, buckets: [], nextMs: undefined };
+  const { resolution } = range;
+  return {
+    ...common,
+    buckets: page.records.map((record) => ({ ...record, startMs: bucketStartOf(record.id, resolution) })),
+    nextMs: page.next === undefined ? undefined : bucketStartOf(page.next, resolution) + bucketMs[resolution],
+  };
+}
+
+export function recordsOf(result: ReadResult): Extract<ReadResult, { readonly kind: 'records' }> {
+  assert(result.kind === 'records', 'a record read returns records');
+  return result;
+}
