@@ -53,5 +53,10 @@ export const routes = {
   collectChunks: { method: 'POST', path: '/api/v1/admin/chunks:gc', hasIdempotencyKey: false },
   scrubChunks: { method: 'POST', path: '/api/v1/admin/chunks:scrub', hasIdempotencyKey: false },
   getChunkJob: { method: 'GET', path: '/api/v1/admin/chunks/job', hasIdempotencyKey: false },
+  getBackupStatus: { method: 'GET', path: '/api/v1/admin/backups:status', hasIdempotencyKey: false },
+  listBackups: { method: 'GET', path: '/api/v1/admin/backups', hasIdempotencyKey: false },
+  createBackup: { method: 'POST', path: '/api/v1/admin/backups', hasIdempotencyKey: false },
+  verifyBackup: { method: 'POST', path: '/api/v1/admin/backups/{name}:verify', hasIdempotencyKey: false },
+  deleteBackup: { method: 'DELETE', path: '/api/v1/admin/backups/{name}', hasIdempotencyKey: false },
   getDescription: { method: 'GET', path: '/openapi.json', hasIdempotencyKey: false },
 };

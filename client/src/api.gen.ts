@@ -328,6 +328,24 @@ export interface Methods {
   }, options?: CallOptions) => Promise<UpkeepJob>;
   /** Get the current or last job of this node. */
   readonly getChunkJob: (input?: Record<string, never>, options?: CallOptions) => Promise<UpkeepJob>;
+  /** Get the retention window and the state of backups. */
+  readonly getBackupStatus: (input?: Record<string, never>, options?: CallOptions) => Promise<BackupStatus>;
+  /** List backups. */
+  readonly listBackups: (input?: Record<string, never>, options?: CallOptions) => Promise<BackupList>;
+  /** Create a backup. Copies the objects that the backup store lacks. The backup has every write acknowledged before this call. */
+  readonly createBackup: (input: {
+    readonly body: Loose<NewBackup>;
+  }, options?: CallOptions) => Promise<BackupJob>;
+  /** Verify a backup. Reads every row as a restore would. */
+  readonly verifyBackup: (input: {
+    /** The name of the backup, or `latest`. */
+    readonly name: string;
+  }, options?: CallOptions) => Promise<BackupJob>;
+  /** Delete a backup. Also deletes the objects that no other backup needs. The cluster’s newest backup cannot be deleted. */
+  readonly deleteBackup: (input: {
+    /** The name of the backup, or `latest`. */
+    readonly name: string;
+  }, options?: CallOptions) => Promise<BackupJob>;
   /** Get the OpenAPI document. */
   readonly getDescription: (input?: Record<string, never>, options?: CallOptions) => Promise<Document>;
 }
@@ -356,6 +374,69 @@ export interface ApiKeyChanges {
 export interface ApiKeyPage {
   readonly apiKeys: ReadonlyArray<ApiKey>;
   readonly nextCursor?: string;
+}
+
+export interface Backup {
+  readonly name: string;
+  readonly clusterId: string;
+  /** The backup has every write that was acknowledged before this time. */
+  readonly startedAt: string;
+  readonly shards: number;
+  readonly objects: number;
+  readonly bytes: number;
+  /** The part of bytes that no earlier backup had. */
+  readonly copiedBytes: number;
+}
+
+export interface BackupJob {
+  readonly id: number;
+  readonly kind: "create" | "verify" | "delete" | "prune";
+  /** The name of the backup; empty for prune. */
+  readonly backup: string;
+  readonly state: "queued" | "running" | "done" | "failed";
+  readonly requestedAt: string;
+  readonly endedAt?: string;
+  /** The bytes that the job has to read; 0 until that is known. */
+  readonly bytes: number;
+  readonly bytesDone: number;
+  /** Why the job failed. */
+  readonly message?: string;
+}
+
+export interface BackupList {
+  /** The backups of all clusters that use the backup store, newest first. */
+  readonly backups: ReadonlyArray<Backup>;
+  /** Backups whose manifests cannot be read. */
+  readonly unreadable: ReadonlyArray<DamagedObject>;
+}
+
+export interface BackupStatus {
+  /** Length of the retention window; 0 if it is disabled or the feature level is too low. */
+  readonly windowMs: number;
+  /** The earliest time that the cluster can be restored to. */
+  readonly earliest?: string;
+  /** The backup store, if one is configured. */
+  readonly url?: string;
+  /** Interval between scheduled backups; 0 without a schedule. */
+  readonly intervalMs: number;
+  /** How long backups are kept. */
+  readonly keepMs: number;
+  readonly last?: Backup;
+  readonly verification?: {
+    readonly backup: string;
+    readonly at: string;
+    readonly damagedCount: number;
+    /** The first 20 damaged objects. */
+    readonly damaged: ReadonlyArray<DamagedObject>;
+  };
+  /** Absent while backups are current. */
+  readonly problem?: {
+    /** BackupDamaged: an object of a backup is missing or corrupt. BackupOverdue: a scheduled backup is late, or no backup has ever succeeded. VerificationOverdue: a scheduled verification is late. */
+    readonly reason: "BackupDamaged" | "BackupOverdue" | "VerificationOverdue";
+    readonly message: string;
+  };
+  /** Pending and recent jobs, oldest first. */
+  readonly jobs: ReadonlyArray<BackupJob>;
 }
 
 export type BatchResult = {
@@ -524,7 +605,7 @@ export interface CollectedObject {
   readonly sizeBytes: number;
   /** garbage: a chunk that is no longer used. orphan: an object that was never recorded as a chunk and no longer can be. */
   readonly standing: "garbage" | "orphan";
-  /** Null: it was, or would be, deleted. age: it was in use recently. manifest: the latest manifest still lists it. */
+  /** Null: it was, or would be, deleted. age: it was in use recently. manifest: the latest manifest, or one in the retention window, still lists it. */
   readonly waitsFor: "age" | "manifest" | null;
 }
 
@@ -543,6 +624,11 @@ export interface CreatedApiKey {
   /** Updated about once an hour. */
   readonly lastUsedAt?: string;
   readonly token: string;
+}
+
+export interface DamagedObject {
+  readonly name: string;
+  readonly problem: string;
 }
 
 export interface DigestVote {
@@ -752,6 +838,11 @@ export interface NewApiKey {
   /** The creator of links made with this key. Defaults to the name. Members with the same creator share links. */
   readonly creatorId?: string;
   readonly expiresAt?: string | null;
+}
+
+export interface NewBackup {
+  /** By default, the backup is named after the time. */
+  readonly name?: string;
 }
 
 export interface NewLink {

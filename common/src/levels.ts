@@ -33,6 +33,9 @@ export const actorLevel = 3;
 /** From this level on, shards store records, and links have attributes and a history. */
 export const recordLevel = 4;
 
+/** From this level on, the object store keeps a retention window, and the cluster makes backups. */
+export const backupLevel = 4;
+
 /** From this level on, the cluster map records the machine of each node, and placement treats it as a failure domain. */
 export const machineLevel = 4;
 

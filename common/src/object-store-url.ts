@@ -24,6 +24,15 @@ export function checkObjectStoreUrl(url: string): string | undefined {
   return 'problem' in parsed ? parsed.problem : undefined;
 }
 
+type Address = { readonly url: string; readonly endpoint: string };
+
+/** Returns whether two addresses name the same directory, or the same bucket and prefix on one server. */
+export function isSameObjectStore(a: Address, b: Address): boolean {
+  const text = ({ url, endpoint }: Address): string =>
+    JSON.stringify([parseObjectStoreUrl(url), url.startsWith('s3:') ? endpoint.replace(/\/$/, '') : '']);
+  return text(a) === text(b);
+}
+
 function filePlace(authority: string, path: string): ObjectStorePlace | { readonly problem: string } {
   if (authority !== '') return { problem: 'a file URL with a host: use file:///FOLDER, with three slashes' };
   const folder = decoded(path)?.replace(/\/+$/, '');

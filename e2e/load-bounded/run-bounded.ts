@@ -57,6 +57,7 @@ function settingsOf(flags: BoundedFlags, store: TestStore, proxy: TcpProxy): str
     `chunks.maxCandidates=${maxCandidates}`,
     // Short times, so that garbage collection, checkpoints and deduplication happen several times in the run.
     'chunks.gcMinAgeMs=30000',
+    'backup.windowMs=0',
     'chunks.checkpointEveryMs=5000',
     'idempotency.windowMs=60000',
     // Small limits, so that the write-ahead logs (six memtables) and the shards' logs are full while there are few

@@ -12,6 +12,7 @@ const settings = [
   'chunks.sealAfterBytes=30000',
   'chunks.mergeTargetBytes=65536',
   'chunks.gcMinAgeMs=2000',
+  'backup.windowMs=0',
   'chunks.orphanMinAgeMs=5000',
 ];
 

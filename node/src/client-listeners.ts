@@ -68,6 +68,7 @@ export class ClientListeners {
         engine: engine.connect(),
         coldTier: chunks?.connect(),
         maintenance: chunks?.connectMaintenance(),
+        backups: chunks?.connectBackups(),
         search: this.#search?.query,
       },
       metrics,

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { apiKeyOperations, sessionOperations } from './access.ts';
+import { backupOperations } from './backups.ts';
 import { changeOperations } from './changes.ts';
 import { chunkJobOperations } from './chunk-jobs.ts';
 import { chunkOperations } from './chunks.ts';
@@ -28,5 +29,6 @@ export const operations = {
   ...clusterOperations,
   ...chunkOperations,
   ...chunkJobOperations,
+  ...backupOperations,
   ...discoveryOperations,
 };

@@ -21,7 +21,7 @@ const collectedObject = z
       .enum(['age', 'manifest'])
       .nullable()
       .describe(
-        'Null: it was, or would be, deleted. age: it was in use recently. manifest: the latest manifest still lists it.',
+        'Null: it was, or would be, deleted. age: it was in use recently. manifest: the latest manifest, or one in the retention window, still lists it.',
       ),
   })
   .meta({ id: 'CollectedObject' });

@@ -57,7 +57,7 @@ export const backupMutants: readonly Mutant[] = [
     breaks: 'rebuild',
     source: [
       {
-        file: 'engine/cold/rebuild/copy-chunks.ts',
+        file: 'engine/cold/object-store/copy-object.ts',
         from: 'Math.min(pieceBytes, object.sizeBytes - offset)',
         to: 'Math.min(pieceBytes, object.sizeBytes - offset - 1)',
       },
@@ -72,8 +72,8 @@ export const backupMutants: readonly Mutant[] = [
     source: [
       {
         file: 'engine/cold/rebuild/read-backup.ts',
-        from: 'of await listSequence(this.#context.from, prefix)',
-        to: 'of (await listSequence(this.#context.from, prefix)).reverse()',
+        from: 'const listed = await listSequence(from, prefix);',
+        to: 'const listed = (await listSequence(from, prefix)).reverse();',
       },
     ],
     mutation: rebuilt,

@@ -5,6 +5,7 @@ import type { Program } from '@shortlink/common/cli/program-description.ts';
 import { version } from '../telemetry/version.ts';
 import { addNodeCommand } from './commands/add-node.ts';
 import { apiKeyCreate, apiKeyExpire, apiKeyList, apiKeyRevoke, whoamiCommand } from './commands/api-key.ts';
+import { backupCreate, backupDelete, backupList, backupStatus, backupVerify } from './commands/backup.ts';
 import { changeCommand } from './commands/change.ts';
 import { chunkDump, chunkInspect, chunkVerify } from './commands/chunk-file.ts';
 import { chunkGcCommand } from './commands/chunk-gc.ts';
@@ -74,6 +75,11 @@ export const shortlink: Program = {
     infoCommand,
     pingCommand,
     transferCommand,
+    backupCreate,
+    backupList,
+    backupStatus,
+    backupVerify,
+    backupDelete,
     clusterRebuildCommand,
     clusterRebuildVolumeCommand,
     addNodeCommand,

@@ -10,6 +10,7 @@ import {
   loopbackAddress,
   parseHostPort,
 } from '@shortlink/common/host-port.ts';
+import { isSameObjectStore } from '@shortlink/common/object-store-url.ts';
 import type { OptionProblem } from '@shortlink/common/options.ts';
 import { parseNamedAddress } from './addresses.ts';
 import type { NamedAddress } from './addresses.ts';
@@ -51,7 +52,11 @@ const crossChecks: readonly CrossCheck[] = [
   { reads: [...apiTlsListeners, ...apiTls], run: apiTlsProblems },
   { reads: ['objectStore.url', ...s3Only], run: objectStoreProblems },
   { reads: ['chunks.sealAfterBytes', 'chunks.maxHotBytes'], run: hotLimitProblems },
-  { reads: ['streams.eraseWithinMs', 'chunks.sealAfterMs', 'chunks.gcMinAgeMs'], run: eraseProblems },
+  {
+    reads: ['streams.eraseWithinMs', 'chunks.sealAfterMs', 'chunks.gcMinAgeMs', 'backup.windowMs'],
+    run: eraseProblems,
+  },
+  { reads: ['backup.url', 'objectStore.url', 'backup.endpoint', 'objectStore.endpoint'], run: backupProblems },
   { reads: [...apiListeners, ...authentication], run: exposureProblems },
 ];
 
@@ -91,6 +96,9 @@ export function initialNodes(config: {
 
 /** Default of streams.eraseWithinMs. */
 const eraseWithinMs = 30 * 24 * 60 * 60_000;
+
+/** Default of backup.windowMs. */
+const windowMs = 7 * 24 * 60 * 60_000;
 
 /** Default of chunks.maxHotBytes, in generations: the 16 that may wait for the object store, and half as many again. */
 const hotGenerations = 24;
@@ -221,17 +229,37 @@ function objectStoreProblems(raw: RawConfig): OptionProblem[] {
 }
 
 /** Rows are on their way to the bucket for so long, and old objects on their way out of it. */
-const wayMs = (raw: RawConfig): number => raw['chunks.sealAfterMs'] + raw['chunks.gcMinAgeMs'];
+const wayMs = (raw: RawConfig): number =>
+  raw['chunks.sealAfterMs'] + raw['chunks.gcMinAgeMs'] + (raw['backup.windowMs'] ?? 0);
 
-function eraseWithin(raw: RawConfig): Pick<FlatConfig, 'streams.eraseWithinMs'> {
-  return { 'streams.eraseWithinMs': raw['streams.eraseWithinMs'] ?? Math.max(eraseWithinMs, 2 * wayMs(raw)) };
+function eraseWithin(raw: RawConfig): Pick<FlatConfig, 'streams.eraseWithinMs' | 'backup.windowMs'> {
+  const withinMs = raw['streams.eraseWithinMs'] ?? Math.max(eraseWithinMs, 2 * wayMs(raw));
+  const spareMs = Math.max(0, Math.floor(withinMs / 2) - wayMs(raw));
+  return {
+    'streams.eraseWithinMs': withinMs,
+    'backup.windowMs': raw['backup.windowMs'] ?? Math.min(windowMs, spareMs),
+  };
 }
 
 function eraseProblems(raw: RawConfig): OptionProblem[] {
   const [within, leastMs] = [raw['streams.eraseWithinMs'], 2 * wayMs(raw)];
   if (within === undefined || within >= leastMs) return [];
-  const message = `must be at least ${leastMs} ms, twice the sum of chunks.sealAfterMs and chunks.gcMinAgeMs`;
+  const terms =
+    (raw['backup.windowMs'] ?? 0) === 0
+      ? 'chunks.sealAfterMs and chunks.gcMinAgeMs'
+      : 'chunks.sealAfterMs, chunks.gcMinAgeMs and backup.windowMs';
+  const message = `must be at least ${leastMs} ms, twice the sum of ${terms}`;
   return [{ option: 'streams.eraseWithinMs', source: undefined, message }];
+}
+
+function backupProblems(raw: RawConfig): OptionProblem[] {
+  const { 'backup.url': url, 'objectStore.url': liveUrl, 'objectStore.endpoint': liveEndpoint } = raw;
+  if (url === '') return [];
+  const problem = (message: string): OptionProblem[] => [{ option: 'backup.url', source: undefined, message }];
+  if (liveUrl === '') return problem('requires objectStore.url, from which backups are copied');
+  const endpoint = raw['backup.endpoint'] || liveEndpoint;
+  const isSame = isSameObjectStore({ url, endpoint }, { url: liveUrl, endpoint: liveEndpoint });
+  return isSame ? problem('must differ from objectStore.url: use a second bucket') : [];
 }
 
 function hotLimitProblems(raw: RawConfig): OptionProblem[] {

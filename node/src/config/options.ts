@@ -3,6 +3,7 @@
 import type { Nested, OptionTable, RawValues, Values } from '@shortlink/common/options.ts';
 import { checkListenAddress, checkNamedAddress, checkOptionalAddress, checkReachableAddress } from './addresses.ts';
 import { authOptions } from './auth-options.ts';
+import { backupOptions } from './backup-options.ts';
 import { balancingOptions } from './balancing-options.ts';
 import { chunkOptions } from './chunk-options.ts';
 import { counterOptions } from './counter-options.ts';
@@ -292,6 +293,7 @@ export const options = {
   ...authOptions,
   ...objectStoreOptions,
   ...chunkOptions,
+  ...backupOptions,
   ...streamOptions,
   ...searchOptions,
   ...counterOptions,

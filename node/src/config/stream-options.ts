@@ -45,7 +45,8 @@ export const streamOptions = {
   },
   'streams.eraseWithinMs': {
     kind: 'durationMs',
-    derived: '30 days, or twice the sum of chunks.sealAfterMs and chunks.gcMinAgeMs if that is longer',
+    derived:
+      '30 days, or twice the sum of chunks.sealAfterMs, chunks.gcMinAgeMs and a configured backup.windowMs if that is longer',
     min: 4000,
     max: 10 * 365 * dayMs,
     help:

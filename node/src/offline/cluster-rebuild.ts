@@ -41,7 +41,7 @@ export async function rebuildClusterAt(request: RebuildRequest): Promise<Rebuild
     const context: RebuildContext = {
       from: { objects: from, codec },
       to: { objects: to, codec },
-      toUrl: url === request.from.url ? undefined : url,
+      toUrl: to === from || (url === request.from.url && request.backup === undefined) ? undefined : url,
       clock: systemClock,
       random: new SystemRandom(),
       yieldThread: async () => nextTurn(),

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { MetricTable } from '@shortlink/common/metric-table.ts';
+import { backupMetrics } from './backup-metrics.ts';
 import { byteSizes, counts, secondsFine } from './buckets.ts';
 import { countMetrics } from './count-metrics.ts';
 import { requestMetrics } from './request-metrics.ts';
@@ -129,7 +130,7 @@ export const nodeMetrics = {
   shortlink_node_chunk_garbage_overdue_seconds: {
     type: 'gauge',
     merge: 'max',
-    help: 'How long the oldest unused object has awaited deletion beyond chunks.gcMinAgeMs, as observed by this process; 0 if none is overdue.',
+    help: 'How long the oldest unused object has awaited deletion beyond chunks.gcMinAgeMs and the retention window, as observed by this process; 0 if none is overdue.',
   },
   shortlink_node_chunk_scrub_objects: {
     type: 'gauge',
@@ -375,6 +376,7 @@ export const nodeMetrics = {
     help: '0 once this replica’s state hash has diverged from its leader’s.',
   },
 
+  ...backupMetrics,
   ...requestMetrics,
   ...searchMetrics,
   ...countMetrics,

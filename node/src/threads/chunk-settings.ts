@@ -7,19 +7,25 @@ import type { ChunkWorkSettings } from '../engine/cold/open-chunk-work.ts';
 
 const roundMs = 250;
 const restMs = 1000;
+const sweepEveryMaxMs = 60 * 60_000;
 const mergeRetryAfterMs = 30_000;
 
 /** Turns the options of a node into the settings of its work on chunks. */
-export function chunkWorkSettings({ chunks, streams }: Config): ChunkWorkSettings {
+export function chunkWorkSettings({ chunks, streams, backup }: Config): ChunkWorkSettings {
   const { sealAfterBytes, sealAfterMs, maxCandidates, mergeTargetBytes: targetBytes } = chunks;
   // The last rows reach a chunk so late, and old objects stay so much longer.
-  const eraseMs = streams.eraseWithinMs - sealAfterMs - chunks.gcMinAgeMs;
+  const eraseMs = streams.eraseWithinMs - sealAfterMs - chunks.gcMinAgeMs - backup.windowMs;
   return {
     bytesPerSecond: chunks.bytesPerSecond,
     redundancy: chunks.redundancy,
     // It takes up to three checkpoints to replace a part and to delete it.
     checkpointEveryMs: Math.min(chunks.checkpointEveryMs, eraseMs / 10),
     checkpointAges: checkpointAgesWithin(eraseMs, chunks.gcMinAgeMs),
+    window: {
+      lengthMs: backup.windowMs,
+      graceMs: chunks.gcMinAgeMs,
+      sweepEveryMs: Math.min(sweepEveryMaxMs, eraseMs / 20, Math.max(restMs, backup.windowMs / 10)),
+    },
     roundMs,
     restMs,
     policy: { sealAfterBytes, sealAfterMs, format },

@@ -17,17 +17,19 @@ import type { ChunkContext } from '../engine/cold/base/chunk-context.ts';
 import { ObjectStoreHealth } from '../engine/cold/object-store/object-store-health.ts';
 import { openChunkWork } from '../engine/cold/open-chunk-work.ts';
 import type { ChunkWorkPorts } from '../engine/cold/open-chunk-work.ts';
+import { serveBackups } from './backup-channel.ts';
 import { meteredChunks } from './chunk-metrics.ts';
 import { chunkWorkSettings } from './chunk-settings.ts';
 import { spaceForCopies } from './disk-shortage.ts';
-import type { ChunkOrder, ChunkReport, ChunkThreadData, CopyNotice, CorruptCopy } from './messages.ts';
+import type { ChunkMakerData, ChunkOrder, ChunkReport, CopyNotice, CorruptCopy } from './messages.ts';
 import { objectStoreIsSafe } from './object-store-gate.ts';
+import { openBackups } from './open-backups.ts';
 import { openRetryingStore } from './open-retrying-store.ts';
 import { portChannel, soon } from './port-channel.ts';
 import { ThreadRoot } from './thread-root.ts';
 
-const root = new ThreadRoot<ChunkThreadData, ChunkOrder, ChunkReport>('chunk');
-const { config, handle, nodeId, engine: enginePort, copies: copiesPort } = root.data;
+const root = new ThreadRoot<ChunkMakerData, ChunkOrder, ChunkReport>('chunk');
+const { config, handle, nodeId, engine: enginePort, copies: copiesPort, coldTier } = root.data;
 const { parts, metrics, logger, fatal } = root;
 const reportIntervalMs = 1000;
 /** Under load this thread gets a third of the CPU of one that serves requests. */
@@ -88,7 +90,10 @@ root.run(async () => {
     yieldThread: async () => pause.take(),
     onFatal: fatal,
   };
-  const { context, driver, maintenance } = openChunkWork(ports, chunkWorkSettings(config));
+  parts.defer(() => coldTier.close());
+  const backupPorts = parts.use(openBackups(config, { ...ports, coldTier, metrics, logger }));
+  const settings = chunkWorkSettings(config);
+  const { context, driver, maintenance, backups } = openChunkWork({ ...ports, backups: backupPorts }, settings);
   copies.onBatch((corrupt) => {
     for (const { name } of corrupt) void context.dropCopy(name).catch(fatal);
   });
@@ -98,5 +103,6 @@ root.run(async () => {
   // Readiness waits for the start of this thread, so it keeps its priority until it has reported that.
   setImmediate(() => lowerThreadPriority(stepsBack));
   root.reportMetrics(reportIntervalMs);
-  return ({ port }) => serveMaintenance(maintenance, portChannel(port), soon);
+  return ({ type, port }) =>
+    type === 'backups' ? serveBackups(port, backups, fatal) : serveMaintenance(maintenance, portChannel(port), soon);
 });

@@ -4,7 +4,7 @@ import type { MessagePort } from 'node:worker_threads';
 import type { RocksHandle } from '../adapters/rocksdb/rocks-kv-engine.ts';
 import type { Config } from '../config/options.ts';
 import type { MetricsReport } from '../telemetry/local-metrics.ts';
-import type { ChunkOrder, ChunkReport, ChunkThreadData, ColdOrder } from './messages.ts';
+import type { ChunkMakerData, ChunkOrder, ChunkReport, ChunkThreadData, ColdOrder } from './messages.ts';
 import { WorkerThread } from './worker-thread.ts';
 import type { WorkerEvents } from './worker-thread.ts';
 
@@ -34,13 +34,13 @@ export class ChunkThreads {
       { ...node, engine: connectEngine(), copies: port1 },
       { onFatal, onMetrics: (metrics) => onMetrics('cold', metrics) },
     );
-    const data: ChunkThreadData = { ...node, engine: connectEngine(), copies: port2 };
+    const data: ChunkMakerData = { ...node, engine: connectEngine(), copies: port2, coldTier: this.connect() };
     this.#maker = new WorkerThread<ChunkOrder, ChunkReport>(
       {
         url: new URL('chunk-thread.ts', import.meta.url),
         name: 'chunk',
         data,
-        transfer: [data.engine, data.copies],
+        transfer: [data.engine, data.copies, data.coldTier],
         onReport: ({ message }) => onNotice(message),
       },
       { onFatal, onMetrics: (metrics) => onMetrics('chunk', metrics) },
@@ -59,6 +59,11 @@ export class ChunkThreads {
   /** Makes a channel through which another thread orders garbage collections and scrubs. */
   connectMaintenance(): MessagePort {
     return this.#maker.connect((port) => ({ type: 'maintenance', port }));
+  }
+
+  /** Makes a channel through which another thread requests backups. */
+  connectBackups(): MessagePort {
+    return this.#maker.connect((port) => ({ type: 'backups', port }));
   }
 
   /** No thread may read rows in chunks any more. */

@@ -92,6 +92,12 @@ export interface ChunkThreadData {
   readonly copies: MessagePort;
 }
 
+/** Passed to the thread that makes chunks. */
+export interface ChunkMakerData extends ChunkThreadData {
+  /** Reads rows in chunks. */
+  readonly coldTier: MessagePort;
+}
+
 export interface CopyNotice {
   /** This disk has a new copy, every row of which was checked; or the copy is gone. */
   readonly type: 'copied' | 'dropped';
@@ -105,9 +111,9 @@ export interface CorruptCopy {
   readonly name: string;
 }
 
-/** Another thread will ask for garbage collections and scrubs through this port. */
+/** Another thread will ask for garbage collections and scrubs, or for backups, through this port. */
 export interface ChunkOrder {
-  readonly type: 'maintenance';
+  readonly type: 'maintenance' | 'backups';
   readonly port: MessagePort;
 }
 

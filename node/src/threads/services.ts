@@ -9,6 +9,7 @@ import type { Config } from '../config/options.ts';
 import type { ClusterMap } from '../core/cluster/cluster-map.ts';
 import { RemoteMaintenance } from '../engine/client/maintenance-channel.ts';
 import { remoteSearch } from '../engine/client/remote-search.ts';
+import type { Backups } from '../ports/backups.ts';
 import type { SearchEndpoint } from '../ports/search-index.ts';
 import { ApiKeys } from '../services/access/api-keys.ts';
 import { Sessions } from '../services/access/sessions.ts';
@@ -16,6 +17,7 @@ import { newChunkService } from '../services/admin/chunks.ts';
 import type { ChunkService } from '../services/admin/chunks.ts';
 import { newMaintenanceService } from '../services/admin/maintenance-service.ts';
 import type { MaintenanceService } from '../services/admin/maintenance-service.ts';
+import { noBackups } from '../services/admin/no-backups.ts';
 import { newAdminService } from '../services/admin/nodes.ts';
 import type { AdminService } from '../services/admin/nodes.ts';
 import { newChangeService } from '../services/changes/changes.ts';
@@ -42,6 +44,7 @@ import { ShardFeeds } from '../services/watch/shard-feeds.ts';
 import { newWatchService } from '../services/watch/watches.ts';
 import type { WatchService } from '../services/watch/watches.ts';
 import type { MetricsSink } from '../telemetry/sink.ts';
+import { connectBackups } from './backup-channel.ts';
 import { connectShards } from './connect-shards.ts';
 import type { ShardPorts } from './connect-shards.ts';
 import type { EngineShares } from './messages.ts';
@@ -66,6 +69,7 @@ export interface Services {
   readonly admin: AdminService;
   readonly chunks: ChunkService;
   readonly maintenance: MaintenanceService;
+  readonly backups: Backups;
   /** Calls `listener` with the cluster map, and with each later one. */
   readonly onMap: (listener: (map: ClusterMap) => void) => void;
 }
@@ -73,6 +77,7 @@ export interface Services {
 /** Channels to the other threads. */
 export interface ServicePorts extends ShardPorts {
   readonly maintenance: MessagePort | undefined;
+  readonly backups?: MessagePort | undefined;
   /** Undefined if this node keeps no search index. */
   readonly search?: SearchEndpoint | undefined;
 }
@@ -130,6 +135,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     maintenance: newMaintenanceService(
       ports.maintenance === undefined ? undefined : new RemoteMaintenance(portChannel(ports.maintenance), soon),
     ),
+    backups: ports.backups === undefined ? noBackups : connectBackups(ports.backups),
     onMap: (listener) => engine.onMap(listener),
     chunks: newChunkService(shards, { hasObjectStore: config.objectStore.url !== '' }),
   };

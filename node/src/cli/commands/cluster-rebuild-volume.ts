@@ -8,8 +8,8 @@ import { options } from '../../config/options.ts';
 import type { Config } from '../../config/options.ts';
 import { StoreFailedError } from '../../ports/kv-engine.ts';
 import { configFlag, readNodeFlags } from '../node-process/node-config.ts';
-import { rebuildFlags } from '../object-store/rebuild-flags.ts';
-import { runRebuild, printProblems } from '../object-store/run-rebuild.ts';
+import { rebuildChoice, rebuildFlags } from '../object-store/rebuild-flags.ts';
+import { outcomeText, printProblems, runRebuild, shardTable, warnOfRollback } from '../object-store/run-rebuild.ts';
 
 const ownFlags = {
   config: configFlag,
@@ -18,7 +18,7 @@ const ownFlags = {
     unit: 'URL',
     default: '',
     check: (text: string) => (text === '' ? undefined : checkObjectStoreUrl(text)),
-    help: 'The objectStore.url of the lost cluster. Defaults to this node’s objectStore.url.',
+    help: 'The objectStore.url of the source cluster, or its backup.url with --backup. Defaults to this node’s.',
   },
   ...rebuildFlags,
 } as const;
@@ -44,9 +44,11 @@ export const clusterRebuildVolumeCommand: Command = {
     const { flags, config } = readNodeFlags(ownFlags, argv, io);
     const { objectStore, data } = config;
     if (objectStore.url === '') throw new CliError('usage', 'objectStore.url is required for the new cluster');
-    const from = flags.from === '' ? objectStore.url : flags.from;
+    const from = flags.from || (flags.backup === undefined ? objectStore.url : config.backup.url);
+    if (from === '') throw new CliError('usage', '--backup requires --from or backup.url');
     if (flags.adopt && from !== objectStore.url)
       throw new CliError('usage', '--adopt uses the chunks in place, so objectStore.url must match --from');
+    const choice = rebuildChoice(flags, from, config);
     const reason = await whyNot(config);
     if (reason !== undefined) {
       io.out(`nothing to do: ${reason}`);
@@ -64,14 +66,10 @@ export const clusterRebuildVolumeCommand: Command = {
     mkdirSync(work, { recursive: true });
     const report = await runRebuild(
       {
-        from: { ...objectStore, url: from },
+        ...choice,
         nodes: [{ config, dataDir: work }],
-        cluster: flags.cluster,
-        adopt: flags.adopt,
-        again: flags.again,
         // The volume was looked for above, and is not there.
         resumes: true,
-        skipDamaged: flags['skip-damaged'],
         policy: { shardReplicas: config.shards.replicas, reuseDeadCodes: config.links.reuseDeadCodes },
       },
       io,
@@ -79,7 +77,8 @@ export const clusterRebuildVolumeCommand: Command = {
     await assertStillFree(config, work);
     moveVolume(work, data.dir);
     printProblems(report, io);
-    io.out(`cluster ${report.from} was rebuilt as cluster ${report.clusterId} on the volume of ${config.node.name}`);
+    warnOfRollback(choice, io);
+    io.out(`${outcomeText(report, flags.copy)} on the volume of ${config.node.name}\n\n${shardTable(report)}`);
   },
 };
 

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { defined } from '@shortlink/common/assert.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import type { Io } from '@shortlink/common/cli/io.ts';
-import { renderTable } from '@shortlink/common/cli/table.ts';
 import { checkObjectStoreUrl } from '@shortlink/common/object-store-url.ts';
 import { formatProblem } from '@shortlink/common/options.ts';
 import type { RawValues } from '@shortlink/common/options.ts';
@@ -15,8 +14,8 @@ import type { PlannedNode } from '../dev/folders.ts';
 import { devMaxNodes, parseSettings, sharesObjects } from '../dev/layout.ts';
 import type { GivenOptions } from '../dev/layout.ts';
 import { settingsFlag } from '../dev/settings-flag.ts';
-import { rebuildFlags } from '../object-store/rebuild-flags.ts';
-import { runRebuild, printProblems } from '../object-store/run-rebuild.ts';
+import { rebuildChoice, rebuildFlags } from '../object-store/rebuild-flags.ts';
+import { outcomeText, printProblems, runRebuild, shardTable, warnOfRollback } from '../object-store/run-rebuild.ts';
 import { outputFlags, printResult } from '../output/print-result.ts';
 
 const flags = {
@@ -26,7 +25,7 @@ const flags = {
     required: true,
     check: checkObjectStoreUrl,
     help:
-      'The objectStore.url of the lost cluster: file:///FOLDER or s3://BUCKET/PREFIX. Pass objectStore.* options ' +
+      'The objectStore.url of the source cluster, or its backup.url with --backup: file:///FOLDER or s3://BUCKET/PREFIX. Pass objectStore.* and backup.* options ' +
       'with --set, and credentials in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.',
   },
   data: {
@@ -55,13 +54,16 @@ const workFolder = '.rebuild';
 
 export const clusterRebuildCommand = command({
   path: ['cluster', 'rebuild'],
-  summary: 'Restore a lost cluster from its object store',
+  summary: 'Restore a cluster from its object store or from a backup',
   details: [
     'Reads the manifests and checkpoints under URL, copies the chunks to the new cluster’s prefix, and creates ' +
       'the node directories DIR/node0, DIR/node1, …. Start the nodes with npx shortlink dev --data DIR. All links ' +
       'and keys in chunks or checkpoints are restored; later writes are lost. The output shows the time of each ' +
       'shard’s last checkpoint.',
-    'Shut down the old cluster first. If it is still running, a marker written under its prefix stops it from ' +
+    'With --at, the cluster is restored to a time in its retention window. With --backup, only the backup store ' +
+      'is read, and the new cluster keeps its objects in DIR unless objectStore.url is set. Both undo later ' +
+      'deletions and revocations, and free later codes.',
+    'Unless you pass --copy, shut down the old cluster first. If it is still running, a marker written under its prefix stops it from ' +
       'uploading and deleting objects, but it keeps serving. Nothing else under that prefix changes. If the command ' +
       'is interrupted, run it again to resume.',
   ],
@@ -77,52 +79,37 @@ export const clusterRebuildCommand = command({
     const settings = settingsOf(values);
     const indexes = Array.from({ length: values.nodes }, (_, i) => i);
     const planned = planNodes([], { data: values.data, indexes, basePort: values['base-port'], settings }, io);
+    const choice = rebuildChoice(values, values.from, defined(planned[0], 'first node').config);
     const work = join(values.data, workFolder);
     rmSync(work, { recursive: true, force: true });
     mkdirSync(work, { recursive: true });
-    const report = await rebuild(planned, work, { values, settings, io });
+    const nodes = planned.map(({ name, config }) => ({ config, dataDir: join(work, name) }));
+    const report = await runRebuild({ ...choice, nodes, resumes: false, policy: policyOf(planned, settings) }, io);
     for (const node of planned) {
       renameSync(join(work, node.name), node.folder);
       writeNode(node);
     }
     rmSync(work, { recursive: true, force: true });
     printProblems(report, io);
+    warnOfRollback(choice, io);
     const result = { data: values.data, nodes: planned.map(({ name, folder }) => ({ name, folder })), ...report };
-    printResult(io, values.output, result, () => reportText(report, planned, values.data));
+    printResult(io, values.output, result, () => reportText(report, planned.length, values));
   },
 });
 
 type Values = RawValues<typeof flags>;
 
 /** @throws CliError */
-function settingsOf({ from, data, set, adopt }: Values): GivenOptions {
+function settingsOf({ from, data, set, adopt, backup }: Values): GivenOptions {
   const { given, problems } = parseSettings(set);
   if (problems.length > 0) throw new CliError('usage', problems.map(formatProblem).join('\n'));
   const target = given.get('objectStore.url');
   if (adopt && target !== undefined && target !== from)
     throw new CliError('usage', '--adopt uses the chunks in place, so objectStore.url must match --from');
   // A folder beside those of the nodes is found by a relative path, so that all of them can be moved as one.
-  return target !== undefined || sharesObjects(from, data) ? given : new Map([...given, ['objectStore.url', from]]);
-}
-
-async function rebuild(
-  planned: readonly PlannedNode[],
-  work: string,
-  { values, settings, io }: { readonly values: Values; readonly settings: GivenOptions; readonly io: Io },
-): Promise<RebuildReport> {
-  const objectStore = planned[0]?.config.objectStore;
-  if (objectStore === undefined) throw new CliError('usage', 'a cluster requires at least one node');
-  const request = {
-    from: { ...objectStore, url: values.from },
-    nodes: planned.map(({ name, config }) => ({ config, dataDir: join(work, name) })),
-    cluster: values.cluster,
-    adopt: values.adopt,
-    again: values.again,
-    resumes: false,
-    skipDamaged: values['skip-damaged'],
-    policy: policyOf(planned, settings),
-  };
-  return runRebuild(request, io);
+  return target !== undefined || backup !== undefined || sharesObjects(from, data)
+    ? given
+    : new Map([...given, ['objectStore.url', from]]);
 }
 
 /** The policy that the user has set. The rest is taken from the old cluster. */
@@ -135,19 +122,16 @@ function policyOf([first]: readonly PlannedNode[], settings: GivenOptions): Rebu
   };
 }
 
-function reportText(report: RebuildReport, planned: readonly PlannedNode[], data: string): string {
-  const rows = report.shards.map((shard) => [
-    String(shard.shard),
-    String(shard.chunks),
-    String(shard.chunkRows),
-    String(shard.checkpointRows),
-    shard.asOfMs === null ? 'no checkpoint' : new Date(shard.asOfMs).toISOString(),
-  ]);
+function reportText(report: RebuildReport, nodes: number, { data, at, backup, copy }: Values): string {
   const hasAll = report.shards.every(({ asOfMs }) => asOfMs !== null);
+  const later =
+    copy || at !== undefined || backup !== undefined
+      ? 'The new cluster has no changes from after these times.'
+      : 'Changes after these times are lost: they were only on the old nodes.';
   return [
-    `cluster ${report.from} was rebuilt as cluster ${report.clusterId} of ${planned.length} nodes in ${data}`,
-    renderTable(['shard', 'chunks', 'rows in chunks', 'rows since', 'as of'], rows),
-    `Changes after these times are lost: they were only on the old nodes.${hasAll ? '' : ' Shards without a checkpoint have lost all rows that were in no chunk.'}`,
+    `${outcomeText(report, copy)} of ${nodes} nodes in ${data}`,
+    shardTable(report),
+    `${later}${hasAll ? '' : ' Shards without a checkpoint have lost all rows that were in no chunk.'}`,
     `Start it: npx shortlink dev --data ${data}`,
   ].join('\n\n');
 }

@@ -1,10 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
-// Defines the flags `--cluster`, `--adopt`, `--again` and `--skip-damaged` of `shortlink cluster rebuild`.
-import type { OptionTable } from '@shortlink/common/options.ts';
+// Defines the flags that choose what `shortlink cluster rebuild` restores, and checks their combinations.
+import { checkBackupName } from '@shortlink/common/backup-name.ts';
+import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import { isSameObjectStore } from '@shortlink/common/object-store-url.ts';
+import type { OptionTable, RawValues } from '@shortlink/common/options.ts';
+import { backupStoreSettings } from '../../config/backup-options.ts';
+import type { Config } from '../../config/options.ts';
+import type { RebuildRequest } from '../../offline/cluster-rebuild.ts';
+import { parseRestoreTime } from './restore-time.ts';
 
 /** Flags of all commands that rebuild a lost cluster. */
 export const rebuildFlags = {
   cluster: { kind: 'string', help: 'ID of the lost cluster, if the object store contains more than one.' },
+  at: {
+    kind: 'string',
+    unit: 'TIME',
+    check: (text: string) =>
+      parseRestoreTime(text) === undefined
+        ? 'not a time with a zone, such as 2030-01-31T14:05Z or 2030-01-31T15:05:00+01:00'
+        : undefined,
+    help: 'Restore the state of this time in the retention window, such as 2030-01-31T14:05:00Z.',
+  },
+  backup: {
+    kind: 'string',
+    unit: 'NAME',
+    check: checkBackupName,
+    help: 'Restore this backup, or the newest one with "latest". --from is the backup.url then.',
+  },
+  copy: {
+    kind: 'bool',
+    default: false,
+    help: 'Leave the source cluster untouched, so that it can keep running. Requires an unused objectStore.url.',
+  },
   adopt: {
     kind: 'bool',
     default: false,
@@ -19,3 +46,21 @@ export const rebuildFlags = {
     help: 'Skip missing or corrupt chunks and manifests instead of failing. Their data is lost.',
   },
 } as const satisfies OptionTable;
+
+type Choice = Pick<RebuildRequest, 'from' | 'cluster' | 'atMs' | 'backup' | 'copy' | 'adopt' | 'again' | 'skipDamaged'>;
+
+/** Returns what the flags ask for. `config` is that of a new node. @throws CliError */
+export function rebuildChoice(flags: RawValues<typeof rebuildFlags>, url: string, config: Config): Choice {
+  const { cluster, at, backup, copy, adopt, again } = flags;
+  if (at !== undefined && backup !== undefined)
+    throw new CliError('usage', '--at cannot be combined with --backup, which has the state of one time');
+  if (adopt && (at !== undefined || backup !== undefined || copy))
+    throw new CliError('usage', '--adopt cannot be combined with --at, --backup or --copy');
+  const from = { ...(backup === undefined ? config.objectStore : backupStoreSettings(config)), url };
+  if ((copy || backup !== undefined) && isSameObjectStore(from, config.objectStore)) {
+    const flag = backup === undefined ? '--copy' : '--backup';
+    throw new CliError('usage', `${flag} requires an objectStore.url for the new cluster that differs from ${url}`);
+  }
+  const atMs = at === undefined ? undefined : parseRestoreTime(at);
+  return { from, cluster, atMs, backup, copy, adopt, again, skipDamaged: flags['skip-damaged'] };
+}

@@ -11,6 +11,34 @@ export function supersededName(cluster: ClusterId): string {
   return `${clusterPrefix(cluster)}superseded-by`;
 }
 
+/** Returns the name of the note, in the object store of a copy, that says which ID the copy of this cluster has. */
+export function copiedAsName(cluster: ClusterId): string {
+  return `${clusterPrefix(cluster)}copied-as`;
+}
+
+/** Returns the name of the temporary object whose timestamp shows the time of the object store. */
+export function clockProbeName(cluster: ClusterId): string {
+  return `${clusterPrefix(cluster)}clock`;
+}
+
+/** Prefix of the manifests in a backup store. All clusters that use the store share it. */
+export const backupsPrefix = 'backups/';
+
+export function backupManifestName(backup: string): string {
+  return `${backupsPrefix}${backup}.json`;
+}
+
+/** Returns the name of the backup whose manifest has this name, or undefined for other objects. */
+export function backupOfName(name: string): string | undefined {
+  return /^backups\/([^/]+)\.json$/.exec(name)?.[1];
+}
+
+/** Returns whether the name is that of a chunk or checkpoint part of the cluster. */
+export function isRowsObjectOf(cluster: ClusterId, name: string): boolean {
+  const prefix = clusterPrefix(cluster);
+  return name.startsWith(prefix) && /^(?:chunks|checkpoint-rows)\/\d{8}\/[^/]+\.chunk$/.test(name.slice(prefix.length));
+}
+
 /** Returns the prefix of all manifests of a cluster. */
 export function manifestsPrefix(cluster: ClusterId): string {
   return `${clusterPrefix(cluster)}manifests/`;

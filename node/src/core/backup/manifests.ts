@@ -14,6 +14,8 @@ export const documentVersion = 1;
 interface DocumentHead {
   readonly version: typeof documentVersion;
   readonly clusterId: ClusterId;
+  /** Wall clock of the node when it stored the document. Releases before 0.3 do not write it. */
+  readonly writtenAtMs?: number | undefined;
 }
 
 /** The state of a shard on one replica at one log index. */
@@ -87,7 +89,10 @@ export interface CheckpointManifest extends DocumentHead, ShardPlace {
   readonly idempotencyEpochs: readonly number[];
   /** Sorted by index. */
   readonly parts: readonly CheckpointPart[];
+  /** Empty under a retention window, where old objects are found by listing. */
   readonly garbage: readonly CheckpointGarbage[];
+  /** Length of the retention window under which it was taken. Undefined without one. */
+  readonly windowMs?: number | undefined;
 }
 
 /** Says that another cluster was rebuilt from this one and has replaced it. */
@@ -99,7 +104,30 @@ export interface SupersededMark extends DocumentHead {
   readonly target?: string | undefined;
 }
 
-export type BackupDocument = ClusterManifest | ShardManifest | CheckpointManifest | SupersededMark;
+/** A complete backup in the backup store. Its manifests and checkpoints name the copies in that store. */
+export interface BackupManifest extends DocumentHead {
+  readonly kind: 'backup';
+  readonly name: string;
+  /** The job that made it, which recognizes its own backup when it resumes. */
+  readonly jobId: number;
+  /** The backup has every write that was acknowledged before this time. */
+  readonly startedAtMs: number;
+  readonly map: ClusterMap;
+  /** In the order of the map. */
+  readonly shards: readonly { readonly manifest: ShardManifest; readonly checkpoint: CheckpointManifest }[];
+  /** Size of the objects that the backup store lacked. */
+  readonly copiedBytes: number;
+}
+
+export type BackupDocument = ClusterManifest | ShardManifest | CheckpointManifest | SupersededMark | BackupManifest;
+
+/** What a reader expects of a document. Without `clusterId`, it may belong to any cluster. */
+export interface ExpectedDocument<K extends BackupDocument['kind']> {
+  readonly kind: K;
+  readonly clusterId: ClusterId | undefined;
+  readonly name: string;
+}
+
 type Kind = BackupDocument['kind'];
 type DocumentOf<K extends Kind> = Extract<BackupDocument, { readonly kind: K }>;
 
@@ -116,7 +144,7 @@ export function encodeDocument(document: BackupDocument, sha256Of: Sha256Of): Ui
  */
 export function decodeDocument<K extends Kind>(
   bytes: Uint8Array,
-  expected: { readonly kind: K; readonly clusterId: ClusterId; readonly name: string },
+  expected: ExpectedDocument<K>,
   sha256Of: Sha256Of,
 ): DocumentOf<K> {
   const { kind, clusterId, name } = expected;
@@ -128,7 +156,7 @@ export function decodeDocument<K extends Kind>(
       `${name} has version ${shown(document.version)}; this program reads version ${documentVersion}`,
     );
   }
-  if (document.clusterId !== clusterId)
+  if (clusterId !== undefined && document.clusterId !== clusterId)
     throw new DecodeError(`${name} belongs to cluster ${shown(document.clusterId)}, expected ${clusterId}`);
   return document as DocumentOf<K>;
 }

@@ -14,7 +14,7 @@ export interface GarbageRule {
   readonly knownForMs: (name: string) => number;
   /** Returns whether a manifest of this chunk-set version, or of a newer one, is in the object store. */
   readonly isPublished: (chunkSetVersion: number) => boolean;
-  /** The age of the oldest such manifest, from its timestamp in the object store. Unlike `knownForMs`, it survives restarts. */
+  /** The age of the oldest such manifest, by the object store’s clock alone. Unlike `knownForMs`, it survives restarts. */
   readonly publishedForMs?: (chunkSetVersion: number) => number;
 }
 
@@ -24,7 +24,7 @@ export interface GarbageRule {
  */
 const shardTimeCountsAfterMs = 3_600_000;
 
-/** The age of a manifest compares two wall clocks, which may differ by this much. */
+/** The servers of an object store have their own clocks, which may differ by this much. */
 const clockMarginMs = 3_600_000;
 /** Reads of an older chunk set get this long to finish even if a wall clock is wrong. */
 const manifestAgeCountsAfterMs = 60_000;

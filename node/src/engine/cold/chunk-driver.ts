@@ -3,6 +3,8 @@ import { usualCheckpointAges } from '../../core/backup/checkpoint-plan.ts';
 import type { CheckpointAges } from '../../core/backup/checkpoint-plan.ts';
 import type { ChunkPolicy } from '../../core/lifecycle/plan-generations.ts';
 import { BackupSchedule } from './backup/backup-schedule.ts';
+import { BackupJobs } from './backup/jobs/backup-jobs.ts';
+import type { BackupPorts } from './backup/jobs/backup-ports.ts';
 import type { ChunkContext } from './base/chunk-context.ts';
 import { RoleReader } from './base/node-role.ts';
 import { ShardWatch } from './base/shard-watch.ts';
@@ -52,10 +54,11 @@ export class ChunkDriver {
   readonly #merges: MergeDriver;
   readonly #garbage: CollectionSchedule;
   readonly #copies: CopyDriver;
+  readonly #backupJobs: BackupJobs | undefined;
   #stopped = false;
   #cancelTimer: () => void = () => {};
 
-  constructor(context: ChunkContext, settings: ChunkDriverSettings) {
+  constructor(context: ChunkContext, settings: ChunkDriverSettings, backupPorts?: BackupPorts) {
     const { policy, merges, erasures, collector, redundancy, checkpointEveryMs, roundMs, restMs } = settings;
     this.#context = context;
     this.#roundMs = roundMs;
@@ -71,6 +74,7 @@ export class ChunkDriver {
     const orphansEveryMs = Math.min(orphansEveryMaxMs, collector.orphanMinAgeMs);
     this.#garbage = new CollectionSchedule(context, this.collector, orphansEveryMs);
     this.#copies = new CopyDriver(context);
+    this.#backupJobs = backupPorts && new BackupJobs(context, backupPorts);
   }
 
   start(): void {
@@ -86,13 +90,15 @@ export class ChunkDriver {
     this.#cancelTimer();
     const parts = [this.backups, this.#generations, this.#erasures, this.#merges, this.#garbage, this.#copies];
     for (const part of parts) part.stop();
+    this.#backupJobs?.stop();
   }
 
   async round(): Promise<void> {
     const role = await this.#role.read();
     if (role === undefined) return;
     const shards = await this.watch.refresh();
-    this.backups.round(shards, role);
+    this.#backupJobs?.round(role);
+    this.backups.round(shards, role, this.#backupJobs?.wantedCheckpoints);
     // A cluster that was replaced by a rebuilt one leaves its data where it is.
     if (this.#context.supersession.message === undefined) {
       await this.#generations.round(shards, role);

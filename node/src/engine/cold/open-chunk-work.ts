@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId } from '@shortlink/common/ids.ts';
 import type { ChunkCodec } from '../../core/chunk/format/chunk-codec.ts';
+import type { Backups } from '../../ports/backups.ts';
 import type { ChunkFiles } from '../../ports/chunk-files.ts';
 import type { Clock, Timers } from '../../ports/clock.ts';
 import { noColdTier } from '../../ports/cold-tier.ts';
@@ -10,11 +11,16 @@ import type { Random } from '../../ports/random.ts';
 import { EngineChunkPeers } from '../client/engine-chunk-peers.ts';
 import { ShardsClient } from '../client/shards-client.ts';
 import type { EngineApi } from '../contract/engine-api.ts';
+import type { BackupPorts } from './backup/jobs/backup-ports.ts';
+import { BackupRequests } from './backup/jobs/backup-requests.ts';
+import { noWindow } from './backup/retention-window.ts';
+import type { RetentionWindow } from './backup/retention-window.ts';
 import { BytePacer } from './base/byte-pacer.ts';
 import type { ChunkContext, ChunkObserver } from './base/chunk-context.ts';
 import { ChunkDriver } from './chunk-driver.ts';
 import type { ChunkDriverSettings } from './chunk-driver.ts';
 import { MaintenanceJobs } from './maintenance/maintenance-jobs.ts';
+import { StoreClock } from './object-store/store-clock.ts';
 import { Supersession } from './object-store/supersession.ts';
 
 /** The parts of the node that the work on chunks needs. */
@@ -39,11 +45,15 @@ export interface ChunkWorkPorts {
   /** Yields to other work on the same thread. */
   readonly yieldThread: () => Promise<void>;
   readonly onFatal: (error: unknown) => void;
+  /** Undefined without a backup store. */
+  readonly backups?: BackupPorts | undefined;
 }
 
 export interface ChunkWorkSettings extends ChunkDriverSettings {
   /** Limit for the bytes that merges and copies read and write. */
   readonly bytesPerSecond: number;
+  /** Undefined: there is none. */
+  readonly window?: RetentionWindow | undefined;
 }
 
 /** The parts that upload, merge, copy and delete the chunks of a node. */
@@ -51,6 +61,7 @@ export interface ChunkWork {
   readonly context: ChunkContext;
   readonly driver: ChunkDriver;
   readonly maintenance: MaintenanceJobs;
+  readonly backups: Backups;
 }
 
 /**
@@ -60,12 +71,19 @@ export interface ChunkWork {
 export function openChunkWork(ports: ChunkWorkPorts, settings: ChunkWorkSettings): ChunkWork {
   const { engine, reader, objects, files, codec, clock, timers, random, observer, dropped } = ports;
   const pacer = new BytePacer(settings.bytesPerSecond, clock, timers);
+  const supersession = new Supersession(objects, (bytes) => codec.sha256Of(bytes), ports.onSuperseded);
   const context: ChunkContext = {
     ...ports,
     // It only reads lifecycles, and those are never in chunks.
     shards: new ShardsClient({ engine, clock, timers, random, reader, coldTier: noColdTier }),
     peers: new EngineChunkPeers(engine),
-    supersession: new Supersession(objects, (bytes) => codec.sha256Of(bytes), ports.onSuperseded),
+    supersession,
+    storeClock: new StoreClock(
+      objects,
+      clock,
+      async (cluster) => ports.mayWrite() && !(await supersession.is(cluster)),
+    ),
+    window: settings.window ?? noWindow,
     pace: async (bytes) => pacer.take(bytes),
     dropCopy: async (name) => {
       await files.remove(name);
@@ -73,6 +91,7 @@ export function openChunkWork(ports: ChunkWorkPorts, settings: ChunkWorkSettings
       observer.count('dropped');
     },
   };
-  const driver = new ChunkDriver(context, settings);
-  return { context, driver, maintenance: new MaintenanceJobs(context, driver.collector) };
+  const driver = new ChunkDriver(context, settings, ports.backups);
+  const maintenance = new MaintenanceJobs(context, driver.collector);
+  return { context, driver, maintenance, backups: new BackupRequests(context, ports.backups) };
 }

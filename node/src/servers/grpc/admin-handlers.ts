@@ -22,16 +22,17 @@ import type { NodeStatus, ReplicaStatus } from '../../ports/admin.ts';
 import type { RingReport } from '../../ports/ring-report.ts';
 import type { AdminService } from '../../services/admin/nodes.ts';
 import { version } from '../../telemetry/version.ts';
+import type { BackupCalls } from './backup-handlers.ts';
 import type { GrpcContext } from './call-context.ts';
 import type { RawHandlers } from './raw-service.ts';
 import { ringMessage } from './ring-message.ts';
 import { unary } from './unary.ts';
 
-/** The calls of the admin service, but for those on chunks, which are in chunk-handlers.ts. */
+/** The calls of the admin service, except those on chunks and backups, which have their own files. */
 export function adminHandlers(
   context: GrpcContext,
   admin: AdminService,
-): Omit<RawHandlers<typeof AdminContract>, 'upload' | 'getChunks'> {
+): Omit<RawHandlers<typeof AdminContract>, 'upload' | 'getChunks' | BackupCalls> {
   const { method } = AdminContract;
   return {
     getStatus: unary(context, method.getStatus, async (_request, timeoutMs) => {

@@ -17,6 +17,7 @@ import { ServerReflection } from '@shortlink/proto/reflection.ts';
 import { SeriesService as SeriesContract } from '@shortlink/proto/series.ts';
 import { StreamService as StreamsContract } from '@shortlink/proto/streams.ts';
 import { WatchService as WatchContract } from '@shortlink/proto/watch.ts';
+import type { Backups } from '../../ports/backups.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { ChunkService } from '../../services/admin/chunks.ts';
 import type { AdminService } from '../../services/admin/nodes.ts';
@@ -34,6 +35,7 @@ import { untilNoneConnects } from '../shared/late-clients.ts';
 import { boundAddress, handshakeTimeoutMs, listen, openConnections } from '../shared/listen.ts';
 import { adminHandlers } from './admin-handlers.ts';
 import { authorization } from './authorization.ts';
+import { backupHandlers } from './backup-handlers.ts';
 import type { GrpcContext, OpenStream } from './call-context.ts';
 import { changesHandlers } from './changes-handlers.ts';
 import { chunkHandlers } from './chunk-handlers.ts';
@@ -60,6 +62,7 @@ export interface GrpcServerOptions {
   readonly streamTails: StreamTails;
   readonly admin: AdminService;
   readonly chunks: ChunkService;
+  readonly backups: Backups;
   readonly authenticator: Authenticator;
   readonly metrics: MetricsSink;
   readonly clock: Clock;
@@ -127,7 +130,11 @@ export class GrpcServer {
       StreamsContract,
       streamsHandlers(context, { streams, tails: streamTails, largeMessages }),
     );
-    addRawService(this.#grpc, AdminContract, { ...adminHandlers(context, admin), ...chunkHandlers(context, chunks) });
+    addRawService(this.#grpc, AdminContract, {
+      ...adminHandlers(context, admin),
+      ...chunkHandlers(context, chunks),
+      ...backupHandlers(context, options.backups),
+    });
     const health = { isServing: () => options.isReady() && !this.#draining, services: contracts.map(nameOf) };
     addRawService(this.#grpc, Health, healthHandlers(context, health));
     const reflection = reflectionHandlers([...contracts, Health, ServerReflection, AlphaReflection]);

@@ -2,6 +2,7 @@
 // Connects every operation to its handler. An operation without a handler is a type error.
 import { openApiDocument } from '@shortlink/api/openapi.ts';
 import { operations } from '@shortlink/api/resources/all.ts';
+import type { Backups } from '../../ports/backups.ts';
 import type { ChunkService } from '../../services/admin/chunks.ts';
 import type { MaintenanceService } from '../../services/admin/maintenance-service.ts';
 import type { AdminService } from '../../services/admin/nodes.ts';
@@ -19,6 +20,7 @@ import { TokenRevoker } from '../auth/token-revoker.ts';
 import { requestHead } from '../shared/public-url.ts';
 import { requestTarget } from '../shared/request-target.ts';
 import { apiKeyHandlers } from './api-key-handlers.ts';
+import { backupHandlers } from './backup-handlers.ts';
 import { changeHandlers } from './change-handlers.ts';
 import { chunkHandlers } from './chunk-handlers.ts';
 import { chunkJobHandlers } from './chunk-job-handlers.ts';
@@ -47,6 +49,7 @@ export interface ApiServices extends StoredCredentials {
   readonly admin: AdminService;
   readonly chunks: ChunkService;
   readonly maintenance: MaintenanceService;
+  readonly backups: Backups;
   readonly signed: SignedTokens;
   /** This node's live listener. Undefined if there is none, or if redirecting to it would drop TLS. */
   readonly live?: LiveTarget | undefined;
@@ -69,6 +72,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     ...clusterHandlers(admin),
     ...chunkHandlers(services.chunks),
     ...chunkJobHandlers(services.maintenance),
+    ...backupHandlers(services.backups),
     watch: async (_input, { message, setHeader }) => {
       const { path, query } = requestTarget(message.url ?? '');
       setHeader('location', `${liveLocation(services.live, requestHead(message))}${path}${query && `?${query}`}`);

@@ -7,6 +7,7 @@ import { ApiKeys } from '../../services/access/api-keys.ts';
 import { Sessions } from '../../services/access/sessions.ts';
 import { newChunkService } from '../../services/admin/chunks.ts';
 import { newMaintenanceService } from '../../services/admin/maintenance-service.ts';
+import { noBackups } from '../../services/admin/no-backups.ts';
 import { newAdminService } from '../../services/admin/nodes.ts';
 import { newChangeService } from '../../services/changes/changes.ts';
 import { CountBuffer } from '../../services/counters/count-buffer.ts';
@@ -95,6 +96,7 @@ export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkMain
     ),
     signed,
     maintenance: newMaintenanceService(jobs),
+    backups: noBackups,
     links: newLinksService(dependencies, linkPolicy),
     search: memorySearch(dependencies),
     kv: newKvService(dependencies),

@@ -10,7 +10,7 @@ import type { CodeRange, CodeSpace, RandomBytes } from './code-space.ts';
 export interface DrawContext {
   readonly reader: StateReader;
   readonly scope: ShardScope;
-  readonly state: Pick<ShardState, 'generations' | 'revision'>;
+  readonly state: Pick<ShardState, 'generations'>;
   readonly shardRange: CodeRange;
   /** Must be cryptographic, so that codes are hard to guess. */
   readonly random: RandomBytes;
@@ -62,9 +62,10 @@ function spaceOf(length: number, spaces: Map<number, CodeSpace>, { shardRange }:
   return space;
 }
 
-/** A shard has at most as many codes, dead ones included, as it has seen revisions. */
+/** Only hot rows are looked up here. Revisions are no bound on their number, because a restore skips billions. */
 function isSparse({ count, small }: CodeSpace, { state }: DrawContext): boolean {
-  return state.revision * sparseFactor < (small?.count ?? Number(count));
+  const hotRows = state.generations.reduce((sum, { rows }) => sum + rows, 0);
+  return hotRows * sparseFactor < (small?.count ?? Number(count));
 }
 
 /** Returns the draws whose codes have a row, dead or alive. */

@@ -16,6 +16,7 @@ export const recordKinds = {
   seriesHead: 4,
   seriesBucket: 5,
   countWriter: 6,
+  backupState: 10,
 } as const;
 export type RecordKind = keyof typeof recordKinds;
 

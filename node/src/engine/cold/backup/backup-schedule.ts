@@ -63,13 +63,20 @@ export class BackupSchedule {
     return this.#backups.get(shard)?.publishedVersion;
   }
 
+  /** Version of the oldest manifest that is left in the object store; -1 when this node does not know it. */
+  oldestVersion(shard: ShardId): number {
+    return this.#backups.get(shard)?.window.oldestVersion ?? -1;
+  }
+
   stop(): void {
     for (const work of [...this.#work, this.#checks]) work.stop();
   }
 
-  /** Starts everything that is due, without waiting for it. */
-  round(shards: readonly WatchedShard[], role: NodeRole): void {
+  /** Starts everything that is due, without waiting for it. `wanted`: log indexes up to which a backup needs checkpoints. */
+  round(shards: readonly WatchedShard[], role: NodeRole, wanted: Iterable<readonly [ShardId, number]> = []): void {
     this.#follow(role);
+    for (const [shard, index] of wanted)
+      if (this.#backups.get(shard)?.want(index) === true) this.#dueAtMs.delete(shard);
     if (this.#context.supersession.message !== undefined) return;
     this.#checkForMark(role.clusterId);
     if (this.#context.mayWrite()) this.#startDue(shards, role);
@@ -86,10 +93,13 @@ export class BackupSchedule {
     for (const [shard, backup] of this.#backups) {
       if ((versions.get(shard) ?? 0) > backup.publishedVersion || backup.publishedVersion < 0)
         this.#start(shard, `publishing the chunk set of shard ${shard}`, async () => backup.publishManifest());
+      if (backup.hasWindowChanged()) this.#dueAtMs.delete(shard);
       if (nowMs >= (this.#dueAtMs.get(shard) ?? 0))
         this.#start(shard, `the checkpoint of shard ${shard}`, async () => this.#checkpoint(shard, backup));
       if (backup.orphans.isDue)
         this.#start(shard, `scanning for orphaned checkpoints of shard ${shard}`, async () => backup.orphans.search());
+      if (backup.window.isDue)
+        this.#start(shard, `deleting expired checkpoints of shard ${shard}`, async () => backup.window.sweep());
       if (backup.checks.isDue)
         this.#checks.start(`checking the checkpoint of shard ${shard}`, async () => backup.checks.checkNext());
     }
@@ -111,7 +121,8 @@ export class BackupSchedule {
   async #checkpoint(shard: ShardId, backup: ShardBackup): Promise<void> {
     const startMs = this.#context.clock.monotonicMs();
     this.#dueAtMs.set(shard, startMs + Math.min(retryMs, this.#checkpointEveryMs));
-    if (await backup.takeCheckpoint()) this.#dueAtMs.set(shard, startMs + this.#checkpointEveryMs);
+    if (!(await backup.takeCheckpoint())) return;
+    this.#dueAtMs.set(shard, backup.isCheckpointOwed ? startMs : startMs + this.#checkpointEveryMs);
   }
 
   /** Keeps one backup for each shard that this node leads, and begins anew with each term. */

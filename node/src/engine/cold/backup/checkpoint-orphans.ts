@@ -49,7 +49,8 @@ export class CheckpointOrphans {
     const { clock, objects, supersession } = this.#context;
     const { clusterId, shard } = newest.manifest;
     const bornBeforeMs = clock.nowMs() - this.#minAgeMs;
-    const orphans = await this.#find(newest, bornBeforeMs);
+    // Under a retention window, old checkpoints are still needed, and its sweep deletes orphans.
+    const orphans = this.#checkpoints.windowMs > 0 ? [] : await this.#find(newest, bornBeforeMs);
     this.#checkpoints.abandon(orphans.slice(0, batchMax));
     if (orphans.length <= batchMax) this.#recurrence.done();
     await supersession.assertNot(clusterId);

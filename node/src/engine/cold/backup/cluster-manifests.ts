@@ -26,7 +26,8 @@ export class ClusterManifests {
     const { clusterId, epoch } = map;
     await this.#context.supersession.assertNot(clusterId);
     const manifest = { kind: 'cluster', version: documentVersion, clusterId, map } as const;
-    await putDocument(this.#context, clusterManifestName(clusterId, epoch), manifest);
+    const writtenAtMs = this.#context.clock.nowMs();
+    await putDocument(this.#context, clusterManifestName(clusterId, epoch), { ...manifest, writtenAtMs });
     this.#published = epoch;
     this.#thinning ??= new ManifestThinning(this.#context, clusterManifestPrefix(clusterId));
     // Any node may delete old maps: no document refers to them, and the newest ones always stay.

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Tells a damaged or missing object of a backup from an object store that fails.
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
-import type { ClusterId } from '@shortlink/common/ids.ts';
+import type { BackupObject } from '../../../core/backup/backup-contents.ts';
 import { describeCheckpointRow } from '../../../core/backup/describe-checkpoint-row.ts';
-import type { BackupDocument } from '../../../core/backup/manifests.ts';
+import type { BackupDocument, ExpectedDocument } from '../../../core/backup/manifests.ts';
+import { describeStateRow } from '../../../core/chunk/rows/describe-state-row.ts';
 import type { ChunkObject } from '../../../core/lifecycle/types.ts';
 import { ObjectMissingError, isDamage, objectSource } from '../object-store/object-source.ts';
 import type { Pacing } from '../object-store/paced-source.ts';
@@ -11,14 +12,22 @@ import { verifyObject } from '../object-store/verify-object.ts';
 import { getDocument } from './documents.ts';
 import type { BackupStore } from './documents.ts';
 
+/** Like `damageOf`, for a part of a checkpoint. */
+export async function damageOfPart(context: BackupStore & Pacing, object: ChunkObject): Promise<Error | undefined> {
+  return damageOf(context, { kind: 'part', object });
+}
+
 /**
- * Reads and checks every row of a part of a checkpoint. Undefined when it is undamaged.
+ * Reads and checks every row of a chunk, or of a part of a checkpoint. Undefined when it is undamaged.
  * @throws ObjectStoreError
  */
-export async function damageOfPart(context: BackupStore & Pacing, object: ChunkObject): Promise<Error | undefined> {
+export async function damageOf(
+  context: BackupStore & Pacing,
+  { kind, object }: BackupObject,
+): Promise<Error | undefined> {
   try {
     const source = objectSource(context.objects, object.name, object.sizeBytes);
-    await verifyObject(context, object, source, describeCheckpointRow);
+    await verifyObject(context, object, source, kind === 'part' ? describeCheckpointRow : describeStateRow);
     return undefined;
   } catch (error) {
     if (isDamage(error)) return error;
@@ -32,7 +41,7 @@ export async function damageOfPart(context: BackupStore & Pacing, object: ChunkO
  */
 export async function documentOrDamage<K extends BackupDocument['kind']>(
   store: BackupStore,
-  expected: { readonly kind: K; readonly clusterId: ClusterId; readonly name: string },
+  expected: ExpectedDocument<K>,
 ): Promise<Extract<BackupDocument, { readonly kind: K }> | Error> {
   try {
     const document = await getDocument(store, expected);

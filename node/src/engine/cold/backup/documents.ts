@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads, writes and lists the documents of backups in the object store, such as manifests and checkpoints.
-import type { ClusterId } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { sequenceOfName } from '../../../core/backup/backup-names.ts';
 import { decodeDocument, documentMaxBytes, encodeDocument } from '../../../core/backup/manifests.ts';
-import type { BackupDocument } from '../../../core/backup/manifests.ts';
+import type { BackupDocument, ExpectedDocument } from '../../../core/backup/manifests.ts';
 import type { ListedManifest } from '../../../core/backup/thin-manifests.ts';
 import type { ChunkCodec } from '../../../core/chunk/format/chunk-codec.ts';
 import type { ObjectInfo, ObjectStore, PutOutcome } from '../../../ports/object-store.ts';
@@ -36,7 +35,7 @@ export async function putDocument(
  */
 export async function getDocument<K extends BackupDocument['kind']>(
   store: BackupStore,
-  expected: { readonly kind: K; readonly clusterId: ClusterId; readonly name: string },
+  expected: ExpectedDocument<K>,
 ): Promise<Extract<BackupDocument, { readonly kind: K }> | undefined> {
   const bytes = await getDocumentBytes(store, expected.name);
   return bytes === undefined ? undefined : decodeDocument(bytes, expected, (input) => store.codec.sha256Of(input));

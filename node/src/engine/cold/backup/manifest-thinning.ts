@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { limits } from '@shortlink/common/limits.ts';
+import type { ListedManifest } from '../../../core/backup/thin-manifests.ts';
 import { thinManifests } from '../../../core/backup/thin-manifests.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
 import { listSequence } from './documents.ts';
+import { retentionMs, splitAtAnchor } from './retention-window.ts';
 
 const deleteTimeoutMs = 20_000;
 /** Old manifests are deleted each time so many new ones have been published. */
@@ -27,11 +29,22 @@ export class ManifestThinning {
     if (++this.#sinceThinned < thinEveryManifests) return;
     this.#sinceThinned = 0;
     const manifests = await listSequence(this.#context, this.#prefix);
-    const names = thinManifests(manifests, this.#context.clock.nowMs()).slice(0, limits.objectListMaxNames);
+    const needed = await this.#inWindow(manifests);
+    const thinned = thinManifests(manifests, this.#context.clock.nowMs());
+    const names = thinned.filter((name) => !needed.has(name)).slice(0, limits.objectListMaxNames);
     if (names.length === 0 || !(await mayDelete())) return;
     for (const name of names) {
       await this.#context.objects.delete(name, { timeoutMs: deleteTimeoutMs });
       this.#context.observer.count('garbageDeleted');
     }
+  }
+
+  async #inWindow(manifests: readonly ListedManifest[]): Promise<ReadonlySet<string>> {
+    const { window, shards, storeClock } = this.#context;
+    const map = shards.map();
+    const keepMs = retentionMs(window, map);
+    if (map === undefined || keepMs === 0) return new Set();
+    const { kept } = splitAtAnchor(manifests, (await storeClock.nowMs(map.clusterId, manifests)) - keepMs);
+    return new Set(kept.map(({ name }) => name));
   }
 }

@@ -25,6 +25,11 @@ export class Recurrence {
     this.#dueAtMs = this.#clock.monotonicMs() + Math.min(pauseMs, this.#everyMs);
   }
 
+  /** Call it when only a part of the work was done. */
+  again(): void {
+    this.#dueAtMs = this.#clock.monotonicMs();
+  }
+
   done(): void {
     this.#dueAtMs = this.#clock.monotonicMs() + this.#everyMs;
   }

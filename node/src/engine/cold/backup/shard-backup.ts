@@ -11,6 +11,7 @@ import { ManifestThinning } from './manifest-thinning.ts';
 import { ShardCheckpoints } from './shard-checkpoints.ts';
 import { ShardManifests } from './shard-manifests.ts';
 import { ShardSnapshot } from './shard-snapshot.ts';
+import { WindowSweep } from './window-sweep.ts';
 
 export interface BackupAges extends CheckpointAges {
   /** `chunks.orphanMinAgeMs` */
@@ -25,6 +26,7 @@ const deleteBatchMax = 500;
 export class ShardBackup {
   readonly checks: CheckpointChecks;
   readonly orphans: CheckpointOrphans;
+  readonly window: WindowSweep;
   readonly #context: ChunkContext;
   readonly #manifests: ShardManifests;
   readonly #checkpoints: ShardCheckpoints;
@@ -32,6 +34,7 @@ export class ShardBackup {
   #led: LedShard;
   #freshAsOfMs: number;
   #isLoaded = false;
+  #windowMs: number;
   /** The store has failed since this leader last stored a checkpoint, so damage may not be mendable. */
   #isRefused = false;
 
@@ -48,7 +51,13 @@ export class ShardBackup {
     const orphanTimes = { minAgeMs: ages.orphanMinAgeMs, everyMs: ages.outlivedAfterMs };
     this.orphans = new CheckpointOrphans(context, this.#checkpoints, orphanTimes);
     this.#thinning = new ManifestThinning(context, shardManifestPrefix(led.clusterId, led.scope.shard));
+    this.window = new WindowSweep(
+      context,
+      this.#checkpoints,
+      async () => !this.#checkpoints.isDamaged && !this.#mayNeedOlder() && this.#mayDelete(0),
+    );
     this.#freshAsOfMs = context.clock.nowMs();
+    this.#windowMs = this.#checkpoints.windowMs;
   }
 
   /**
@@ -72,13 +81,30 @@ export class ShardBackup {
     return Math.max(0, this.#context.clock.nowMs() - this.#freshAsOfMs);
   }
 
+  /** Asks for a checkpoint at or after this index, even if no row has changed. Returns whether the request is new. */
+  want(index: number): boolean {
+    return this.#checkpoints.want(index);
+  }
+
+  /** Whether a requested checkpoint is still missing. */
+  get isCheckpointOwed(): boolean {
+    return this.#checkpoints.isOwed;
+  }
+
+  /** Returns true once when the window begins, which a checkpoint has to record. */
+  hasWindowChanged(): boolean {
+    const before = this.#windowMs;
+    this.#windowMs = this.#checkpoints.windowMs;
+    return before !== this.#windowMs;
+  }
+
   /**
    * Publishes the current chunk set.
    * @throws SupersededError, ObjectStoreError
    */
   async publishManifest(): Promise<void> {
     await this.#withSnapshot(async (snapshot) => this.#write(async () => this.#manifests.publish(this.#led, snapshot)));
-    await this.#thinning.published(async () => this.#mayDelete(0));
+    if (this.#checkpoints.windowMs === 0) await this.#thinning.published(async () => this.#mayDelete(0));
   }
 
   /**

@@ -3,7 +3,7 @@
 // leader uploads rows as parts, then publishes a manifest, named by log index, that lists the parts needed for a
 // restore. Most checkpoints add only the rows changed since the previous one. A full checkpoint is taken when the
 // increments grow too large or the log has been compacted. Superseded objects are listed as garbage and deleted after a
-// grace period.
+// grace period, or by window-sweep.ts if there is a retention window.
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { toHex } from '@shortlink/common/bytes.ts';
 import { checkpointName, checkpointPrefix, checkpointRowsName } from '../../../core/backup/backup-names.ts';
@@ -29,6 +29,7 @@ import { generationRowsNow } from './checkpoint-rows.ts';
 import { getDocument, listSequence, putDocument } from './documents.ts';
 import { placeOf } from './led-shard.ts';
 import type { LedShard } from './led-shard.ts';
+import { windowMsAt } from './retention-window.ts';
 import type { ShardSnapshot } from './shard-snapshot.ts';
 import { touchedRows } from './touched-rows.ts';
 
@@ -62,6 +63,7 @@ export class ShardCheckpoints {
   readonly #gone = new Set<string>();
   /** Objects of the newest checkpoint that are damaged or missing. */
   readonly #damaged = new Set<string>();
+  #wantedIndex = 0;
 
   constructor(context: ChunkContext, led: LedShard, ages: CheckpointAges) {
     this.#context = context;
@@ -72,6 +74,28 @@ export class ShardCheckpoints {
   /** The newest checkpoint. Undefined when there is none, or it is not known. */
   get newest(): Published | undefined {
     return this.#newest?.published;
+  }
+
+  /** Length of the retention window that is in effect; 0 without one. */
+  get windowMs(): number {
+    return windowMsAt(this.#context.window, this.#context.shards.map());
+  }
+
+  get isDamaged(): boolean {
+    return this.#damaged.size > 0;
+  }
+
+  /** Whether the newest checkpoint is behind a requested index, or was taken under another retention window. */
+  get isOwed(): boolean {
+    const manifest = this.newest?.manifest;
+    return manifest !== undefined && (manifest.index < this.#wantedIndex || (manifest.windowMs ?? 0) !== this.windowMs);
+  }
+
+  /** Returns whether the index is higher than those requested before. */
+  want(index: number): boolean {
+    const isNew = index > this.#wantedIndex;
+    if (isNew) this.#wantedIndex = index;
+    return isNew;
   }
 
   /**
@@ -100,7 +124,7 @@ export class ShardCheckpoints {
     const mustReplace =
       hasOutlivedRows(kept, snapshot.state, takenAtMs, this.#ageRule(this.#partSinceMs, this.#ages.outlivedAfterMs)) ||
       kept.some(({ object }) => this.#damaged.has(object.name));
-    const mustPublish = mustReplace || this.#damaged.size > 0 || this.#abandoned.length > 0;
+    const mustPublish = mustReplace || this.isDamaged || this.#abandoned.length > 0 || this.isOwed;
     // A checkpoint is named by its index, so an idle shard needs an entry, which has no other effect.
     if (mustPublish && before?.manifest.index === appliedIndex) {
       await propose(this.#context, this.#led.scope.shard, { type: 'forget', objects: [] });
@@ -121,7 +145,7 @@ export class ShardCheckpoints {
     // A checkpoint that is ahead may be that of a copy of this cluster.
     if (newest === undefined || newest.manifest.index > appliedIndex) return [];
     // A rebuild would fall back to the older checkpoints.
-    if (this.#damaged.size > 0) return [];
+    if (this.isDamaged) return [];
     const rule = this.#ageRule(this.#listedSinceMs, this.#ages.garbageMinAgeMs);
     const due = deletableGarbage(newest.manifest.garbage, timeMs, rule);
     // A checkpoint of release 0.1 may list itself.
@@ -257,6 +281,7 @@ export class ShardCheckpoints {
     const abandoned = this.#abandoned.filter((other) => other !== name);
     // The last entry is hours old if the object store was away for hours.
     const next = { timeMs: Math.max(timeMs, takenAtMs), parts, abandoned, gone: this.#gone, beforeName: before?.name };
+    const { windowMs } = this;
     const manifest: CheckpointManifest = {
       kind: 'checkpoint',
       version: documentVersion,
@@ -265,7 +290,8 @@ export class ShardCheckpoints {
       takenAtMs,
       idempotencyEpochs,
       parts,
-      garbage: nextGarbage(before?.manifest, next),
+      writtenAtMs: context.clock.nowMs(),
+      ...(windowMs === 0 ? { garbage: nextGarbage(before?.manifest, next) } : { garbage: [], windowMs }),
     };
     await context.supersession.assertNot(clusterId);
     // If the outcome stays unknown, the next checkpoint lists this one as garbage.

@@ -91,7 +91,7 @@ export class ShardManifests {
     const { chunkSetVersion } = snapshot.state;
     if (chunkSetVersion <= this.published) return;
     const { clusterId, scope } = led;
-    const manifest = shardManifest(led, snapshot);
+    const manifest = { ...shardManifest(led, snapshot), writtenAtMs: this.#context.clock.nowMs() };
     const name = shardManifestName(clusterId, scope.shard, chunkSetVersion);
     await this.#context.supersession.assertNot(clusterId);
     try {

@@ -11,7 +11,9 @@ import type { KvReader } from '../../../ports/kv-engine.ts';
 import type { ObjectStore } from '../../../ports/object-store.ts';
 import type { Random } from '../../../ports/random.ts';
 import type { Shards } from '../../../ports/shards.ts';
+import type { RetentionWindow } from '../backup/retention-window.ts';
 import type { Pacing } from '../object-store/paced-source.ts';
+import type { StoreClock } from '../object-store/store-clock.ts';
 import type { Supersession } from '../object-store/supersession.ts';
 import type { WorkObserver } from './background-work.ts';
 import type { WatchedShard } from './shard-watch.ts';
@@ -62,6 +64,9 @@ export interface ChunkContext extends Pacing {
   readonly codec: ChunkCodec;
   /** Must be asked before each step that writes to the object store or deletes there. */
   readonly supersession: Supersession;
+  /** The time of the object store, against which the ages of its objects are measured. */
+  readonly storeClock: StoreClock;
+  readonly window: RetentionWindow;
   /** Returns whether the object store has passed its check. Until then nothing is written or deleted there. */
   readonly mayWrite: () => boolean;
   readonly clock: Clock;

@@ -219,3 +219,33 @@ it('collects garbage when it is old enough, although all nodes restart every hal
   await restartTimes(4);
   expect(namesIn(chunks)).not.toContain(name);
 });
+
+it('keeps young garbage and orphans although the node’s clock is days ahead of the object store’s', async () => {
+  const hourMs = 3_600_000;
+  const collectorOfHours = { minAgeMs: 3 * hourMs, orphanMinAgeMs: 3 * hourMs };
+  const chunks = await ChunkCluster.start({
+    nodes: 1,
+    merges,
+    collector: collectorOfHours,
+    storeBehindMs: 48 * hourMs,
+  });
+  for (let i = 0; recordsOf(chunks).garbage.length === 0; i++) {
+    await write(chunks.cluster, engineAt(chunks.cluster, 0), create(`c${i}`, `https://example.com/${i}`));
+    await chunks.round();
+  }
+  const clusterId = chunks.nodes[0]?.context.shards.map()?.clusterId ?? '';
+  const orphan = chunkName(clusterId, 1, { generation: 1, index: 1, term: 1 }, '0'.repeat(16));
+  chunks.bucket.put(orphan, Uint8Array.of(1), chunks.cluster.nowMs - 48 * hourMs);
+  const names = [recordsOf(chunks).garbage[0]?.name, orphan];
+  const pass = async (hours: number): Promise<void> => {
+    for (let i = 0; i < hours; i++) {
+      for (let round = 0; round < 10; round++) await chunks.round();
+      chunks.cluster.nowMs += hourMs;
+      for (let round = 0; round < 10; round++) await chunks.round();
+    }
+  };
+  await pass(2);
+  expect(namesIn(chunks)).toEqual(expect.arrayContaining(names));
+  await pass(3);
+  expect(namesIn(chunks).filter((name) => names.includes(name))).toEqual([]);
+});

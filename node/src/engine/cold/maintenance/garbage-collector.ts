@@ -11,6 +11,7 @@ import { confirmedGarbage, garbageWait } from '../../../core/lifecycle/when-to-d
 import type { GarbageWait } from '../../../core/lifecycle/when-to-delete.ts';
 import type { ObjectInfo } from '../../../ports/object-store.ts';
 import { documentOrDamage } from '../backup/damage.ts';
+import { windowMsAt } from '../backup/retention-window.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
 import { readLifecycleNow } from '../base/read-lifecycle-now.ts';
 
@@ -27,6 +28,8 @@ export interface GarbageSettings {
 export interface PublishedVersions {
   /** Chunk-set version of the newest manifest in the object store, or undefined when this node does not know. */
   publishedVersion(shard: ShardId): number | undefined;
+  /** Chunk-set version of the oldest manifest that is left there, or -1 when this node does not know. */
+  oldestVersion(shard: ShardId): number;
 }
 
 /** A garbage object and what it waits for. Undefined when it may be deleted. */
@@ -79,14 +82,16 @@ export class GarbageCollector {
     const before = this.#seenMs.get(shard);
     const seen = new Map(records.garbage.map(({ name }) => [name, before?.get(name) ?? nowMs]));
     this.#seenMs.set(shard, seen);
-    const known = this.#published.publishedVersion(shard) ?? this.#foundVersions.get(shard) ?? -1;
+    const newest = this.#published.publishedVersion(shard) ?? this.#foundVersions.get(shard) ?? -1;
+    // Under a retention window, every manifest in the object store must keep its chunks.
+    const known = this.#windowMs() === 0 ? newest : Math.min(newest, this.#oldestVersion(shard));
     const rule = {
       minAgeMs: this.#settings.minAgeMs,
       knownForMs: (name: string): number => nowMs - (seen.get(name) ?? nowMs),
       isPublished: (version: number): boolean => version <= known,
       publishedForMs: (version: number): number => {
         const first = this.#manifests.get(shard)?.find(({ name }) => (sequenceOfName(name) ?? -1) >= version);
-        return first === undefined ? 0 : this.#context.clock.nowMs() - first.modifiedMs;
+        return first === undefined ? 0 : this.#context.storeClock.estimateMs - first.modifiedMs;
       },
     };
     return records.garbage.map((record) => ({ record, wait: garbageWait(record, view, rule) }));
@@ -97,12 +102,14 @@ export class GarbageCollector {
     const nowMs = this.#context.clock.monotonicMs();
     const seenMs = [...(this.#seenMs.get(shard)?.values() ?? [])];
     const firstSeenMs = seenMs.reduce((first, one) => Math.min(first, one), nowMs);
-    return Math.max(0, nowMs - firstSeenMs - this.#settings.minAgeMs);
+    return Math.max(0, nowMs - firstSeenMs - this.#settings.minAgeMs - this.#windowMs());
   }
 
   /** Lists the manifests of a shard, whose timestamps show the age of garbage that is older than this process. */
   async learnAges(clusterId: ClusterId, shard: ShardId): Promise<void> {
-    this.#manifests.set(shard, await this.#list(shardManifestPrefix(clusterId, shard)));
+    const manifests = await this.#list(shardManifestPrefix(clusterId, shard));
+    await this.#context.storeClock.nowMs(clusterId, manifests);
+    this.#manifests.set(shard, manifests);
   }
 
   /** Checks whether another node has published the manifest of this chunk set. */
@@ -150,33 +157,41 @@ export class GarbageCollector {
    */
   async abortUploads(clusterId: ClusterId, shard: ShardId): Promise<number> {
     await this.#context.supersession.assertNot(clusterId);
-    const stale = { prefix: chunkPrefix(clusterId, shard), startedBeforeMs: this.#bornBeforeMs() };
+    // An upload that a wrong clock aborts too early is only repeated.
+    const startedBeforeMs = this.#context.clock.nowMs() - this.#settings.orphanMinAgeMs;
+    const stale = { prefix: chunkPrefix(clusterId, shard), startedBeforeMs };
     const aborted = await this.#context.objects.abortUploads(stale, { timeoutMs: listTimeoutMs });
     return aborted.length;
   }
 
-  #judge(
+  #windowMs(): number {
+    return windowMsAt(this.#context.window, this.#context.shards.map());
+  }
+
+  #oldestVersion(shard: ShardId): number {
+    const listed = sequenceOfName(this.#manifests.get(shard)?.[0]?.name ?? '') ?? -1;
+    return Math.max(listed, this.#published.oldestVersion(shard));
+  }
+
+  async #judge(
     place: { readonly clusterId: ClusterId; readonly shard: ShardId },
     listed: readonly ObjectInfo[],
     view: FullLifecycle,
-  ): OrphanFindings {
+  ): Promise<OrphanFindings> {
     const standingOf = objectStatuses(place, view);
-    const due: ObjectInfo[] = [];
+    const orphans: ObjectInfo[] = [];
     let kept = 0;
     let foreign = 0;
     for (const object of listed) {
       const standing = standingOf(object.name);
       if (standing === 'foreign') foreign++;
       if (standing === 'pending') kept++;
-      if (standing !== 'orphan') continue;
-      if (object.modifiedMs < this.#bornBeforeMs()) due.push(object);
-      else kept++;
+      if (standing === 'orphan') orphans.push(object);
     }
-    return { due, kept, foreign };
-  }
-
-  #bornBeforeMs(): number {
-    return this.#context.clock.nowMs() - this.#settings.orphanMinAgeMs;
+    if (orphans.length === 0) return { due: [], kept, foreign };
+    const nowMs = await this.#context.storeClock.nowMs(place.clusterId, listed);
+    const due = orphans.filter(({ modifiedMs }) => nowMs - modifiedMs > this.#settings.orphanMinAgeMs);
+    return { due, kept: kept + orphans.length - due.length, foreign };
   }
 
   async #list(prefix: string): Promise<ObjectInfo[]> {

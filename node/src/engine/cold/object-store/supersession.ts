@@ -59,6 +59,17 @@ export class Supersession {
     return this.#message;
   }
 
+  /** Checks for the mark, and returns whether there is one. @throws ObjectStoreError */
+  async is(clusterId: ClusterId): Promise<boolean> {
+    try {
+      await this.assertNot(clusterId);
+      return false;
+    } catch (error) {
+      if (error instanceof SupersededError) return true;
+      throw error;
+    }
+  }
+
   /**
    * Checks for the mark.
    * @throws SupersededError when there is one, and ObjectStoreError when the object store cannot tell; the step must

@@ -1,17 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-import { readExactly } from '../../../core/chunk/chunk-source.ts';
 import type { ChunkObject } from '../../../core/lifecycle/types.ts';
 import type { BackupStore } from '../backup/documents.ts';
-import { ObjectSink } from '../object-store/object-sink.ts';
+import { copyObject } from '../object-store/copy-object.ts';
 import { isDamage, objectSource } from '../object-store/object-source.ts';
+import type { Pacing } from '../object-store/paced-source.ts';
 import { verifyObject } from '../object-store/verify-object.ts';
 import { RebuildError } from './rebuild-context.ts';
 import type { RebuildContext } from './rebuild-context.ts';
 
 /** Chunks that are copied at the same time. Each needs memory for two parts. */
 const parallelCopies = 4;
-const pieceBytes = 4 * 1024 * 1024;
-const headTimeoutMs = 30_000;
 
 export interface ChunkCopy {
   readonly object: ChunkObject;
@@ -30,13 +28,17 @@ export async function copyChunks(
 ): Promise<ReadonlyMap<string, string>> {
   const damaged = new Map<string, string>();
   const waiting = copies.values();
+  // Each object is read once to verify it, and once more if it is copied.
+  const total = copies.reduce((sum, { object, to }) => sum + object.sizeBytes * (to === object.name ? 1 : 2), 0);
   let done = 0;
+  const pace = async (bytes: number): Promise<void> => {
+    done = Math.min(total, done + bytes);
+    context.onProgress('chunk bytes read', done, total);
+  };
   const worker = async (): Promise<void> => {
     for (const copy of waiting) {
-      const problem = await copyOne(context, copy);
+      const problem = await copyOne({ ...context, pace }, copy);
       if (problem !== undefined) damaged.set(copy.object.name, problem);
-      done++;
-      context.onProgress('chunks checked', done, copies.length);
     }
   };
   await Promise.all(Array.from({ length: Math.min(parallelCopies, copies.length) }, worker));
@@ -44,9 +46,9 @@ export async function copyChunks(
 }
 
 /** Returns what is wrong with the object. @throws RebuildError when only its copy is damaged, which is no reason to lose it */
-async function copyOne(context: RebuildContext, { object, to }: ChunkCopy): Promise<string | undefined> {
+async function copyOne(context: RebuildContext & Pacing, { object, to }: ChunkCopy): Promise<string | undefined> {
   const problem = await damageIn(async () => {
-    if (to !== object.name) await copyBytes(context, object, to);
+    if (to !== object.name) await copyObject(context, object, to);
     await verify(context, context.to, { ...object, name: to });
   });
   if (problem === undefined || to === object.name) return problem;
@@ -65,25 +67,10 @@ async function damageIn(work: () => Promise<void>): Promise<string | undefined> 
   }
 }
 
-async function verify({ yieldThread }: RebuildContext, store: BackupStore, object: ChunkObject): Promise<void> {
-  const paceless = { codec: store.codec, yieldThread, pace: async () => {} };
-  await verifyObject(paceless, object, objectSource(store.objects, object.name, object.sizeBytes));
-}
-
-async function copyBytes({ from, to, yieldThread }: RebuildContext, object: ChunkObject, name: string): Promise<void> {
-  const there = await to.objects.head(name, { timeoutMs: headTimeoutMs });
-  if (there?.size === object.sizeBytes) return;
-  const source = objectSource(from.objects, object.name, object.sizeBytes);
-  const sink = new ObjectSink(to.objects, name, (bytes) => to.codec.crc32(bytes));
-  try {
-    for (let offset = 0; offset < object.sizeBytes; offset += pieceBytes) {
-      sink.push(await readExactly(source, offset, Math.min(pieceBytes, object.sizeBytes - offset)));
-      await sink.flush();
-      await yieldThread();
-    }
-    await sink.finish();
-  } catch (error) {
-    await sink.abort().catch(() => undefined);
-    throw error;
-  }
+async function verify({ yieldThread, pace }: Pacing, store: BackupStore, object: ChunkObject): Promise<void> {
+  await verifyObject(
+    { codec: store.codec, yieldThread, pace },
+    object,
+    objectSource(store.objects, object.name, object.sizeBytes),
+  );
 }

@@ -17,18 +17,20 @@ const countMax = 2 ** 20;
 /**
  * The count of the backup is not enough: it may have been rebuilt before, by a cluster that left nothing but its first manifest.
  * A cluster that cannot be read stops no recovery. It may be such a one, so it counts as one more, and is named in `problems`.
+ * `inBackups` is given when `context.from` is a backup store: the highest count there.
  * @throws ObjectStoreError when a listing has failed that may succeed later.
  */
 export async function countRebuilds(
   context: RebuildContext,
   old: ClusterMap,
   newId: ClusterId,
+  inBackups?: number,
 ): Promise<{ readonly rebuilt: Rebuilt; readonly problems: readonly string[] }> {
   const { origin, count } = rebuiltOf(old);
-  let highest = count;
+  let highest = Math.max(count, inBackups ?? 0);
   const unread = new Map<string, string>();
-  for (const from of new Set([context.from, context.to])) {
-    const ids = new Set(from === context.from ? [old.clusterId] : []);
+  for (const from of new Set(inBackups === undefined ? [context.from, context.to] : [context.to])) {
+    const ids = new Set(from === context.from && inBackups === undefined ? [old.clusterId] : []);
     try {
       for await (const id of clustersIn(from.objects)) ids.add(id);
     } catch (error) {
@@ -70,6 +72,6 @@ async function countOf(
   }
 }
 
-function rebuiltOf({ clusterId, policy }: ClusterMap): Rebuilt {
+export function rebuiltOf({ clusterId, policy }: ClusterMap): Rebuilt {
   return policy.rebuilt ?? { origin: clusterId, count: 0 };
 }

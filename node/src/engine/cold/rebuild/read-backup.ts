@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
-import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
+import type { ClusterId, Revision, ShardId } from '@shortlink/common/ids.ts';
 import { levelRefusal, newestLevel } from '@shortlink/common/levels.ts';
 import {
   checkpointPrefix,
@@ -13,6 +13,7 @@ import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { ClusterMap, ShardInfo } from '../../../core/cluster/cluster-map.ts';
 import { damageOfPart } from '../backup/damage.ts';
 import { getDocument, listSequence } from '../backup/documents.ts';
+import { DocumentSequence, writtenAtMsOf } from '../backup/restorable-range.ts';
 import { RebuildError } from './rebuild-context.ts';
 import type { RebuildContext } from './rebuild-context.ts';
 
@@ -35,24 +36,41 @@ export interface StoredCluster {
 }
 
 /**
- * Reads the newest undamaged backup of a cluster from the object store.
+ * Reads the newest undamaged backup of a cluster from the object store, or the newest one that was written by `atMs`.
  * @throws RebuildError when it has no cluster map, and ObjectStoreError.
  */
-export async function readBackup(context: RebuildContext, clusterId: ClusterId): Promise<StoredCluster> {
-  const reader = new BackupReader(context, clusterId);
+export async function readBackup(context: RebuildContext, clusterId: ClusterId, atMs?: number): Promise<StoredCluster> {
+  const reader = new BackupReader(context, clusterId, atMs);
   const manifest = await reader.newest('cluster', clusterManifestPrefix(clusterId));
   if (manifest === undefined) {
     const damage = reader.problems.map((problem) => `\n${problem}`).join('');
     throw new RebuildError(`the object store contains no intact manifest for cluster ${clusterId}${damage}`);
   }
-  const tooNew = levelRefusal(levelOf(manifest.map), newestLevel);
-  if (tooNew !== undefined) throw new RebuildError(`this backup requires a newer release: ${tooNew}`);
+  assertSupported(manifest.map);
   const shards: StoredShard[] = [];
   for (const info of manifest.map.shards) {
     context.onProgress('shards read', shards.length, manifest.map.shards.length);
     shards.push(await reader.shard(info));
   }
   return { map: manifest.map, shards, problems: reader.problems, lostManifests: [...reader.lostManifests] };
+}
+
+/** @throws RebuildError when the rows may have formats that this release does not know. */
+export function assertSupported(map: ClusterMap): void {
+  const tooNew = levelRefusal(levelOf(map), newestLevel);
+  if (tooNew !== undefined) throw new RebuildError(`this backup requires a newer release: ${tooNew}`);
+}
+
+/** Returns the highest revision in the newest documents of a cluster. @throws ObjectStoreError */
+export async function readNewestRevision(context: RebuildContext, clusterId: ClusterId): Promise<Revision> {
+  const reader = new BackupReader(context, clusterId);
+  let revision = 0;
+  for (const { id } of (await readMap(context, clusterId))?.shards ?? []) {
+    const manifest = await reader.newest('shard', shardManifestPrefix(clusterId, id));
+    const checkpoint = await reader.newest('checkpoint', checkpointPrefix(clusterId, id));
+    revision = Math.max(revision, manifest?.revision ?? 0, checkpoint?.revision ?? 0);
+  }
+  return revision;
 }
 
 /** Returns the newest undamaged map of a cluster. @throws ObjectStoreError */
@@ -67,8 +85,10 @@ class BackupReader {
   readonly lostManifests = new Set<string>();
   readonly #context: RebuildContext;
   readonly #clusterId: ClusterId;
+  readonly #atMs: number | undefined;
 
-  constructor(context: RebuildContext, clusterId: ClusterId) {
+  constructor(context: RebuildContext, clusterId: ClusterId, atMs?: number) {
+    this.#atMs = atMs;
     this.#context = context;
     this.#clusterId = clusterId;
   }
@@ -93,14 +113,18 @@ class BackupReader {
   }
 
   /** Returns the document with the highest number that is undamaged and can be used. */
-  async newest<K extends BackupDocument['kind']>(
+  async newest<K extends 'cluster' | 'shard' | 'checkpoint'>(
     kind: K,
     prefix: string,
     isUsable: (document: DocumentOf<K>) => Promise<boolean> = async () => true,
   ): Promise<DocumentOf<K> | undefined> {
-    for (const { name } of await listSequence(this.#context.from, prefix)) {
+    const { from } = this.#context;
+    const atMs = this.#atMs ?? Infinity;
+    const listed = await listSequence(from, prefix);
+    const sequence = new DocumentSequence(from, { kind, clusterId: this.#clusterId }, listed);
+    for (const { name } of atMs === Infinity ? listed : await sequence.writtenBy(atMs)) {
       const document = await this.#read(kind, name);
-      if (document !== undefined && (await isUsable(document))) return document;
+      if (document !== undefined && writtenAtMsOf(document) <= atMs && (await isUsable(document))) return document;
     }
     return undefined;
   }

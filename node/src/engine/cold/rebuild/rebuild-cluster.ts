@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { defined } from '@shortlink/common/assert.ts';
+import { assert, defined } from '@shortlink/common/assert.ts';
 import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
 import { firstLevel } from '@shortlink/common/levels.ts';
 import { clusterManifestName } from '../../../core/backup/backup-names.ts';
@@ -12,33 +12,20 @@ import type { MetaState } from '../../../core/cluster/meta-state.ts';
 import { nameInCluster } from '../../../core/lifecycle/chunk-names.ts';
 import type { KvEngine } from '../../../ports/kv-engine.ts';
 import { putDocument } from '../backup/documents.ts';
-import { chooseCluster, supersedeCluster } from './choose-source.ts';
 import { copyChunks } from './copy-chunks.ts';
 import { countRebuilds } from './count-rebuilds.ts';
 import { NewVolumes } from './new-volumes.ts';
-import type { NewNode } from './new-volumes.ts';
-import { readBackup } from './read-backup.ts';
+import { openSource } from './open-source.ts';
+import type { SourceOptions } from './open-source.ts';
 import type { StoredCluster, StoredShard } from './read-backup.ts';
 import { RebuildError } from './rebuild-context.ts';
 import type { RebuildContext } from './rebuild-context.ts';
 import { restoreShard } from './restore-shard.ts';
 import type { RestoredShard } from './restore-shard.ts';
 
-export interface RebuildOptions {
-  /** Id of the old cluster. Undefined when the object store has only one. */
-  readonly cluster: ClusterId | undefined;
+export interface RebuildOptions extends SourceOptions {
   /** The old cluster is gone for good, so the new one takes over its objects without copying them. */
   readonly adopt: boolean;
-  /** Rebuild even if the cluster was rebuilt before. */
-  readonly again: boolean;
-  /**
-   * Also rebuild it if it was rebuilt for these nodes before, and they have uploaded nothing. Only for nodes whose volumes
-   * are gone: two clusters must not adopt the same chunks.
-   */
-  readonly resumes: boolean;
-  /** Leave out chunks and manifests of shards that are missing or damaged instead of refusing. */
-  readonly skipDamaged: boolean;
-  readonly nodes: readonly NewNode[];
   /** Settings that replace those of the old cluster. */
   readonly policy: Partial<ClusterPolicy>;
   /** Opens an empty RocksDB for each node, in their order. The caller closes them. */
@@ -66,6 +53,8 @@ export interface RebuildReport {
   readonly from: ClusterId;
   readonly clusterId: ClusterId;
   readonly adopted: boolean;
+  /** The backup that was restored. Undefined when the source was the old cluster's object store. */
+  readonly backup?: string | undefined;
   readonly shards: readonly ShardReport[];
   /** Chunks that were left out, with the reasons. */
   readonly damaged: readonly { readonly name: string; readonly problem: string }[];
@@ -74,20 +63,16 @@ export interface RebuildReport {
 
 /**
  * Rebuilds a lost cluster from its object store, on empty volumes whose nodes then start as members of the new cluster.
- * Below the old prefix it writes only the mark that the cluster was replaced.
+ * Below the old prefix it writes only the mark that the cluster was replaced, and for a copy not even that.
  * @throws RebuildError, ObjectStoreError. It can be called again with new volumes then.
  */
 export async function rebuildCluster(context: RebuildContext, options: RebuildOptions): Promise<RebuildReport> {
-  const { clusterId: from, others } = await chooseCluster(context.from, options.cluster);
-  // Checks that the cluster can be read before it is marked as replaced.
-  const beforeMark = await readBackup(context, from);
-  assertWhole(beforeMark, from, others);
-  assertManifests(beforeMark, options);
-  const clusterId = await supersedeCluster(context, from, options);
-  const backup = await readBackup(context, from);
-  assertManifests(backup, options);
+  const isLatest = options.atMs === undefined && options.backup === undefined;
+  assert(!options.adopt || (isLatest && options.copy !== true), 'only the latest chunks of a lost cluster are adopted');
+  const { backup, clusterId, usedRevision, backupName, rebuildsInBackups } = await openSource(context, options);
+  const from = backup.map.clusterId;
   const damaged = await bringChunks(context, backup, options, clusterId);
-  const { rebuilt, problems } = await countRebuilds(context, backup.map, clusterId);
+  const { rebuilt, problems } = await countRebuilds(context, backup.map, clusterId, rebuildsInBackups);
   const policy = { ...options.policy, rebuilt };
   const volumes = new NewVolumes(await options.openVolumes(), options.nodes, context.random);
   const state = newState(backup, { clusterId, from, nodes: volumes.nodes, policy });
@@ -99,11 +84,17 @@ export async function rebuildCluster(context: RebuildContext, options: RebuildOp
       map.shards.find(({ id }) => id === shard.info.id),
       `shard ${shard.info.id} of the new cluster`,
     );
-    const target = { info, copyTo: options.adopt ? undefined : clusterId, damaged };
+    const target = { info, copyTo: options.adopt ? undefined : clusterId, damaged, usedRevision };
     shards.push(reportOf(shard, damaged, await restoreShard(context, volumes, shard, target)));
   }
   volumes.foundMeta(map.meta, state);
-  const manifest = { kind: 'cluster', version: documentVersion, clusterId, map } as const;
+  const manifest = {
+    kind: 'cluster',
+    version: documentVersion,
+    clusterId,
+    map,
+    writtenAtMs: context.clock.nowMs(),
+  } as const;
   const outcome = await putDocument(context.to, clusterManifestName(clusterId, map.epoch), manifest);
   if (outcome === 'exists') {
     throw new RebuildError(
@@ -115,33 +106,11 @@ export async function rebuildCluster(context: RebuildContext, options: RebuildOp
     from,
     clusterId,
     adopted: options.adopt,
+    backup: backupName,
     shards,
     damaged: [...damaged].map(([name, problem]) => ({ name, problem })),
     problems: [...backup.problems, ...problems],
   };
-}
-
-/**
- * A cluster that was rebuilt a moment ago may have uploaded little, while the object store still has all of the cluster
- * that it was rebuilt from.
- * @throws RebuildError when shards are incomplete and there are other clusters to choose from
- */
-function assertWhole({ shards }: StoredCluster, clusterId: ClusterId, others: readonly ClusterId[]): void {
-  const incomplete = shards.find(({ manifest, checkpoint }) => manifest === undefined || checkpoint === undefined);
-  if (incomplete === undefined || others.length === 0) return;
-  throw new RebuildError(
-    `cluster ${clusterId} has no usable checkpoint for shard ${incomplete.info.id}, and the object store also ` +
-      `contains ${others.join(', ')}: choose one with --cluster, and add --again if it was rebuilt before`,
-  );
-}
-
-/** @throws RebuildError when the newest manifest of a shard is lost and `skipDamaged` is not set. */
-function assertManifests({ lostManifests }: StoredCluster, { skipDamaged }: RebuildOptions): void {
-  if (lostManifests.length === 0 || skipDamaged) return;
-  throw new RebuildError(
-    'shard manifests are missing or corrupt; restore them from a copy of the bucket, or pass --skip-damaged to ' +
-      `use older ones, which loses later writes and undoes later deletes\n${lostManifests.join('\n')}`,
-  );
 }
 
 /**

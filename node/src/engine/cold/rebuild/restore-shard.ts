@@ -29,6 +29,8 @@ export interface ShardTarget {
   readonly copyTo: ClusterId | undefined;
   /** Names of missing or damaged objects. */
   readonly damaged: ReadonlyMap<string, string>;
+  /** The old cluster may have assigned revisions up to this one after the restored state. */
+  readonly usedRevision: number;
 }
 
 export interface RestoredShard {
@@ -53,13 +55,19 @@ export async function restoreShard(
   const hot = new HotTotals(generation, hotSinceMs(shard));
   const { manifest, checkpoint } = shard;
   if (manifest !== undefined && checkpoint !== undefined) {
+    const expected = checkpoint.generations.reduce((sum, { rows }) => sum + rows, 0);
     for await (const rows of hotRows(context.from, manifest, checkpoint)) {
       for (const row of rows) hot.add(row);
       writeRows(copies, info, (scope) => rows.flatMap((row) => placedRows(scope, generation, row)));
+      context.onProgress(
+        `rows of shard ${info.id} written`,
+        hot.generation.rows,
+        Math.max(expected, hot.generation.rows),
+      );
     }
   }
   writeRows(copies, info, (scope) => recordsOf(shard, target, scope));
-  const revision = Math.max(hot.maxRevision, ...revisionsOf(shard)) + revisionGap;
+  const revision = Math.max(hot.maxRevision, target.usedRevision, ...revisionsOf(shard)) + revisionGap;
   const known: Partial<ShardState> = {
     revision,
     timeMs: timeOf(shard),

@@ -11,6 +11,7 @@ import type { MergePolicy } from '../../../core/lifecycle/choose-merge.ts';
 import { chunkFormat } from '../../../core/lifecycle/testing/chunk-format.ts';
 import { decodeCommand } from '../../../core/statemachine/command-codec.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
+import type { Backups } from '../../../ports/backups.ts';
 import type { Timers } from '../../../ports/clock.ts';
 import { EngineChunkPeers } from '../../client/engine-chunk-peers.ts';
 import type { EngineApi } from '../../contract/engine-api.ts';
@@ -29,12 +30,15 @@ import type { ChunkWorkPorts, ChunkWorkSettings } from '../open-chunk-work.ts';
 import { ChunkLibrary } from '../read/chunk-library.ts';
 import type { ReadTier } from '../read/chunk-library.ts';
 import { ColdService } from '../read/cold-service.ts';
+import { testBackupPorts } from './backup-ports.ts';
+import type { TestBackups } from './backup-ports.ts';
 
 export interface ChunkNode {
   readonly engine: Engine;
   readonly driver: ChunkDriver;
   readonly context: ChunkContext;
   readonly maintenance: MaintenanceJobs;
+  readonly backups: Backups;
   readonly files: MemoryChunkFiles;
   readonly cold: ColdService;
   readonly events: ChunkEvent[];
@@ -60,6 +64,10 @@ export interface ChunkClusterOptions extends TestVolumes {
   readonly config?: Partial<EngineConfig> | undefined;
   /** Settings that replace those of the options above. */
   readonly work?: Partial<ChunkWorkSettings> | undefined;
+  /** How far the clock of the object store is behind those of the nodes. */
+  readonly storeBehindMs?: number | undefined;
+  /** A backup store, and what is done with it. */
+  readonly backups?: TestBackups | undefined;
   /** The bucket of an earlier cluster. */
   readonly bucket?: MemoryBucket | undefined;
 }
@@ -202,7 +210,11 @@ export class ChunkCluster {
       },
     };
     const { clock, random, kv: reader } = engine.deps;
-    const objects = new SimObjectStore({ bucket: this.bucket, clock, timers, faults: options.faults });
+    const storeClock = {
+      monotonicMs: () => clock.monotonicMs(),
+      nowMs: () => clock.nowMs() - (options.storeBehindMs ?? 0),
+    };
+    const objects = new SimObjectStore({ bucket: this.bucket, clock: storeClock, timers, faults: options.faults });
     this.cluster.copiesByNode.set(this.cluster.engines.indexOf(engine), files);
     const policy = {
       sealAfterBytes: options.sealAfterBytes ?? 1000,
@@ -250,8 +262,10 @@ export class ChunkCluster {
       dropped: (name) => library.forget(name),
       yieldThread: async () => {},
       onFatal,
+      backups:
+        options.backups && testBackupPorts(options.backups, { engine, clock, timers, random, reader, coldTier: cold }),
     };
-    const { context, driver, maintenance } = openChunkWork(ports, {
+    const { context, driver, maintenance, backups } = openChunkWork(ports, {
       policy,
       merges,
       erasures: { ...noErasures, ...options.erasures },
@@ -268,6 +282,7 @@ export class ChunkCluster {
       driver,
       context,
       maintenance,
+      backups,
       files,
       cold,
       events,

@@ -16,7 +16,7 @@ import type { Message, UnknownEnum } from "@bufbuild/protobuf";
  * Describes the file shortlink/admin/v1/admin.proto.
  */
 export const file_shortlink_admin_v1_admin: GenFile = /*@__PURE__*/
-  fileDesc("Ch5zaG9ydGxpbmsvYWRtaW4vdjEvYWRtaW4ucHJvdG8SEnNob3J0bGluay5hZG1pbi52MSISChBHZXRTdGF0dXNSZXF1ZXN0Io8CChFHZXRTdGF0dXNSZXNwb25zZRIPCgdub2RlX2lkGAEgASgJEgwKBG5hbWUYAiABKAkSEwoLd2FpdGluZ19mb3IYAyABKAkSKwoDbWFwGAQgASgLMh4uc2hvcnRsaW5rLmFkbWluLnYxLkNsdXN0ZXJNYXASMwoIcmVwbGljYXMYBSADKAsyIS5zaG9ydGxpbmsuYWRtaW4udjEuUmVwbGljYVN0YXR1cxIrCgdsZWFkZXJzGAYgAygLMhouc2hvcnRsaW5rLmFkbWluLnYxLkxlYWRlchImCgRyaW5nGAcgASgLMhguc2hvcnRsaW5rLmFkbWluLnYxLlJpbmcSDwoHdmVyc2lvbhgIIAEoCSLAAgoEUmluZxIWCg5sZWFkZXJfbm9kZV9pZBgBIAEoCRINCgVlcG9jaBgCIAEoBBIWCg5vcGVyYXRvcl9lcG9jaBgDIAEoBBINCgVicmFrZRgEIAEoCRIrCgVub2RlcxgFIAMoCzIcLnNob3J0bGluay5hZG1pbi52MS5SaW5nTm9kZRIvCgZjaHVua3MYBiABKAsyHy5zaG9ydGxpbmsuYWRtaW4udjEuQ2h1bmtDb3VudHMSMwoLbGFzdF9jaGFuZ2UYByABKAsyHi5zaG9ydGxpbmsuYWRtaW4udjEuUmluZ0NoYW5nZRItCgZldmVudHMYCCADKAsyHS5zaG9ydGxpbmsuYWRtaW4udjEuUmluZ0V2ZW50EigKBWxldmVsGAkgASgLMhkuc2hvcnRsaW5rLmFkbWluLnYxLkxldmVsIrgCCghSaW5nTm9kZRIKCgJpZBgBIAEoCRIrCgVzdGF0ZRgCIAEoDjIcLnNob3J0bGluay5hZG1pbi52MS5MaXZlbmVzcxIRCglzaWxlbnRfbXMYAyABKAQSGgoNaGVsZF91bnRpbF9tcxgEIAEoBEgAiAEBEhgKC2NodW5rc19oZWxkGAUgASgESAGIAQESGAoLY2h1bmtfYnl0ZXMYBiABKARIAogBARIcCg9kaXNrX2ZyZWVfYnl0ZXMYByABKARIA4gBARIVCg1jaHVua19wcm9ibGVtGAggASgJEhUKDXN0b3JlX3Byb2JsZW0YCSABKAlCEAoOX2hlbGRfdW50aWxfbXNCDgoMX2NodW5rc19oZWxkQg4KDF9jaHVua19ieXRlc0ISChBfZGlza19mcmVlX2J5dGVzIoIBCgVMZXZlbBIPCgdjdXJyZW50GAEgASgNEhAKCHBvc3NpYmxlGAIgASgNEhcKD3Bvc3NpYmxlX2Zvcl9tcxgDIAEoBBIOCgZuZXdlc3QYBCABKA0SLQoGYmVoaW5kGAUgAygLMh0uc2hvcnRsaW5rLmFkbWluLnYxLk5vZGVMZXZlbCI6CglOb2RlTGV2ZWwSDwoHbm9kZV9pZBgBIAEoCRISCgVsZXZlbBgCIAEoDUgAiAEBQggKBl9sZXZlbCIiChFSYWlzZUxldmVsUmVxdWVzdBINCgVsZXZlbBgBIAEoDSIUChJSYWlzZUxldmVsUmVzcG9uc2UiRgoLQ2h1bmtDb3VudHMSDQoFdG90YWwYASABKAQSGAoQdW5kZXJfcmVwbGljYXRlZBgCIAEoBBIOCgZtb3ZpbmcYAyABKAQiMAoKUmluZ0NoYW5nZRITCgttb3ZlZF9zaGFyZRgBIAEoARINCgVib3VuZBgCIAEoASK3AQoJUmluZ0V2ZW50EgoKAmlkGAEgASgEEg8KB3RpbWVfbXMYAiABKAQSEgoKcmluZ19lcG9jaBgDIAEoBBIMCgRraW5kGAQgASgJEg8KB25vZGVfaWQYBSABKAkSFQoIc2hhcmRfaWQYBiABKA1IAIgBARIXCgpyZXBsaWNhX2lkGAcgASgESAGIAQESDgoGcmVhc29uGAggASgJQgsKCV9zaGFyZF9pZEINCgtfcmVwbGljYV9pZCIrCgZMZWFkZXISEAoIc2hhcmRfaWQYASABKA0SDwoHbm9kZV9pZBgCIAEoCSL0AQoKQ2x1c3Rlck1hcBISCgpjbHVzdGVyX2lkGAEgASgJEg0KBWVwb2NoGAIgASgEEhYKDnNoYXJkX3JlcGxpY2FzGAMgASgNEhgKEHJldXNlX2RlYWRfY29kZXMYBCABKAgSJwoFbm9kZXMYBSADKAsyGC5zaG9ydGxpbmsuYWRtaW4udjEuTm9kZRIpCgRtZXRhGAYgAygLMhsuc2hvcnRsaW5rLmFkbWluLnYxLlJlcGxpY2ESKQoGc2hhcmRzGAcgAygLMhkuc2hvcnRsaW5rLmFkbWluLnYxLlNoYXJkEhIKCnJpbmdfZXBvY2gYCCABKAQi1wEKBE5vZGUSCgoCaWQYASABKAkSDAoEbmFtZRgCIAEoCRIMCgR6b25lGAMgASgJEiwKBXN0YXRlGAQgASgOMh0uc2hvcnRsaW5rLmFkbWluLnYxLk5vZGVTdGF0ZRIUCgxwZWVyX2FkZHJlc3MYBSABKAkSGAoQcmVkaXJlY3RfYWRkcmVzcxgGIAEoCRITCgthcGlfYWRkcmVzcxgHIAEoCRIUCgxncnBjX2FkZHJlc3MYCCABKAkSDgoGd2VpZ2h0GAkgASgNEg4KBmlzX291dBgKIAEoCCI3CgdSZXBsaWNhEgoKAmlkGAEgASgEEg8KB25vZGVfaWQYAiABKAkSDwoHbGVhcm5lchgDIAEoCCJrCgVTaGFyZBIKCgJpZBgBIAEoDRINCgVzdGFydBgCIAEoDBIQCgNlbmQYAyABKAxIAIgBARItCghyZXBsaWNhcxgEIAMoCzIbLnNob3J0bGluay5hZG1pbi52MS5SZXBsaWNhQgYKBF9lbmQi0wIKDVJlcGxpY2FTdGF0dXMSEAoIc2hhcmRfaWQYASABKA0SEgoKcmVwbGljYV9pZBgCIAEoBBItCgRyb2xlGAMgASgOMh8uc2hvcnRsaW5rLmFkbWluLnYxLlJlcGxpY2FSb2xlEgwKBHRlcm0YBCABKAQSGQoRbGVhZGVyX3JlcGxpY2FfaWQYBSABKAQSFAoMY29tbWl0X2luZGV4GAYgASgEEhUKDWFwcGxpZWRfaW5kZXgYByABKAQSEwoLZmlyc3RfaW5kZXgYCCABKAQSEgoKbGFzdF9pbmRleBgJIAEoBBIOCgZ2b3RlcnMYCiADKAQSEAoIbGVhcm5lcnMYCyADKAQSEAoIcmV2aXNpb24YDCABKAQSFQoNc2hhcmRfdGltZV9tcxgNIAEoBBISCgpzdGF0ZV9oYXNoGA4gASgJEg8KB2hlYWx0aHkYDyABKAgiVAoRUmVtb3ZlTm9kZVJlcXVlc3QSDwoHbm9kZV9pZBgBIAEoCRIbCg5vcGVyYXRvcl9lcG9jaBgCIAEoBEgAiAEBQhEKD19vcGVyYXRvcl9lcG9jaCIUChJSZW1vdmVOb2RlUmVzcG9uc2UiWgoXQ2FuY2VsUmVtb3ZlTm9kZVJlcXVlc3QSDwoHbm9kZV9pZBgBIAEoCRIbCg5vcGVyYXRvcl9lcG9jaBgCIAEoBEgAiAEBQhEKD19vcGVyYXRvcl9lcG9jaCIaChhDYW5jZWxSZW1vdmVOb2RlUmVzcG9uc2UiQQoZVHJhbnNmZXJMZWFkZXJzaGlwUmVxdWVzdBIQCghzaGFyZF9pZBgBIAEoDRISCgp0b19ub2RlX2lkGAIgASgJIhwKGlRyYW5zZmVyTGVhZGVyc2hpcFJlc3BvbnNlIjMKDVVwbG9hZFJlcXVlc3QSFQoIc2hhcmRfaWQYASABKA1IAIgBAUILCglfc2hhcmRfaWQigwIKDlVwbG9hZFJlc3BvbnNlEjoKB3Jlc3VsdHMYASADKAsyKS5zaG9ydGxpbmsuYWRtaW4udjEuVXBsb2FkUmVzcG9uc2UuUmVzdWx0GrQBCgZSZXN1bHQSEAoIc2hhcmRfaWQYASABKA0SHgoRc2VhbGVkX2dlbmVyYXRpb24YAiABKARIAIgBARIgChN3YWl0X2Zvcl9nZW5lcmF0aW9uGAMgASgESAGIAQESKAoFZXJyb3IYBCABKAsyGS5zaG9ydGxpbmsudHlwZXMudjEuRXJyb3JCFAoSX3NlYWxlZF9nZW5lcmF0aW9uQhYKFF93YWl0X2Zvcl9nZW5lcmF0aW9uInAKEEdldENodW5rc1JlcXVlc3QSFQoIc2hhcmRfaWQYASABKA1IAIgBARIWCglwYWdlX3NpemUYAiABKA1IAYgBARISCgpwYWdlX3Rva2VuGAMgASgJQgsKCV9zaGFyZF9pZEIMCgpfcGFnZV9zaXplIl0KEUdldENodW5rc1Jlc3BvbnNlEi8KBnNoYXJkcxgBIAMoCzIfLnNob3J0bGluay5hZG1pbi52MS5TaGFyZENodW5rcxIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkiqAIKC1NoYXJkQ2h1bmtzEhAKCHNoYXJkX2lkGAEgASgNEhkKEWNodW5rX3NldF92ZXJzaW9uGAIgASgEEjMKC2dlbmVyYXRpb25zGAMgAygLMh4uc2hvcnRsaW5rLmFkbWluLnYxLkdlbmVyYXRpb24SEwoLY2h1bmtfY291bnQYBCABKAQSEgoKY2h1bmtfcm93cxgFIAEoBBITCgtjaHVua19ieXRlcxgGIAEoBBIVCg1nYXJiYWdlX2NvdW50GAcgASgEEjcKE29sZGVzdF9nYXJiYWdlX3RpbWUYCCABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEikKBmNodW5rcxgJIAMoCzIZLnNob3J0bGluay5hZG1pbi52MS5DaHVuayKLAwoKR2VuZXJhdGlvbhIKCgJpZBgBIAEoBBIyCgVzdGF0ZRgCIAEoDjIjLnNob3J0bGluay5hZG1pbi52MS5HZW5lcmF0aW9uU3RhdGUSDAoEcm93cxgDIAEoBBINCgVieXRlcxgEIAEoBBIuCgpzdGFydF90aW1lGAUgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBItCglzZWFsX3RpbWUYBiABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEi0KBXZvdGVzGAcgAygLMh4uc2hvcnRsaW5rLmFkbWluLnYxLkRpZ2VzdFZvdGUSLwoGb2JqZWN0GAggASgLMh8uc2hvcnRsaW5rLmFkbWluLnYxLkNodW5rT2JqZWN0EhEKCXJlYWRfYmFjaxgJIAEoCBIXCg9ob2xkZXJfbm9kZV9pZHMYCiADKAkSNQoJd2FpdHNfZm9yGAsgAygLMiIuc2hvcnRsaW5rLmFkbWluLnYxLkdlbmVyYXRpb25XYWl0IjAKCkRpZ2VzdFZvdGUSEgoKcmVwbGljYV9pZBgBIAEoBBIOCgZkaWdlc3QYAiABKAwiTQoOR2VuZXJhdGlvbldhaXQSKgoEc3RlcBgBIAEoDjIcLnNob3J0bGluay5hZG1pbi52MS5XYWl0U3RlcBIPCgdtaXNzaW5nGAIgASgNIoEBCgtDaHVua09iamVjdBIMCgRuYW1lGAEgASgJEhIKCnNpemVfYnl0ZXMYAiABKAQSDAoEcm93cxgDIAEoBBIWCg5jb250ZW50X2RpZ2VzdBgEIAEoDBIUCgxtaW5fcmV2aXNpb24YBSABKAQSFAoMbWF4X3JldmlzaW9uGAYgASgEIqoBCgVDaHVuaxIvCgZvYmplY3QYASABKAsyHy5zaG9ydGxpbmsuYWRtaW4udjEuQ2h1bmtPYmplY3QSGAoQZmlyc3RfZ2VuZXJhdGlvbhgCIAEoBBIXCg9sYXN0X2dlbmVyYXRpb24YAyABKAQSDQoFbGV2ZWwYBCABKA0SFQoNYWRkZWRfdmVyc2lvbhgFIAEoBBIXCg9ob2xkZXJfbm9kZV9pZHMYBiADKAkiGgoYVGFrZU9wZXJhdG9yRXBvY2hSZXF1ZXN0IjMKGVRha2VPcGVyYXRvckVwb2NoUmVzcG9uc2USFgoOb3BlcmF0b3JfZXBvY2gYASABKAQiTwoPSG9sZE5vZGVSZXF1ZXN0Eg8KB25vZGVfaWQYASABKAkSFgoOb3BlcmF0b3JfZXBvY2gYAiABKAQSEwoLZHVyYXRpb25fbXMYAyABKAQiEgoQSG9sZE5vZGVSZXNwb25zZSI9ChJSZWxlYXNlTm9kZVJlcXVlc3QSDwoHbm9kZV9pZBgBIAEoCRIWCg5vcGVyYXRvcl9lcG9jaBgCIAEoBCIVChNSZWxlYXNlTm9kZVJlc3BvbnNlIjwKEUhhc3Rlbk5vZGVSZXF1ZXN0Eg8KB25vZGVfaWQYASABKAkSFgoOb3BlcmF0b3JfZXBvY2gYAiABKAQiFAoSSGFzdGVuTm9kZVJlc3BvbnNlKnMKCExpdmVuZXNzEhgKFExJVkVORVNTX1VOU1BFQ0lGSUVEEAASEgoOTElWRU5FU1NfQUxJVkUQARIUChBMSVZFTkVTU19TVVNQRUNUEAISEQoNTElWRU5FU1NfRE9XThADEhAKDExJVkVORVNTX09VVBAEKlcKCU5vZGVTdGF0ZRIaChZOT0RFX1NUQVRFX1VOU1BFQ0lGSUVEEAASFQoRTk9ERV9TVEFURV9BQ1RJVkUQARIXChNOT0RFX1NUQVRFX0RSQUlOSU5HEAIqlQEKC1JlcGxpY2FSb2xlEhwKGFJFUExJQ0FfUk9MRV9VTlNQRUNJRklFRBAAEhcKE1JFUExJQ0FfUk9MRV9MRUFERVIQARIZChVSRVBMSUNBX1JPTEVfRk9MTE9XRVIQAhIaChZSRVBMSUNBX1JPTEVfQ0FORElEQVRFEAMSGAoUUkVQTElDQV9ST0xFX0xFQVJORVIQBCqpAQoPR2VuZXJhdGlvblN0YXRlEiAKHEdFTkVSQVRJT05fU1RBVEVfVU5TUEVDSUZJRUQQABIbChdHRU5FUkFUSU9OX1NUQVRFX0FDVElWRRABEhsKF0dFTkVSQVRJT05fU1RBVEVfU0VBTEVEEAISHQoZR0VORVJBVElPTl9TVEFURV9FWFBPUlRFRBADEhsKF0dFTkVSQVRJT05fU1RBVEVfUExBQ0VEEAQqwwEKCFdhaXRTdGVwEhkKFVdBSVRfU1RFUF9VTlNQRUNJRklFRBAAEhMKD1dBSVRfU1RFUF9WT1RFUxABEhQKEFdBSVRfU1RFUF9FWFBPUlQQAhIWChJXQUlUX1NURVBfUkVBREJBQ0sQAxIXChNXQUlUX1NURVBfUExBQ0VNRU5UEAQSFQoRV0FJVF9TVEVQX0hPTERFUlMQBRITCg9XQUlUX1NURVBfT0xERVIQBhIUChBXQUlUX1NURVBfUkVUSVJFEAcytwgKDEFkbWluU2VydmljZRJYCglHZXRTdGF0dXMSJC5zaG9ydGxpbmsuYWRtaW4udjEuR2V0U3RhdHVzUmVxdWVzdBolLnNob3J0bGluay5hZG1pbi52MS5HZXRTdGF0dXNSZXNwb25zZRJbCgpSZW1vdmVOb2RlEiUuc2hvcnRsaW5rLmFkbWluLnYxLlJlbW92ZU5vZGVSZXF1ZXN0GiYuc2hvcnRsaW5rLmFkbWluLnYxLlJlbW92ZU5vZGVSZXNwb25zZRJtChBDYW5jZWxSZW1vdmVOb2RlEisuc2hvcnRsaW5rLmFkbWluLnYxLkNhbmNlbFJlbW92ZU5vZGVSZXF1ZXN0Giwuc2hvcnRsaW5rLmFkbWluLnYxLkNhbmNlbFJlbW92ZU5vZGVSZXNwb25zZRJzChJUcmFuc2ZlckxlYWRlcnNoaXASLS5zaG9ydGxpbmsuYWRtaW4udjEuVHJhbnNmZXJMZWFkZXJzaGlwUmVxdWVzdBouLnNob3J0bGluay5hZG1pbi52MS5UcmFuc2ZlckxlYWRlcnNoaXBSZXNwb25zZRJPCgZVcGxvYWQSIS5zaG9ydGxpbmsuYWRtaW4udjEuVXBsb2FkUmVxdWVzdBoiLnNob3J0bGluay5hZG1pbi52MS5VcGxvYWRSZXNwb25zZRJYCglHZXRDaHVua3MSJC5zaG9ydGxpbmsuYWRtaW4udjEuR2V0Q2h1bmtzUmVxdWVzdBolLnNob3J0bGluay5hZG1pbi52MS5HZXRDaHVua3NSZXNwb25zZRJwChFUYWtlT3BlcmF0b3JFcG9jaBIsLnNob3J0bGluay5hZG1pbi52MS5UYWtlT3BlcmF0b3JFcG9jaFJlcXVlc3QaLS5zaG9ydGxpbmsuYWRtaW4udjEuVGFrZU9wZXJhdG9yRXBvY2hSZXNwb25zZRJbCgpSYWlzZUxldmVsEiUuc2hvcnRsaW5rLmFkbWluLnYxLlJhaXNlTGV2ZWxSZXF1ZXN0GiYuc2hvcnRsaW5rLmFkbWluLnYxLlJhaXNlTGV2ZWxSZXNwb25zZRJVCghIb2xkTm9kZRIjLnNob3J0bGluay5hZG1pbi52MS5Ib2xkTm9kZVJlcXVlc3QaJC5zaG9ydGxpbmsuYWRtaW4udjEuSG9sZE5vZGVSZXNwb25zZRJeCgtSZWxlYXNlTm9kZRImLnNob3J0bGluay5hZG1pbi52MS5SZWxlYXNlTm9kZVJlcXVlc3QaJy5zaG9ydGxpbmsuYWRtaW4udjEuUmVsZWFzZU5vZGVSZXNwb25zZRJbCgpIYXN0ZW5Ob2RlEiUuc2hvcnRsaW5rLmFkbWluLnYxLkhhc3Rlbk5vZGVSZXF1ZXN0GiYuc2hvcnRsaW5rLmFkbWluLnYxLkhhc3Rlbk5vZGVSZXNwb25zZWIGcHJvdG8z", [file_google_protobuf_timestamp, file_shortlink_types_v1_types]);
+  fileDesc("Ch5zaG9ydGxpbmsvYWRtaW4vdjEvYWRtaW4ucHJvdG8SEnNob3J0bGluay5hZG1pbi52MSISChBHZXRTdGF0dXNSZXF1ZXN0Io8CChFHZXRTdGF0dXNSZXNwb25zZRIPCgdub2RlX2lkGAEgASgJEgwKBG5hbWUYAiABKAkSEwoLd2FpdGluZ19mb3IYAyABKAkSKwoDbWFwGAQgASgLMh4uc2hvcnRsaW5rLmFkbWluLnYxLkNsdXN0ZXJNYXASMwoIcmVwbGljYXMYBSADKAsyIS5zaG9ydGxpbmsuYWRtaW4udjEuUmVwbGljYVN0YXR1cxIrCgdsZWFkZXJzGAYgAygLMhouc2hvcnRsaW5rLmFkbWluLnYxLkxlYWRlchImCgRyaW5nGAcgASgLMhguc2hvcnRsaW5rLmFkbWluLnYxLlJpbmcSDwoHdmVyc2lvbhgIIAEoCSLAAgoEUmluZxIWCg5sZWFkZXJfbm9kZV9pZBgBIAEoCRINCgVlcG9jaBgCIAEoBBIWCg5vcGVyYXRvcl9lcG9jaBgDIAEoBBINCgVicmFrZRgEIAEoCRIrCgVub2RlcxgFIAMoCzIcLnNob3J0bGluay5hZG1pbi52MS5SaW5nTm9kZRIvCgZjaHVua3MYBiABKAsyHy5zaG9ydGxpbmsuYWRtaW4udjEuQ2h1bmtDb3VudHMSMwoLbGFzdF9jaGFuZ2UYByABKAsyHi5zaG9ydGxpbmsuYWRtaW4udjEuUmluZ0NoYW5nZRItCgZldmVudHMYCCADKAsyHS5zaG9ydGxpbmsuYWRtaW4udjEuUmluZ0V2ZW50EigKBWxldmVsGAkgASgLMhkuc2hvcnRsaW5rLmFkbWluLnYxLkxldmVsIrgCCghSaW5nTm9kZRIKCgJpZBgBIAEoCRIrCgVzdGF0ZRgCIAEoDjIcLnNob3J0bGluay5hZG1pbi52MS5MaXZlbmVzcxIRCglzaWxlbnRfbXMYAyABKAQSGgoNaGVsZF91bnRpbF9tcxgEIAEoBEgAiAEBEhgKC2NodW5rc19oZWxkGAUgASgESAGIAQESGAoLY2h1bmtfYnl0ZXMYBiABKARIAogBARIcCg9kaXNrX2ZyZWVfYnl0ZXMYByABKARIA4gBARIVCg1jaHVua19wcm9ibGVtGAggASgJEhUKDXN0b3JlX3Byb2JsZW0YCSABKAlCEAoOX2hlbGRfdW50aWxfbXNCDgoMX2NodW5rc19oZWxkQg4KDF9jaHVua19ieXRlc0ISChBfZGlza19mcmVlX2J5dGVzIoIBCgVMZXZlbBIPCgdjdXJyZW50GAEgASgNEhAKCHBvc3NpYmxlGAIgASgNEhcKD3Bvc3NpYmxlX2Zvcl9tcxgDIAEoBBIOCgZuZXdlc3QYBCABKA0SLQoGYmVoaW5kGAUgAygLMh0uc2hvcnRsaW5rLmFkbWluLnYxLk5vZGVMZXZlbCI6CglOb2RlTGV2ZWwSDwoHbm9kZV9pZBgBIAEoCRISCgVsZXZlbBgCIAEoDUgAiAEBQggKBl9sZXZlbCIiChFSYWlzZUxldmVsUmVxdWVzdBINCgVsZXZlbBgBIAEoDSIUChJSYWlzZUxldmVsUmVzcG9uc2UiRgoLQ2h1bmtDb3VudHMSDQoFdG90YWwYASABKAQSGAoQdW5kZXJfcmVwbGljYXRlZBgCIAEoBBIOCgZtb3ZpbmcYAyABKAQiMAoKUmluZ0NoYW5nZRITCgttb3ZlZF9zaGFyZRgBIAEoARINCgVib3VuZBgCIAEoASK3AQoJUmluZ0V2ZW50EgoKAmlkGAEgASgEEg8KB3RpbWVfbXMYAiABKAQSEgoKcmluZ19lcG9jaBgDIAEoBBIMCgRraW5kGAQgASgJEg8KB25vZGVfaWQYBSABKAkSFQoIc2hhcmRfaWQYBiABKA1IAIgBARIXCgpyZXBsaWNhX2lkGAcgASgESAGIAQESDgoGcmVhc29uGAggASgJQgsKCV9zaGFyZF9pZEINCgtfcmVwbGljYV9pZCIrCgZMZWFkZXISEAoIc2hhcmRfaWQYASABKA0SDwoHbm9kZV9pZBgCIAEoCSL0AQoKQ2x1c3Rlck1hcBISCgpjbHVzdGVyX2lkGAEgASgJEg0KBWVwb2NoGAIgASgEEhYKDnNoYXJkX3JlcGxpY2FzGAMgASgNEhgKEHJldXNlX2RlYWRfY29kZXMYBCABKAgSJwoFbm9kZXMYBSADKAsyGC5zaG9ydGxpbmsuYWRtaW4udjEuTm9kZRIpCgRtZXRhGAYgAygLMhsuc2hvcnRsaW5rLmFkbWluLnYxLlJlcGxpY2ESKQoGc2hhcmRzGAcgAygLMhkuc2hvcnRsaW5rLmFkbWluLnYxLlNoYXJkEhIKCnJpbmdfZXBvY2gYCCABKAQi1wEKBE5vZGUSCgoCaWQYASABKAkSDAoEbmFtZRgCIAEoCRIMCgR6b25lGAMgASgJEiwKBXN0YXRlGAQgASgOMh0uc2hvcnRsaW5rLmFkbWluLnYxLk5vZGVTdGF0ZRIUCgxwZWVyX2FkZHJlc3MYBSABKAkSGAoQcmVkaXJlY3RfYWRkcmVzcxgGIAEoCRITCgthcGlfYWRkcmVzcxgHIAEoCRIUCgxncnBjX2FkZHJlc3MYCCABKAkSDgoGd2VpZ2h0GAkgASgNEg4KBmlzX291dBgKIAEoCCI3CgdSZXBsaWNhEgoKAmlkGAEgASgEEg8KB25vZGVfaWQYAiABKAkSDwoHbGVhcm5lchgDIAEoCCJrCgVTaGFyZBIKCgJpZBgBIAEoDRINCgVzdGFydBgCIAEoDBIQCgNlbmQYAyABKAxIAIgBARItCghyZXBsaWNhcxgEIAMoCzIbLnNob3J0bGluay5hZG1pbi52MS5SZXBsaWNhQgYKBF9lbmQi0wIKDVJlcGxpY2FTdGF0dXMSEAoIc2hhcmRfaWQYASABKA0SEgoKcmVwbGljYV9pZBgCIAEoBBItCgRyb2xlGAMgASgOMh8uc2hvcnRsaW5rLmFkbWluLnYxLlJlcGxpY2FSb2xlEgwKBHRlcm0YBCABKAQSGQoRbGVhZGVyX3JlcGxpY2FfaWQYBSABKAQSFAoMY29tbWl0X2luZGV4GAYgASgEEhUKDWFwcGxpZWRfaW5kZXgYByABKAQSEwoLZmlyc3RfaW5kZXgYCCABKAQSEgoKbGFzdF9pbmRleBgJIAEoBBIOCgZ2b3RlcnMYCiADKAQSEAoIbGVhcm5lcnMYCyADKAQSEAoIcmV2aXNpb24YDCABKAQSFQoNc2hhcmRfdGltZV9tcxgNIAEoBBISCgpzdGF0ZV9oYXNoGA4gASgJEg8KB2hlYWx0aHkYDyABKAgiVAoRUmVtb3ZlTm9kZVJlcXVlc3QSDwoHbm9kZV9pZBgBIAEoCRIbCg5vcGVyYXRvcl9lcG9jaBgCIAEoBEgAiAEBQhEKD19vcGVyYXRvcl9lcG9jaCIUChJSZW1vdmVOb2RlUmVzcG9uc2UiWgoXQ2FuY2VsUmVtb3ZlTm9kZVJlcXVlc3QSDwoHbm9kZV9pZBgBIAEoCRIbCg5vcGVyYXRvcl9lcG9jaBgCIAEoBEgAiAEBQhEKD19vcGVyYXRvcl9lcG9jaCIaChhDYW5jZWxSZW1vdmVOb2RlUmVzcG9uc2UiQQoZVHJhbnNmZXJMZWFkZXJzaGlwUmVxdWVzdBIQCghzaGFyZF9pZBgBIAEoDRISCgp0b19ub2RlX2lkGAIgASgJIhwKGlRyYW5zZmVyTGVhZGVyc2hpcFJlc3BvbnNlIjMKDVVwbG9hZFJlcXVlc3QSFQoIc2hhcmRfaWQYASABKA1IAIgBAUILCglfc2hhcmRfaWQigwIKDlVwbG9hZFJlc3BvbnNlEjoKB3Jlc3VsdHMYASADKAsyKS5zaG9ydGxpbmsuYWRtaW4udjEuVXBsb2FkUmVzcG9uc2UuUmVzdWx0GrQBCgZSZXN1bHQSEAoIc2hhcmRfaWQYASABKA0SHgoRc2VhbGVkX2dlbmVyYXRpb24YAiABKARIAIgBARIgChN3YWl0X2Zvcl9nZW5lcmF0aW9uGAMgASgESAGIAQESKAoFZXJyb3IYBCABKAsyGS5zaG9ydGxpbmsudHlwZXMudjEuRXJyb3JCFAoSX3NlYWxlZF9nZW5lcmF0aW9uQhYKFF93YWl0X2Zvcl9nZW5lcmF0aW9uInAKEEdldENodW5rc1JlcXVlc3QSFQoIc2hhcmRfaWQYASABKA1IAIgBARIWCglwYWdlX3NpemUYAiABKA1IAYgBARISCgpwYWdlX3Rva2VuGAMgASgJQgsKCV9zaGFyZF9pZEIMCgpfcGFnZV9zaXplIl0KEUdldENodW5rc1Jlc3BvbnNlEi8KBnNoYXJkcxgBIAMoCzIfLnNob3J0bGluay5hZG1pbi52MS5TaGFyZENodW5rcxIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkiqAIKC1NoYXJkQ2h1bmtzEhAKCHNoYXJkX2lkGAEgASgNEhkKEWNodW5rX3NldF92ZXJzaW9uGAIgASgEEjMKC2dlbmVyYXRpb25zGAMgAygLMh4uc2hvcnRsaW5rLmFkbWluLnYxLkdlbmVyYXRpb24SEwoLY2h1bmtfY291bnQYBCABKAQSEgoKY2h1bmtfcm93cxgFIAEoBBITCgtjaHVua19ieXRlcxgGIAEoBBIVCg1nYXJiYWdlX2NvdW50GAcgASgEEjcKE29sZGVzdF9nYXJiYWdlX3RpbWUYCCABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEikKBmNodW5rcxgJIAMoCzIZLnNob3J0bGluay5hZG1pbi52MS5DaHVuayKLAwoKR2VuZXJhdGlvbhIKCgJpZBgBIAEoBBIyCgVzdGF0ZRgCIAEoDjIjLnNob3J0bGluay5hZG1pbi52MS5HZW5lcmF0aW9uU3RhdGUSDAoEcm93cxgDIAEoBBINCgVieXRlcxgEIAEoBBIuCgpzdGFydF90aW1lGAUgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBItCglzZWFsX3RpbWUYBiABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEi0KBXZvdGVzGAcgAygLMh4uc2hvcnRsaW5rLmFkbWluLnYxLkRpZ2VzdFZvdGUSLwoGb2JqZWN0GAggASgLMh8uc2hvcnRsaW5rLmFkbWluLnYxLkNodW5rT2JqZWN0EhEKCXJlYWRfYmFjaxgJIAEoCBIXCg9ob2xkZXJfbm9kZV9pZHMYCiADKAkSNQoJd2FpdHNfZm9yGAsgAygLMiIuc2hvcnRsaW5rLmFkbWluLnYxLkdlbmVyYXRpb25XYWl0IjAKCkRpZ2VzdFZvdGUSEgoKcmVwbGljYV9pZBgBIAEoBBIOCgZkaWdlc3QYAiABKAwiTQoOR2VuZXJhdGlvbldhaXQSKgoEc3RlcBgBIAEoDjIcLnNob3J0bGluay5hZG1pbi52MS5XYWl0U3RlcBIPCgdtaXNzaW5nGAIgASgNIoEBCgtDaHVua09iamVjdBIMCgRuYW1lGAEgASgJEhIKCnNpemVfYnl0ZXMYAiABKAQSDAoEcm93cxgDIAEoBBIWCg5jb250ZW50X2RpZ2VzdBgEIAEoDBIUCgxtaW5fcmV2aXNpb24YBSABKAQSFAoMbWF4X3JldmlzaW9uGAYgASgEIqoBCgVDaHVuaxIvCgZvYmplY3QYASABKAsyHy5zaG9ydGxpbmsuYWRtaW4udjEuQ2h1bmtPYmplY3QSGAoQZmlyc3RfZ2VuZXJhdGlvbhgCIAEoBBIXCg9sYXN0X2dlbmVyYXRpb24YAyABKAQSDQoFbGV2ZWwYBCABKA0SFQoNYWRkZWRfdmVyc2lvbhgFIAEoBBIXCg9ob2xkZXJfbm9kZV9pZHMYBiADKAkiGAoWR2V0QmFja3VwU3RhdHVzUmVxdWVzdCK1AgoXR2V0QmFja3VwU3RhdHVzUmVzcG9uc2USEQoJd2luZG93X21zGAEgASgEEjEKDWVhcmxpZXN0X3RpbWUYAiABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEgsKA3VybBgDIAEoCRIoCgRsYXN0GAQgASgLMhouc2hvcnRsaW5rLmFkbWluLnYxLkJhY2t1cBI8Cgx2ZXJpZmljYXRpb24YBSABKAsyJi5zaG9ydGxpbmsuYWRtaW4udjEuQmFja3VwVmVyaWZpY2F0aW9uEjIKB3Byb2JsZW0YBiABKAsyIS5zaG9ydGxpbmsuYWRtaW4udjEuQmFja3VwUHJvYmxlbRIrCgRqb2JzGAcgAygLMh0uc2hvcnRsaW5rLmFkbWluLnYxLkJhY2t1cEpvYiKgAQoGQmFja3VwEgwKBG5hbWUYASABKAkSEgoKY2x1c3Rlcl9pZBgCIAEoCRIuCgpzdGFydF90aW1lGAMgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBIOCgZzaGFyZHMYBCABKA0SDwoHb2JqZWN0cxgFIAEoBBINCgVieXRlcxgGIAEoBBIUCgxjb3BpZWRfYnl0ZXMYByABKAQingEKEkJhY2t1cFZlcmlmaWNhdGlvbhITCgtiYWNrdXBfbmFtZRgBIAEoCRIoCgR0aW1lGAIgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBIVCg1kYW1hZ2VkX2NvdW50GAMgASgEEjIKB2RhbWFnZWQYBCADKAsyIS5zaG9ydGxpbmsuYWRtaW4udjEuRGFtYWdlZE9iamVjdCIuCg1EYW1hZ2VkT2JqZWN0EgwKBG5hbWUYASABKAkSDwoHcHJvYmxlbRgCIAEoCSIwCg1CYWNrdXBQcm9ibGVtEg4KBnJlYXNvbhgBIAEoCRIPCgdtZXNzYWdlGAIgASgJIt0BCglCYWNrdXBKb2ISCgoCaWQYASABKAQSDAoEa2luZBgCIAEoCRITCgtiYWNrdXBfbmFtZRgDIAEoCRINCgVzdGF0ZRgEIAEoCRIwCgxyZXF1ZXN0X3RpbWUYBSABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEiwKCGVuZF90aW1lGAYgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBINCgVieXRlcxgHIAEoBBISCgpieXRlc19kb25lGAggASgEEg8KB21lc3NhZ2UYCSABKAkiFAoSTGlzdEJhY2t1cHNSZXF1ZXN0InkKE0xpc3RCYWNrdXBzUmVzcG9uc2USKwoHYmFja3VwcxgBIAMoCzIaLnNob3J0bGluay5hZG1pbi52MS5CYWNrdXASNQoKdW5yZWFkYWJsZRgCIAMoCzIhLnNob3J0bGluay5hZG1pbi52MS5EYW1hZ2VkT2JqZWN0IiMKE0NyZWF0ZUJhY2t1cFJlcXVlc3QSDAoEbmFtZRgBIAEoCSJCChRDcmVhdGVCYWNrdXBSZXNwb25zZRIqCgNqb2IYASABKAsyHS5zaG9ydGxpbmsuYWRtaW4udjEuQmFja3VwSm9iIiMKE1ZlcmlmeUJhY2t1cFJlcXVlc3QSDAoEbmFtZRgBIAEoCSJCChRWZXJpZnlCYWNrdXBSZXNwb25zZRIqCgNqb2IYASABKAsyHS5zaG9ydGxpbmsuYWRtaW4udjEuQmFja3VwSm9iIiMKE0RlbGV0ZUJhY2t1cFJlcXVlc3QSDAoEbmFtZRgBIAEoCSJCChREZWxldGVCYWNrdXBSZXNwb25zZRIqCgNqb2IYASABKAsyHS5zaG9ydGxpbmsuYWRtaW4udjEuQmFja3VwSm9iIhoKGFRha2VPcGVyYXRvckVwb2NoUmVxdWVzdCIzChlUYWtlT3BlcmF0b3JFcG9jaFJlc3BvbnNlEhYKDm9wZXJhdG9yX2Vwb2NoGAEgASgEIk8KD0hvbGROb2RlUmVxdWVzdBIPCgdub2RlX2lkGAEgASgJEhYKDm9wZXJhdG9yX2Vwb2NoGAIgASgEEhMKC2R1cmF0aW9uX21zGAMgASgEIhIKEEhvbGROb2RlUmVzcG9uc2UiPQoSUmVsZWFzZU5vZGVSZXF1ZXN0Eg8KB25vZGVfaWQYASABKAkSFgoOb3BlcmF0b3JfZXBvY2gYAiABKAQiFQoTUmVsZWFzZU5vZGVSZXNwb25zZSI8ChFIYXN0ZW5Ob2RlUmVxdWVzdBIPCgdub2RlX2lkGAEgASgJEhYKDm9wZXJhdG9yX2Vwb2NoGAIgASgEIhQKEkhhc3Rlbk5vZGVSZXNwb25zZSpzCghMaXZlbmVzcxIYChRMSVZFTkVTU19VTlNQRUNJRklFRBAAEhIKDkxJVkVORVNTX0FMSVZFEAESFAoQTElWRU5FU1NfU1VTUEVDVBACEhEKDUxJVkVORVNTX0RPV04QAxIQCgxMSVZFTkVTU19PVVQQBCpXCglOb2RlU3RhdGUSGgoWTk9ERV9TVEFURV9VTlNQRUNJRklFRBAAEhUKEU5PREVfU1RBVEVfQUNUSVZFEAESFwoTTk9ERV9TVEFURV9EUkFJTklORxACKpUBCgtSZXBsaWNhUm9sZRIcChhSRVBMSUNBX1JPTEVfVU5TUEVDSUZJRUQQABIXChNSRVBMSUNBX1JPTEVfTEVBREVSEAESGQoVUkVQTElDQV9ST0xFX0ZPTExPV0VSEAISGgoWUkVQTElDQV9ST0xFX0NBTkRJREFURRADEhgKFFJFUExJQ0FfUk9MRV9MRUFSTkVSEAQqqQEKD0dlbmVyYXRpb25TdGF0ZRIgChxHRU5FUkFUSU9OX1NUQVRFX1VOU1BFQ0lGSUVEEAASGwoXR0VORVJBVElPTl9TVEFURV9BQ1RJVkUQARIbChdHRU5FUkFUSU9OX1NUQVRFX1NFQUxFRBACEh0KGUdFTkVSQVRJT05fU1RBVEVfRVhQT1JURUQQAxIbChdHRU5FUkFUSU9OX1NUQVRFX1BMQUNFRBAEKsMBCghXYWl0U3RlcBIZChVXQUlUX1NURVBfVU5TUEVDSUZJRUQQABITCg9XQUlUX1NURVBfVk9URVMQARIUChBXQUlUX1NURVBfRVhQT1JUEAISFgoSV0FJVF9TVEVQX1JFQURCQUNLEAMSFwoTV0FJVF9TVEVQX1BMQUNFTUVOVBAEEhUKEVdBSVRfU1RFUF9IT0xERVJTEAUSEwoPV0FJVF9TVEVQX09MREVSEAYSFAoQV0FJVF9TVEVQX1JFVElSRRAHMqwMCgxBZG1pblNlcnZpY2USWAoJR2V0U3RhdHVzEiQuc2hvcnRsaW5rLmFkbWluLnYxLkdldFN0YXR1c1JlcXVlc3QaJS5zaG9ydGxpbmsuYWRtaW4udjEuR2V0U3RhdHVzUmVzcG9uc2USWwoKUmVtb3ZlTm9kZRIlLnNob3J0bGluay5hZG1pbi52MS5SZW1vdmVOb2RlUmVxdWVzdBomLnNob3J0bGluay5hZG1pbi52MS5SZW1vdmVOb2RlUmVzcG9uc2USbQoQQ2FuY2VsUmVtb3ZlTm9kZRIrLnNob3J0bGluay5hZG1pbi52MS5DYW5jZWxSZW1vdmVOb2RlUmVxdWVzdBosLnNob3J0bGluay5hZG1pbi52MS5DYW5jZWxSZW1vdmVOb2RlUmVzcG9uc2UScwoSVHJhbnNmZXJMZWFkZXJzaGlwEi0uc2hvcnRsaW5rLmFkbWluLnYxLlRyYW5zZmVyTGVhZGVyc2hpcFJlcXVlc3QaLi5zaG9ydGxpbmsuYWRtaW4udjEuVHJhbnNmZXJMZWFkZXJzaGlwUmVzcG9uc2USTwoGVXBsb2FkEiEuc2hvcnRsaW5rLmFkbWluLnYxLlVwbG9hZFJlcXVlc3QaIi5zaG9ydGxpbmsuYWRtaW4udjEuVXBsb2FkUmVzcG9uc2USWAoJR2V0Q2h1bmtzEiQuc2hvcnRsaW5rLmFkbWluLnYxLkdldENodW5rc1JlcXVlc3QaJS5zaG9ydGxpbmsuYWRtaW4udjEuR2V0Q2h1bmtzUmVzcG9uc2USagoPR2V0QmFja3VwU3RhdHVzEiouc2hvcnRsaW5rLmFkbWluLnYxLkdldEJhY2t1cFN0YXR1c1JlcXVlc3QaKy5zaG9ydGxpbmsuYWRtaW4udjEuR2V0QmFja3VwU3RhdHVzUmVzcG9uc2USXgoLTGlzdEJhY2t1cHMSJi5zaG9ydGxpbmsuYWRtaW4udjEuTGlzdEJhY2t1cHNSZXF1ZXN0Gicuc2hvcnRsaW5rLmFkbWluLnYxLkxpc3RCYWNrdXBzUmVzcG9uc2USYQoMQ3JlYXRlQmFja3VwEicuc2hvcnRsaW5rLmFkbWluLnYxLkNyZWF0ZUJhY2t1cFJlcXVlc3QaKC5zaG9ydGxpbmsuYWRtaW4udjEuQ3JlYXRlQmFja3VwUmVzcG9uc2USYQoMVmVyaWZ5QmFja3VwEicuc2hvcnRsaW5rLmFkbWluLnYxLlZlcmlmeUJhY2t1cFJlcXVlc3QaKC5zaG9ydGxpbmsuYWRtaW4udjEuVmVyaWZ5QmFja3VwUmVzcG9uc2USYQoMRGVsZXRlQmFja3VwEicuc2hvcnRsaW5rLmFkbWluLnYxLkRlbGV0ZUJhY2t1cFJlcXVlc3QaKC5zaG9ydGxpbmsuYWRtaW4udjEuRGVsZXRlQmFja3VwUmVzcG9uc2UScAoRVGFrZU9wZXJhdG9yRXBvY2gSLC5zaG9ydGxpbmsuYWRtaW4udjEuVGFrZU9wZXJhdG9yRXBvY2hSZXF1ZXN0Gi0uc2hvcnRsaW5rLmFkbWluLnYxLlRha2VPcGVyYXRvckVwb2NoUmVzcG9uc2USWwoKUmFpc2VMZXZlbBIlLnNob3J0bGluay5hZG1pbi52MS5SYWlzZUxldmVsUmVxdWVzdBomLnNob3J0bGluay5hZG1pbi52MS5SYWlzZUxldmVsUmVzcG9uc2USVQoISG9sZE5vZGUSIy5zaG9ydGxpbmsuYWRtaW4udjEuSG9sZE5vZGVSZXF1ZXN0GiQuc2hvcnRsaW5rLmFkbWluLnYxLkhvbGROb2RlUmVzcG9uc2USXgoLUmVsZWFzZU5vZGUSJi5zaG9ydGxpbmsuYWRtaW4udjEuUmVsZWFzZU5vZGVSZXF1ZXN0Gicuc2hvcnRsaW5rLmFkbWluLnYxLlJlbGVhc2VOb2RlUmVzcG9uc2USWwoKSGFzdGVuTm9kZRIlLnNob3J0bGluay5hZG1pbi52MS5IYXN0ZW5Ob2RlUmVxdWVzdBomLnNob3J0bGluay5hZG1pbi52MS5IYXN0ZW5Ob2RlUmVzcG9uc2ViBnByb3RvMw", [file_google_protobuf_timestamp, file_shortlink_types_v1_types]);
 
 /**
  * @generated from message shortlink.admin.v1.GetStatusRequest
@@ -1265,6 +1265,419 @@ export const ChunkSchema: GenMessage<Chunk> = /*@__PURE__*/
   messageDesc(file_shortlink_admin_v1_admin, 32);
 
 /**
+ * @generated from message shortlink.admin.v1.GetBackupStatusRequest
+ */
+export type GetBackupStatusRequest = Message<"shortlink.admin.v1.GetBackupStatusRequest"> & {
+};
+
+/**
+ * Describes the message shortlink.admin.v1.GetBackupStatusRequest.
+ * Use `create(GetBackupStatusRequestSchema)` to create a new message.
+ */
+export const GetBackupStatusRequestSchema: GenMessage<GetBackupStatusRequest> = /*@__PURE__*/
+  messageDesc(file_shortlink_admin_v1_admin, 33);
+
+/**
+ * @generated from message shortlink.admin.v1.GetBackupStatusResponse
+ */
+export type GetBackupStatusResponse = Message<"shortlink.admin.v1.GetBackupStatusResponse"> & {
+  /**
+   * Length of the retention window; 0 if it is disabled or the feature level is too low.
+   *
+   * @generated from field: uint64 window_ms = 1;
+   */
+  windowMs: bigint;
+
+  /**
+   * The earliest time that the cluster can be restored to.
+   *
+   * @generated from field: google.protobuf.Timestamp earliest_time = 2;
+   */
+  earliestTime?: Timestamp | undefined;
+
+  /**
+   * The backup store; empty if none is configured.
+   *
+   * @generated from field: string url = 3;
+   */
+  url: string;
+
+  /**
+   * The newest backup of this cluster.
+   *
+   * @generated from field: shortlink.admin.v1.Backup last = 4;
+   */
+  last?: Backup | undefined;
+
+  /**
+   * @generated from field: shortlink.admin.v1.BackupVerification verification = 5;
+   */
+  verification?: BackupVerification | undefined;
+
+  /**
+   * Unset while backups are current.
+   *
+   * @generated from field: shortlink.admin.v1.BackupProblem problem = 6;
+   */
+  problem?: BackupProblem | undefined;
+
+  /**
+   * Pending and recent jobs, oldest first.
+   *
+   * @generated from field: repeated shortlink.admin.v1.BackupJob jobs = 7;
+   */
+  jobs: BackupJob[];
+};
+
+/**
+ * Describes the message shortlink.admin.v1.GetBackupStatusResponse.
+ * Use `create(GetBackupStatusResponseSchema)` to create a new message.
+ */
+export const GetBackupStatusResponseSchema: GenMessage<GetBackupStatusResponse> = /*@__PURE__*/
+  messageDesc(file_shortlink_admin_v1_admin, 34);
+
+/**
+ * @generated from message shortlink.admin.v1.Backup
+ */
+export type Backup = Message<"shortlink.admin.v1.Backup"> & {
+  /**
+   * @generated from field: string name = 1;
+   */
+  name: string;
+
+  /**
+   * @generated from field: string cluster_id = 2;
+   */
+  clusterId: string;
+
+  /**
+   * The backup has every write that was acknowledged before this time.
+   *
+   * @generated from field: google.protobuf.Timestamp start_time = 3;
+   */
+  startTime?: Timestamp | undefined;
+
+  /**
+   * @generated from field: uint32 shards = 4;
+   */
+  shards: number;
+
+  /**
+   * @generated from field: uint64 objects = 5;
+   */
+  objects: bigint;
+
+  /**
+   * @generated from field: uint64 bytes = 6;
+   */
+  bytes: bigint;
+
+  /**
+   * The part of bytes that no earlier backup had.
+   *
+   * @generated from field: uint64 copied_bytes = 7;
+   */
+  copiedBytes: bigint;
+};
+
+/**
+ * Describes the message shortlink.admin.v1.Backup.
+ * Use `create(BackupSchema)` to create a new message.
+ */
+export const BackupSchema: GenMessage<Backup> = /*@__PURE__*/
+  messageDesc(file_shortlink_admin_v1_admin, 35);
+
+/**
+ * @generated from message shortlink.admin.v1.BackupVerification
+ */
+export type BackupVerification = Message<"shortlink.admin.v1.BackupVerification"> & {
+  /**
+   * @generated from field: string backup_name = 1;
+   */
+  backupName: string;
+
+  /**
+   * @generated from field: google.protobuf.Timestamp time = 2;
+   */
+  time?: Timestamp | undefined;
+
+  /**
+   * @generated from field: uint64 damaged_count = 3;
+   */
+  damagedCount: bigint;
+
+  /**
+   * The first 20 damaged objects.
+   *
+   * @generated from field: repeated shortlink.admin.v1.DamagedObject damaged = 4;
+   */
+  damaged: DamagedObject[];
+};
+
+/**
+ * Describes the message shortlink.admin.v1.BackupVerification.
+ * Use `create(BackupVerificationSchema)` to create a new message.
+ */
+export const BackupVerificationSchema: GenMessage<BackupVerification> = /*@__PURE__*/
+  messageDesc(file_shortlink_admin_v1_admin, 36);
+
+/**
+ * @generated from message shortlink.admin.v1.DamagedObject
+ */
+export type DamagedObject = Message<"shortlink.admin.v1.DamagedObject"> & {
+  /**
+   * @generated from field: string name = 1;
+   */
+  name: string;
+
+  /**
+   * @generated from field: string problem = 2;
+   */
+  problem: string;
+};
+
+/**
+ * Describes the message shortlink.admin.v1.DamagedObject.
+ * Use `create(DamagedObjectSchema)` to create a new message.
+ */
+export const DamagedObjectSchema: GenMessage<DamagedObject> = /*@__PURE__*/
+  messageDesc(file_shortlink_admin_v1_admin, 37);
+
+/**
+ * @generated from message shortlink.admin.v1.BackupProblem
+ */
+export type BackupProblem = Message<"shortlink.admin.v1.BackupProblem"> & {
+  /**
+   * BackupDamaged, BackupOverdue or VerificationOverdue.
+   *
+   * @generated from field: string reason = 1;
+   */
+  reason: string;
+
+  /**
+   * @generated from field: string message = 2;
+   */
+  message: string;
+};
+
+/**
+ * Describes the message shortlink.admin.v1.BackupProblem.
+ * Use `create(BackupProblemSchema)` to create a new message.
+ */
+export const BackupProblemSchema: GenMessage<BackupProblem> = /*@__PURE__*/
+  messageDesc(file_shortlink_admin_v1_admin, 38);
+
+/**
+ * @generated from message shortlink.admin.v1.BackupJob
+ */
+export type BackupJob = Message<"shortlink.admin.v1.BackupJob"> & {
+  /**
+   * @generated from field: uint64 id = 1;
+   */
+  id: bigint;
+
+  /**
+   * create, verify, delete or prune.
+   *
+   * @generated from field: string kind = 2;
+   */
+  kind: string;
+
+  /**
+   * @generated from field: string backup_name = 3;
+   */
+  backupName: string;
+
+  /**
+   * queued, running, done or failed.
+   *
+   * @generated from field: string state = 4;
+   */
+  state: string;
+
+  /**
+   * @generated from field: google.protobuf.Timestamp request_time = 5;
+   */
+  requestTime?: Timestamp | undefined;
+
+  /**
+   * @generated from field: google.protobuf.Timestamp end_time = 6;
+   */
+  endTime?: Timestamp | undefined;
+
+  /**
+   * Progress: the bytes to read, and how many of them were read.
+   *
+   * @generated from field: uint64 bytes = 7;
+   */
+  bytes: bigint;
+
+  /**
+   * @generated from field: uint64 bytes_done = 8;
+   */
+  bytesDone: bigint;
+
+  /**
+   * Why the job failed.
+   *
+   * @generated from field: string message = 9;
+   */
+  message: string;
+};
+
+/**
+ * Describes the message shortlink.admin.v1.BackupJob.
+ * Use `create(BackupJobSchema)` to create a new message.
+ */
+export const BackupJobSchema: GenMessage<BackupJob> = /*@__PURE__*/
+  messageDesc(file_shortlink_admin_v1_admin, 39);
+
+/**
+ * @generated from message shortlink.admin.v1.ListBackupsRequest
+ */
+export type ListBackupsRequest = Message<"shortlink.admin.v1.ListBackupsRequest"> & {
+};
+
+/**
+ * Describes the message shortlink.admin.v1.ListBackupsRequest.
+ * Use `create(ListBackupsRequestSchema)` to create a new message.
+ */
+export const ListBackupsRequestSchema: GenMessage<ListBackupsRequest> = /*@__PURE__*/
+  messageDesc(file_shortlink_admin_v1_admin, 40);
+
+/**
+ * @generated from message shortlink.admin.v1.ListBackupsResponse
+ */
+export type ListBackupsResponse = Message<"shortlink.admin.v1.ListBackupsResponse"> & {
+  /**
+   * The backups of all clusters that use the backup store, newest first.
+   *
+   * @generated from field: repeated shortlink.admin.v1.Backup backups = 1;
+   */
+  backups: Backup[];
+
+  /**
+   * Backups whose manifests cannot be read.
+   *
+   * @generated from field: repeated shortlink.admin.v1.DamagedObject unreadable = 2;
+   */
+  unreadable: DamagedObject[];
+};
+
+/**
+ * Describes the message shortlink.admin.v1.ListBackupsResponse.
+ * Use `create(ListBackupsResponseSchema)` to create a new message.
+ */
+export const ListBackupsResponseSchema: GenMessage<ListBackupsResponse> = /*@__PURE__*/
+  messageDesc(file_shortlink_admin_v1_admin, 41);
+
+/**
+ * @generated from message shortlink.admin.v1.CreateBackupRequest
+ */
+export type CreateBackupRequest = Message<"shortlink.admin.v1.CreateBackupRequest"> & {
+  /**
+   * If empty, the backup is named after the time.
+   *
+   * @generated from field: string name = 1;
+   */
+  name: string;
+};
+
+/**
+ * Describes the message shortlink.admin.v1.CreateBackupRequest.
+ * Use `create(CreateBackupRequestSchema)` to create a new message.
+ */
+export const CreateBackupRequestSchema: GenMessage<CreateBackupRequest> = /*@__PURE__*/
+  messageDesc(file_shortlink_admin_v1_admin, 42);
+
+/**
+ * @generated from message shortlink.admin.v1.CreateBackupResponse
+ */
+export type CreateBackupResponse = Message<"shortlink.admin.v1.CreateBackupResponse"> & {
+  /**
+   * @generated from field: shortlink.admin.v1.BackupJob job = 1;
+   */
+  job?: BackupJob | undefined;
+};
+
+/**
+ * Describes the message shortlink.admin.v1.CreateBackupResponse.
+ * Use `create(CreateBackupResponseSchema)` to create a new message.
+ */
+export const CreateBackupResponseSchema: GenMessage<CreateBackupResponse> = /*@__PURE__*/
+  messageDesc(file_shortlink_admin_v1_admin, 43);
+
+/**
+ * @generated from message shortlink.admin.v1.VerifyBackupRequest
+ */
+export type VerifyBackupRequest = Message<"shortlink.admin.v1.VerifyBackupRequest"> & {
+  /**
+   * If empty or "latest", the newest backup of this cluster.
+   *
+   * @generated from field: string name = 1;
+   */
+  name: string;
+};
+
+/**
+ * Describes the message shortlink.admin.v1.VerifyBackupRequest.
+ * Use `create(VerifyBackupRequestSchema)` to create a new message.
+ */
+export const VerifyBackupRequestSchema: GenMessage<VerifyBackupRequest> = /*@__PURE__*/
+  messageDesc(file_shortlink_admin_v1_admin, 44);
+
+/**
+ * @generated from message shortlink.admin.v1.VerifyBackupResponse
+ */
+export type VerifyBackupResponse = Message<"shortlink.admin.v1.VerifyBackupResponse"> & {
+  /**
+   * @generated from field: shortlink.admin.v1.BackupJob job = 1;
+   */
+  job?: BackupJob | undefined;
+};
+
+/**
+ * Describes the message shortlink.admin.v1.VerifyBackupResponse.
+ * Use `create(VerifyBackupResponseSchema)` to create a new message.
+ */
+export const VerifyBackupResponseSchema: GenMessage<VerifyBackupResponse> = /*@__PURE__*/
+  messageDesc(file_shortlink_admin_v1_admin, 45);
+
+/**
+ * @generated from message shortlink.admin.v1.DeleteBackupRequest
+ */
+export type DeleteBackupRequest = Message<"shortlink.admin.v1.DeleteBackupRequest"> & {
+  /**
+   * @generated from field: string name = 1;
+   */
+  name: string;
+};
+
+/**
+ * Describes the message shortlink.admin.v1.DeleteBackupRequest.
+ * Use `create(DeleteBackupRequestSchema)` to create a new message.
+ */
+export const DeleteBackupRequestSchema: GenMessage<DeleteBackupRequest> = /*@__PURE__*/
+  messageDesc(file_shortlink_admin_v1_admin, 46);
+
+/**
+ * @generated from message shortlink.admin.v1.DeleteBackupResponse
+ */
+export type DeleteBackupResponse = Message<"shortlink.admin.v1.DeleteBackupResponse"> & {
+  /**
+   * @generated from field: shortlink.admin.v1.BackupJob job = 1;
+   */
+  job?: BackupJob | undefined;
+};
+
+/**
+ * Describes the message shortlink.admin.v1.DeleteBackupResponse.
+ * Use `create(DeleteBackupResponseSchema)` to create a new message.
+ */
+export const DeleteBackupResponseSchema: GenMessage<DeleteBackupResponse> = /*@__PURE__*/
+  messageDesc(file_shortlink_admin_v1_admin, 47);
+
+/**
  * @generated from message shortlink.admin.v1.TakeOperatorEpochRequest
  */
 export type TakeOperatorEpochRequest = Message<"shortlink.admin.v1.TakeOperatorEpochRequest"> & {
@@ -1275,7 +1688,7 @@ export type TakeOperatorEpochRequest = Message<"shortlink.admin.v1.TakeOperatorE
  * Use `create(TakeOperatorEpochRequestSchema)` to create a new message.
  */
 export const TakeOperatorEpochRequestSchema: GenMessage<TakeOperatorEpochRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 33);
+  messageDesc(file_shortlink_admin_v1_admin, 48);
 
 /**
  * @generated from message shortlink.admin.v1.TakeOperatorEpochResponse
@@ -1292,7 +1705,7 @@ export type TakeOperatorEpochResponse = Message<"shortlink.admin.v1.TakeOperator
  * Use `create(TakeOperatorEpochResponseSchema)` to create a new message.
  */
 export const TakeOperatorEpochResponseSchema: GenMessage<TakeOperatorEpochResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 34);
+  messageDesc(file_shortlink_admin_v1_admin, 49);
 
 /**
  * @generated from message shortlink.admin.v1.HoldNodeRequest
@@ -1321,7 +1734,7 @@ export type HoldNodeRequest = Message<"shortlink.admin.v1.HoldNodeRequest"> & {
  * Use `create(HoldNodeRequestSchema)` to create a new message.
  */
 export const HoldNodeRequestSchema: GenMessage<HoldNodeRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 35);
+  messageDesc(file_shortlink_admin_v1_admin, 50);
 
 /**
  * @generated from message shortlink.admin.v1.HoldNodeResponse
@@ -1334,7 +1747,7 @@ export type HoldNodeResponse = Message<"shortlink.admin.v1.HoldNodeResponse"> & 
  * Use `create(HoldNodeResponseSchema)` to create a new message.
  */
 export const HoldNodeResponseSchema: GenMessage<HoldNodeResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 36);
+  messageDesc(file_shortlink_admin_v1_admin, 51);
 
 /**
  * @generated from message shortlink.admin.v1.ReleaseNodeRequest
@@ -1356,7 +1769,7 @@ export type ReleaseNodeRequest = Message<"shortlink.admin.v1.ReleaseNodeRequest"
  * Use `create(ReleaseNodeRequestSchema)` to create a new message.
  */
 export const ReleaseNodeRequestSchema: GenMessage<ReleaseNodeRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 37);
+  messageDesc(file_shortlink_admin_v1_admin, 52);
 
 /**
  * @generated from message shortlink.admin.v1.ReleaseNodeResponse
@@ -1369,7 +1782,7 @@ export type ReleaseNodeResponse = Message<"shortlink.admin.v1.ReleaseNodeRespons
  * Use `create(ReleaseNodeResponseSchema)` to create a new message.
  */
 export const ReleaseNodeResponseSchema: GenMessage<ReleaseNodeResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 38);
+  messageDesc(file_shortlink_admin_v1_admin, 53);
 
 /**
  * @generated from message shortlink.admin.v1.HastenNodeRequest
@@ -1391,7 +1804,7 @@ export type HastenNodeRequest = Message<"shortlink.admin.v1.HastenNodeRequest"> 
  * Use `create(HastenNodeRequestSchema)` to create a new message.
  */
 export const HastenNodeRequestSchema: GenMessage<HastenNodeRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 39);
+  messageDesc(file_shortlink_admin_v1_admin, 54);
 
 /**
  * @generated from message shortlink.admin.v1.HastenNodeResponse
@@ -1404,7 +1817,7 @@ export type HastenNodeResponse = Message<"shortlink.admin.v1.HastenNodeResponse"
  * Use `create(HastenNodeResponseSchema)` to create a new message.
  */
 export const HastenNodeResponseSchema: GenMessage<HastenNodeResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 40);
+  messageDesc(file_shortlink_admin_v1_admin, 55);
 
 /**
  * @generated from enum shortlink.admin.v1.Liveness
@@ -1695,6 +2108,55 @@ export const AdminService: GenService<{
     methodKind: "unary";
     input: typeof GetChunksRequestSchema;
     output: typeof GetChunksResponseSchema;
+  },
+  /**
+   * Returns the retention window, the last backup and verification, and recent backup jobs. The backup calls fail
+   * with FAILED_PRECONDITION if no object store is configured.
+   *
+   * @generated from rpc shortlink.admin.v1.AdminService.GetBackupStatus
+   */
+  getBackupStatus: {
+    methodKind: "unary";
+    input: typeof GetBackupStatusRequestSchema;
+    output: typeof GetBackupStatusResponseSchema;
+  },
+  /**
+   * @generated from rpc shortlink.admin.v1.AdminService.ListBackups
+   */
+  listBackups: {
+    methodKind: "unary";
+    input: typeof ListBackupsRequestSchema;
+    output: typeof ListBackupsResponseSchema;
+  },
+  /**
+   * Queues a backup. Like VerifyBackup and DeleteBackup it returns immediately; poll GetBackupStatus on any node.
+   *
+   * @generated from rpc shortlink.admin.v1.AdminService.CreateBackup
+   */
+  createBackup: {
+    methodKind: "unary";
+    input: typeof CreateBackupRequestSchema;
+    output: typeof CreateBackupResponseSchema;
+  },
+  /**
+   * Queues a job that reads every row of a backup.
+   *
+   * @generated from rpc shortlink.admin.v1.AdminService.VerifyBackup
+   */
+  verifyBackup: {
+    methodKind: "unary";
+    input: typeof VerifyBackupRequestSchema;
+    output: typeof VerifyBackupResponseSchema;
+  },
+  /**
+   * Queues the deletion of a backup. The cluster's newest backup cannot be deleted.
+   *
+   * @generated from rpc shortlink.admin.v1.AdminService.DeleteBackup
+   */
+  deleteBackup: {
+    methodKind: "unary";
+    input: typeof DeleteBackupRequestSchema;
+    output: typeof DeleteBackupResponseSchema;
   },
   /**
    * Acquires a new operator epoch (a fencing token). Commands with an earlier epoch are then rejected.

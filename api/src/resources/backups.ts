@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+// Operations that create, verify, list and delete backups.
+import { z } from 'zod';
+import { operation } from '../operation.ts';
+import { describedEnum, natural, timestamp } from '../schemas.ts';
+
+const backup = z
+  .object({
+    name: z.string(),
+    clusterId: z.string(),
+    startedAt: timestamp.describe('The backup has every write that was acknowledged before this time.'),
+    shards: natural,
+    objects: natural,
+    bytes: natural,
+    copiedBytes: natural.describe('The part of bytes that no earlier backup had.'),
+  })
+  .meta({ id: 'Backup' });
+
+const damagedObject = z.object({ name: z.string(), problem: z.string() }).meta({ id: 'DamagedObject' });
+
+const job = z
+  .object({
+    id: natural,
+    kind: z.enum(['create', 'verify', 'delete', 'prune']),
+    backup: z.string().describe('The name of the backup; empty for prune.'),
+    state: z.enum(['queued', 'running', 'done', 'failed']),
+    requestedAt: timestamp,
+    endedAt: timestamp.optional(),
+    bytes: natural.describe('The bytes that the job has to read; 0 until that is known.'),
+    bytesDone: natural,
+    message: z.string().optional().describe('Why the job failed.'),
+  })
+  .meta({ id: 'BackupJob' });
+
+const status = z
+  .object({
+    windowMs: natural.describe('Length of the retention window; 0 if it is disabled or the feature level is too low.'),
+    earliest: timestamp.optional().describe('The earliest time that the cluster can be restored to.'),
+    url: z.string().optional().describe('The backup store, if one is configured.'),
+    intervalMs: natural.describe('Interval between scheduled backups; 0 without a schedule.'),
+    keepMs: natural.describe('How long backups are kept.'),
+    last: backup.optional(),
+    verification: z
+      .object({
+        backup: z.string(),
+        at: timestamp,
+        damagedCount: natural,
+        damaged: z.array(damagedObject).describe('The first 20 damaged objects.'),
+      })
+      .optional(),
+    problem: z
+      .object({
+        reason: describedEnum({
+          BackupDamaged: 'an object of a backup is missing or corrupt',
+          BackupOverdue: 'a scheduled backup is late, or no backup has ever succeeded',
+          VerificationOverdue: 'a scheduled verification is late',
+        }),
+        message: z.string(),
+      })
+      .optional()
+      .describe('Absent while backups are current.'),
+    jobs: z.array(job).describe('Pending and recent jobs, oldest first.'),
+  })
+  .meta({ id: 'BackupStatus' });
+
+const list = z
+  .object({
+    backups: z.array(backup).describe('The backups of all clusters that use the backup store, newest first.'),
+    unreadable: z.array(damagedObject).describe('Backups whose manifests cannot be read.'),
+  })
+  .meta({ id: 'BackupList' });
+
+const query = { method: 'GET', tag: 'admin', errors: ['preconditionFailed'], access: 'admin' } as const;
+const queue = {
+  method: 'POST',
+  tag: 'admin',
+  response: { status: 202, description: 'The job is queued. Poll the backup status on any node.', schema: job },
+  errors: ['notFound', 'preconditionFailed'],
+  access: 'admin',
+  isIdempotent: true,
+} as const;
+const parameters = { name: z.string().describe('The name of the backup, or `latest`.') };
+
+export const backupOperations = {
+  getBackupStatus: operation({
+    ...query,
+    path: '/api/v1/admin/backups:status',
+    summary: 'Get the retention window and the state of backups',
+    response: { status: 200, description: 'The status.', schema: status },
+  }),
+  listBackups: operation({
+    ...query,
+    path: '/api/v1/admin/backups',
+    summary: 'List backups',
+    response: { status: 200, description: 'The backups in the backup store.', schema: list },
+  }),
+  createBackup: operation({
+    ...queue,
+    path: '/api/v1/admin/backups',
+    summary: 'Create a backup',
+    description:
+      'Copies the objects that the backup store lacks. The backup has every write acknowledged before this call.',
+    body: z
+      .strictObject({ name: z.string().optional().describe('By default, the backup is named after the time.') })
+      .meta({ id: 'NewBackup' }),
+    errors: ['conflict', 'preconditionFailed'],
+  }),
+  verifyBackup: operation({
+    ...queue,
+    path: '/api/v1/admin/backups/{name}:verify',
+    summary: 'Verify a backup',
+    description: 'Reads every row as a restore would.',
+    parameters,
+  }),
+  deleteBackup: operation({
+    ...queue,
+    method: 'DELETE',
+    path: '/api/v1/admin/backups/{name}',
+    summary: 'Delete a backup',
+    description: 'Also deletes the objects that no other backup needs. The cluster’s newest backup cannot be deleted.',
+    parameters,
+  }),
+};

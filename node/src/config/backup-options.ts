@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Nested, OptionTable, Values } from '@shortlink/common/options.ts';
+import { objectStoreOptions } from './object-store-options.ts';
+
+const dayMs = 24 * 60 * 60_000;
+
+/** Options of the retention window, and of backups to a second object store. */
+export const backupOptions = {
+  'backup.windowMs': {
+    kind: 'durationMs',
+    derived: '7 days, or as much as streams.eraseWithinMs allows if that is less',
+    min: 0,
+    max: 365 * dayMs,
+    help:
+      'Retention window for point-in-time restore. Replaced chunks and checkpoints stay in the object store this ' +
+      'much longer. 0 disables it. Use the same value on all nodes.',
+  },
+  'backup.url': {
+    ...objectStoreOptions['objectStore.url'],
+    help: 'Second object store, which receives backups. Must be the same on all nodes. If unset, no backups are made.',
+  },
+  'backup.endpoint': {
+    ...objectStoreOptions['objectStore.endpoint'],
+    help: 'URL of the S3-compatible server with the backup bucket. Defaults to objectStore.endpoint.',
+  },
+  'backup.region': {
+    ...objectStoreOptions['objectStore.region'],
+    help: 'Region of the backup bucket. Defaults to objectStore.region.',
+  },
+  'backup.pathStyle': {
+    ...objectStoreOptions['objectStore.pathStyle'],
+    help: 'Use path-style URLs for the backup bucket. auto follows objectStore.pathStyle.',
+  },
+  'backup.credentialsFile': {
+    ...objectStoreOptions['objectStore.credentialsFile'],
+    help: 'Credentials for the backup bucket, in the format of objectStore.credentialsFile, which is the default.',
+  },
+  'backup.intervalMs': {
+    kind: 'durationMs',
+    default: dayMs,
+    min: 0,
+    max: 365 * dayMs,
+    help: 'Interval between scheduled backups. With 0, backups are made only on request.',
+  },
+  'backup.keepMs': {
+    kind: 'durationMs',
+    default: 30 * dayMs,
+    min: 1000,
+    max: 10 * 365 * dayMs,
+    help: 'How long a backup is kept. The newest one is always kept. Deleted data remains in backups for this long.',
+  },
+  'backup.verifyIntervalMs': {
+    kind: 'durationMs',
+    default: 7 * dayMs,
+    min: 0,
+    max: 365 * dayMs,
+    help: 'Interval between scheduled verifications of the newest backup. With 0, backups are verified only on request.',
+  },
+} as const satisfies OptionTable;
+
+type StoreOptions = Nested<Values<typeof objectStoreOptions>>['objectStore'];
+
+/** Returns how the backup store is reached. Options that are not set have the values of `objectStore.*`. */
+export function backupStoreSettings(config: Readonly<Record<'backup' | 'objectStore', StoreOptions>>): StoreOptions {
+  const { backup, objectStore } = config;
+  return {
+    url: backup.url,
+    endpoint: backup.endpoint || objectStore.endpoint,
+    region: backup.region || objectStore.region,
+    pathStyle: backup.pathStyle === 'auto' ? objectStore.pathStyle : backup.pathStyle,
+    credentialsFile: backup.credentialsFile || objectStore.credentialsFile,
+  };
+}

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// Lists the objects of a backup, and names them as the backup store has them.
+import type { ClusterId } from '@shortlink/common/ids.ts';
+import { nameInCluster } from '../lifecycle/chunk-names.ts';
+import type { ChunkObject } from '../lifecycle/types.ts';
+import type { BackupSummary } from './backup-state.ts';
+import type { BackupManifest } from './manifests.ts';
+
+export type BackedUpShard = BackupManifest['shards'][number];
+
+export interface BackupObject {
+  readonly kind: 'part' | 'chunk';
+  readonly object: ChunkObject;
+}
+
+/** Returns checkpoint parts before chunks, because the cluster replaces them sooner. */
+export function objectsOf(shards: readonly BackedUpShard[]): readonly BackupObject[] {
+  return [
+    ...shards.flatMap(({ checkpoint }) => checkpoint.parts.map(({ object }) => ({ kind: 'part', object }) as const)),
+    ...shards.flatMap(({ manifest }) => manifest.chunks.map(({ object }) => ({ kind: 'chunk', object }) as const)),
+  ];
+}
+
+export function bytesOf(objects: readonly BackupObject[]): number {
+  return objects.reduce((sum, { object }) => sum + object.sizeBytes, 0);
+}
+
+/** Drops what a restore does not need, and moves adopted chunks, which have an older cluster's prefix, to this one's. */
+export function asBackedUp({ manifest, checkpoint }: BackedUpShard, cluster: ClusterId): BackedUpShard {
+  const chunks = manifest.chunks.map((chunk) => ({
+    ...chunk,
+    object: { ...chunk.object, name: nameInCluster(chunk.object.name, cluster) },
+  }));
+  return {
+    manifest: { ...manifest, chunks, exported: [], merging: [], garbage: [] },
+    checkpoint: { ...checkpoint, garbage: [] },
+  };
+}
+
+export function summaryOf({ name, clusterId, startedAtMs, shards, copiedBytes }: BackupManifest): BackupSummary {
+  const objects = objectsOf(shards);
+  const bytes = bytesOf(objects);
+  return { name, clusterId, startedAtMs, shards: shards.length, objects: objects.length, bytes, copiedBytes };
+}

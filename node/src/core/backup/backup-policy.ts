@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+// Decides when backups are made, verified and deleted, and when they are no longer current (`backup.*`).
+import { pendingJobs } from './backup-state.ts';
+import type { BackupJob, BackupState } from './backup-state.ts';
+
+export interface BackupPolicy {
+  /** 0: only on request. */
+  readonly intervalMs: number;
+  /** 0: only on request. */
+  readonly verifyIntervalMs: number;
+  readonly keepMs: number;
+}
+
+export interface BackupProblem {
+  readonly reason: 'BackupDamaged' | 'BackupOverdue' | 'VerificationOverdue';
+  readonly message: string;
+}
+
+/** Pause before the schedule repeats a job that failed. */
+const retryMs = 5 * 60_000;
+/** A job is overdue after half of its interval again, but has at least this long to finish. */
+const graceMinMs = 15 * 60_000;
+
+/** Returns the job that the schedule asks for now. Undefined while another job is pending. */
+export function dueJob(
+  state: BackupState,
+  { intervalMs, verifyIntervalMs, keepMs }: BackupPolicy,
+  nowMs: number,
+): { readonly kind: BackupJob['kind']; readonly backup: string | undefined } | undefined {
+  if (pendingJobs(state).length > 0) return undefined;
+  const { last, verification, oldestAtMs = Infinity } = state;
+  const isDue = (kind: BackupJob['kind'], sinceMs: number, everyMs: number): boolean => {
+    const triedMs = state.jobs.findLast((job) => job.kind === kind)?.endedAtMs ?? -Infinity;
+    return everyMs > 0 && nowMs - sinceMs >= everyMs && nowMs - triedMs >= Math.min(retryMs, everyMs / 2);
+  };
+  if (isDue('create', last?.startedAtMs ?? -Infinity, intervalMs)) return { kind: 'create', backup: undefined };
+  if (last === undefined) return undefined;
+  // A new backup replaces damaged objects, so it is verified without waiting for the interval.
+  const isOutdated =
+    verification === undefined || (verification.damagedCount > 0 && last.startedAtMs > verification.atMs);
+  if (isDue('verify', isOutdated ? -Infinity : verification.atMs, verifyIntervalMs))
+    return { kind: 'verify', backup: last.name };
+  return isDue('prune', oldestAtMs, keepMs) ? { kind: 'prune', backup: '' } : undefined;
+}
+
+/** Returns the most serious reason why the backups are not current. */
+export function backupProblem(state: BackupState, policy: BackupPolicy, nowMs: number): BackupProblem | undefined {
+  const { last, verification, unreadable, sinceMs } = state;
+  const [damaged] = verification?.damaged ?? [];
+  if (verification !== undefined && damaged !== undefined) {
+    const others = verification.damagedCount > 1 ? ` and ${verification.damagedCount - 1} more` : '';
+    const message = `backup ${verification.backup} is damaged: ${damaged.name}${others}; create a new backup`;
+    return { reason: 'BackupDamaged', message };
+  }
+  const isOverdue = (doneMs: number, everyMs: number): boolean =>
+    everyMs > 0 && nowMs - doneMs > everyMs + Math.max(graceMinMs, everyMs / 2);
+  const failure = (kind: BackupJob['kind']): string => {
+    const message = state.jobs.findLast((job) => job.kind === kind && job.endedAtMs !== undefined)?.message;
+    return message === undefined ? '' : `; the last attempt failed: ${message}`;
+  };
+  const hasNeverWorked = last === undefined && failure('create') !== '';
+  if (hasNeverWorked || isOverdue(last?.startedAtMs ?? sinceMs, policy.intervalMs)) {
+    const what = last === undefined ? 'no backup has been made' : `the newest backup, ${last.name}, is too old`;
+    return { reason: 'BackupOverdue', message: `${what}${failure('create')}` };
+  }
+  if (unreadable !== undefined) {
+    const message = `the manifest of backup ${unreadable} is damaged, which stops pruning; delete that backup`;
+    return { reason: 'BackupDamaged', message };
+  }
+  if (last === undefined || !isOverdue(verification?.atMs ?? last.startedAtMs, policy.verifyIntervalMs))
+    return undefined;
+  return { reason: 'VerificationOverdue', message: `no backup has been verified recently${failure('verify')}` };
+}

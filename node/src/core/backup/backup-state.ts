@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+// Defines the replicated state of a cluster's backups: a short queue of jobs, and the results of the last ones. It is one
+// record, so any node can queue a job or report the status, and a new meta leader resumes the job of the old one.
+import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
+
+export interface BackupSummary {
+  readonly name: string;
+  readonly clusterId: ClusterId;
+  /** The backup has every write that was acknowledged before this time. */
+  readonly startedAtMs: number;
+  readonly shards: number;
+  readonly objects: number;
+  readonly bytes: number;
+  /** The part of `bytes` that no earlier backup had. */
+  readonly copiedBytes: number;
+}
+
+export interface DamagedObject {
+  readonly name: string;
+  readonly problem: string;
+}
+
+export interface Verification {
+  readonly backup: string;
+  readonly atMs: number;
+  readonly damagedCount: number;
+  /** The first `damagedListedMax` of them. */
+  readonly damaged: readonly DamagedObject[];
+}
+
+export interface BackupProgress {
+  readonly bytes: number;
+  readonly bytesDone: number;
+}
+
+export interface BackupJob extends BackupProgress {
+  readonly id: number;
+  /** `prune` deletes expired backups, which `create` and `delete` also do. */
+  readonly kind: 'create' | 'verify' | 'delete' | 'prune';
+  /** Empty for `prune`. */
+  readonly backup: string;
+  readonly state: 'queued' | 'running' | 'done' | 'failed';
+  /** How many times a leader has started or resumed it. */
+  readonly attempts: number;
+  readonly requestedAtMs: number;
+  readonly endedAtMs?: number | undefined;
+  /** Why it failed. */
+  readonly message?: string | undefined;
+}
+
+export interface BackupState {
+  /** A restored cluster inherits the record of its source, and ignores it. */
+  readonly clusterId: ClusterId;
+  /** When the first job was queued. */
+  readonly sinceMs: number;
+  /** Oldest first. They run in this order, one at a time. */
+  readonly jobs: readonly BackupJob[];
+  /** Asks the leader of each shard for a checkpoint at or after a log index. */
+  readonly wantedCheckpoints?: readonly (readonly [ShardId, number])[] | undefined;
+  /** The newest backup of this cluster. */
+  readonly last?: BackupSummary | undefined;
+  /** Start time of the backup that expires next. Undefined when there is only the newest one. */
+  readonly oldestAtMs?: number | undefined;
+  /** A backup whose manifest is damaged. It may name any object, so none is pruned. */
+  readonly unreadable?: string | undefined;
+  readonly verification?: Verification | undefined;
+}
+
+/** These limits keep the state within the size of a record. */
+export const damagedListedMax = 20;
+export const pendingJobsMax = 8;
+export const messageMaxLength = 600;
+const endedJobsMax = 8;
+
+export function emptyBackupState(clusterId: ClusterId, nowMs: number): BackupState {
+  return { clusterId, sinceMs: nowMs, jobs: [] };
+}
+
+export function pendingJobs({ jobs }: BackupState): readonly BackupJob[] {
+  return jobs.filter(({ state }) => state === 'queued' || state === 'running');
+}
+
+/** Appends a job. A backup without a name is named after the time and the job, such as 20300131-020000-17. */
+export function withJob(
+  state: BackupState,
+  request: { readonly kind: BackupJob['kind']; readonly backup: string | undefined },
+  nowMs: number,
+): BackupState {
+  const id = (state.jobs.at(-1)?.id ?? 0) + 1;
+  const time = new Date(nowMs).toISOString().slice(0, 19).replaceAll(/[-:]/g, '').replace('T', '-');
+  const job: BackupJob = {
+    id,
+    kind: request.kind,
+    backup: request.backup ?? `${time}-${id}`,
+    state: 'queued',
+    attempts: 0,
+    requestedAtMs: nowMs,
+    bytes: 0,
+    bytesDone: 0,
+  };
+  return { ...state, jobs: [...state.jobs.slice(-(endedJobsMax + pendingJobs(state).length)), job] };
+}
+
+export function withJobChanged(state: BackupState, id: number, change: Partial<BackupJob>): BackupState {
+  return { ...state, jobs: state.jobs.map((job) => (job.id === id ? { ...job, ...change } : job)) };
+}

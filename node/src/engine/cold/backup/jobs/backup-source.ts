@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+// Has every shard take a checkpoint with all acknowledged writes, and returns the documents that a backup copies.
+import { assert } from '@shortlink/common/assert.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import type { ShardId } from '@shortlink/common/ids.ts';
+import type { BackedUpShard } from '../../../../core/backup/backup-contents.ts';
+import { checkpointPrefix, clusterManifestPrefix, shardManifestPrefix } from '../../../../core/backup/backup-names.ts';
+import type { ClusterMap } from '../../../../core/cluster/cluster-map.ts';
+import { sequenceOf } from '../restorable-range.ts';
+import { BackupError } from './backup-ports.ts';
+import type { JobRun } from './backup-ports.ts';
+
+const readTimeoutMs = 10_000;
+const pollMs = { first: 200, max: 5000 };
+/** A full checkpoint of a large shard takes minutes. */
+const waitMaxMs = 30 * 60_000;
+
+/** @throws BackupError, ObjectStoreError, and ServiceError when the job should start over. */
+export async function backupSource(
+  run: JobRun,
+): Promise<{ readonly map: ClusterMap; readonly shards: readonly BackedUpShard[] }> {
+  const { context, clusterId } = run;
+  const map = await waitFor(run, 'the cluster map', async () => {
+    const maps = await sequenceOf(context, { kind: 'cluster', clusterId }, clusterManifestPrefix(clusterId));
+    // A map is published only when all of its shards can be restored.
+    const published = (await maps.at(0))?.map;
+    return published !== undefined && isCurrent(run, published) ? published : undefined;
+  });
+  const wantedCheckpoints: (readonly [ShardId, number])[] = [];
+  for (const { id } of map.shards) wantedCheckpoints.push([id, await committedIndex(run, id)]);
+  if (!isCurrent(run, map)) throw new ServiceError('unavailable', 'the shards changed while the backup started');
+  await run.save((state) => ({ ...state, wantedCheckpoints }));
+  const shards: BackedUpShard[] = [];
+  for (const [shard, index] of wantedCheckpoints)
+    shards.push(await waitFor(run, `a checkpoint of shard ${shard}`, async () => storedAt(run, shard, index)));
+  return { map, shards };
+}
+
+/** Returns whether a map has the level and the shards of the live one. */
+function isCurrent({ context }: JobRun, map: ClusterMap): boolean {
+  const text = (one: ClusterMap | undefined): string => JSON.stringify([one?.level, one?.shards.map(({ id }) => id)]);
+  return text(map) === text(context.shards.map());
+}
+
+async function committedIndex({ context }: JobRun, shard: ShardId): Promise<number> {
+  const read = { type: 'changes', after: undefined, withOwners: false } as const;
+  const [result] = await context.shards.read(shard, [read], { consistency: 'linearizable', timeoutMs: readTimeoutMs });
+  assert(result?.kind === 'changes', 'a read of changes returns an index');
+  return result.index;
+}
+
+async function storedAt(
+  { context, clusterId }: JobRun,
+  shard: ShardId,
+  index: number,
+): Promise<BackedUpShard | undefined> {
+  const checkpoints = await sequenceOf(context, { kind: 'checkpoint', clusterId }, checkpointPrefix(clusterId, shard));
+  const checkpoint = await checkpoints.at(0);
+  if (checkpoint === undefined || checkpoint.index < index) return undefined;
+  const manifests = await sequenceOf(context, { kind: 'shard', clusterId }, shardManifestPrefix(clusterId, shard));
+  const manifest = await manifests.at(0);
+  // The rows that a checkpoint leaves out are in the chunks of its own version, or of a later one.
+  return manifest === undefined || manifest.chunkSetVersion < checkpoint.chunkSetVersion
+    ? undefined
+    : { manifest, checkpoint };
+}
+
+async function waitFor<T>(run: JobRun, what: string, find: () => Promise<T | undefined>): Promise<T> {
+  const { clock, timers } = run.context;
+  const untilMs = clock.monotonicMs() + waitMaxMs;
+  for (let pauseMs = pollMs.first; clock.monotonicMs() < untilMs; pauseMs = Math.min(pollMs.max, pauseMs * 1.3)) {
+    const found = await find();
+    if (found !== undefined) return found;
+    await new Promise<void>((resolve) => void timers.after(pauseMs, resolve));
+    // Notices when another leader has taken over.
+    await run.target.pace(0);
+  }
+  throw new BackupError(`${what} did not reach the object store; check the logs, and that all nodes have backup.url`);
+}

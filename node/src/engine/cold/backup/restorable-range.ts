@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the documents that were current at a given time, and the earliest time for which all of them are left.
+import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
+import { backupLevel } from '@shortlink/common/levels.ts';
+import { checkpointPrefix, clusterManifestPrefix, shardManifestPrefix } from '../../../core/backup/backup-names.ts';
+import type {
+  BackupDocument,
+  CheckpointManifest,
+  ClusterManifest,
+  ShardManifest,
+} from '../../../core/backup/manifests.ts';
+import type { ListedManifest } from '../../../core/backup/thin-manifests.ts';
+import { levelOf } from '../../../core/cluster/cluster-map.ts';
+import { documentOrDamage } from './damage.ts';
+import { listSequence } from './documents.ts';
+import type { BackupStore } from './documents.ts';
+
+type DocumentOf<K> = Extract<BackupDocument, { readonly kind: K }>;
+type Kind = (ClusterManifest | ShardManifest | CheckpointManifest)['kind'];
+
+/** A listed sequence of documents, newest first. Its calls skip damaged documents, and throw ObjectStoreError. */
+export class DocumentSequence<K extends Kind> {
+  readonly #store: BackupStore;
+  readonly #expected: { readonly kind: K; readonly clusterId: ClusterId };
+  readonly #listed: readonly ListedManifest[];
+
+  constructor(store: BackupStore, expected: { kind: K; clusterId: ClusterId }, listed: readonly ListedManifest[]) {
+    this.#store = store;
+    this.#expected = expected;
+    this.#listed = listed;
+  }
+
+  /** Returns the newest document at or after a place in the listing. */
+  async at(place: number): Promise<DocumentOf<K> | undefined> {
+    for (const { name } of this.#listed.slice(place)) {
+      const document = await documentOrDamage(this.#store, { ...this.#expected, name });
+      if (!(document instanceof Error)) return document;
+    }
+    return undefined;
+  }
+
+  /** Returns how many of the newest documents meet a condition, by binary search, and the oldest of them. */
+  async newestWith(
+    holds: (document: DocumentOf<K>) => boolean,
+  ): Promise<{ readonly count: number; readonly oldest: DocumentOf<K> | undefined }> {
+    let [low, high] = [0, this.#listed.length];
+    let oldest: DocumentOf<K> | undefined;
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      const document = await this.at(middle);
+      if (document !== undefined && holds(document)) [low, oldest] = [middle + 1, document];
+      else high = middle;
+    }
+    return { count: low, oldest };
+  }
+
+  /** Returns the listing without the documents that were written after a time. */
+  async writtenBy(atMs: number): Promise<readonly ListedManifest[]> {
+    return this.#listed.slice((await this.newestWith((document) => writtenAtMsOf(document) > atMs)).count);
+  }
+}
+
+/** Documents of older releases have no time. They precede every window. */
+export function writtenAtMsOf(document: BackupDocument): number {
+  return document.writtenAtMs ?? -Infinity;
+}
+
+export async function sequenceOf<K extends Kind>(
+  store: BackupStore,
+  expected: { readonly kind: K; readonly clusterId: ClusterId },
+  prefix: string,
+): Promise<DocumentSequence<K>> {
+  return new DocumentSequence(store, expected, await listSequence(store, prefix));
+}
+
+/**
+ * Returns the earliest time that the cluster can be restored to. Undefined when it has no retention window.
+ * @throws ObjectStoreError
+ */
+export async function restorableSinceMs(store: BackupStore, clusterId: ClusterId): Promise<number | undefined> {
+  const maps = await sequenceOf(store, { kind: 'cluster', clusterId }, clusterManifestPrefix(clusterId));
+  const starts = new Map<ShardId, number>();
+  const startOf = async ({ map }: ClusterManifest): Promise<number> => {
+    let startMs = -Infinity;
+    for (const { id } of map.shards) {
+      const shardStartMs = starts.get(id) ?? (await shardSinceMs(store, clusterId, id));
+      starts.set(id, shardStartMs);
+      startMs = Math.max(startMs, shardStartMs);
+    }
+    return startMs;
+  };
+  // Each map counts until the next one, and has its own shards. The range ends at the first gap, going back in time.
+  let sinceMs = Infinity;
+  for (let place = 0; ; place++) {
+    const manifest = await maps.at(place);
+    if (manifest === undefined || levelOf(manifest.map) < backupLevel) break;
+    const startMs = await startOf(manifest);
+    sinceMs = Math.min(sinceMs, Math.max(startMs, writtenAtMsOf(manifest)));
+    if (startMs > writtenAtMsOf(manifest)) break;
+  }
+  return sinceMs === Infinity ? undefined : sinceMs;
+}
+
+/** Returns Infinity if the shard's newest checkpoint was not taken under a window. */
+async function shardSinceMs(store: BackupStore, clusterId: ClusterId, shard: ShardId): Promise<number> {
+  const checkpoints = await sequenceOf(store, { kind: 'checkpoint', clusterId }, checkpointPrefix(clusterId, shard));
+  const newest = await checkpoints.at(0);
+  if (newest?.windowMs === undefined) return Infinity;
+  const { oldest: checkpoint = newest } = await checkpoints.newestWith(({ windowMs }) => windowMs !== undefined);
+  const manifests = await sequenceOf(store, { kind: 'shard', clusterId }, shardManifestPrefix(clusterId, shard));
+  const { oldest: manifest } = await manifests.newestWith(() => true);
+  if (manifest === undefined) return Infinity;
+  // What is older than the window at the time of the last checkpoint is about to be deleted.
+  return Math.max(writtenAtMsOf(checkpoint), writtenAtMsOf(manifest), writtenAtMsOf(newest) - newest.windowMs);
+}

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+import { readExactly } from '../../../core/chunk/chunk-source.ts';
+import type { ChunkCodec } from '../../../core/chunk/format/chunk-codec.ts';
+import type { ChunkObject } from '../../../core/lifecycle/types.ts';
+import type { ObjectStore } from '../../../ports/object-store.ts';
+import { ObjectSink } from './object-sink.ts';
+import { objectSource } from './object-source.ts';
+import type { Pacing } from './paced-source.ts';
+
+const pieceBytes = 4 * 1024 * 1024;
+const headTimeoutMs = 30_000;
+
+interface Copying extends Pacing {
+  readonly from: { readonly objects: ObjectStore };
+  readonly to: { readonly objects: ObjectStore; readonly codec: ChunkCodec };
+}
+
+/**
+ * Copies an object in pieces, unless the target already has one of that name and size. It does not check the copy.
+ * @throws ObjectMissingError, ChunkCorruptError, ObjectStoreError
+ */
+export async function copyObject(
+  { from, to, pace, yieldThread }: Copying,
+  object: ChunkObject,
+  name: string,
+): Promise<void> {
+  const there = await to.objects.head(name, { timeoutMs: headTimeoutMs });
+  if (there?.size === object.sizeBytes) return;
+  const source = objectSource(from.objects, object.name, object.sizeBytes);
+  const sink = new ObjectSink(to.objects, name, (bytes) => to.codec.crc32(bytes));
+  try {
+    for (let offset = 0; offset < object.sizeBytes; offset += pieceBytes) {
+      const piece = await readExactly(source, offset, Math.min(pieceBytes, object.sizeBytes - offset));
+      sink.push(piece);
+      await sink.flush();
+      await pace(piece.length);
+      await yieldThread();
+    }
+    await sink.finish();
+  } catch (error) {
+    await sink.abort().catch(() => undefined);
+    throw error;
+  }
+}

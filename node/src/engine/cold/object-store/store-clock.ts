@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { ClusterId } from '@shortlink/common/ids.ts';
+import { clockProbeName } from '../../../core/backup/backup-names.ts';
+import type { Clock } from '../../../ports/clock.ts';
+import { ObjectStoreError } from '../../../ports/object-store.ts';
+import type { ObjectStore } from '../../../ports/object-store.ts';
+
+const timeoutMs = 20_000;
+const probeEveryMs = 60 * 60_000;
+
+/**
+ * Estimates the time of an object store, so that the age of an object never depends on this node's wall clock. It reads
+ * the timestamp of a temporary object and advances it on the monotonic clock. The estimate is never ahead of the store.
+ */
+export class StoreClock {
+  readonly #objects: ObjectStore;
+  readonly #clock: Clock;
+  readonly #mayWrite: (cluster: ClusterId) => Promise<boolean>;
+  /** Time of the store minus the monotonic clock. */
+  #offsetMs = -Infinity;
+  #probedAtMs = -Infinity;
+
+  constructor(objects: ObjectStore, clock: Clock, mayWrite: (cluster: ClusterId) => Promise<boolean>) {
+    this.#objects = objects;
+    this.#clock = clock;
+    this.#mayWrite = mayWrite;
+  }
+
+  /** The current estimate, without a request; -Infinity while nothing is known. */
+  get estimateMs(): number {
+    return this.#clock.monotonicMs() + this.#offsetMs;
+  }
+
+  /** Renews the estimate if it is old. `listed` objects improve it when the store is too full to accept the probe. */
+  async nowMs(cluster: ClusterId, listed: readonly { readonly modifiedMs: number }[] = []): Promise<number> {
+    for (const { modifiedMs } of listed) this.#hasReached(modifiedMs);
+    try {
+      if (this.#clock.monotonicMs() - this.#probedAtMs >= probeEveryMs) await this.#probe(cluster);
+    } catch (error) {
+      if (!(error instanceof ObjectStoreError)) throw error;
+    }
+    return this.estimateMs;
+  }
+
+  async #probe(cluster: ClusterId): Promise<void> {
+    if (!(await this.#mayWrite(cluster))) return;
+    const name = clockProbeName(cluster);
+    // The bytes differ each time, so that a store that retries does not mistake an old probe for this one.
+    const body = new Uint8Array(Float64Array.of(this.#clock.monotonicMs()).buffer);
+    const outcome = await this.#objects.put(name, body, { timeoutMs });
+    const head = await this.#objects.head(name, { timeoutMs });
+    if (head !== undefined && outcome === 'created') {
+      this.#probedAtMs = this.#clock.monotonicMs();
+      this.#offsetMs = head.modifiedMs - this.#probedAtMs;
+    }
+    await this.#objects.delete(name, { timeoutMs });
+  }
+
+  #hasReached(storeMs: number): void {
+    this.#offsetMs = Math.max(this.#offsetMs, storeMs - this.#clock.monotonicMs());
+  }
+}

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads what a rebuild restores: the latest state, that of an earlier time, or a backup. It also settles the ID of the
+// new cluster, which an interrupted rebuild finds again, so that it need not copy any chunk twice.
+import type { ClusterId, Revision } from '@shortlink/common/ids.ts';
+import { copiedAsName } from '../../../core/backup/backup-names.ts';
+import { documentVersion } from '../../../core/backup/manifests.ts';
+import { mintClusterId } from '../../cluster/cluster-ids.ts';
+import { documentOrDamage } from '../backup/damage.ts';
+import { putDocument } from '../backup/documents.ts';
+import { clustersIn, hasManifest, hasUploads } from '../backup/find-clusters.ts';
+import { chooseCluster, supersedeCluster } from './choose-source.ts';
+import type { NewNode } from './new-volumes.ts';
+import { readAtTime } from './read-at-time.ts';
+import { readBackup, readNewestRevision } from './read-backup.ts';
+import type { StoredCluster } from './read-backup.ts';
+import { findBackup, highestRebuildCount, readNamedBackup } from './read-named-backup.ts';
+import { RebuildError } from './rebuild-context.ts';
+import type { RebuildContext } from './rebuild-context.ts';
+
+export interface SourceOptions {
+  /** Id of the old cluster. Undefined when the object store has only one. */
+  readonly cluster: ClusterId | undefined;
+  /** Restore the state of this time instead of the latest one. */
+  readonly atMs?: number | undefined;
+  /** Restore this backup. `context.from` is the backup store then. */
+  readonly backup?: string | undefined;
+  /** Leave the old cluster as it is, instead of replacing it. */
+  readonly copy?: boolean | undefined;
+  /** Rebuild even if the cluster was rebuilt before. */
+  readonly again: boolean;
+  /**
+   * Also rebuild it if it was rebuilt for these nodes before, and they have uploaded nothing. Only for nodes whose volumes
+   * are gone: two clusters must not adopt the same chunks.
+   */
+  readonly resumes: boolean;
+  /** Leave out chunks and manifests of shards that are missing or damaged instead of refusing. */
+  readonly skipDamaged: boolean;
+  readonly nodes: readonly NewNode[];
+}
+
+export interface Source {
+  readonly backup: StoredCluster;
+  /** The ID of the new cluster. */
+  readonly clusterId: ClusterId;
+  /** The old cluster may have assigned revisions up to this one after the restored state. */
+  readonly usedRevision: Revision;
+  readonly backupName?: string;
+  /** The highest rebuild count in the backup store. */
+  readonly rebuildsInBackups?: number;
+}
+
+/** More than a shard can assign, since nothing records how many it did after a backup. */
+const revisionsPerSecond = 2 ** 16;
+
+/** The source is checked before anything is written. @throws RebuildError, ObjectStoreError */
+export async function openSource(context: RebuildContext, options: SourceOptions): Promise<Source> {
+  if (options.backup !== undefined) return openBackup(context, options.backup, options);
+  const { atMs, copy = false } = options;
+  const { clusterId: from, others } = await chooseCluster(context.from, options.cluster);
+  const first =
+    atMs === undefined ? await readLatest(context, from) : await readAtTime(context, from, { atMs, others });
+  assertWhole(first, from, others);
+  assertManifests(first, options);
+  const clusterId = copy ? await claimCopy(context, from) : await supersedeCluster(context, from, options);
+  if (atMs !== undefined) return { backup: first, clusterId, usedRevision: await readNewestRevision(context, from) };
+  // The old cluster may have uploaded more before it saw the mark.
+  const backup = copy ? first : await readLatest(context, from);
+  assertManifests(backup, options);
+  return { backup, clusterId, usedRevision: 0 };
+}
+
+async function readLatest(context: RebuildContext, clusterId: ClusterId): Promise<StoredCluster> {
+  return readBackup(context, clusterId);
+}
+
+async function openBackup(context: RebuildContext, name: string, options: SourceOptions): Promise<Source> {
+  const manifest = await findBackup(context, name, options.cluster);
+  const backup = await readNamedBackup(context, manifest, options.skipDamaged);
+  const rebuildsInBackups = await highestRebuildCount(context, manifest);
+  // The backup store is only read. If the old cluster still has an object store, it is most likely the new one's.
+  const target = { ...context, from: context.to, toUrl: undefined };
+  const from = manifest.clusterId;
+  const clusterId =
+    options.copy === true ? await claimCopy(context, from) : await supersedeCluster(target, from, options);
+  const ageSeconds = Math.ceil(Math.max(0, context.clock.nowMs() - manifest.startedAtMs) / 1000);
+  const revision = Math.max(...manifest.shards.map(({ checkpoint }) => checkpoint.revision));
+  const usedRevision = revision + ageSeconds * revisionsPerSecond;
+  return { backup, clusterId, usedRevision, backupName: manifest.name, rebuildsInBackups };
+}
+
+/**
+ * Returns the ID of a copy, and notes it in the copy's object store.
+ * @throws RebuildError when another cluster uses that store.
+ */
+async function claimCopy({ to, random, clock }: RebuildContext, from: ClusterId): Promise<ClusterId> {
+  for await (const other of clustersIn(to.objects)) {
+    if (other !== from && !(await hasUploads(to.objects, other))) continue;
+    throw new RebuildError(
+      `--copy requires an object store of its own, but objectStore.url contains cluster ${other}; choose another prefix`,
+    );
+  }
+  const by = mintClusterId(random);
+  const name = copiedAsName(from);
+  const note = { kind: 'superseded', version: documentVersion, clusterId: from, by, atMs: clock.nowMs() } as const;
+  if ((await putDocument(to, name, note)) === 'created') return by;
+  const earlier = await documentOrDamage(to, { kind: 'superseded', clusterId: from, name });
+  return earlier instanceof Error || (await hasManifest(to.objects, earlier.by)) ? by : earlier.by;
+}
+
+/**
+ * A cluster that was rebuilt a moment ago may have uploaded little, while the object store still has all of the cluster
+ * that it was rebuilt from.
+ * @throws RebuildError when shards are incomplete and there are other clusters to choose from
+ */
+function assertWhole({ shards }: StoredCluster, clusterId: ClusterId, others: readonly ClusterId[]): void {
+  const incomplete = shards.find(({ manifest, checkpoint }) => manifest === undefined || checkpoint === undefined);
+  if (incomplete === undefined || others.length === 0) return;
+  throw new RebuildError(
+    `cluster ${clusterId} has no usable checkpoint for shard ${incomplete.info.id}, and the object store also ` +
+      `contains ${others.join(', ')}: choose one with --cluster, and add --again if it was rebuilt before`,
+  );
+}
+
+/** @throws RebuildError when the newest manifest of a shard is lost and `skipDamaged` is not set. */
+function assertManifests({ lostManifests }: StoredCluster, { skipDamaged }: SourceOptions): void {
+  if (lostManifests.length === 0 || skipDamaged) return;
+  throw new RebuildError(
+    'shard manifests are missing or corrupt; restore them from a copy of the bucket, or pass --skip-damaged to ' +
+      `use older ones, which loses later writes and undoes later deletes\n${lostManifests.join('\n')}`,
+  );
+}

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads the documents that a cluster had stored by a given time, for a point-in-time restore.
+import type { ClusterId } from '@shortlink/common/ids.ts';
+import { backupLevel } from '@shortlink/common/levels.ts';
+import { restorableSinceMs } from '../backup/restorable-range.ts';
+import { readBackup } from './read-backup.ts';
+import type { StoredCluster } from './read-backup.ts';
+import { RebuildError } from './rebuild-context.ts';
+import type { RebuildContext } from './rebuild-context.ts';
+
+/** @throws RebuildError when the time is outside the retention window, and ObjectStoreError. */
+export async function readAtTime(
+  context: RebuildContext,
+  clusterId: ClusterId,
+  { atMs, others }: { readonly atMs: number; readonly others: readonly ClusterId[] },
+): Promise<StoredCluster> {
+  const sinceMs = await restorableSinceMs(context.from, clusterId);
+  const nowMs = context.clock.nowMs();
+  const hint = others.length === 0 ? '' : `; for an earlier cluster (${others.join(', ')}), add --cluster`;
+  if (sinceMs === undefined) {
+    throw new RebuildError(
+      `cluster ${clusterId} has no retention window, which requires feature level ${backupLevel} and a ` +
+        `backup.windowMs above 0; omit --at to restore its latest state${hint}`,
+    );
+  }
+  if (atMs < sinceMs || atMs > nowMs) {
+    throw new RebuildError(
+      `${timeText(atMs)} is outside the retention window of cluster ${clusterId}: choose a time from ` +
+        `${timeText(sinceMs)} to ${timeText(nowMs)}${hint}`,
+    );
+  }
+  const stored = await readBackup(context, clusterId, atMs);
+  // Without a window, the chunks that belong to a checkpoint may have been deleted.
+  const gap = stored.shards.find(({ checkpoint }) => checkpoint?.windowMs === undefined);
+  if (gap === undefined) return stored;
+  const details = stored.problems.map((problem) => `\n${problem}`).join('');
+  throw new RebuildError(
+    `shard ${gap.info.id} has no usable checkpoint in the retention window at ${timeText(atMs)}; choose another time${details}`,
+  );
+}
+
+function timeText(ms: number): string {
+  return new Date(ms).toISOString();
+}

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+// Implements the gRPC calls on backups.
+import { create } from '@bufbuild/protobuf';
+import {
+  AdminService as AdminContract,
+  CreateBackupResponseSchema,
+  DeleteBackupResponseSchema,
+  GetBackupStatusResponseSchema,
+  ListBackupsResponseSchema,
+  VerifyBackupResponseSchema,
+} from '@shortlink/proto/admin.ts';
+import type { BackupJob, BackupSummary, Verification } from '../../core/backup/backup-state.ts';
+import type { BackupRequest, Backups } from '../../ports/backups.ts';
+import type { GrpcContext } from './call-context.ts';
+import type { RawHandlers } from './raw-service.ts';
+import { unary } from './unary.ts';
+import { textOf, timestampOf } from './values.ts';
+
+export type BackupCalls = 'getBackupStatus' | 'listBackups' | 'createBackup' | 'verifyBackup' | 'deleteBackup';
+
+export function backupHandlers(
+  context: GrpcContext,
+  backups: Backups,
+): Pick<RawHandlers<typeof AdminContract>, BackupCalls> {
+  const { method } = AdminContract;
+  const submit = async (kind: BackupRequest['kind'], name: string, timeoutMs: number) => ({
+    job: jobMessage(await backups.submit({ kind, backup: textOf(name) }, { timeoutMs })),
+  });
+  return {
+    getBackupStatus: unary(context, method.getBackupStatus, async (_request, timeoutMs) => {
+      const { windowMs, earliestMs, url, last, verification, problem, jobs } = await backups.status({ timeoutMs });
+      return create(GetBackupStatusResponseSchema, {
+        windowMs: BigInt(windowMs),
+        ...(earliestMs === undefined ? {} : { earliestTime: timestampOf(earliestMs) }),
+        url: url ?? '',
+        ...(last === undefined ? {} : { last: backupMessage(last) }),
+        ...(verification === undefined ? {} : { verification: verificationMessage(verification) }),
+        ...(problem === undefined ? {} : { problem }),
+        jobs: jobs.map(jobMessage),
+      });
+    }),
+    listBackups: unary(context, method.listBackups, async (_request, timeoutMs) => {
+      const list = await backups.list({ timeoutMs });
+      return create(ListBackupsResponseSchema, {
+        backups: list.backups.map(backupMessage),
+        unreadable: [...list.unreadable],
+      });
+    }),
+    createBackup: unary(context, method.createBackup, async ({ name }, timeoutMs) =>
+      create(CreateBackupResponseSchema, await submit('create', name, timeoutMs)),
+    ),
+    verifyBackup: unary(context, method.verifyBackup, async ({ name }, timeoutMs) =>
+      create(VerifyBackupResponseSchema, await submit('verify', name, timeoutMs)),
+    ),
+    deleteBackup: unary(context, method.deleteBackup, async ({ name }, timeoutMs) =>
+      create(DeleteBackupResponseSchema, await submit('delete', name, timeoutMs)),
+    ),
+  };
+}
+
+function backupMessage({ name, clusterId, startedAtMs, shards, objects, bytes, copiedBytes }: BackupSummary) {
+  const sizes = { objects: BigInt(objects), bytes: BigInt(bytes), copiedBytes: BigInt(copiedBytes) };
+  return { name, clusterId, startTime: timestampOf(startedAtMs), shards, ...sizes };
+}
+
+function verificationMessage({ backup, atMs, damagedCount, damaged }: Verification) {
+  return { backupName: backup, time: timestampOf(atMs), damagedCount: BigInt(damagedCount), damaged: [...damaged] };
+}
+
+function jobMessage({ id, kind, backup, state, requestedAtMs, endedAtMs, bytes, bytesDone, message }: BackupJob) {
+  return {
+    id: BigInt(id),
+    kind,
+    backupName: backup,
+    state,
+    requestTime: timestampOf(requestedAtMs),
+    ...(endedAtMs === undefined ? {} : { endTime: timestampOf(endedAtMs) }),
+    bytes: BigInt(bytes),
+    bytesDone: BigInt(bytesDone),
+    message: message ?? '',
+  };
+}

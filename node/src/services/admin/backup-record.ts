@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+// Stores the state of backups as a record.
+import { backupLevel } from '@shortlink/common/levels.ts';
+import type { BackupState } from '../../core/backup/backup-state.ts';
+import { decodeJson, encodeJson } from '../../core/cluster/map-codec.ts';
+import type { BackupRecord } from '../../ports/backups.ts';
+import { newRecordStore } from '../records/records.ts';
+import type { ServiceDependencies } from '../shared/dependencies.ts';
+import { requireLevel } from '../shared/require-level.ts';
+
+const id = 'backups';
+
+export function newBackupRecord(dependencies: ServiceDependencies): BackupRecord {
+  const records = newRecordStore<BackupState>(dependencies, {
+    kind: 'backupState',
+    encode: encodeJson,
+    decode: (bytes) => decodeJson(bytes) as BackupState,
+  });
+  return {
+    read: async (options) => records.get(id, options),
+    write: async (state, ifRevision, options) => void (await records.put(id, state, { ...options, ifRevision })),
+    requireLevel: async (options) => requireLevel(dependencies, { level: backupLevel, feature: 'backups' }, options),
+  };
+}

@@ -1,0 +1,10 @@
+// SPDX-License-Identifier: Apache-2.0
+import { ServiceError } from '@shortlink/common/errors.ts';
+import type { Backups } from '../../ports/backups.ts';
+
+async function reject(): Promise<never> {
+  throw new ServiceError('preconditionFailed', 'backups require an object store: set objectStore.url');
+}
+
+/** The backups of a node without an object store. */
+export const noBackups: Backups = { status: reject, list: reject, submit: reject };
