@@ -21,6 +21,12 @@ export const headerOptions = {
     description: 'With *, rejects the request if the resource exists.',
     schema: { enum: ['*'] },
   },
+  ack: {
+    name: 'X-Shortlink-Ack',
+    description:
+      'quorum (default): respond once the write is durable on a quorum. all, or a number: also wait until that many replicas have applied it. A successful response repeats the header.',
+    schema: { type: 'string', pattern: '^(quorum|all|[1-9][0-9]*)$' },
+  },
   consistency: {
     name: 'X-Shortlink-Consistency',
     description:

@@ -69,5 +69,9 @@ export const problem = z
     detail: z.string(),
     field: z.string().optional().describe('The field, parameter or header that caused the error.'),
     retryable: z.boolean().describe('Whether the same request may succeed later.'),
+    committed: z
+      .literal(true)
+      .optional()
+      .describe('Present if the write is committed, but did not reach its acknowledgement level in time.'),
   })
   .meta({ id: 'Problem' });

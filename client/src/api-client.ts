@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns the generated route table into one typed method per HTTP operation.
+import { ackHeaders } from './ack.ts';
 import type { HeaderOptions, Route } from './api-route.ts';
 import { routes } from './api-routes.gen.ts';
 import type { Methods } from './api.gen.ts';
@@ -31,8 +32,8 @@ export function apiMethods(send: (request: ApiRequest) => Promise<unknown>): Met
 }
 
 function requestOf({ method, path, hasIdempotencyKey, isKeyExplicit }: Route, input: Input): ApiRequest {
-  const { body, idempotencyKey, ifRevision, ifAbsent, consistency = 'linearizable', ...parameters } = input;
-  const headers: Record<string, string> = {};
+  const { body, idempotencyKey, ifRevision, ifAbsent, ack, consistency = 'linearizable', ...parameters } = input;
+  const headers: Record<string, string> = ackHeaders(ack);
   const isAtMostOnce = isKeyExplicit === true && idempotencyKey === undefined;
   // Every attempt carries the same key, so a retry after a lost response has no second effect.
   if (hasIdempotencyKey && !isAtMostOnce) headers['idempotency-key'] = idempotencyKey ?? randomId();

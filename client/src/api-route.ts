@@ -17,9 +17,13 @@ export interface HeaderOptions {
   readonly ifRevision?: number | undefined;
   /** Rejects the request if the resource exists. */
   readonly ifAbsent?: boolean | undefined;
+  /** How many replicas must have applied the write before the call resolves. Defaults to `quorum`. */
+  readonly ack?: 'quorum' | 'all' | number | undefined;
   /** Defaults to `linearizable`. */
   readonly consistency?: 'linearizable' | 'lease' | 'stale' | undefined;
 }
+
+export type AckOption = Pick<HeaderOptions, 'ack'>;
 
 export interface CallOptions {
   readonly signal?: AbortSignal | undefined;

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { AckOption } from './api-route.ts';
 import type { Methods } from './api.gen.ts';
 import type { IfRevision, Link, LinkChanges, NewLink } from './links.ts';
 
@@ -59,6 +60,10 @@ export interface Changed<Parts extends readonly Part[]> {
   readonly results: { readonly [Place in keyof Parts]: ResultOf<Parts[Place]> };
 }
 
-export async function change<const Parts extends readonly Part[]>(api: Methods, parts: Parts): Promise<Changed<Parts>> {
-  return (await api.change({ body: parts })) as Changed<Parts>;
+export async function change<const Parts extends readonly Part[]>(
+  api: Methods,
+  parts: Parts,
+  ack?: AckOption['ack'],
+): Promise<Changed<Parts>> {
+  return (await api.change({ body: parts, ack })) as Changed<Parts>;
 }

@@ -13,11 +13,14 @@ export class ShortlinkError extends Error {
   readonly isRetryable: boolean;
   /** The server's `Retry-After` value, if it sent one. */
   readonly retryAfterMs: number | undefined;
+  /** Whether the write is committed, although it did not reach its acknowledgement level in time. */
+  readonly isCommitted: boolean;
 
   constructor(
     message: string,
     details: Pick<ShortlinkError, 'status' | 'kind' | 'field' | 'isRetryable'> & {
       readonly retryAfterMs?: number | undefined;
+      readonly isCommitted?: boolean | undefined;
     },
   ) {
     super(message);
@@ -26,6 +29,7 @@ export class ShortlinkError extends Error {
     this.field = details.field;
     this.isRetryable = details.isRetryable;
     this.retryAfterMs = details.retryAfterMs;
+    this.isCommitted = details.isCommitted ?? false;
   }
 }
 
@@ -53,7 +57,7 @@ export function isTransient(status: number): boolean {
 export async function errorOf(response: Response): Promise<ShortlinkError> {
   const text = await response.text().catch(() => '');
   const problem = parse(text);
-  const { type = '', detail, field, retryable = isTransient(response.status) } = problem;
+  const { type = '', detail, field, committed: isCommitted, retryable = isTransient(response.status) } = problem;
   const kind = type.slice(type.lastIndexOf('/') + 1);
   // An unknown path or a foreign error page usually means a wrong base URL, so show the URL.
   const isForeign = detail === undefined || kind === 'no-such-resource';
@@ -63,7 +67,14 @@ export async function errorOf(response: Response): Promise<ShortlinkError> {
     : detail;
   const seconds = Number(response.headers.get('retry-after') ?? Number.NaN);
   const retryAfterMs = Number.isNaN(seconds) ? undefined : 1000 * seconds;
-  return new ShortlinkError(message, { status: response.status, kind, field, isRetryable: retryable, retryAfterMs });
+  return new ShortlinkError(message, {
+    status: response.status,
+    kind,
+    field,
+    isRetryable: retryable,
+    retryAfterMs,
+    isCommitted,
+  });
 }
 
 /** For a 2xx response with HTML, such as a sign-in or maintenance page served in place of the API. */
@@ -92,6 +103,7 @@ interface Problem {
   readonly detail?: string;
   readonly field?: string;
   readonly retryable?: boolean;
+  readonly committed?: boolean;
 }
 
 function parse(text: string): Problem {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The Shortlink client for browsers and Node.js: links, keys, watches and streams.
+import type { AckOption } from './api-route.ts';
 import type * as Api from './api.gen.ts';
 import { change } from './changes.ts';
 import type { Changed, Part } from './changes.ts';
@@ -14,7 +15,7 @@ import { watch } from './watch.ts';
 import type { Changes, WatchOptions } from './watch.ts';
 
 export { ShortlinkError } from './errors.ts';
-export type { Api };
+export type { AckOption, Api };
 export type { Append, Changed, Numbers, Part, Written } from './changes.ts';
 export type { IfRevision, Link, LinkChanges, Links, NewLink } from './links.ts';
 export type { Key, Keys } from './keys.ts';
@@ -34,7 +35,7 @@ export interface Shortlink {
    * Applies the operations in order as one transaction. The link `hello`, the key `hello` and streams with `{hello}` in
    * their names are always on the same shard, so they can be combined.
    */
-  change<const Parts extends readonly Part[]>(parts: Parts): Promise<Changed<Parts>>;
+  change<const Parts extends readonly Part[]>(parts: Parts, options?: AckOption): Promise<Changed<Parts>>;
   /** Yields the current state of links, keys and streams, and then their changes, until aborted. */
   watch(options: WatchOptions): AsyncGenerator<Changes>;
   /** Returns a handle for a JSON stream. The first append creates the stream. */
@@ -54,7 +55,7 @@ export function connect(options: ConnectOptions): Shortlink {
     api,
     links: new Links(api),
     keys: new Keys(api),
-    change: async (parts) => change(api, parts),
+    change: async (parts, { ack } = {}) => change(api, parts, ack),
     // A watch fails over independently of other calls.
     watch: (watched) => watch(new Transport(options, transport.turn), watched),
     stream: <T>(name: string) => new Stream<T>(transport, producer, name),

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { AckOption } from './api-route.ts';
 import type { Methods } from './api.gen.ts';
 import { change } from './changes.ts';
 import type { Written } from './changes.ts';
@@ -39,15 +40,15 @@ export class Keys {
   }
 
   /** `ifRevision: 0`: the key must not exist. */
-  async set(key: string, value: string, condition: IfRevision = {}): Promise<Written> {
-    if (isDotSegment(key)) return (await change(this.#api, [{ putKey: { ...condition, key, value } }])).results[0];
+  async set(key: string, value: string, { ack, ...condition }: IfRevision & AckOption = {}): Promise<Written> {
+    if (isDotSegment(key)) return (await change(this.#api, [{ putKey: { ...condition, key, value } }], ack)).results[0];
     const { ifRevision } = condition;
-    return this.#api.putKey({ key, body: { value }, ...(ifRevision === 0 ? { ifAbsent: true } : { ifRevision }) });
+    return this.#api.putKey({ key, body: { value }, ack, ...(ifRevision === 0 ? { ifAbsent: true } : { ifRevision }) });
   }
 
-  async delete(key: string, condition: IfRevision = {}): Promise<Written> {
-    if (isDotSegment(key)) return (await change(this.#api, [{ deleteKey: { ...condition, key } }])).results[0];
-    return this.#api.deleteKey({ key, ifRevision: condition.ifRevision });
+  async delete(key: string, { ack, ...condition }: IfRevision & AckOption = {}): Promise<Written> {
+    if (isDotSegment(key)) return (await change(this.#api, [{ deleteKey: { ...condition, key } }], ack)).results[0];
+    return this.#api.deleteKey({ key, ifRevision: condition.ifRevision, ack });
   }
 
   /** Lists all keys with a prefix, in byte order. */

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { AckOption } from './api-route.ts';
 import type * as Api from './api.gen.ts';
 
 export type Link = Api.Link;
@@ -20,20 +21,20 @@ export class Links {
     this.#api = api;
   }
 
-  async create(link: NewLink): Promise<Link> {
-    return this.#api.createLink({ body: link });
+  async create(link: NewLink, { ack }: AckOption = {}): Promise<Link> {
+    return this.#api.createLink({ body: link, ack });
   }
 
   async get(code: string): Promise<Link> {
     return this.#api.getLink({ code });
   }
 
-  async update(code: string, changes: LinkChanges, { ifRevision }: IfRevision = {}): Promise<Link> {
-    return this.#api.updateLink({ code, body: changes, ifRevision });
+  async update(code: string, changes: LinkChanges, { ifRevision, ack }: IfRevision & AckOption = {}): Promise<Link> {
+    return this.#api.updateLink({ code, body: changes, ifRevision, ack });
   }
 
-  async delete(code: string, { ifRevision }: IfRevision = {}): Promise<void> {
-    await this.#api.deleteLink({ code, ifRevision });
+  async delete(code: string, { ifRevision, ack }: IfRevision & AckOption = {}): Promise<void> {
+    await this.#api.deleteLink({ code, ifRevision, ack });
   }
 
   /** Returns the versions of a live, deleted or expired link, newest first. */
@@ -42,8 +43,8 @@ export class Links {
   }
 
   /** Restores the version with `revision`. By default, undoes the last change, which may be a deletion. */
-  async restore(code: string, options: Omit<Api.LinkRestore, 'code'> = {}): Promise<Link> {
-    return this.#api.restoreLink({ body: { code, ...options } });
+  async restore(code: string, { ack, ...options }: Omit<Api.LinkRestore, 'code'> & AckOption = {}): Promise<Link> {
+    return this.#api.restoreLink({ body: { code, ...options }, ack });
   }
 
   /** Lists the deleted and expired links that can be restored, most recently removed first. */

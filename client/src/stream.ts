@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import { ackHeaders } from './ack.ts';
+import type { AckOption } from './api-route.ts';
 import { change } from './changes.ts';
 import type { Numbers } from './changes.ts';
 import { isNotFound, isStreamNotFound, ShortlinkError, UsageError } from './errors.ts';
@@ -9,7 +11,7 @@ import { pages } from './stream-pages.ts';
 import type { FollowOptions, Message, Messages, ReadOptions } from './stream-pages.ts';
 import type { Patience, Request, Transport } from './transport.ts';
 
-export interface AppendOptions {
+export interface AppendOptions extends AckOption {
   /** The number that the first message must be assigned. Otherwise the append fails with status 412. */
   readonly expect?: number | undefined;
 }
@@ -46,12 +48,21 @@ export class Stream<T> {
   }
 
   /** Appends several messages atomically. */
-  async appendAll(messages: readonly T[], { expect }: AppendOptions = {}): Promise<Numbers> {
+  async appendAll(messages: readonly T[], { expect, ack }: AppendOptions = {}): Promise<Numbers> {
     if (messages.length === 0) throw new TypeError('appendAll: messages must not be empty');
     const all = [...messages];
     return this.#producer.inTurn(this.#name, async () =>
-      expect === undefined ? this.#append(all) : this.#appendAt(expect, all),
+      expect === undefined ? this.#append(all, ack) : this.#appendAt(expect, all, ack),
     );
+  }
+
+  /**
+   * Appends with the acknowledgement level `none`: resolves once a node has queued the messages, which may still be lost
+   * or overtaken by later ones. The stream must exist.
+   */
+  async appendUnacknowledged(messages: readonly T[]): Promise<void> {
+    const headers = { 'content-type': json, 'idempotency-key': randomId(), ...ackHeaders('none') };
+    await this.#ask({ method: 'POST', headers, body: JSON.stringify(messages) });
   }
 
   /**
@@ -127,14 +138,14 @@ export class Stream<T> {
     await this.#ask({ method: 'DELETE', headers: { 'idempotency-key': randomId() } });
   }
 
-  async #appendAt(expectedNumber: number, messages: readonly T[]): Promise<Numbers> {
+  async #appendAt(expectedNumber: number, messages: readonly T[], ack: AckOption['ack']): Promise<Numbers> {
     const appendStream = { stream: this.#name, messages, expectedNumber, create: true };
-    await change(this.#transport.api, [{ appendStream }]);
+    await change(this.#transport.api, [{ appendStream }], ack);
     return { firstNumber: expectedNumber, nextNumber: expectedNumber + messages.length };
   }
 
-  async #append(messages: readonly T[]): Promise<Numbers> {
-    const headers = { 'content-type': json, ...this.#producer.nextHeaders() };
+  async #append(messages: readonly T[], ack: AckOption['ack']): Promise<Numbers> {
+    const headers = { 'content-type': json, ...this.#producer.nextHeaders(), ...ackHeaders(ack) };
     const request = { method: 'POST', headers, body: JSON.stringify(messages) };
     const patience = { endMs: performance.now() + this.#transport.timeoutMs };
     const response = await this.#ask(request, patience).catch(async (error: unknown) => {

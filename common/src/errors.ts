@@ -48,6 +48,8 @@ export class ServiceError extends Error {
   readonly ageMs: number | undefined;
   /** Trying again earlier is pointless. */
   readonly retryAfterMs: number | undefined;
+  /** The write is durable on a quorum, but did not reach its acknowledgement level in time. */
+  readonly isCommitted: boolean;
 
   constructor(
     kind: ErrorKind,
@@ -58,6 +60,7 @@ export class ServiceError extends Error {
       lacksMajority?: boolean;
       ageMs?: number;
       retryAfterMs?: number | undefined;
+      isCommitted?: boolean;
     } = {},
   ) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
@@ -66,6 +69,7 @@ export class ServiceError extends Error {
     this.lacksMajority = options.lacksMajority ?? false;
     this.ageMs = options.ageMs;
     this.retryAfterMs = options.retryAfterMs;
+    this.isCommitted = options.isCommitted ?? false;
   }
 
   /** Returns the same error with the age of the stale answer that it is. */

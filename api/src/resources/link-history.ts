@@ -49,7 +49,7 @@ export const linkHistoryOperations = {
     tag: 'links',
     summary: 'Restore a deleted link or an earlier version',
     description: 'The link keeps its code, creator and creation time. An expiry in the past is not restored.',
-    headers: ['ifRevision', 'idempotencyKey'],
+    headers: ['ifRevision', 'idempotencyKey', 'ack'],
     body: z
       .strictObject({
         code: linkCode,

@@ -81,7 +81,7 @@ export const linkOperations = {
     path: '/api/v1/links',
     tag: 'links',
     summary: 'Create a link',
-    headers: ['idempotencyKey'],
+    headers: ['idempotencyKey', 'ack'],
     body: newLink,
     response: {
       status: 201,
@@ -100,7 +100,7 @@ export const linkOperations = {
     summary: 'Create up to 1,000 links',
     description:
       'Each link succeeds or fails independently. A missing, unknown or wrongly typed field fails the whole request.',
-    headers: ['idempotencyKey'],
+    headers: ['idempotencyKey', 'ack'],
     body: z
       .strictObject({ links: boundedArray(newLink, limits.batchMaxLinks).meta({ minItems: 1 }) })
       .meta({ id: 'NewLinks' }),
@@ -140,7 +140,7 @@ export const linkOperations = {
     method: 'PATCH',
     summary: 'Update a link',
     description: 'Omitted fields keep their values. Null removes an optional field, and a list is replaced as a whole.',
-    headers: ['ifRevision', 'idempotencyKey'],
+    headers: ['ifRevision', 'idempotencyKey', 'ack'],
     body: linkChanges,
     response: { status: 200, description: 'The updated link.', schema: link, headers: etag },
     permissions: ({ code }) => [write('code', code)],
@@ -150,7 +150,7 @@ export const linkOperations = {
     method: 'DELETE',
     summary: 'Delete a link',
     description: 'The link can be restored from the trash. Its code is not reused unless the cluster policy allows it.',
-    headers: ['ifRevision', 'idempotencyKey'],
+    headers: ['ifRevision', 'idempotencyKey', 'ack'],
     response: { status: 204, description: 'The link was deleted.' },
     permissions: ({ code }) => [write('code', code)],
   }),

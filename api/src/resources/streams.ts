@@ -81,7 +81,7 @@ const reading = {
 } as const;
 const writing = {
   ...common,
-  headers: ['idempotencyKey'],
+  headers: ['idempotencyKey', 'ack'],
   permissions: (input: { readonly stream: string }) => [write('stream', input.stream)],
 } as const;
 

@@ -24,6 +24,7 @@ export const invariants = {
   'unique codes': 'a code is given to one link',
   batches: 'a batch of links is created once, and as a whole as far as it was acknowledged',
   'stale answers': 'an answer that may be stale has every write of before the time that its age names',
+  acknowledgements: 'after a write with the level all, a stale read on any replica returns it',
   expiry: 'a link ends at its time, as exactly as clocks may be wrong',
   deadlines: 'a living node answers each request by its deadline',
   watches: 'at each mark, a watcher has exactly the state at that index',

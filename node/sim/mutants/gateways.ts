@@ -84,6 +84,19 @@ export const gatewayMutants: readonly Mutant[] = [
     mutation: { engineFor: newKeyForEachAttempt },
   },
   {
+    name: 'a retry does not wait for all replicas',
+    knownFrom: 'invariant H-I30: a stored result says nothing about which replicas have applied the write',
+    breaks: 'acknowledgements',
+    source: [
+      {
+        file: 'services/acks/acks.ts',
+        from: 'const map = currentMap(shards);',
+        to: 'if (this.last === result) return result; this.last = result; const map = currentMap(shards);',
+      },
+    ],
+    mutation: { profile: (profile) => ({ ...profile, hasStaleReaders: true }) },
+  },
+  {
     name: 'refuses changes for good',
     knownFrom: 'hashicorp/raft #487, #696: after an interrupted transfer of leadership nothing was accepted any more',
     breaks: 'liveness',

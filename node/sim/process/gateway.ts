@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { createHash } from 'node:crypto';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import type { NodeId } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { options } from '../../src/config/options.ts';
 import type { KvRow } from '../../src/core/statemachine/reads/reads.ts';
@@ -14,6 +15,7 @@ import { ShardsClient } from '../../src/engine/client/shards-client.ts';
 import type { EngineApi } from '../../src/engine/contract/engine-api.ts';
 import type { AdminRequest, AdminResponse } from '../../src/ports/admin.ts';
 import type { Shards } from '../../src/ports/shards.ts';
+import { Acks } from '../../src/services/acks/acks.ts';
 import { newKvService } from '../../src/services/kv/kv.ts';
 import type { KvService } from '../../src/services/kv/kv.ts';
 import type { KvWriteAnswer, KvWriteRequest } from '../../src/services/kv/write-many.ts';
@@ -61,6 +63,7 @@ export class Gateway {
   readonly watches: WatchService;
   readonly streams: StreamService;
   readonly streamTails: StreamTails;
+  readonly #acks: Acks;
   /** Redirects with the default fallback to stale data. The other methods must stay linearizable, and have none. */
   readonly staleRedirects: Resolver;
   readonly #world: World;
@@ -125,6 +128,7 @@ export class Gateway {
     const feeds = new ShardFeeds(followed);
     this.watches = newWatchService(followed, feeds);
     this.streams = newStreamService(dependencies);
+    this.#acks = new Acks(dependencies, this.streams);
     this.streamTails = new StreamTails({ ...followed, feeds, streams: this.streams });
   }
 
@@ -218,6 +222,19 @@ export class Gateway {
     }: { readonly idempotencyKey: string | undefined; readonly ifRevision: number | undefined },
   ): Promise<void> {
     await this.#kv.put({ key, value, ifRevision }, { timeoutMs: this.timeoutMs, idempotencyKey });
+  }
+
+  /** Resolves with the new revision once every replica has applied the write. */
+  async putKeyEverywhere(key: Uint8Array, idempotencyKey: string): Promise<number> {
+    const { timeoutMs } = this;
+    return this.#acks.run('all', { timeoutMs, actor: { name: 'writer' } }, async (actor) => {
+      return (await this.#kv.put({ key, value: key }, { timeoutMs, idempotencyKey, actor })).revision;
+    });
+  }
+
+  /** Returns the revision of a key on the replica of one node, without confirming that it is current. */
+  async staleRevisionOf(key: Uint8Array, node: NodeId): Promise<number> {
+    return (await this.#kv.get(key, { timeoutMs: this.timeoutMs, consistency: 'stale', node })).row?.revision ?? 0;
   }
 
   /** Writes and deletes keys in one request, each of which is answered by itself. */

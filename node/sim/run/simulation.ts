@@ -12,6 +12,7 @@ import type { SimRandom } from '../world/sim-random.ts';
 import { World } from '../world/world.ts';
 import type { WorldOptions } from '../world/world.ts';
 import { acceptEverything } from './acceptance.ts';
+import { AckWriter } from './ack-writer.ts';
 import { Cluster } from './cluster.ts';
 import type { ClusterOptions } from './cluster.ts';
 import { ExpiringLinks } from './expiring-links.ts';
@@ -196,6 +197,7 @@ function usersOf(
     }),
     new ExpiringLinks({ cluster, violations, isWanted: profile.hasExpiringLinks }),
     new KeyWriters({ ...connections, firstProcess: firstWriter, thinkMs, isWanted: profile.hasKeyWriters }),
+    new AckWriter({ ...connections, newestMap, isWanted: profile.hasStaleReaders }),
     new StaleReaders({ ...connections, isWanted: profile.hasStaleReaders && areClocksRight }),
   ];
   return { workload, users, streams };

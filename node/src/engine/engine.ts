@@ -177,7 +177,8 @@ export class Engine implements EngineApi, PeerHandler {
   }
 
   submit(request: ClientRequest, answer: Answer): void {
-    this.router.route({ ...request, hops: 0 }, answer);
+    if (request.node === undefined) this.router.route({ ...request, hops: 0 }, answer);
+    else this.router.routeTo(request.node, request, answer);
   }
 
   barrier(shard: ShardId, timeoutMs: number, answer: (outcome: BarrierOutcome) => void): void {

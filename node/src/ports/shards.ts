@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { ShardId } from '@shortlink/common/ids.ts';
+import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../core/cluster/cluster-map.ts';
 import type { Command } from '../core/statemachine/commands/table.ts';
 import type { Changes } from '../core/statemachine/reads/change-log.ts';
@@ -25,6 +25,8 @@ export interface ReadOptions extends CallOptions {
   readonly onAge?: ((ageMs: number) => void) | undefined;
   /** Waits for no chunk, unless stale: where only the chunks can tell, the result is `cold`. Older nodes wait all the same. */
   readonly isHot?: boolean | undefined;
+  /** Only the replica on this node may serve the read. */
+  readonly node?: NodeId | undefined;
 }
 
 /** The resolution of a code that has to be looked up in chunks; undefined when they cannot be read at the moment. */

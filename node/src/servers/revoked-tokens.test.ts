@@ -79,7 +79,7 @@ it('a denial ends an idle follower over HTTP, and that of another token goes on'
   const { grpc, authenticator, append, deny, denied, other } = await start();
   const tools = { clock: grpc.signed.clock, timers: systemTimers, random: new SystemRandom(), timeoutMs: 5000 };
   const server = new LiveServer({
-    routes: [newStreamRoute({ ...grpc, ...tools, tails: grpc.streamTails })],
+    routes: [newStreamRoute({ ...grpc, ...tools, tails: grpc.streamTails, onLostAppend: () => {} })],
     authenticator,
     origins: ['*'],
     maxConnections: 10,

@@ -64,6 +64,10 @@ export const requestMetrics = {
     labels: { operation: ['read', 'append', 'manage'], outcome: ['ok', 'clientError', 'serverError'] },
     help: 'Completed stream requests on the live port. The operation manage covers creation and deletion.',
   },
+  shortlink_node_unacknowledged_appends_failed_total: {
+    type: 'counter',
+    help: 'Appends with the acknowledgement level none that were accepted, and then rejected or timed out.',
+  },
   shortlink_node_stream_requests_open: {
     type: 'gauge',
     merge: 'sum',

@@ -11,6 +11,7 @@ import { meterStreamRoute } from '../servers/live/streams/metered-route.ts';
 import { newStreamRoute } from '../servers/live/streams/stream-route.ts';
 import { signOutRoute, tokenRoute } from '../servers/live/token-route.ts';
 import { watchRoute } from '../servers/live/watch/watch-route.ts';
+import { countLostAppends } from '../servers/shared/lost-appends.ts';
 import { stuckAfterMs } from '../services/watch/watch.ts';
 import { openClientAccess } from './client-access.ts';
 import { limitConnections } from './connection-budget.ts';
@@ -35,7 +36,7 @@ root.run(async () => {
   const access = openClientAccess(config, logger);
   parts.defer(() => access.stop());
   const services = newServices(config, shares, { engine, coldTier, maintenance: undefined }, metrics);
-  const { watches, streams, largeMessages, streamTails: tails } = services;
+  const { watches, streams, acks, largeMessages, streamTails: tails } = services;
   access.attach(services);
   const onError = (error: unknown): void =>
     logger.error({ err: error }, 'watch or stream request failed with an internal error');
@@ -58,7 +59,15 @@ root.run(async () => {
     tokenRoute(tokens),
     signOutRoute(tokens, config.request.timeoutMs),
     meterStreamRoute(
-      newStreamRoute({ ...tools, streams, largeMessages, tails, timeoutMs: config.request.timeoutMs }),
+      newStreamRoute({
+        ...tools,
+        streams,
+        acks,
+        onLostAppend: countLostAppends(metrics, onError),
+        largeMessages,
+        tails,
+        timeoutMs: config.request.timeoutMs,
+      }),
       metrics,
     ),
   ];

@@ -13,6 +13,7 @@ import type { Backups } from '../ports/backups.ts';
 import type { SearchEndpoint } from '../ports/search-index.ts';
 import { ApiKeys } from '../services/access/api-keys.ts';
 import { Sessions } from '../services/access/sessions.ts';
+import { Acks } from '../services/acks/acks.ts';
 import { newChunkService } from '../services/admin/chunks.ts';
 import type { ChunkService } from '../services/admin/chunks.ts';
 import { newMaintenanceService } from '../services/admin/maintenance-service.ts';
@@ -62,6 +63,7 @@ export interface Services {
   readonly series: SeriesService;
   readonly watches: WatchService;
   readonly streams: StreamService;
+  readonly acks: Acks;
   readonly largeMessages: LargeMessages;
   /** Starts it: one is enough for a process. */
   readonly newStreamJanitor: (onError: (error: unknown) => void) => StreamJanitor;
@@ -128,6 +130,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     series: newSeriesService(dependencies, counts, seriesReader),
     watches: newWatchService(followed, feeds),
     streams,
+    acks: new Acks(dependencies, streams),
     largeMessages: newLargeMessages(partsTools, streams),
     newStreamJanitor: (onError) => new StreamJanitor({ ...followed, onError }),
     streamTails: new StreamTails({ ...followed, feeds, streams }),

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Connects the typed client to the CLI's failover (`--api`, `--timeout`), and maps API errors to exit codes.
+import { ackHeaders, ackProblem } from '@shortlink/client/ack.ts';
 import { apiMethods } from '@shortlink/client/api-client.ts';
 import type { ApiRequest } from '@shortlink/client/api-client.ts';
 import type { Methods } from '@shortlink/client/api.gen.ts';
+import type { AckLevel } from '@shortlink/common/ack-level.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { ExitName } from '@shortlink/common/cli/exit-codes.ts';
 import { isRecord, textOf } from '@shortlink/common/cli/json.ts';
@@ -18,6 +20,8 @@ export interface Api {
   /** Timeout for a request, including retries. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
+  /** Sent with every write. */
+  readonly ack?: AckLevel | undefined;
   /** Called with the maximum age of each stale response, including errors. */
   readonly onAge?: (ageMs: number) => void;
 }
@@ -76,13 +80,14 @@ async function attempt(
 ): Promise<{ readonly answer: unknown } | (Failure & { readonly isRejected?: boolean })> {
   const url = `${endpoint.replace(/\/$/, '')}${path}`;
   const authorization = api.token === undefined ? {} : { authorization: `Bearer ${api.token}` };
+  const ack = ackHeaders(init.method === 'GET' ? undefined : api.ack);
   let response: Response;
   let text: string;
   try {
     response = await fetch(url, {
       ...init,
       redirect: 'error',
-      headers: { accept: 'application/json', ...authorization, ...headers },
+      headers: { accept: 'application/json', ...authorization, ...ack, ...headers },
     });
     text = await response.text();
   } catch (error) {
@@ -93,6 +98,10 @@ async function attempt(
   const age = response.headers.get('age');
   if (age !== null) api.onAge?.(Number(age) * 1000);
   const body = parseObject(text);
+  const ignoredAck = ok ? ackProblem(ack, response) : undefined;
+  if (ignoredAck !== undefined) throw new CliError('failed', ignoredAck);
+  // Another node would wait for the same replicas.
+  if (body?.['committed'] === true) throw new CliError('unavailable', textOf(body['detail']) ?? '');
   if (ok && (body !== undefined || status === 202 || status === 204)) return { answer: body };
   if (ok) throw new CliError('failed', `${url} did not return JSON; check that --api points to the HTTP API`);
   const problem = problemText(body);

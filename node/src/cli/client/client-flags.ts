@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the flags `--api`, `--grpc`, `--token` and `--timeout`.
+import { parseAckLevel } from '@shortlink/common/ack-level.ts';
+import type { AckLevel } from '@shortlink/common/ack-level.ts';
 import type { OptionTable, RawValues } from '@shortlink/common/options.ts';
 import { checkReachableAddress } from '../../config/addresses.ts';
 import { outputFlags } from '../output/print-result.ts';
@@ -81,6 +83,16 @@ export function plaintextWarning(flags: GrpcTlsFlags): string | undefined {
   return 'shortlink: warning: --api uses HTTPS, but gRPC sends the token unencrypted; pass --grpc-tls with the TLS port in --grpc, or --grpc-plaintext to hide this warning';
 }
 
+/** Flags of commands that write links, keys or streams. */
+export const ackFlags = {
+  ack: {
+    kind: 'string',
+    unit: 'LEVEL',
+    check: (text) => (parseAckLevel(text) === undefined ? 'not quorum, all, none or a number of replicas' : undefined),
+    help: 'When to acknowledge the write: quorum (default), all or a number of replicas. stream append also accepts none.',
+  },
+} as const satisfies OptionTable;
+
 /** Flags of commands that read links or keys. */
 export const readFlags = {
   consistency: {
@@ -98,10 +110,15 @@ interface ClientFlags {
   readonly api: readonly string[];
   readonly token: string | undefined;
   readonly timeout: number;
+  readonly ack?: string | undefined;
 }
 
 export function apiOf(flags: ClientFlags): Api {
-  return { endpoints: flags.api, token: tokenOf(flags), timeoutMs: flags.timeout };
+  return { endpoints: flags.api, token: tokenOf(flags), timeoutMs: flags.timeout, ack: ackOf(flags) };
+}
+
+export function ackOf({ ack }: Pick<ClientFlags, 'ack'>): AckLevel | undefined {
+  return ack === undefined ? undefined : parseAckLevel(ack);
 }
 
 /** An empty token counts as none, so that scripts can set the variable in any case. */

@@ -20,6 +20,7 @@ const windowBytes = 4 * 1024 * 1024;
 
 export interface GrpcFlags extends GrpcTlsFlags {
   readonly timeout: number;
+  readonly ack?: string | undefined;
 }
 
 /** @throws CliError for a token that gRPC cannot send */
@@ -65,6 +66,8 @@ export interface GrpcFailure {
   readonly reason: string;
   /** The error kind, if the node reported one. */
   readonly kind: string | undefined;
+  /** The write is committed, but did not reach its acknowledgement level in time. */
+  readonly isCommitted: boolean;
 }
 
 /** Extracts the status and reason of a failed call. Rethrows other errors. */
@@ -78,5 +81,6 @@ export function grpcFailure(error: unknown): GrpcFailure {
     code: error.code,
     reason: reason === undefined ? details : explainConnectionError(reason),
     kind: textOf(trailers?.get('shortlink-error-kind')[0]),
+    isCommitted: trailers?.get('shortlink-committed')[0] === 'true',
   };
 }

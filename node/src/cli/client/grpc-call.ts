@@ -9,9 +9,10 @@ import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import type { ClientCallOptions, ServiceClient } from '@shortlink/proto/grpc-service.ts';
 import { callWithFailover } from './call-with-failover.ts';
 import type { Failure, Question } from './call-with-failover.ts';
-import { apiOf } from './client-flags.ts';
+import { ackOf, apiOf } from './client-flags.ts';
 import { grpcAddresses, grpcFailure, metadataOf, newGrpcClient } from './grpc-access.ts';
 import type { GrpcFailure, GrpcFlags } from './grpc-access.ts';
+import { ackInterceptor } from './grpc-ack.ts';
 import { tlsContextOf } from './grpc-tls.ts';
 
 export interface GrpcCall<S extends DescService> {
@@ -50,7 +51,7 @@ export async function withService<S extends DescService, T>(
   const addresses = await grpcAddresses(flags.grpc, apiOf(flags));
   const ask: Question<T>['ask'] = async (address, signal, onSign) => {
     const client = newGrpcClient(address, tls);
-    const options = { deadline, metadata, interceptors: [watched(signal, onSign)] };
+    const options = { deadline, metadata, interceptors: [watched(signal, onSign), ackInterceptor(ackOf(flags))] };
     try {
       return { answer: await run({ client: serviceClient(contract, client), options }) };
     } catch (error) {
@@ -91,7 +92,7 @@ function failureOf(error: unknown, address: string, exitFor: (failure: GrpcFailu
   const failed = grpcFailure(error);
   const exit = exitFor(failed);
   const failure = `${address}: ${failed.reason}`;
-  if (exit !== 'unavailable') throw new CliError(exit, failure, { cause: error });
+  if (exit !== 'unavailable' || failed.isCommitted) throw new CliError(exit, failure, { cause: error });
   return { failure, isRefused: false };
 }
 

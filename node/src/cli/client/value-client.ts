@@ -14,9 +14,10 @@ import type {
   AppendLargeResponse,
   ReadValueResponse,
 } from '@shortlink/proto/streams.ts';
-import { apiOf } from './client-flags.ts';
+import { ackOf, apiOf } from './client-flags.ts';
 import { grpcAddresses, grpcFailure, metadataOf, newGrpcClient } from './grpc-access.ts';
 import type { GrpcFlags } from './grpc-access.ts';
+import { ackInterceptor } from './grpc-ack.ts';
 import { exitOfStreams } from './grpc-call.ts';
 import { tlsContextOf, tlsHint } from './grpc-tls.ts';
 
@@ -31,7 +32,10 @@ export async function appendFile(flags: GrpcFlags, request: AppendRequest, path:
   const stats = path === '-' ? undefined : await stat(path, { bigint: true }).catch(() => undefined);
   const expectedSize = stats?.isFile() === true ? stats.size : 0n;
   return withNode(flags, async (client, metadata) => {
-    const { call, response } = serviceClient(StreamService, client).appendLarge({ metadata });
+    const { call, response } = serviceClient(StreamService, client).appendLarge({
+      metadata,
+      interceptors: [ackInterceptor(ackOf(flags))],
+    });
     const file = path === '-' ? process.stdin : createReadStream(path, { highWaterMark: pieceBytes });
     let isAnswered = false;
     const stop = (): void => {

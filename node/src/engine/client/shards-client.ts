@@ -133,6 +133,7 @@ export class ShardsClient implements Shards {
     const deadlineMs = this.#deadline(options);
     const tiers = this.#tiers;
     const [only] = operations;
+    if (options.node !== undefined) return this.#readElsewhere(shard, operations, { ...options, deadlineMs });
     if (options.consistency === 'lease' && only?.type === 'link' && operations.length === 1) {
       const link = await this.#leased?.find(shard, only.code, deadlineMs);
       if (link !== undefined) return [link];
@@ -247,11 +248,11 @@ export class ShardsClient implements Shards {
   async #readElsewhere(
     shard: ShardId,
     operations: readonly ReadOp[],
-    { consistency, onAge, isHot, deadlineMs }: Omit<ReadOptions, 'timeoutMs'> & { readonly deadlineMs: number },
+    { consistency, onAge, isHot, node, deadlineMs }: Omit<ReadOptions, 'timeoutMs'> & { readonly deadlineMs: number },
   ): Promise<readonly ReadResult[]> {
     const mode = consistency === 'stale' ? stale : isHot === true ? hot : linearizable;
     const payload = concatBytes(mode, encodeList(operations, encodeReadOp));
-    const { payload: answer, notes } = await this.#retryUntil({ kind: 'read', shard, payload }, deadlineMs);
+    const { payload: answer, notes } = await this.#retryUntil({ kind: 'read', shard, payload, node }, deadlineMs);
     if (notes?.ageMs !== undefined) onAge?.(notes.ageMs);
     return decodeList(answer, decodeReadResult);
   }

@@ -24,6 +24,8 @@ export type BarrierOutcome =
 export interface ClientRequest {
   readonly kind: 'write' | 'read';
   readonly shard: ShardId;
+  /** If set, this node must serve the request itself, without forwarding it. */
+  readonly node?: NodeId | undefined;
   readonly payload: Uint8Array;
   readonly timeoutMs: number;
 }

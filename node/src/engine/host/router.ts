@@ -124,6 +124,13 @@ export class Router {
     this.#write(replica, request, counted);
   }
 
+  /** Sends a request to the replica on one node, which may be this one. It is not forwarded from there. */
+  routeTo(node: NodeId, request: Omit<RoutedRequest, 'hops'>, answer: Answer): void {
+    const direct = { ...request, hops: limits.forwardMaxHops };
+    if (node === this.#options.nodeId) this.route(direct, answer);
+    else this.askNode(node, direct, answer);
+  }
+
   /** Sends a request of this node's own work and resolves with the answer; undefined unless it was 'ok'. */
   async call({ timeoutMs = callTimeoutMs, ...request }: OwnRequest): Promise<Uint8Array | undefined> {
     const { promise, resolve } = Promise.withResolvers<Uint8Array | undefined>();

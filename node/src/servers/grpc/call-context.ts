@@ -2,6 +2,7 @@
 // Decides how much time a gRPC call has, and counts its answer in the metrics.
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
 import type { Clock } from '../../ports/clock.ts';
+import type { Acks } from '../../services/acks/acks.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
 import { asPublicError } from './grpc-errors.ts';
@@ -10,6 +11,7 @@ import type { GrpcLimits } from './grpc-limits.ts';
 /** The dependencies of all handlers. */
 export interface GrpcContext {
   readonly authenticator: Authenticator;
+  readonly acks: Acks;
   readonly metrics: MetricsSink;
   readonly clock: Clock;
   readonly limits: GrpcLimits;

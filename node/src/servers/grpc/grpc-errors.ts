@@ -11,6 +11,8 @@ import { ageFieldOf } from './values.ts';
 export const kindTrailer = 'shortlink-error-kind';
 export const fieldTrailer = 'shortlink-error-field';
 export const ageTrailer = 'shortlink-age-ms';
+/** Set if a write is committed, but did not reach its acknowledgement level in time. */
+const committedTrailer = 'shortlink-committed';
 /** The trailer of gRPC itself by which a server tells clients when to try again. */
 const pushbackTrailer = 'grpc-retry-pushback-ms';
 
@@ -32,18 +34,19 @@ export interface CallStatus {
 }
 
 /** Makes the status with which a failed call ends. */
-export function statusOf({ kind, message, field, ageMs, retryAfterMs }: ServiceError): CallStatus {
+export function statusOf({ kind, message, field, ageMs, retryAfterMs, isCommitted }: ServiceError): CallStatus {
   const metadata = new Metadata();
   metadata.set(kindTrailer, kind);
   if (field !== undefined) metadata.set(fieldTrailer, field);
   if (ageMs !== undefined) metadata.set(ageTrailer, String(Math.ceil(ageMs)));
+  if (isCommitted) metadata.set(committedTrailer, 'true');
   if (retryAfterMs !== undefined) metadata.set(pushbackTrailer, String(Math.ceil(retryAfterMs)));
   // gRPC percent-encodes the text, which fails for lone surrogates.
   return { code: errorKinds[kind].grpc, details: message.slice(0, detailsMaxLength).toWellFormed(), metadata };
 }
 
 /** Makes the error for one message of a stream or one item of a batch. */
-export function errorMessage({ kind, message, field, ageMs }: ServiceError): ErrorMessage {
+export function errorMessage({ kind, message, field, ageMs, isCommitted: committed }: ServiceError): ErrorMessage {
   const { grpc: code, retryable } = errorKinds[kind];
-  return create(ErrorSchema, { kind, code, message, field: field ?? '', retryable, ...ageFieldOf(ageMs) });
+  return create(ErrorSchema, { kind, code, message, field: field ?? '', retryable, committed, ...ageFieldOf(ageMs) });
 }

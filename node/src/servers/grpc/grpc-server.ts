@@ -19,6 +19,7 @@ import { StreamService as StreamsContract } from '@shortlink/proto/streams.ts';
 import { WatchService as WatchContract } from '@shortlink/proto/watch.ts';
 import type { Backups } from '../../ports/backups.ts';
 import type { Clock } from '../../ports/clock.ts';
+import type { Acks } from '../../services/acks/acks.ts';
 import type { ChunkService } from '../../services/admin/chunks.ts';
 import type { AdminService } from '../../services/admin/nodes.ts';
 import type { ChangeService } from '../../services/changes/changes.ts';
@@ -58,6 +59,7 @@ export interface GrpcServerOptions {
   readonly series: SeriesService;
   readonly watches: WatchService;
   readonly streams: StreamService;
+  readonly acks: Acks;
   readonly largeMessages: LargeMessages;
   readonly streamTails: StreamTails;
   readonly admin: AdminService;

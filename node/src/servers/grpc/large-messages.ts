@@ -13,12 +13,14 @@ import {
 } from '@shortlink/proto/streams.ts';
 import type { AppendRequest, AppendResponse } from '@shortlink/proto/streams.ts';
 import type { StreamResult } from '../../core/statemachine/results/stream-result.ts';
+import type { WriteOptions } from '../../services/shared/dependencies.ts';
 import type { Pieces } from '../../services/streams/large/cut-parts.ts';
 import type { LargeMessages } from '../../services/streams/large/large-messages.ts';
 import { tooLarge } from '../../services/streams/large/write-parts.ts';
 import { written } from '../../services/streams/stream-errors.ts';
 import type { StreamService } from '../../services/streams/streams.ts';
 import { actorOf } from './authorization.ts';
+import { acceptAck } from './call-ack.ts';
 import { countAnswer, publicError, timeLeftMs } from './call-context.ts';
 import type { GrpcContext, OpenStream } from './call-context.ts';
 import { fileValue } from './file-value.ts';
@@ -47,7 +49,12 @@ export function appendLarge(context: GrpcContext, tools: LargeTools): handleClie
       drain: () => void call.destroy(new ServiceError('unavailable', 'the node is shutting down')),
     };
     context.openStreams.add(upload);
-    appendFrom(tools, call, timeLeftMs(context, call))
+    // An upload can take longer than the timeout of a service call.
+    const work = async (): Promise<AppendResponse> =>
+      context.acks.run(acceptAck(call), { actor: actorOf(call), timeoutMs: Infinity }, async (actor) =>
+        appendFrom(tools, call, { timeoutMs: timeLeftMs(context, call), actor }),
+      );
+    work()
       .then(
         ({ firstNumber, nextNumber, repeated }) => {
           countAnswer(context, startedMs, undefined);
@@ -67,7 +74,7 @@ export function appendLarge(context: GrpcContext, tools: LargeTools): handleClie
 async function appendFrom(
   { streams, largeMessages }: LargeTools,
   call: ServerReadableStream<Buffer, Buffer>,
-  timeoutMs: number,
+  { timeoutMs, actor }: WriteOptions,
 ): Promise<AppendResponse> {
   const requests = requestsOf(call);
   const first = await largeMessages.inTime(requests.next());
@@ -83,7 +90,7 @@ async function appendFrom(
     );
   const { expectedSize } = first.value;
   if (expectedSize > largeMessages.maxBytes) throw tooLarge(largeMessages.maxBytes, expectedSize);
-  const options = { timeoutMs, actor: actorOf(call), idempotencyKey: textOf(request.idempotencyKey) };
+  const options = { timeoutMs, actor, idempotencyKey: textOf(request.idempotencyKey) };
   const value = await largeMessages.receive(piecesOf(requests), limits.streamMessageMaxBytes);
   const { headers } = message;
   const result =

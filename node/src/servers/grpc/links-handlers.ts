@@ -61,8 +61,8 @@ export function linksHandlers(context: GrpcContext, links: LinksService): RawHan
   const { method } = LinksContract;
   return {
     createLink: unary(context, method.createLink, calls.create),
-    batchCreateLinks: encodedUnary(context, method.batchCreateLinks.input, async (...asked) =>
-      Buffer.concat((await calls.batchCreate(...asked)).map(encodeResult)),
+    batchCreateLinks: encodedUnary(context, method.batchCreateLinks.input, async (request, timeoutMs, actor) =>
+      Buffer.concat((await calls.batchCreate(request, timeoutMs, actor)).map(encodeResult)),
     ),
     getLink: unary(context, method.getLink, calls.get),
     updateLink: unary(context, method.updateLink, calls.update),

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Answers many requests on one gRPC stream, and stops reading it while too many of them wait.
 import type { handleBidiStreamingCall, ServerDuplexStream } from '@grpc/grpc-js';
+import type { AckLevel } from '@shortlink/common/ack-level.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
 import { actorOf } from './authorization.ts';
+import { acceptAck } from './call-ack.ts';
 import { countAnswer, publicError, timeLeftMs } from './call-context.ts';
 import type { GrpcContext, OpenStream } from './call-context.ts';
 import { statusOf } from './grpc-errors.ts';
@@ -33,8 +35,28 @@ export function pipelined<Request extends { readonly requestId: bigint }, Outcom
   method: PipelineMethod<Request, Outcome>,
 ): handleBidiStreamingCall<Buffer, Buffer> {
   return (call) => {
-    context.openStreams.add(new PipelineStream(context, call, method));
+    try {
+      context.openStreams.add(new PipelineStream(context, call, withAck(context, acceptAck(call), method)));
+    } catch (error) {
+      call.emit('error', statusOf(publicError(context, error)));
+    }
   };
+}
+
+/** Delays the response to each request until the stream's acknowledgement level is met. */
+function withAck<Request extends { readonly requestId: bigint }, Outcome>(
+  { acks }: GrpcContext,
+  ack: AckLevel | undefined,
+  method: PipelineMethod<Request, Outcome>,
+): PipelineMethod<Request, Outcome> {
+  if (ack === undefined) return method;
+  const start = (request: Request, exchange: Exchange<Outcome>): void => {
+    const { isCancelled, timeoutMs } = exchange;
+    const write = async (actor: Caller): Promise<Outcome> =>
+      new Promise((succeed, fail) => method.start(request, { isCancelled, timeoutMs, actor, succeed, fail }));
+    settle(acks.run(ack, exchange, write), exchange);
+  };
+  return { ...method, start };
 }
 
 /** Settles the exchange with the outcome of the work. */

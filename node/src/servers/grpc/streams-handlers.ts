@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Handles the gRPC calls that write, read and follow streams (streams.v1).
 import { create } from '@bufbuild/protobuf';
+import type { AckLevel } from '@shortlink/common/ack-level.ts';
 import {
+  AppendResponseSchema,
   DeleteMessageResponseSchema,
   DeleteStreamResponseSchema,
   GetStreamResponseSchema,
@@ -22,6 +24,7 @@ import type { StreamTails } from '../../services/streams/stream-tails.ts';
 import { readUpdate } from '../../services/streams/stream-update.ts';
 import type { StreamChange, StreamService } from '../../services/streams/streams.ts';
 import { TtlRefresher } from '../../services/streams/ttl-refresher.ts';
+import { countLostAppends } from '../shared/lost-appends.ts';
 import type { GrpcContext } from './call-context.ts';
 import { errorMessage } from './grpc-errors.ts';
 import { appendLarge, appendResponse, readValue } from './large-messages.ts';
@@ -53,9 +56,17 @@ export function streamsHandlers(
 ): RawHandlers<typeof StreamsContract> {
   const { method } = StreamsContract;
   const uses = new TtlRefresher(streams, context.clock);
-  const append = async (request: AppendRequest, timeoutMs: number, actor: Caller): Promise<AppendResponse> => {
+  const onLost = countLostAppends(context.metrics, context.onError);
+  const append = async (
+    request: AppendRequest,
+    timeoutMs: number,
+    actor: Caller,
+    ack?: AckLevel,
+  ): Promise<AppendResponse> => {
     const options = { timeoutMs, actor, idempotencyKey: textOf(request.idempotencyKey) };
-    return appendResponse(await streams.append(request.stream, appendOf(request), options));
+    if (ack !== 'none') return appendResponse(await streams.append(request.stream, appendOf(request), options));
+    context.acks.appendInBackground(request.stream, appendOf(request), { ...options, onLost });
+    return create(AppendResponseSchema, {});
   };
   return {
     append: unary(context, method.append, append),

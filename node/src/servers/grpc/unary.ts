@@ -2,9 +2,11 @@
 // Runs gRPC calls that have one request, within their deadline.
 import type { DescMessage, MessageShape } from '@bufbuild/protobuf';
 import type { handleServerStreamingCall, handleUnaryCall, ServerWritableStream } from '@grpc/grpc-js';
+import type { AckLevel } from '@shortlink/common/ack-level.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
 import { withDeadline } from '../shared/deadline.ts';
 import { actorOf } from './authorization.ts';
+import { acceptAck } from './call-ack.ts';
 import { countAnswer, publicError, timeLeftMs } from './call-context.ts';
 import type { GrpcContext } from './call-context.ts';
 import { statusOf } from './grpc-errors.ts';
@@ -22,7 +24,7 @@ interface Method<I extends DescMessage, O extends DescMessage> {
 export function unary<I extends DescMessage, O extends DescMessage>(
   context: GrpcContext,
   { input, output }: Method<I, O>,
-  run: (request: MessageShape<I>, timeoutMs: number, actor: Caller) => Promise<MessageShape<O>>,
+  run: (request: MessageShape<I>, timeoutMs: number, actor: Caller, ack?: AckLevel) => Promise<MessageShape<O>>,
 ): handleUnaryCall<Buffer, Buffer> {
   return encodedUnary(context, input, async (...asked) => encodeMessage(output, await run(...asked)));
 }
@@ -31,14 +33,19 @@ export function unary<I extends DescMessage, O extends DescMessage>(
 export function encodedUnary<I extends DescMessage>(
   context: GrpcContext,
   input: I,
-  run: (request: MessageShape<I>, timeoutMs: number, actor: Caller) => Promise<Buffer>,
+  run: (request: MessageShape<I>, timeoutMs: number, actor: Caller, ack?: AckLevel) => Promise<Buffer>,
 ): handleUnaryCall<Buffer, Buffer> {
   return (call, done) => {
     if (call.cancelled) return;
     const startedMs = context.clock.monotonicMs();
     const work = async (): Promise<Buffer> => {
       const timeoutMs = timeLeftMs(context, call);
-      return withDeadline(run(decodeMessage(input, call.request), timeoutMs, actorOf(call)), timeoutMs);
+      const [request, actor, ack] = [decodeMessage(input, call.request), actorOf(call), acceptAck(call)];
+      const reply =
+        ack === undefined
+          ? run(request, timeoutMs, actor)
+          : context.acks.run(ack, { actor, timeoutMs }, async (writer) => run(request, timeoutMs, writer, ack));
+      return withDeadline(reply, timeoutMs);
     };
     work().then(
       (reply) => {

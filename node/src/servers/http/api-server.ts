@@ -6,6 +6,7 @@ import { lenientOperations } from '@shortlink/api/released.ts';
 import { operations } from '@shortlink/api/resources/all.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { HostPort } from '@shortlink/common/host-port.ts';
+import type { Acks } from '../../services/acks/acks.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 import { missingToken } from '../auth/authorization.ts';
 import type { Credentials } from '../auth/credentials.ts';
@@ -32,6 +33,7 @@ import { sessionTokenOf } from './session-cookie.ts';
 export interface ApiServerOptions extends ApiServices, HostPolicy {
   /** The `live.origins` option. Pages from these origins may call the API if authentication is configured. */
   readonly origins?: readonly string[] | undefined;
+  readonly acks: Acks;
   readonly consoleSite?: ConsoleSite;
   readonly metrics: MetricsSink;
   /** Deadline for a request, counted from the arrival of its headers. */
@@ -125,7 +127,8 @@ export class ApiServer {
       session: sessionTokenOf(message.headers),
     };
     const authenticate = async (): Promise<Principal> => this.#authenticate(credentials);
-    const request = { ...match, message, query, authenticate, timeoutMs: this.#options.timeoutMs };
+    const { timeoutMs, acks } = this.#options;
+    const request = { ...match, message, query, authenticate, timeoutMs, acks };
     return withDeadline(invoke(request, this.#handlers[match.id as keyof typeof operations]), request.timeoutMs);
   }
 

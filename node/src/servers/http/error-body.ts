@@ -44,7 +44,7 @@ function describe(error: unknown): { readonly problem: Problem } & Pick<ProblemR
   }
   if (!(error instanceof ServiceError))
     return { problem: problemOf('internal', "an unexpected error occurred; see the node's log"), headers: {} };
-  const problem = problemOf(error.kind, error.message, error.field);
+  const problem = { ...problemOfError(error), ...(error.isCommitted ? ({ committed: true } as const) : {}) };
   const headers: Record<string, string> = {};
   if (problem.status === 503) headers['retry-after'] = String(Math.ceil((error.retryAfterMs ?? retryAfterMs) / 1000));
   if (problem.status === 401) headers['www-authenticate'] = 'Bearer realm="shortlink"';

@@ -6,7 +6,10 @@ import { isPathParameter } from '@shortlink/api/operation.ts';
 import type { InputOf, Operation } from '@shortlink/api/operation.ts';
 import { lenientOperations } from '@shortlink/api/released.ts';
 import { validate, validateParameter } from '@shortlink/api/validate.ts';
+import { ackHeader } from '@shortlink/common/ack-level.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import type { Acks } from '../../services/acks/acks.ts';
+import type { Caller } from '../../services/shared/dependencies.ts';
 import { callerOf, hasScope, missingScope, requirePermissions } from '../auth/authorization.ts';
 import type { Principal } from '../auth/principals.ts';
 import { readWithAge } from '../shared/read-with-age.ts';
@@ -24,6 +27,7 @@ export interface ApiRequest extends RouteMatch {
   /** @throws ServiceError unauthenticated or unavailable */
   readonly authenticate: () => Promise<Principal>;
   readonly timeoutMs: number;
+  readonly acks: Acks;
 }
 
 export interface ApiResponse {
@@ -51,15 +55,21 @@ export async function invoke(
   };
   if (limited !== undefined) requirePermissions(limited, operation.permissions?.(input) ?? []);
 
-  const { consistency, ...conditions } = headerOptionsOf(operation, message.headers);
-  const caller = { actor: principal && callerOf(principal), ifCreator: principal?.owner };
+  const { ack, consistency, ...conditions } = headerOptionsOf(operation, message.headers);
+  const caller = principal && callerOf(principal);
   const headers: Record<string, string> = {};
   const setHeader = (name: string, value: string): void => void (headers[name] = value);
   const { value, ageMs } = await readWithAge({ timeoutMs, consistency }, async (read) => {
-    const options = { ...read, ...conditions, ...caller };
-    return handle(input as never, { options, principal, message, bodyText: body?.text ?? '', setHeader });
+    const run = async (actor: Caller | undefined): Promise<unknown> => {
+      const options = { ...read, ...conditions, actor, ifCreator: principal?.owner };
+      return handle(input as never, { options, principal, message, bodyText: body?.text ?? '', setHeader });
+    };
+    return ack === undefined || caller === undefined
+      ? run(caller)
+      : request.acks.run(ack, { actor: caller, timeoutMs }, run);
   });
 
+  if (ack !== undefined) setHeader(ackHeader, String(ack));
   if (ageMs !== undefined) Object.assign(headers, ageHeader(ageMs));
   if (operation.response.headers?.['ETag'] !== undefined)
     setHeader('etag', `"${(value as { readonly revision: number }).revision}"`);

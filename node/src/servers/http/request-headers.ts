@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-// Interprets the conditional, idempotency and consistency headers. A write never ignores a header that asks for a
-// guarantee: it either provides the guarantee or rejects the request.
+// Interprets the conditional, idempotency, acknowledgement and consistency headers. A write never ignores a header
+// that asks for a guarantee: it either provides the guarantee or rejects the request.
 import type { IncomingHttpHeaders } from 'node:http';
 import { consistencies } from '@shortlink/api/headers.ts';
 import type { Operation } from '@shortlink/api/operation.ts';
+import { ackHeader, ackLevelOf } from '@shortlink/common/ack-level.ts';
+import type { AckLevel } from '@shortlink/common/ack-level.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import type { Consistency } from '../../ports/shards.ts';
 
 interface HeaderOptions {
+  readonly ack: AckLevel | undefined;
   readonly consistency: Consistency;
   readonly idempotencyKey: string | undefined;
   readonly ifRevision: Revision | undefined;
@@ -17,6 +20,7 @@ interface HeaderOptions {
 /** @throws ServiceError invalid or preconditionFailed */
 export function headerOptionsOf(operation: Operation, headers: IncomingHttpHeaders): HeaderOptions {
   return {
+    ack: ackOf(operation, headers),
     consistency: operation.headers?.includes('consistency') === true ? consistencyOf(headers) : 'linearizable',
     idempotencyKey: idempotencyKeyOf(operation, headers),
     ifRevision: operation.method === 'GET' ? undefined : requiredRevision(operation, headers),
@@ -32,6 +36,13 @@ export function isNotModified(headers: IncomingHttpHeaders, etag: string | undef
     throw new ServiceError('preconditionFailed', message, { field: 'If-Match' });
   }
   return noneMatch !== undefined && matches(noneMatch);
+}
+
+function ackOf(operation: Operation, headers: IncomingHttpHeaders): AckLevel | undefined {
+  const text = headers[ackHeader]?.toString();
+  if (text === undefined || operation.method === 'GET') return undefined;
+  if (operation.headers?.includes('ack') !== true) throw unsupported('X-Shortlink-Ack');
+  return ackLevelOf(text);
 }
 
 function consistencyOf(headers: IncomingHttpHeaders): Consistency {

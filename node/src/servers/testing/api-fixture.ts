@@ -5,6 +5,7 @@ import { systemTimers } from '../../adapters/system/system-timers.ts';
 import type { ChunkMaintenance } from '../../ports/chunk-maintenance.ts';
 import { ApiKeys } from '../../services/access/api-keys.ts';
 import { Sessions } from '../../services/access/sessions.ts';
+import { Acks } from '../../services/acks/acks.ts';
 import { newChunkService } from '../../services/admin/chunks.ts';
 import { newMaintenanceService } from '../../services/admin/maintenance-service.ts';
 import { noBackups } from '../../services/admin/no-backups.ts';
@@ -106,6 +107,7 @@ export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkMain
     series: newSeriesService(dependencies, counts, seriesReader),
     watches: newWatchService(followed, feeds),
     streams,
+    acks: new Acks(dependencies, streams),
     largeMessages: newLargeMessages(
       { ...followed, newSha256: () => createHash('sha256'), maxMessageBytes: 8 * 1024 * 1024 },
       streams,

@@ -123,6 +123,7 @@ function commandOf(dependencies: ServiceDependencies, writes: readonly Write[]):
 
 async function propose(dependencies: ServiceDependencies, proposal: Proposal, settle: Settle): Promise<void> {
   const { shard, writes, left } = proposal;
+  for (const { actor } of writes) actor?.writtenShards?.add(shard);
   let result: CommandResult;
   try {
     const command = { ...commandOf(dependencies, writes), actors: actorsOf(writes.map(({ actor }) => actor?.name)) };

@@ -198,6 +198,7 @@ async function propose(context: CreateContext, proposal: Proposal, settle: Settl
   const { units, left, redraws } = proposal;
   const commands = units.map(({ command }) => command);
   const shard = shardOfCommand(currentMap(context.shards), defined(commands[0], 'command of a proposal'));
+  for (const { links } of units) for (const { actor } of links) actor?.writtenShards?.add(shard);
   let results: readonly CommandResult[];
   try {
     results = await context.shards.write(shard, commands, left());

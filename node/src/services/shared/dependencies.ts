@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Declares what services need, such as shards and a clock, and the options of their calls.
+import type { ShardId } from '@shortlink/common/ids.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Random } from '../../ports/random.ts';
 import type { CallOptions, ReadOptions, Shards } from '../../ports/shards.ts';
@@ -26,6 +27,8 @@ export interface Caller {
   readonly owner?: string | undefined;
   /** The creator of new links that name none. */
   readonly creatorId?: string | undefined;
+  /** Set if the request waits for more than a quorum. Every write adds its shard. */
+  readonly writtenShards?: Set<ShardId> | undefined;
 }
 
 export interface WriteOptions extends CallOptions {

@@ -14,6 +14,8 @@ export async function proposeCommand(
   { timeoutMs, actor }: WriteOptions,
 ): Promise<CommandResult> {
   const sent = { ...command, actors: actorsOf([actor?.name]) };
-  const results = await shards.write(shardOfCommand(currentMap(shards), command), [sent], { timeoutMs });
+  const shard = shardOfCommand(currentMap(shards), command);
+  actor?.writtenShards?.add(shard);
+  const results = await shards.write(shard, [sent], { timeoutMs });
   return defined(results[0], 'result of a command');
 }

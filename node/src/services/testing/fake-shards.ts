@@ -64,6 +64,8 @@ export class FakeShards implements Shards {
   readerAheadMs = 0;
   /** Thrown by every call to these shards. */
   readonly failures = new Map<ShardId, ServiceError>();
+  /** Reads that name one of these nodes fail. */
+  readonly downNodes = new Set<string>();
   /** Answers of `admin` that differ from those of a healthy node. */
   adminResponse: AdminResponse | undefined;
   formed = true;
@@ -120,6 +122,7 @@ export class FakeShards implements Shards {
 
   async read(shard: ShardId, operations: readonly ReadOp[], options: ReadOptions): Promise<readonly ReadResult[]> {
     this.calls.push({ type: 'read', shard, count: operations.length, options });
+    if (this.downNodes.has(options.node ?? '')) throw new ServiceError('unavailable', 'the node is down');
     if (options.consistency === 'stale') options.onAge?.(this.staleAgeMs);
     if (options.isHot !== true) await Promise.all(operations.map(async (one) => this.chunks.get(rowOf(one))));
     const { state, rows, log } = await this.#enter(shard);

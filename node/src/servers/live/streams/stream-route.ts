@@ -16,10 +16,10 @@ import { sendPieces } from './body.ts';
 import { longPoll } from './long-poll.ts';
 import { readNumbered } from './numbered-read.ts';
 import { describeStream, readOnce } from './read-stream.ts';
-import { checkWriteHeaders, closesStream } from './request-headers.ts';
+import { closesStream } from './request-headers.ts';
 import { sendEvents } from './send-events.ts';
 import type { StreamRequest, StreamRouteOptions, StreamTools } from './tools.ts';
-import { appendToStream, createStream, deleteStream } from './write-stream.ts';
+import { writeStream } from './write-stream.ts';
 
 const root = '/streams/';
 /** Reconnections after a failure are spread over this interval. */
@@ -29,7 +29,7 @@ const defaults = { pollMs: 15_000, eventsMs: 60_000 } as const;
 const commonHeaders = {
   // Cross-origin pages need to read these headers.
   'access-control-expose-headers':
-    'etag, location, producer-epoch, producer-expected-seq, producer-received-seq, producer-seq, retry-after, stream-closed, stream-cursor, stream-expires-at, stream-next-offset, stream-sse-data-encoding, stream-ttl, stream-up-to-date',
+    'etag, location, producer-epoch, producer-expected-seq, producer-received-seq, producer-seq, retry-after, stream-closed, stream-cursor, stream-expires-at, stream-next-offset, stream-sse-data-encoding, stream-ttl, stream-up-to-date, x-shortlink-ack',
   // Stream content is untrusted, so a browser must not run it with this server's origin.
   'content-security-policy': 'sandbox',
   'cross-origin-resource-policy': 'cross-origin',
@@ -87,10 +87,7 @@ async function answerTo(
   const { name, query, message } = request;
   if (name.startsWith('__ds/'))
     throw new Refusal(501, 'subscriptions are not supported; read the stream with live=sse or live=long-poll');
-  if (message.method !== 'GET' && message.method !== 'HEAD') checkWriteHeaders(message.method ?? '', message.headers);
-  if (message.method === 'PUT') return createStream(tools, request);
-  if (message.method === 'POST') return appendToStream(tools, request);
-  if (message.method === 'DELETE') return deleteStream(tools, request);
+  if (message.method !== 'GET' && message.method !== 'HEAD') return writeStream(tools, request);
   if (message.method === 'HEAD') return describeStream(tools, request);
   if (query.has('position')) return readNumbered(tools, request, response);
   const live = query.get('live');

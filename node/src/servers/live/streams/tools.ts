@@ -3,6 +3,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { Clock, Timers } from '../../../ports/clock.ts';
 import type { Random } from '../../../ports/random.ts';
+import type { Acks } from '../../../services/acks/acks.ts';
 import type { Caller } from '../../../services/shared/dependencies.ts';
 import type { LargeMessages } from '../../../services/streams/large/large-messages.ts';
 import type { StreamTails } from '../../../services/streams/stream-tails.ts';
@@ -11,6 +12,9 @@ import type { TtlRefresher } from '../../../services/streams/ttl-refresher.ts';
 
 export interface StreamRouteOptions {
   readonly streams: StreamService;
+  readonly acks: Acks;
+  /** Called when an append with the acknowledgement level `none` fails. */
+  readonly onLostAppend: (error: unknown) => void;
   readonly largeMessages: LargeMessages;
   readonly tails: StreamTails;
   readonly clock: Clock;

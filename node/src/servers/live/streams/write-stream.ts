@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Creates, appends to, closes and deletes streams.
 import type { IncomingMessage } from 'node:http';
+import { ackHeader, ackLevelOf, invalidAck } from '@shortlink/common/ack-level.ts';
+import type { AckLevel } from '@shortlink/common/ack-level.ts';
 import { isJson } from '@shortlink/common/json-type.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { Producer } from '../../../core/statemachine/commands/streams/append-command.ts';
@@ -17,10 +19,23 @@ import type { Headers, StreamAnswer } from './answer.ts';
 import { checkStillAllowed, piecesWhile, readBody } from './body.ts';
 import { messagesOf } from './messages.ts';
 import { headOf } from './read-stream.ts';
-import { closesStream, headerOf, producerOf, settingsOf } from './request-headers.ts';
+import { checkWriteHeaders, closesStream, headerOf, producerOf, settingsOf } from './request-headers.ts';
 import type { StreamRequest, StreamTools } from './tools.ts';
 
-export async function createStream(tools: StreamTools, request: StreamRequest): Promise<StreamAnswer> {
+/** Handles PUT, POST and DELETE. */
+export async function writeStream(tools: StreamTools, request: StreamRequest): Promise<StreamAnswer> {
+  const { method = '', headers } = request.message;
+  checkWriteHeaders(method, headers);
+  const ack = ackLevelOf(headerOf(headers, ackHeader), method === 'POST');
+  // An upload can take longer than the timeout of a service call.
+  const answer = await tools.acks.run(ack, { actor: request.actor, timeoutMs: Infinity }, async (actor) => {
+    if (method === 'POST') return appendToStream(tools, { ...request, actor }, ack);
+    return (method === 'PUT' ? createStream : deleteStream)(tools, { ...request, actor });
+  });
+  return ack === undefined ? answer : { ...answer, headers: { ...answer.headers, [ackHeader]: String(ack) } };
+}
+
+async function createStream(tools: StreamTools, request: StreamRequest): Promise<StreamAnswer> {
   const { message } = request;
   const { headers } = message;
   if (Object.keys(headers).some((header) => header.startsWith('stream-fork')))
@@ -44,7 +59,11 @@ export async function createStream(tools: StreamTools, request: StreamRequest): 
   };
 }
 
-export async function appendToStream(tools: StreamTools, request: StreamRequest): Promise<StreamAnswer> {
+async function appendToStream(
+  tools: StreamTools,
+  request: StreamRequest,
+  ack: AckLevel | undefined,
+): Promise<StreamAnswer> {
   const { message } = request;
   const { headers } = message;
   const closes = closesStream(headers);
@@ -63,7 +82,9 @@ export async function appendToStream(tools: StreamTools, request: StreamRequest)
       'the body contains no messages; to close the stream without one, send an empty body with Stream-Closed: true',
     );
   const order = headerOf(headers, 'stream-seq');
-  const result = await append(tools, request, { contentType, closes, order, producer }, content);
+  const asked = { contentType, closes, order, producer };
+  if (ack === 'none') return appendInBackground(tools, request, asked, content);
+  const result = await append(tools, request, asked, content);
   if (refusalOf(result) !== undefined) throw refusedWith(result, producer);
   return {
     status: producer !== undefined && result.verdict === 'done' && isMessage ? 200 : 204,
@@ -83,7 +104,7 @@ async function checkExpiryUnchanged(tools: StreamTools, { name, message }: Strea
     );
 }
 
-export async function deleteStream(
+async function deleteStream(
   { streams, timeoutMs }: StreamTools,
   { name, actor, message }: StreamRequest,
 ): Promise<StreamAnswer> {
@@ -132,6 +153,20 @@ async function append(
   checkStillAllowed(isAllowed);
   const { messages, isJson: areJson } = content;
   return streams.append(name, { ...asked, messages, isJson: areJson }, options);
+}
+
+function appendInBackground(
+  { acks, timeoutMs, onLostAppend: onLost }: StreamTools,
+  { name, actor, isAllowed, message: { headers } }: StreamRequest,
+  asked: Omit<Append, 'messages'>,
+  content: Content,
+): StreamAnswer {
+  if (content.pieces !== undefined)
+    throw invalidAck(`cannot be none for a message of more than ${limits.streamMessageMaxBytes} bytes`);
+  checkStillAllowed(isAllowed);
+  const options = { timeoutMs, actor, onLost, idempotencyKey: headerOf(headers, 'idempotency-key') };
+  acks.appendInBackground(name, { ...asked, messages: content.messages, isJson: content.isJson }, options);
+  return { status: 202, headers: {} };
 }
 
 /** Maps a rejected write to the status and headers that the protocol specifies. */

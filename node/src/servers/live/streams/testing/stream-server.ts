@@ -6,6 +6,7 @@ import type { AddressInfo } from 'node:net';
 import type { Permission } from '@shortlink/api/permissions.ts';
 import { systemTimers } from '../../../../adapters/system/system-timers.ts';
 import type { Clock, Timers } from '../../../../ports/clock.ts';
+import { Acks } from '../../../../services/acks/acks.ts';
 import { newLargeMessages } from '../../../../services/streams/large/large-messages.ts';
 import { StreamTails } from '../../../../services/streams/stream-tails.ts';
 import type { StreamService } from '../../../../services/streams/streams.ts';
@@ -26,6 +27,8 @@ export interface StreamFixture extends AsyncDisposable {
   readonly ask: (method: string, name: string, init?: Ask) => Promise<Response>;
   /** The permissions that requests have required so far. */
   readonly demanded: Permission[];
+  /** The errors of appends that were not acknowledged. */
+  readonly lostAppends: unknown[];
   /** Revokes all permissions. */
   readonly forbid: () => void;
 }
@@ -48,7 +51,9 @@ export async function serveStreams(
   const newSha256 = () => createHash('sha256');
   const largeMessages = newLargeMessages({ ...tools, newSha256, maxMessageBytes }, streams);
   const tails = new StreamTails({ ...tools, streams, feeds: new ShardFeeds(tools) });
-  const route = newStreamRoute({ ...tools, ...limits, streams, largeMessages, tails, timeoutMs: 1000 });
+  const lostAppends: unknown[] = [];
+  const acks = { acks: new Acks(tools, streams), onLostAppend: (error: unknown) => void lostAppends.push(error) };
+  const route = newStreamRoute({ ...tools, ...limits, ...acks, streams, largeMessages, tails, timeoutMs: 1000 });
   const demanded: Permission[] = [];
   let isAllowed = true;
   const server = createServer((message, response) => {
@@ -74,6 +79,7 @@ export async function serveStreams(
     route,
     url,
     demanded,
+    lostAppends,
     ask: async (method, name, init) => fetch(`${url}/${name}`, { method, ...init }),
     forbid: () => void (isAllowed = false),
     [Symbol.asyncDispose]: async () => {

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+// Implements acknowledgement levels on top of ordinary quorum writes. For `all` or a number, the request runs as usual and
+// records the shards that it writes to. Then each replica of those shards is asked for an empty linearizable read, which
+// it can serve only after applying everything that was committed before. This needs no log index, so it also holds for a
+// retry that returns a stored result. With `none`, an append runs in the background.
+import { invalidAck } from '@shortlink/common/ack-level.ts';
+import type { AckLevel } from '@shortlink/common/ack-level.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import type { ShardId } from '@shortlink/common/ids.ts';
+import type { ClusterMap, ShardInfo } from '../../core/cluster/cluster-map.ts';
+import type { CallOptions } from '../../ports/shards.ts';
+import type { Caller, MutationOptions, ServiceDependencies } from '../shared/dependencies.ts';
+import { currentMap } from '../shared/find-shard.ts';
+import { asServiceError } from '../shared/result-errors.ts';
+import { timeLeft } from '../shared/time-left.ts';
+import { written } from '../streams/stream-errors.ts';
+import { appendCommand } from '../streams/streams.ts';
+import type { Append, StreamService } from '../streams/streams.ts';
+
+/** Shorter than the time after which clients fail over, so that they learn that the write was committed. */
+const waitMaxMs = 3000;
+const queueMaxBytes = 16 * 1024 * 1024;
+/** Counted for each queued append, besides its messages. */
+const appendOverheadBytes = 2048;
+
+interface AckRequest extends CallOptions {
+  readonly actor: Caller;
+}
+
+export interface BackgroundAppend extends MutationOptions {
+  /** Called if the append is rejected or its outcome is unknown. */
+  readonly onLost: (error: unknown) => void;
+}
+
+export class Acks {
+  readonly #dependencies: ServiceDependencies;
+  readonly #streams: StreamService;
+  #queuedBytes = 0;
+
+  constructor(dependencies: ServiceDependencies, streams: StreamService) {
+    this.#dependencies = dependencies;
+    this.#streams = streams;
+  }
+
+  /**
+   * Calls `write` at once, which must pass its actor to the services, and resolves when the level is met.
+   * @throws ServiceError timeout with `isCommitted` if too few replicas have applied the write
+   */
+  async run<T>(level: AckLevel | undefined, request: AckRequest, write: (actor: Caller) => Promise<T>): Promise<T> {
+    if (level === undefined || level === 'quorum' || level === 'none') return write(request.actor);
+    const { shards, clock } = this.#dependencies;
+    const { shardReplicas } = currentMap(shards).policy;
+    if (level !== 'all' && level > shardReplicas)
+      throw invalidAck(`is ${level}, but a shard has at most ${shardReplicas} replicas`);
+    const left = timeLeft(clock, { timeoutMs: request.timeoutMs });
+    const writtenShards = new Set<ShardId>();
+    const result = await write({ ...request.actor, writtenShards });
+    const timeoutMs = Math.min(waitMaxMs, left().timeoutMs);
+    const map = currentMap(shards);
+    await Promise.all(shardsWith(map, writtenShards).map(async (shard) => this.#applied(shard, level, timeoutMs)));
+    return result;
+  }
+
+  /** Validates an append and starts it without waiting for the result. @throws ServiceError invalid or overloaded */
+  appendInBackground(name: string, append: Append, { onLost, ...options }: BackgroundAppend): void {
+    const { expected, order, fence, producer, closes = false, onlyCreates = false } = append;
+    if (closes || onlyCreates || [expected, order, fence, producer].some((condition) => condition !== undefined))
+      throw invalidAck('cannot be none for an append that has a condition or a producer, or closes the stream');
+    const bytes = appendCommand(this.#dependencies, name, append).messages.length + appendOverheadBytes;
+    if (this.#queuedBytes + bytes > queueMaxBytes)
+      throw new ServiceError('overloaded', 'too many unacknowledged appends are in progress; retry with backoff');
+    this.#queuedBytes += bytes;
+    void this.#streams
+      .append(name, append, options)
+      .then(written)
+      .catch(onLost)
+      .finally(() => (this.#queuedBytes -= bytes));
+  }
+
+  async #applied({ id, replicas }: ShardInfo, level: 'all' | number, timeoutMs: number): Promise<void> {
+    const { shards } = this.#dependencies;
+    const needed = level === 'all' ? replicas.length : level;
+    const pending = new Set(replicas.map(({ nodeId }) => nodeId));
+    const { promise: isMet, resolve } = Promise.withResolvers<boolean>();
+    const reads = replicas.map(async ({ nodeId }) => {
+      await shards.read(id, [], { consistency: 'linearizable', node: nodeId, timeoutMs }).then(() => {
+        pending.delete(nodeId);
+        if (replicas.length - pending.size >= needed) resolve(true);
+      }, asServiceError);
+    });
+    if (await Promise.race([isMet, Promise.all(reads).then(() => false)])) return;
+    const names = currentMap(shards).nodes.flatMap((node) => (pending.has(node.id) ? [node.name] : []));
+    const missing = names.length === 0 ? '' : ` (no confirmation from ${names.join(', ')})`;
+    throw new ServiceError(
+      'timeout',
+      `the write is committed, but only ${replicas.length - pending.size} of the ${needed} required replicas confirmed it in time${missing}; retry with the same idempotency key to wait again`,
+      { isCommitted: true },
+    );
+  }
+}
+
+/** A shard that has left the map was split or merged, so its rows may be in any other one. */
+function shardsWith({ shards }: ClusterMap, ids: ReadonlySet<ShardId>): readonly ShardInfo[] {
+  const found = shards.filter(({ id }) => ids.has(id));
+  return found.length === ids.size ? found : shards;
+}
