@@ -12,6 +12,7 @@ export const tags = {
   changes: 'Transactions over a link, a key and streams.',
   streams: 'Streams and their messages. Use the live listener to subscribe to them.',
   series: 'Counters and time series.',
+  topics: 'Partitioned streams and their consumer groups.',
   access: 'API keys and browser sessions.',
   tokens: 'Short-lived signed tokens.',
   cluster: 'Nodes, shards and replicas.',

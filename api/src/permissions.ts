@@ -9,7 +9,7 @@ export interface Permission {
   /** `read` includes `watch`, and `write` includes `append`. */
   readonly action: 'append' | 'read' | 'watch' | 'write';
   /** `range` can be required but not granted. It means the keys from `value` up to, but excluding, `end`. */
-  readonly item: 'code' | 'creatorId' | 'key' | 'links' | 'owner' | 'prefix' | 'range' | 'series' | 'stream';
+  readonly item: 'code' | 'creatorId' | 'group' | 'key' | 'links' | 'owner' | 'prefix' | 'range' | 'series' | 'stream';
   /** Keys are encoded by `keyText`. */
   readonly value: string;
   /** Undefined: the range has no upper bound. */
@@ -22,6 +22,18 @@ export function read(item: Permission['item'], value: string): Permission {
 
 export function write(item: Permission['item'], value: string): Permission {
   return { action: 'write', item, value };
+}
+
+/** A topic needs the permission on all its partitions. */
+export function topicPermission(action: Permission['action'], { topic }: { readonly topic: string }): Permission {
+  return { action, item: 'stream', value: `${topic}.*` };
+}
+
+export function groupPermission(
+  action: 'read' | 'write',
+  { topic, group }: { readonly topic: string; readonly group: string },
+): Permission {
+  return { action, item: 'group', value: `${topic}.${group}` };
 }
 
 /** Encodes a key with one character per byte, so that string comparison matches byte order. */

@@ -6,11 +6,13 @@ export interface Methods {
   /** Create a link. */
   readonly createLink: (input: {
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
+    readonly ack?: HeaderOptions['ack'];
     readonly body: Loose<NewLink>;
   }, options?: CallOptions) => Promise<Link>;
   /** Create up to 1,000 links. Each link succeeds or fails independently. A missing, unknown or wrongly typed field fails the whole request. */
   readonly createLinks: (input: {
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
+    readonly ack?: HeaderOptions['ack'];
     readonly body: Loose<NewLinks>;
   }, options?: CallOptions) => Promise<BatchResults>;
   /** List the links of a creator. */
@@ -35,6 +37,7 @@ export interface Methods {
     readonly code: string;
     readonly ifRevision?: HeaderOptions['ifRevision'];
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
+    readonly ack?: HeaderOptions['ack'];
     readonly body: Loose<LinkChanges>;
   }, options?: CallOptions) => Promise<Link>;
   /** Delete a link. The link can be restored from the trash. Its code is not reused unless the cluster policy allows it. */
@@ -43,6 +46,7 @@ export interface Methods {
     readonly code: string;
     readonly ifRevision?: HeaderOptions['ifRevision'];
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
+    readonly ack?: HeaderOptions['ack'];
   }, options?: CallOptions) => Promise<void>;
   /** List the versions of a link. Also works for a deleted or expired link, until its history expires. */
   readonly linkHistory: (input: {
@@ -54,6 +58,7 @@ export interface Methods {
   readonly restoreLink: (input: {
     readonly ifRevision?: HeaderOptions['ifRevision'];
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
+    readonly ack?: HeaderOptions['ack'];
     readonly body: Loose<LinkRestore>;
   }, options?: CallOptions) => Promise<Link>;
   /** List deleted and expired links. */
@@ -113,6 +118,7 @@ export interface Methods {
     readonly ifRevision?: HeaderOptions['ifRevision'];
     readonly ifAbsent?: HeaderOptions['ifAbsent'];
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
+    readonly ack?: HeaderOptions['ack'];
     readonly body: Loose<NewValue>;
   }, options?: CallOptions) => Promise<KeyWritten>;
   /** Delete a key. */
@@ -121,10 +127,12 @@ export interface Methods {
     readonly key: string;
     readonly ifRevision?: HeaderOptions['ifRevision'];
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
+    readonly ack?: HeaderOptions['ack'];
   }, options?: CallOptions) => Promise<KeyWritten>;
   /** Run a transaction. Applies all parts in order, or none; an error names the rejected part. All parts must share a routing key, as the link hello, the key hello and streams with {hello} in their names do. */
   readonly change: (input: {
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
+    readonly ack?: HeaderOptions['ack'];
     readonly body: Loose<Changes>;
   }, options?: CallOptions) => Promise<Changed>;
   /** List stream names. */
@@ -146,6 +154,7 @@ export interface Methods {
     /** The stream name. Slashes may be written as /, but must be %2F before a segment named "messages". */
     readonly stream: string;
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
+    readonly ack?: HeaderOptions['ack'];
     readonly body: Loose<Kept>;
   }, options?: CallOptions) => Promise<StreamTrimmed>;
   /** Delete a stream. A later stream with the same name continues with higher message numbers. */
@@ -153,6 +162,7 @@ export interface Methods {
     /** The stream name. Slashes may be written as /, but must be %2F before a segment named "messages". */
     readonly stream: string;
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
+    readonly ack?: HeaderOptions['ack'];
   }, options?: CallOptions) => Promise<void>;
   /** List messages. */
   readonly listMessages: (input: {
@@ -179,6 +189,7 @@ export interface Methods {
     /** The first message to keep. */
     readonly before: number;
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
+    readonly ack?: HeaderOptions['ack'];
   }, options?: CallOptions) => Promise<StreamTrimmed>;
   /** Delete a message. Its number is never reused. */
   readonly deleteMessage: (input: {
@@ -187,6 +198,7 @@ export interface Methods {
     /** The message number. */
     readonly number: number;
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
+    readonly ack?: HeaderOptions['ack'];
   }, options?: CallOptions) => Promise<void>;
   /** Add to the sums of a series. The first addition creates the series. Without an idempotency key, the node buffers the addition even if it has no quorum, and repeating the request adds again. With a key, the addition is committed directly and can be retried safely. */
   readonly addToSeries: (input: {
@@ -215,6 +227,91 @@ export interface Methods {
     /** How long a bucket is retained after its end; 0 means no limit. */
     readonly keepSeconds: number;
   }>;
+  /** List topics. */
+  readonly listTopics: (input?: {
+    /** The cursor returned with the previous page. */
+    readonly cursor?: string | undefined;
+  }, options?: CallOptions) => Promise<TopicPage>;
+  /** Create a topic. Succeeds if the topic already exists with the same settings, which cannot be changed. */
+  readonly createTopic: (input: {
+    /** The topic name. Its partitions are the streams TOPIC.0, TOPIC.1 and so on. */
+    readonly topic: string;
+    readonly ack?: HeaderOptions['ack'];
+    readonly body: Loose<NewTopic>;
+  }, options?: CallOptions) => Promise<Topic>;
+  /** Get a topic and the names of its consumer groups. */
+  readonly getTopic: (input: {
+    /** The topic name. Its partitions are the streams TOPIC.0, TOPIC.1 and so on. */
+    readonly topic: string;
+  }, options?: CallOptions) => Promise<Topic>;
+  /** Delete a topic with its messages and consumer groups. */
+  readonly deleteTopic: (input: {
+    /** The topic name. Its partitions are the streams TOPIC.0, TOPIC.1 and so on. */
+    readonly topic: string;
+    readonly ack?: HeaderOptions['ack'];
+  }, options?: CallOptions) => Promise<void>;
+  /** Append messages to one partition of a topic. */
+  readonly appendToTopic: (input: {
+    /** The topic name. Its partitions are the streams TOPIC.0, TOPIC.1 and so on. */
+    readonly topic: string;
+    readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
+    readonly ack?: HeaderOptions['ack'];
+    readonly body: Loose<TopicMessages>;
+  }, options?: CallOptions) => Promise<TopicAppended>;
+  /** Get the members, offsets and lag of a consumer group. */
+  readonly getGroup: (input: {
+    /** The topic name. Its partitions are the streams TOPIC.0, TOPIC.1 and so on. */
+    readonly topic: string;
+    /** The name of the consumer group. */
+    readonly group: string;
+  }, options?: CallOptions) => Promise<ConsumerGroup>;
+  /** Delete a consumer group that has no members. */
+  readonly deleteGroup: (input: {
+    /** The topic name. Its partitions are the streams TOPIC.0, TOPIC.1 and so on. */
+    readonly topic: string;
+    /** The name of the consumer group. */
+    readonly group: string;
+    readonly ack?: HeaderOptions['ack'];
+  }, options?: CallOptions) => Promise<void>;
+  /** Reset the offsets of a consumer group. Running members resume at the new offsets. Creates the group if it does not exist. */
+  readonly resetOffsets: (input: {
+    /** The topic name. Its partitions are the streams TOPIC.0, TOPIC.1 and so on. */
+    readonly topic: string;
+    /** The name of the consumer group. */
+    readonly group: string;
+    readonly ack?: HeaderOptions['ack'];
+    readonly body: Loose<OffsetReset>;
+  }, options?: CallOptions) => Promise<ConsumerGroup>;
+  /** Commit the offset of a partition. Rejected if the partition has been reassigned or reset. A commit never moves an offset back. */
+  readonly commitOffset: (input: {
+    /** The topic name. Its partitions are the streams TOPIC.0, TOPIC.1 and so on. */
+    readonly topic: string;
+    /** The name of the consumer group. */
+    readonly group: string;
+    readonly ack?: HeaderOptions['ack'];
+    readonly body: Loose<OffsetCommit>;
+  }, options?: CallOptions) => Promise<void>;
+  /** Join a consumer group, or renew the lease of a member. Send it three times per lease. Creates the group if it does not exist. */
+  readonly heartbeat: (input: {
+    /** The topic name. Its partitions are the streams TOPIC.0, TOPIC.1 and so on. */
+    readonly topic: string;
+    /** The name of the consumer group. */
+    readonly group: string;
+    /** An ID that no other running member of the group uses. */
+    readonly member: string;
+    readonly ack?: HeaderOptions['ack'];
+    readonly body: Loose<Heartbeat>;
+  }, options?: CallOptions) => Promise<Assignments>;
+  /** Remove a member and release its partitions. */
+  readonly leaveGroup: (input: {
+    /** The topic name. Its partitions are the streams TOPIC.0, TOPIC.1 and so on. */
+    readonly topic: string;
+    /** The name of the consumer group. */
+    readonly group: string;
+    /** An ID that no other running member of the group uses. */
+    readonly member: string;
+    readonly ack?: HeaderOptions['ack'];
+  }, options?: CallOptions) => Promise<void>;
   /** Issue a signed token. Signed tokens are meant for browsers. Every node accepts them, and none stores them. */
   readonly issueToken: (input: {
     readonly body: Loose<NewToken>;
@@ -374,6 +471,23 @@ export interface ApiKeyChanges {
 export interface ApiKeyPage {
   readonly apiKeys: ReadonlyArray<ApiKey>;
   readonly nextCursor?: string;
+}
+
+export interface Assignment {
+  /** The partition number, from 0. */
+  readonly partition: number;
+  /** The stream that stores the partition. */
+  readonly stream: string;
+  /** Identifies one assignment of the partition. */
+  readonly epoch: number;
+  /** The number of the next message to deliver. */
+  readonly offset: number;
+  /** If true, commit the processed messages and omit the partition from the next heartbeat. */
+  readonly isRevoked: boolean;
+}
+
+export interface Assignments {
+  readonly assignments: ReadonlyArray<Assignment>;
 }
 
 export interface Backup {
@@ -609,6 +723,27 @@ export interface CollectedObject {
   readonly waitsFor: "age" | "manifest" | null;
 }
 
+export interface ConsumerGroup {
+  readonly topic: string;
+  readonly group: string;
+  /** The members with an unexpired lease. */
+  readonly members: ReadonlyArray<string>;
+  /** The number of retained messages from the offset on. */
+  readonly lag: number;
+  readonly partitions: ReadonlyArray<{
+    /** The partition number, from 0. */
+    readonly partition: number;
+    /** The stream that stores the partition. */
+    readonly stream: string;
+    readonly member?: string;
+    /** The number of the next message to deliver. */
+    readonly offset: number;
+    readonly nextNumber: number;
+    /** The number of retained messages from the offset on. */
+    readonly lag: number;
+  }>;
+}
+
 export interface CreatedApiKey {
   readonly id: string;
   readonly name: string;
@@ -666,6 +801,17 @@ export interface GenerationWait {
   readonly step: "votes" | "export" | "readback" | "placement" | "holders" | "older" | "retire";
   /** How many are outstanding. */
   readonly missing: number;
+}
+
+export interface Heartbeat {
+  /** The assignments that the member is consuming. */
+  readonly held?: ReadonlyArray<{
+    /** The partition number, from 0. */
+    readonly partition: number;
+    /** Identifies one assignment of the partition. */
+    readonly epoch: number;
+  }>;
+  readonly leaseMs?: number;
 }
 
 export interface HoldOrder {
@@ -879,6 +1025,12 @@ export interface NewToken {
   readonly cookie?: boolean;
 }
 
+export interface NewTopic {
+  readonly partitions: number;
+  /** Defaults to application/json. */
+  readonly contentType?: string;
+}
+
 export interface NewValue {
   readonly value?: string;
   /** Replaces the text field for bytes that are not valid UTF-8. */
@@ -904,6 +1056,21 @@ export interface Node {
   };
 }
 
+export interface OffsetCommit {
+  /** The partition number, from 0. */
+  readonly partition: number;
+  /** Identifies one assignment of the partition. */
+  readonly epoch: number;
+  /** The number of the next message to deliver. */
+  readonly offset: number;
+}
+
+export interface OffsetReset {
+  readonly to: "earliest" | "latest" | number;
+  /** Omit it to reset all partitions. */
+  readonly partition?: number;
+}
+
 export interface OperatorEpoch {
   readonly operatorEpoch: number;
 }
@@ -918,6 +1085,8 @@ export interface Problem {
   readonly field?: string;
   /** Whether the same request may succeed later. */
   readonly retryable: boolean;
+  /** Present if the write is committed, but did not reach its acknowledgement level in time. */
+  readonly committed?: true;
 }
 
 export interface RaiseLevel {
@@ -1167,6 +1336,34 @@ export interface Token {
   readonly ttlSeconds: number;
   /** Grants that probably do not match what was intended. */
   readonly warnings?: ReadonlyArray<string>;
+}
+
+export interface Topic {
+  readonly name: string;
+  readonly partitions: number;
+  readonly contentType: string;
+  readonly groups: ReadonlyArray<string>;
+}
+
+export interface TopicAppended {
+  /** The partition number, from 0. */
+  readonly partition: number;
+  readonly firstNumber: number;
+  readonly nextNumber: number;
+}
+
+export interface TopicMessages {
+  /** Messages with the same key go to the same partition, in order. */
+  readonly key?: string;
+  /** JSON values, or strings if contentType is not JSON. */
+  readonly messages: ReadonlyArray<unknown>;
+  /** The content type of the topic. Defaults to application/json. */
+  readonly contentType?: string;
+}
+
+export interface TopicPage {
+  readonly topics: ReadonlyArray<Topic>;
+  readonly nextCursor?: string;
 }
 
 export interface Transfer {

@@ -9,6 +9,7 @@ import { Links } from './links.ts';
 import { Producer } from './producer.ts';
 import { Stream } from './stream.ts';
 import type { NewToken, SignedToken } from './tokens.ts';
+import { Topic } from './topic.ts';
 import { Transport } from './transport.ts';
 import type { ConnectOptions } from './transport.ts';
 import { watch } from './watch.ts';
@@ -18,6 +19,8 @@ export { ShortlinkError } from './errors.ts';
 export type { AckOption, Api };
 export type { Append, Changed, Numbers, Part, Written } from './changes.ts';
 export type { IfRevision, Link, LinkChanges, Links, NewLink } from './links.ts';
+export type { ConsumeOptions } from './consumer.ts';
+export type { PartitionMessages, Topic, TopicAppendOptions } from './topic.ts';
 export type { Key, Keys } from './keys.ts';
 export type { AppendOptions, Kept, Stream } from './stream.ts';
 export type { FollowOptions, Gone, Message, Messages, ReadOptions } from './stream-pages.ts';
@@ -40,6 +43,8 @@ export interface Shortlink {
   watch(options: WatchOptions): AsyncGenerator<Changes>;
   /** Returns a handle for a JSON stream. The first append creates the stream. */
   stream<T>(name: string): Stream<T>;
+  /** Returns a handle for a partitioned JSON stream with consumer groups. */
+  topic<T>(name: string): Topic<T>;
   /** Issues a short-lived signed token, typically for a browser. */
   issueToken(request: NewToken): Promise<SignedToken>;
   /** Revokes a signed token and closes its subscriptions. Allowed for its issuer, an admin or the token itself. */
@@ -59,6 +64,7 @@ export function connect(options: ConnectOptions): Shortlink {
     // A watch fails over independently of other calls.
     watch: (watched) => watch(new Transport(options, transport.turn), watched),
     stream: <T>(name: string) => new Stream<T>(transport, producer, name),
+    topic: <T>(name: string) => new Topic<T>(transport, name),
     issueToken: async (request) => (await api.issueToken({ body: request })) as SignedToken,
     denyToken: async (id) => api.denyToken({ id }),
   };

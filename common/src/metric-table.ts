@@ -3,10 +3,10 @@
 /**
  * The values that a label may have: a list where the values are known, or what limits their number. That is the cluster for `shard`
  * and `node`, Kubernetes for `cluster` (names and namespaces of clusters), and the program with its configuration for `fixed`
- * (names of controllers, the host of the API server, HTTP status codes).
+ * (names of controllers, the host of the API server, HTTP status codes). With `capped`, the code that reports the metric limits them.
  * Free text is not possible: a label with a code or a URL would create one time series for each link.
  */
-export type LabelValues = readonly string[] | 'shard' | 'node' | 'cluster' | 'fixed';
+export type LabelValues = readonly string[] | 'shard' | 'node' | 'cluster' | 'fixed' | 'capped';
 
 interface MetricBase {
   readonly help: string;

@@ -14,13 +14,13 @@ import { loadConsoleBundle } from './servers/console/console-bundle.ts';
 import { ConsoleSite, shortUrlBase } from './servers/console/console-site.ts';
 import { checkFree } from './servers/shared/listen.ts';
 import type { CountBuffer } from './services/counters/count-buffer.ts';
-import type { StreamJanitor } from './services/streams/maintenance/stream-janitor.ts';
 import type { LocalMetrics } from './telemetry/local-metrics.ts';
 import type { MetricsHub } from './telemetry/metrics-hub.ts';
 import type { ChunkThreads } from './threads/chunk-threads.ts';
 import type { ClientAccess } from './threads/client-access.ts';
 import { newConnectionPool } from './threads/connection-budget.ts';
 import type { EngineWorker } from './threads/engine-worker.ts';
+import { groupMetrics } from './threads/group-metrics.ts';
 import { ListenerWorker } from './threads/listener-worker.ts';
 import type { EngineShares } from './threads/messages.ts';
 import { serveSearch } from './threads/search-channel.ts';
@@ -45,6 +45,10 @@ export interface ListenerDependencies {
   readonly onError: (error: unknown) => void;
 }
 
+interface BackgroundJob {
+  stop(): void;
+}
+
 /** The listeners of clients: the HTTP API and the gRPC API on the main thread, redirects and watches on threads of their own. */
 export class ClientListeners {
   /** Additions to series that clients have sent. A graceful shutdown flushes them. */
@@ -52,10 +56,10 @@ export class ClientListeners {
   readonly #config: Config;
   readonly #apis: readonly ListeningApi[];
   readonly #startWorkers: () => readonly ListenerWorker[];
-  readonly #startJanitor: () => StreamJanitor;
+  readonly #startJobs: () => readonly BackgroundJob[];
   readonly #search: SearchWorker | undefined;
   #workers: readonly ListenerWorker[] = [];
-  #janitor: StreamJanitor | undefined;
+  #jobs: readonly BackgroundJob[] = [];
   readonly #stopWidening = widenServerWindows('/shortlink.streams.v1.');
 
   constructor(config: Config, dependencies: ListenerDependencies) {
@@ -77,7 +81,10 @@ export class ClientListeners {
     access.attach(services);
     this.#config = config;
     this.#startWorkers = () => startWorkers(config, dependencies);
-    this.#startJanitor = () => services.newStreamJanitor(onError);
+    this.#startJobs = () => [
+      services.newStreamJanitor(onError),
+      services.newLagMonitor({ onGroups: groupMetrics(metrics), onError }),
+    ];
     this.#apis = newApiServers(config, access, {
       ...services,
       authenticator: access.authenticator,
@@ -105,12 +112,12 @@ export class ClientListeners {
     this.#workers = this.#startWorkers();
     for (const { server, address } of this.#apis) await server.listen(address);
     await Promise.all(this.#workers.map(async (worker) => worker.started()));
-    this.#janitor = this.#startJanitor();
+    this.#jobs = this.#startJobs();
   }
 
   /** Closes the ports once clients have stopped connecting, and resolves when every request is answered. */
   async drain(): Promise<void> {
-    this.#janitor?.stop();
+    for (const job of this.#jobs) job.stop();
     const { lameDuckMs } = this.#config.shutdown;
     const workers = this.#workers.map(async (worker) => worker.drain());
     await Promise.all([...this.#apis.map(async ({ server }) => server.drain(lameDuckMs)), ...workers]);
@@ -119,7 +126,7 @@ export class ClientListeners {
   /** Cuts off the connections that are still open. */
   async close(): Promise<void> {
     this.#stopWidening();
-    this.#janitor?.stop();
+    for (const job of this.#jobs) job.stop();
     const workers = this.#workers.map(async (worker) => worker.stop());
     await Promise.all([...this.#apis.map(async ({ server }) => server.close()), ...workers]);
     await this.#search?.stop();

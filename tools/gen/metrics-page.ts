@@ -47,6 +47,7 @@ const openLabels = {
   node: 'a node',
   cluster: 'identifies the cluster',
   fixed: 'set by the build or configuration',
+  capped: 'a limited number of names',
 } as const;
 
 function labelText([name, values]: readonly [string, LabelValues]): string {

@@ -13,6 +13,7 @@ import { searchOperations } from './search.ts';
 import { seriesOperations } from './series.ts';
 import { streamOperations } from './streams.ts';
 import { tokenOperations } from './tokens.ts';
+import { topicOperations } from './topics.ts';
 
 /** Every operation of the HTTP API, by operation ID. */
 export const operations = {
@@ -23,6 +24,7 @@ export const operations = {
   ...changeOperations,
   ...streamOperations,
   ...seriesOperations,
+  ...topicOperations,
   ...tokenOperations,
   ...apiKeyOperations,
   ...sessionOperations,

@@ -15,6 +15,7 @@ import { clusterRebuildVolumeCommand } from './commands/cluster-rebuild-volume.t
 import { clusterRebuildCommand } from './commands/cluster-rebuild.ts';
 import { infoCommand, pingCommand, transferCommand } from './commands/cluster.ts';
 import { devCommand } from './commands/dev.ts';
+import { groupConsume, groupDelete, groupReset, groupShow } from './commands/group.ts';
 import { deleteCommand, getCommand, scanCommand, setCommand } from './commands/kv.ts';
 import { levelCommand } from './commands/level.ts';
 import { linkHistory, linkRestore, linkTrash } from './commands/link-history.ts';
@@ -30,6 +31,7 @@ import { shardUploadCommand } from './commands/shard-upload.ts';
 import { streamFollow } from './commands/stream-follow.ts';
 import { streamRead } from './commands/stream-read.ts';
 import { streamAppend, streamConfigure, streamDelete, streamGet, streamList, streamTrim } from './commands/stream.ts';
+import { topicAppend, topicCreate, topicDelete, topicList } from './commands/topic.ts';
 import { watchCommand } from './commands/watch.ts';
 
 const main = fileURLToPath(new URL('./main.ts', import.meta.url));
@@ -67,6 +69,14 @@ export const shortlink: Program = {
     seriesAdd,
     seriesGet,
     seriesConfigure,
+    topicCreate,
+    topicList,
+    topicAppend,
+    topicDelete,
+    groupConsume,
+    groupShow,
+    groupReset,
+    groupDelete,
     apiKeyCreate,
     apiKeyList,
     apiKeyExpire,

@@ -64,6 +64,18 @@ export const requestMetrics = {
     labels: { operation: ['read', 'append', 'manage'], outcome: ['ok', 'clientError', 'serverError'] },
     help: 'Completed stream requests on the live port. The operation manage covers creation and deletion.',
   },
+  shortlink_node_consumer_group_lag_messages: {
+    type: 'gauge',
+    merge: 'max',
+    labels: { topic: 'capped', group: 'capped' },
+    help: 'Messages that a consumer group has not committed. The meta group leader reports the first 500 groups every 15 seconds.',
+  },
+  shortlink_node_consumer_group_members: {
+    type: 'gauge',
+    merge: 'max',
+    labels: { topic: 'capped', group: 'capped' },
+    help: 'Members of a consumer group with an unexpired lease. Reported together with the lag.',
+  },
   shortlink_node_unacknowledged_appends_failed_total: {
     type: 'counter',
     help: 'Appends with the acknowledgement level none that were accepted, and then rejected or timed out.',

@@ -36,16 +36,17 @@ root.run(async () => {
   const access = openClientAccess(config, logger);
   parts.defer(() => access.stop());
   const services = newServices(config, shares, { engine, coldTier, maintenance: undefined }, metrics);
-  const { watches, streams, acks, largeMessages, streamTails: tails } = services;
   access.attach(services);
   const onError = (error: unknown): void =>
     logger.error({ err: error }, 'watch or stream request failed with an internal error');
   const random = new SystemRandom();
   const tools = { clock: systemClock, timers: systemTimers, random };
   const tokens = { ...access, origins: config.live.origins, revoker: new TokenRevoker(services.admin, systemClock) };
+  const onLostAppend = countLostAppends(metrics, onError);
+  const streamOptions = { tails: services.streamTails, onLostAppend, timeoutMs: config.request.timeoutMs };
   const routes = [
     watchRoute({
-      watches,
+      watches: services.watches,
       random,
       metrics,
       maxWatches: Math.min(
@@ -58,18 +59,7 @@ root.run(async () => {
     }),
     tokenRoute(tokens),
     signOutRoute(tokens, config.request.timeoutMs),
-    meterStreamRoute(
-      newStreamRoute({
-        ...tools,
-        streams,
-        acks,
-        onLostAppend: countLostAppends(metrics, onError),
-        largeMessages,
-        tails,
-        timeoutMs: config.request.timeoutMs,
-      }),
-      metrics,
-    ),
+    meterStreamRoute(newStreamRoute({ ...tools, ...services, ...streamOptions }), metrics),
   ];
   root.reportMetrics(reportIntervalMs);
   const onRefused = (refused: number): void => {

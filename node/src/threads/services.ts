@@ -41,6 +41,10 @@ import { StreamJanitor } from '../services/streams/maintenance/stream-janitor.ts
 import { StreamTails } from '../services/streams/stream-tails.ts';
 import { newStreamService } from '../services/streams/streams.ts';
 import type { StreamService } from '../services/streams/streams.ts';
+import { ConsumerGroups } from '../services/topics/consumer-groups.ts';
+import { LagMonitor } from '../services/topics/lag-monitor.ts';
+import type { LagListener } from '../services/topics/lag-monitor.ts';
+import { Topics } from '../services/topics/topics.ts';
 import { ShardFeeds } from '../services/watch/shard-feeds.ts';
 import { newWatchService } from '../services/watch/watches.ts';
 import type { WatchService } from '../services/watch/watches.ts';
@@ -63,6 +67,10 @@ export interface Services {
   readonly series: SeriesService;
   readonly watches: WatchService;
   readonly streams: StreamService;
+  readonly topics: Topics;
+  readonly groups: ConsumerGroups;
+  /** Starts it: one is enough for a process. */
+  readonly newLagMonitor: (listener: LagListener) => LagMonitor;
   readonly acks: Acks;
   readonly largeMessages: LargeMessages;
   /** Starts it: one is enough for a process. */
@@ -104,6 +112,8 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
   const followed = { ...dependencies, timers: systemTimers };
   const feeds = new ShardFeeds(followed);
   const streams = newStreamService(dependencies);
+  const topics = new Topics(dependencies, streams);
+  const groups = new ConsumerGroups(dependencies, topics, streams);
   const partsTools = {
     ...followed,
     newSha256: () => createHash('sha256'),
@@ -130,6 +140,9 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     series: newSeriesService(dependencies, counts, seriesReader),
     watches: newWatchService(followed, feeds),
     streams,
+    topics,
+    groups,
+    newLagMonitor: (listener) => new LagMonitor({ ...followed, ...listener, topics, groups }),
     acks: new Acks(dependencies, streams),
     largeMessages: newLargeMessages(partsTools, streams),
     newStreamJanitor: (onError) => new StreamJanitor({ ...followed, onError }),

@@ -132,7 +132,7 @@ function problemText(body: JsonRecord | undefined): string | undefined {
   return detail === undefined || detail === title ? `${title}${where}` : `${title}: ${detail}${where}`;
 }
 
-function exitOf(status: number): ExitName {
+export function exitOf(status: number): ExitName {
   if (status === 404 || status === 410) return 'notFound';
   if (status === 409 || status === 412) return 'conflict';
   if (status === 400 || status === 413 || status === 422) return 'usage';

@@ -6,9 +6,9 @@ import { prefixEnd } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { coversPattern, patternProblem, patternWarning } from '../../services/watch/stream-pattern.ts';
 
-const form = /^(append|read|watch|write) (code|creatorId|key|links|owner|prefix|series|stream)=(\S*)$/;
-/** Grants on these items take name patterns, and can be limited to `append`. */
-const patternItems: ReadonlySet<string | undefined> = new Set(['series', 'stream']);
+const form = /^(append|read|watch|write) (code|creatorId|group|key|links|owner|prefix|series|stream)=(\S*)$/;
+/** Grants on these items take name patterns. */
+const patternItems: ReadonlySet<string | undefined> = new Set(['group', 'series', 'stream']);
 const linkItems: ReadonlySet<Permission['item']> = new Set(['code', 'creatorId', 'links', 'owner']);
 
 /** Parses a comma-separated list. Returns undefined if any grant is invalid. */
@@ -20,7 +20,7 @@ export function parseGrants(text: string): readonly Permission[] | undefined {
 /** The value may be percent-encoded. Returns undefined if the grant is invalid. */
 export function parseGrant(text: string): Permission | undefined {
   const [, action, item, encoded] = form.exec(text.trim()) ?? [];
-  if (encoded === undefined || (action === 'append' && !patternItems.has(item))) return undefined;
+  if (encoded === undefined || (action === 'append' && item !== 'series' && item !== 'stream')) return undefined;
   if (action === 'watch' && item === 'series') return undefined;
   if ((item === 'links' && encoded !== 'all') || (item === 'owner' && encoded === '')) return undefined;
   try {

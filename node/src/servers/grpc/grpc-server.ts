@@ -16,6 +16,7 @@ import { ServerReflection as AlphaReflection } from '@shortlink/proto/reflection
 import { ServerReflection } from '@shortlink/proto/reflection.ts';
 import { SeriesService as SeriesContract } from '@shortlink/proto/series.ts';
 import { StreamService as StreamsContract } from '@shortlink/proto/streams.ts';
+import { TopicService } from '@shortlink/proto/topics.ts';
 import { WatchService as WatchContract } from '@shortlink/proto/watch.ts';
 import type { Backups } from '../../ports/backups.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -29,6 +30,8 @@ import type { LinksService } from '../../services/links/links.ts';
 import type { LargeMessages } from '../../services/streams/large/large-messages.ts';
 import type { StreamTails } from '../../services/streams/stream-tails.ts';
 import type { StreamService } from '../../services/streams/streams.ts';
+import type { ConsumerGroups } from '../../services/topics/consumer-groups.ts';
+import type { Topics } from '../../services/topics/topics.ts';
 import type { WatchService } from '../../services/watch/watches.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
@@ -49,6 +52,7 @@ import { addRawService } from './raw-service.ts';
 import { reflectionHandlers } from './reflection-handlers.ts';
 import { seriesHandlers } from './series-handlers.ts';
 import { streamsHandlers } from './streams-handlers.ts';
+import { topicHandlers } from './topic-handlers.ts';
 import { watchHandlers } from './watch-handlers.ts';
 import { writeAhead } from './write-ahead.ts';
 
@@ -59,6 +63,8 @@ export interface GrpcServerOptions {
   readonly series: SeriesService;
   readonly watches: WatchService;
   readonly streams: StreamService;
+  readonly topics: Topics;
+  readonly groups: ConsumerGroups;
   readonly acks: Acks;
   readonly largeMessages: LargeMessages;
   readonly streamTails: StreamTails;
@@ -91,6 +97,7 @@ const contracts = [
   WatchContract,
   StreamsContract,
   SeriesContract,
+  TopicService,
   AdminContract,
 ] as const;
 const scopes: ReadonlyMap<string, Scope | undefined> = new Map<string, Scope | undefined>([
@@ -126,6 +133,7 @@ export class GrpcServer {
     addRawService(this.#grpc, KvContract, kvHandlers(context, kv));
     addRawService(this.#grpc, ChangesContract, changesHandlers(context, changes));
     addRawService(this.#grpc, SeriesContract, seriesHandlers(context, options.series));
+    addRawService(this.#grpc, TopicService, topicHandlers(context, options));
     addRawService(this.#grpc, WatchContract, watchHandlers(context, watches));
     addRawService(
       this.#grpc,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lists the permissions that each gRPC method requires from a token without a scope.
 import type { DescMethod, DescService, MessageShape } from '@bufbuild/protobuf';
-import { keyText, permissionsForNewLink } from '@shortlink/api/permissions.ts';
+import { groupPermission, keyText, permissionsForNewLink, topicPermission } from '@shortlink/api/permissions.ts';
 import type { Permission } from '@shortlink/api/permissions.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import { ChangeService } from '@shortlink/proto/changes.ts';
@@ -15,6 +15,7 @@ import { ServerReflection } from '@shortlink/proto/reflection.ts';
 import { SeriesService } from '@shortlink/proto/series.ts';
 import { StreamService } from '@shortlink/proto/streams.ts';
 import type { AppendRequest } from '@shortlink/proto/streams.ts';
+import { TopicService } from '@shortlink/proto/topics.ts';
 import { WatchService } from '@shortlink/proto/watch.ts';
 import type { AddWatch } from '@shortlink/proto/watch.ts';
 import { decodeMessage } from './raw-service.ts';
@@ -82,6 +83,19 @@ export const methodPermissions: ReadonlyMap<string, (bytes: Uint8Array) => Permi
     add: ({ series }) => [{ action: 'append', item: 'series', value: series }],
     getSeries: ({ series }) => [{ action: 'read', item: 'series', value: series }],
     setRetention: ({ series }) => [{ action: 'write', item: 'series', value: series }],
+  }),
+  ...entriesOf(TopicService, {
+    createTopic: (request) => [topicPermission('write', request)],
+    getTopic: (request) => [topicPermission('read', request)],
+    listTopics: () => [streamPermission('read', '>')],
+    deleteTopic: (request) => [topicPermission('write', request)],
+    append: (request) => [topicPermission('append', request)],
+    heartbeat: (request) => [groupPermission('write', request)],
+    commitOffset: (request) => [groupPermission('write', request)],
+    leaveGroup: (request) => [groupPermission('write', request)],
+    getGroup: (request) => [groupPermission('read', request)],
+    resetOffsets: (request) => [groupPermission('write', request)],
+    deleteGroup: (request) => [groupPermission('write', request)],
   }),
   ...entriesOf(ChangeService, { change: ({ parts }) => parts.flatMap(permissionsForPart) }),
   // Reflection exposes only the public protobuf definitions.

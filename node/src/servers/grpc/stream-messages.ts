@@ -4,6 +4,7 @@ import { create } from '@bufbuild/protobuf';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { GoneSchema, MessageSchema, RetentionSchema, SettingsSchema } from '@shortlink/proto/streams.ts';
 import type { AppendRequest, Message, ReadRequest, Retention, Settings } from '@shortlink/proto/streams.ts';
+import type { NewMessage } from '../../core/statemachine/rows/stream-batch.ts';
 import type { StreamSettings } from '../../core/statemachine/rows/stream-head.ts';
 import type { Retention as StreamRetention } from '../../core/statemachine/rows/stream-retention.ts';
 import type { NumberedMessage } from '../../services/streams/stream-page.ts';
@@ -20,10 +21,7 @@ export function appendOf(request: AppendRequest): Append {
   const { messages, create: settings, expectedNumber, producer, fence, close } = request;
   const expected = numberOf(expectedNumber, 'expected_number');
   return {
-    messages: messages.map(({ value, headers }) => ({
-      value,
-      headers: headers.map(({ name, value: text }) => [name, text] as const),
-    })),
+    messages: messages.map(newMessageOf),
     create: settings && settingsOf(settings),
     expected: expected === 0 ? undefined : expected,
     fence: textOf(fence),
@@ -34,6 +32,10 @@ export function appendOf(request: AppendRequest): Append {
       sequence: numberOf(producer.sequence, 'producer.sequence') ?? 0,
     },
   };
+}
+
+export function newMessageOf({ value, headers }: Message): NewMessage {
+  return { value, headers: headers.map(({ name, value: text }) => [name, text] as const) };
 }
 
 function settingsOf({ contentType, ttlSeconds }: Settings): StreamSettings {

@@ -44,7 +44,7 @@ function changeOf({ type, fields }: Part, path: string, source: string): Change 
       return { type: 'writeKey', key: bytesOf(fields, 'key'), value, ifRevision: fields.ifRevision };
     }
     case 'appendStream':
-      return { type, stream: fields.stream, append: appendOf(fields, path, fieldOf(source, type)) };
+      return { type, stream: fields.stream, append: appendOf(fields, `${path}.`, fieldOf(source, type)) };
     case 'deleteStream':
       return { type: 'changeStream', stream: fields.stream, change: { action: 'delete' } };
     case 'trimStream':
@@ -54,10 +54,10 @@ function changeOf({ type, fields }: Part, path: string, source: string): Change 
   }
 }
 
-function appendOf(fields: AppendFields, path: string, source: string): Append {
+export function appendOf(fields: Omit<AppendFields, 'stream'>, path: string, source: string): Append {
   const { messages = [], create = false, ttlSeconds, close, expectedNumber, fence, producer } = fields;
   const contentType = contentTypeOf(fields.contentType) ?? 'application/json';
-  const checked = messages.map((message, i) => messageText(message, contentType, `${path}.messages[${i}]`));
+  const checked = messages.map((message, i) => messageText(message, contentType, `${path}messages[${i}]`));
   // JSON messages come from the source text, because parsing rounds numbers that JavaScript cannot represent.
   const texts = isJson(contentType) ? itemsOf(fieldOf(source, 'messages')) : checked;
   return {

@@ -13,6 +13,8 @@ import type { LinksService } from '../../services/links/links.ts';
 import type { SearchService } from '../../services/search/search.ts';
 import type { StreamService } from '../../services/streams/streams.ts';
 import { TtlRefresher } from '../../services/streams/ttl-refresher.ts';
+import type { ConsumerGroups } from '../../services/topics/consumer-groups.ts';
+import type { Topics } from '../../services/topics/topics.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
 import type { StoredCredentials } from '../auth/principal-resolver.ts';
 import type { SignedTokens } from '../auth/principals.ts';
@@ -37,6 +39,7 @@ import { seriesHandlers } from './series-handlers.ts';
 import { sessionHandlers } from './session-handlers.ts';
 import { streamHandlers } from './stream-handlers.ts';
 import { tokenHandlers } from './token-handlers.ts';
+import { topicHandlers } from './topic-handlers.ts';
 
 export interface ApiServices extends StoredCredentials {
   readonly authenticator: Authenticator;
@@ -46,6 +49,8 @@ export interface ApiServices extends StoredCredentials {
   readonly changes: ChangeService;
   readonly series: SeriesService;
   readonly streams: StreamService;
+  readonly topics: Topics;
+  readonly groups: ConsumerGroups;
   readonly admin: AdminService;
   readonly chunks: ChunkService;
   readonly maintenance: MaintenanceService;
@@ -66,6 +71,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     ...changeHandlers(services.changes),
     ...streamHandlers(streams, new TtlRefresher(streams, signed.clock)),
     ...seriesHandlers(services.series),
+    ...topicHandlers(services.topics, services.groups),
     ...tokenHandlers(signed, new TokenRevoker(admin, signed.clock)),
     ...apiKeyHandlers(services.apiKeys, services.authenticator),
     ...sessionHandlers(services.sessions, services.authenticator),

@@ -22,6 +22,8 @@ import { StreamTails } from '../../services/streams/stream-tails.ts';
 import { newStreamService } from '../../services/streams/streams.ts';
 import { FakeShards, fakeDependencies } from '../../services/testing/fake-shards.ts';
 import { memorySearch } from '../../services/testing/memory-search.ts';
+import { ConsumerGroups } from '../../services/topics/consumer-groups.ts';
+import { Topics } from '../../services/topics/topics.ts';
 import { ShardFeeds } from '../../services/watch/shard-feeds.ts';
 import { newWatchService } from '../../services/watch/watches.ts';
 import { noMetrics } from '../../telemetry/sink.ts';
@@ -86,6 +88,7 @@ export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkMain
   const streams = newStreamService(dependencies);
   const counts = new CountBuffer({ ...followed, metrics: noMetrics });
   const seriesReader = new SeriesReader(dependencies, counts);
+  const topics = new Topics(dependencies, streams);
   const stored = { apiKeys: new ApiKeys(dependencies), sessions: new Sessions(dependencies) };
   return {
     ...stored,
@@ -107,6 +110,8 @@ export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkMain
     series: newSeriesService(dependencies, counts, seriesReader),
     watches: newWatchService(followed, feeds),
     streams,
+    topics,
+    groups: new ConsumerGroups(dependencies, topics, streams),
     acks: new Acks(dependencies, streams),
     largeMessages: newLargeMessages(
       { ...followed, newSha256: () => createHash('sha256'), maxMessageBytes: 8 * 1024 * 1024 },

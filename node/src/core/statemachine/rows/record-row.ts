@@ -17,6 +17,8 @@ export const recordKinds = {
   seriesBucket: 5,
   countWriter: 6,
   backupState: 10,
+  topic: 14,
+  consumerGroup: 15,
 } as const;
 export type RecordKind = keyof typeof recordKinds;
 

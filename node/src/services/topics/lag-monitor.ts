@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+// Measures the lag of all consumer groups periodically, on the leader of the meta group only.
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { metaShardId } from '@shortlink/common/ids.ts';
+import type { CancelTimer, Timers } from '../../ports/clock.ts';
+import type { Shards } from '../../ports/shards.ts';
+import type { ConsumerGroups, GroupStatus } from './consumer-groups.ts';
+import type { Topics } from './topics.ts';
+
+export interface LagListener {
+  /** Receives an empty list if this node is not responsible, or cannot read the groups. */
+  readonly onGroups: (groups: readonly GroupStatus[]) => void;
+  /** Called with unexpected errors. */
+  readonly onError: (error: unknown) => void;
+}
+
+interface LagMonitorTools extends LagListener {
+  readonly shards: Shards;
+  readonly timers: Timers;
+  readonly topics: Topics;
+  readonly groups: ConsumerGroups;
+}
+
+const everyMs = 15_000;
+/** Bounds the work of a round and the number of time series. */
+const groupsMax = 500;
+const options = { timeoutMs: 5000 } as const;
+
+export class LagMonitor {
+  readonly #tools: LagMonitorTools;
+  #cancel: CancelTimer | undefined;
+
+  constructor(tools: LagMonitorTools) {
+    this.#tools = tools;
+    this.#schedule();
+  }
+
+  stop(): void {
+    this.#cancel?.();
+    this.#cancel = undefined;
+  }
+
+  #schedule(): void {
+    this.#cancel = this.#tools.timers.after(everyMs, () => void this.#round());
+  }
+
+  async #round(): Promise<void> {
+    const { onGroups, onError } = this.#tools;
+    try {
+      onGroups((await this.#isResponsible()) ? await this.#measure() : []);
+    } catch (error) {
+      onGroups([]);
+      if (!(error instanceof ServiceError)) onError(error);
+    }
+    if (this.#cancel !== undefined) this.#schedule();
+  }
+
+  async #isResponsible(): Promise<boolean> {
+    const response = await this.#tools.shards.admin({ type: 'status' }, options);
+    const replicas = response.type === 'status' ? response.status.replicas : [];
+    return replicas.some(({ shard, role }) => shard === metaShardId && role === 'leader');
+  }
+
+  async #measure(): Promise<readonly GroupStatus[]> {
+    const statuses: GroupStatus[] = [];
+    let after: string | undefined;
+    do {
+      const page = await this.#tools.topics.list(after, options);
+      const names = page.topics.flatMap(({ name: topic, groups }) => groups.map((group) => ({ topic, group })));
+      for (const name of names.slice(0, groupsMax - statuses.length))
+        statuses.push(await this.#tools.groups.status(name, options));
+      after = page.next;
+    } while (after !== undefined && statuses.length < groupsMax);
+    return statuses;
+  }
+}

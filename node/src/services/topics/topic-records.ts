@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+// Stores topics, group members and offsets as records. Their IDs begin with the topic's name, so they share a shard.
+import { ServiceError } from '@shortlink/common/errors.ts';
+import type { Revision } from '@shortlink/common/ids.ts';
+import { hasFields, isListOf, isCount, isOptional, isText } from '@shortlink/common/shape.ts';
+import { topicLimits } from '@shortlink/common/topic-limits.ts';
+import type { CallOptions } from '../../ports/shards.ts';
+import { jsonRecords } from '../access/json-records.ts';
+import { newRecordStore } from '../records/records.ts';
+import type { RecordStore, StoredRecord } from '../records/records.ts';
+import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
+
+export interface TopicRecord {
+  readonly partitions: number;
+  readonly contentType: string;
+  readonly groups: readonly string[];
+}
+
+export interface Member {
+  readonly id: string;
+  readonly leaseEndMs: number;
+}
+
+/** Members are in the order in which they joined. */
+export interface GroupRecord {
+  readonly members: readonly Member[];
+}
+
+export interface OffsetRecord {
+  /** The number of the next message to deliver. */
+  readonly offset: number;
+  readonly holder?: string | undefined;
+  /** A claim omits it, because its epoch is the revision that the write receives. */
+  readonly epoch?: Revision | undefined;
+}
+
+export interface TopicStores {
+  readonly topics: RecordStore<TopicRecord>;
+  readonly groups: RecordStore<GroupRecord>;
+  readonly offsets: RecordStore<OffsetRecord>;
+}
+
+const isTopic = hasFields<TopicRecord>({ partitions: isCount, contentType: isText, groups: isListOf(isText) });
+const isGroup = hasFields<GroupRecord>({ members: isListOf(hasFields<Member>({ id: isText, leaseEndMs: isCount })) });
+const isOffset = hasFields<OffsetRecord>({ offset: isCount, holder: isOptional(isText), epoch: isOptional(isCount) });
+
+export function newTopicStores(dependencies: ServiceDependencies): TopicStores {
+  return {
+    topics: newRecordStore(dependencies, jsonRecords('topic', isTopic)),
+    groups: newRecordStore(dependencies, jsonRecords('consumerGroup', isGroup)),
+    offsets: newRecordStore(dependencies, jsonRecords('consumerGroup', isOffset)),
+  };
+}
+
+export interface GroupName {
+  readonly topic: string;
+  readonly group: string;
+}
+
+/** @throws ServiceError invalid */
+export function groupId({ topic, group }: GroupName): string {
+  return `${checkName('topic', topic)}\0${checkName('group', group)}`;
+}
+
+export function offsetId(name: GroupName, partition: number): string {
+  return `${groupId(name)}\0${partition}`;
+}
+
+/** Revisions never repeat, so an epoch stays unique even if its group is deleted and created again. */
+export function epochOf({ value, revision }: StoredRecord<OffsetRecord>): Revision | undefined {
+  return value.holder === undefined ? undefined : (value.epoch ?? revision);
+}
+
+/** A group's name has no dots, so that the grant `group=TOPIC.GROUP` is unambiguous. @throws ServiceError invalid */
+export function checkName(field: 'topic' | 'group' | 'member', name: string): string {
+  const form = field === 'group' ? /^[\w-]+$/ : /^[\w-]+(?:\.[\w-]+)*$/;
+  if (name.length <= topicLimits.nameMaxLength && form.test(name)) return name;
+  const dots = field === 'group' ? '' : ', in parts separated by dots';
+  const message = `${field} must be 1 to ${topicLimits.nameMaxLength} ASCII letters, digits, hyphens and underscores${dots}`;
+  throw new ServiceError('invalid', message, { field });
+}
+
+export function linearizable({ timeoutMs }: CallOptions): CallOptions & { readonly consistency: 'linearizable' } {
+  return { timeoutMs, consistency: 'linearizable' };
+}
+
+/** Compares and sets a record. Returns its revision, or undefined if it had changed. */
+export async function swap<T>(
+  store: RecordStore<T>,
+  { id, revision: ifRevision }: { readonly id: string; readonly revision: Revision },
+  value: T,
+  { timeoutMs, actor }: WriteOptions,
+): Promise<Revision | undefined> {
+  try {
+    return await store.put(id, value, { timeoutMs, actor, ifRevision });
+  } catch (error) {
+    if (error instanceof ServiceError && error.field === 'ifRevision') return undefined;
+    throw error;
+  }
+}
+
+/** One writer wins each round, so this many attempts let all members of a group write at once. */
+const attemptsMax = topicLimits.maxMembers + 1;
+
+/** Applies `change` until no other write interferes, and returns the new value. */
+export async function update<T>(
+  store: RecordStore<T>,
+  id: string,
+  change: (current: StoredRecord<T> | undefined) => T,
+  left: () => WriteOptions,
+): Promise<T> {
+  for (let attempt = 0; attempt < attemptsMax; attempt++) {
+    const current = await store.get(id, linearizable(left()));
+    const value = change(current);
+    if ((await swap(store, { id, revision: current?.revision ?? 0 }, value, left())) !== undefined) return value;
+  }
+  throw new ServiceError('overloaded', 'too many concurrent requests change this consumer group; retry with backoff');
+}
