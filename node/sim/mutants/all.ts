@@ -10,6 +10,7 @@ import { gatewayMutants } from './gateways.ts';
 import { leaseMutants } from './leases.ts';
 import { readMutants } from './reads.ts';
 import { replicationMutants } from './replication.ts';
+import { salvageMutants } from './salvage.ts';
 import { stateMutants } from './states.ts';
 import { streamMutants } from './streams.ts';
 import { turnMutants } from './turns.ts';
@@ -31,4 +32,5 @@ export const mutants: readonly Mutant[] = [
   ...streamMutants,
   ...stateMutants,
   ...backupMutants,
+  ...salvageMutants,
 ];

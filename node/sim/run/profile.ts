@@ -82,6 +82,8 @@ export interface Profile {
   readonly isScrubbed: boolean;
   /** True if all machines are lost at the end, and the cluster is rebuilt from the object store. */
   readonly isRebuilt: boolean;
+  /** True if one of three machines survives that loss, and is salvaged. */
+  readonly isSalvaged: boolean;
   /** Undefined if there is no object store. */
   readonly chunks: ChunkProfile | undefined;
 }
@@ -143,6 +145,7 @@ export function profileOf(random: SimRandom): Profile {
     callTimeoutMs: 3_000,
     isScrubbed: random.split('scrub').chance(0.4),
     isRebuilt: random.split('rebuild').chance(0.25),
+    isSalvaged: random.split('salvage').chance(0.7),
     chunks,
   };
 }

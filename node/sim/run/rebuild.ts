@@ -10,6 +10,7 @@ import { simCodec } from '../process/sim-codec.ts';
 import { SimClock, SimTimers } from '../world/sim-clock.ts';
 import { Cluster } from './cluster.ts';
 import type { ClusterOptions } from './cluster.ts';
+import { canBeSalvaged, loseMajorityAndSalvage } from './salvage.ts';
 import type { Workload } from './workload.ts';
 
 /** Writes what is lost with the machines, unless the object store has it. */
@@ -42,16 +43,20 @@ export async function loseAndRebuild(
   // A checkpoint names parts of those before it.
   for (let round = 0; round < lastRounds; round++) await backUpNewLinks(cluster, workload, checkpointEveryMs);
   await beforeLoss();
-  world.note('phase', 'all machines are lost');
-  for (const node of nodes) node.crash();
-  await refuseFormation(cluster, options);
   const clock = new SimClock(world, 0);
   const user = { clock, timers: new SimTimers(world, undefined), random };
   const objects = simulatedObjects(world, { bucket, faults: cluster.chunkFaults, objectStore: (way) => way }, user);
+  const store = { objects, codec: simCodec };
   const platters = founders.map(() => new FakePlatter());
   const disks: FakeDisk[] = [];
   try {
-    const store = { objects, codec: simCodec };
+    if (profile.isSalvaged && canBeSalvaged(cluster)) {
+      const backUp = async (): Promise<void> => backUpNewLinks(cluster, workload, checkpointEveryMs);
+      await loseMajorityAndSalvage({ cluster, store, workload, backUpNewLinks: backUp });
+    }
+    world.note('phase', 'all machines are lost');
+    for (const node of nodes) node.crash();
+    await refuseFormation(cluster, options);
     const { clusterId } = await rebuildCluster(
       { from: store, to: store, clock, random, yieldThread: async () => {}, onProgress: () => {} },
       {

@@ -13,6 +13,7 @@ import { chunkListCommand } from './commands/chunk-list.ts';
 import { chunkScrubCommand } from './commands/chunk-scrub.ts';
 import { clusterRebuildVolumeCommand } from './commands/cluster-rebuild-volume.ts';
 import { clusterRebuildCommand } from './commands/cluster-rebuild.ts';
+import { clusterSalvageCommand } from './commands/cluster-salvage.ts';
 import { infoCommand, pingCommand, transferCommand } from './commands/cluster.ts';
 import { devCommand } from './commands/dev.ts';
 import { groupConsume, groupDelete, groupReset, groupShow } from './commands/group.ts';
@@ -90,6 +91,7 @@ export const shortlink: Program = {
     backupStatus,
     backupVerify,
     backupDelete,
+    clusterSalvageCommand,
     clusterRebuildCommand,
     clusterRebuildVolumeCommand,
     addNodeCommand,

@@ -22,6 +22,7 @@ import type { EngineConfig } from './contract/engine-config.ts';
 import type { EngineDeps } from './engine-deps.ts';
 import { healthCheck } from './health.ts';
 import { ClockGuard } from './host/clock-guard.ts';
+import { Departure } from './host/departure.ts';
 import { Forwarder } from './host/forwarder.ts';
 import { Host } from './host/host.ts';
 import { isHousekeepingUrgent, proposeHousekeeping } from './host/housekeeping.ts';
@@ -60,7 +61,7 @@ export class Engine implements EngineApi, PeerHandler {
   readonly #config: EngineConfig;
   readonly #clockGuard: ClockGuard;
   readonly #forwarder: Forwarder;
-  /** What notices that leaders and majorities are lost. */
+  /** What notices that leaders and majorities are lost, and reacts to it. */
   readonly #losses: readonly { tick(ticks: number): void }[];
   readonly #barrier: ReadBarrier;
   readonly #maps: MapFeed;
@@ -106,6 +107,7 @@ export class Engine implements EngineApi, PeerHandler {
     const transfers = new SnapshotTransfers({ ...base, openMachine });
     const keptLog = { entries: config.compactEntries, bytes: config.compactBytes };
     const host = new Host({ ...base, transfers, keptLog });
+    const departure = new Departure({ ...base, host });
     const lifecycle = new ReplicaLifecycle({ ...base, transfers, openMachine, settings: config.raft });
     const lostMajorities = new LostMajorities({ ...base, electionTicks: config.raft.electionTicks });
     const router = new Router({ ...base, ring, lostMajorities, control: new GroupControl(replicas, ring, clock) });
@@ -127,13 +129,14 @@ export class Engine implements EngineApi, PeerHandler {
     this.readNowMs = readNowMs;
     this.#clockGuard = clockGuard;
     this.#forwarder = forwarder;
-    this.#losses = [new LostLeaders(base), lostMajorities];
+    this.#losses = [new LostLeaders(base), lostMajorities, departure];
     this.#maps = maps;
-    this.#admin = new Admin({ ...base, name: config.name, router, ring, driver: member.driver, health });
+    this.#admin = new Admin({ ...base, name: config.name, router, ring, driver: member.driver, health, departure });
     this.#barrier = new ReadBarrier({ ...base, lostMajorities });
-    this.#input = new PeerInput({ ...base, router, transfers, ring, member, relay: this.relay });
+    this.#input = new PeerInput({ ...base, router, transfers, ring, member, departure, relay: this.relay });
 
     lifecycle.recover();
+    departure.recover();
     if (volume.map === undefined && volume.clusterId !== undefined && volume.promise !== undefined)
       lifecycle.foundMeta(volume.promise);
     maps.onMap((newer) => lifecycle.useMap(newer));

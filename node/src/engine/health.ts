@@ -8,6 +8,7 @@ import type { Formation } from './cluster/formation.ts';
 import type { Volume } from './cluster/volume.ts';
 import type { EngineHealth } from './contract/engine-api.ts';
 import type { EngineConfig } from './contract/engine-config.ts';
+import { departureTexts } from './host/departure.ts';
 import type { LostMajorities } from './host/lost-majorities.ts';
 import type { Replicas } from './host/replicas.ts';
 import type { Router } from './host/router.ts';
@@ -29,6 +30,12 @@ export interface HealthParts {
 export function healthCheck(parts: HealthParts): () => EngineHealth {
   let wasReady = false;
   return () => {
+    const { departure } = parts.replicas;
+    if (departure !== undefined) {
+      const shards = parts.volume.map?.shards ?? [];
+      const servesStale = departure === 'survivor' && shards.every((shard) => canReadStale(parts, shard));
+      return { ready: false, writable: false, servesStale, waitingFor: `nothing: ${departureTexts[departure]}` };
+    }
     const waitingFor = waitsFor(parts);
     if (waitingFor !== undefined) return { ready: false, writable: false, waitingFor };
     const unreachable = parts.volume.map?.shards.filter((shard) => !isReachable(parts, shard.id)) ?? [];

@@ -10,6 +10,7 @@ import type { RingWatch } from './cluster/ring-watch.ts';
 import type { Volume } from './cluster/volume.ts';
 import type { EngineObserver } from './contract/engine-observer.ts';
 import type { ClockGuard } from './host/clock-guard.ts';
+import type { Departure } from './host/departure.ts';
 import type { Forwarder } from './host/forwarder.ts';
 import type { Outbox } from './host/outbox.ts';
 import type { Replicas } from './host/replicas.ts';
@@ -28,6 +29,7 @@ export interface PeerInputOptions {
   readonly room: DiskSpaceGuard;
   readonly member: ClusterMember;
   readonly relay: Relay;
+  readonly departure: Departure;
   readonly observer: EngineObserver;
   readonly onFatal: (error: unknown) => void;
 }
@@ -42,6 +44,7 @@ export class PeerInput implements PeerHandler {
 
   onFrame(from: NodeId, frame: PeerFrame): void {
     const { replicas, router, forwarder, outbox, clockGuard, ring, room, member, observer } = this.#options;
+    if (frame.isSalvaged === true) this.#options.departure.leave([]).catch(this.#options.onFatal);
     clockGuard.observe(from, frame.clockMs);
     room.met(from);
     if (frame.raft.length > 0) observer.count('messageReceived', frame.raft.length);

@@ -19,7 +19,7 @@ import { openRetryingStore } from '../threads/open-retrying-store.ts';
 
 const checkTimeoutMs = 15_000;
 
-export interface RebuildRequest extends Omit<RebuildOptions, 'nodes' | 'openVolumes'> {
+export interface RebuildRequest extends Omit<RebuildOptions, 'nodes' | 'openVolumes' | 'hasObjectStore'> {
   readonly from: ObjectStoreSettings;
   /** The new nodes, which share an object store. `dataDir` is an empty folder that becomes the data directory of the node. */
   readonly nodes: readonly { readonly config: Config; readonly dataDir: string }[];
@@ -50,6 +50,7 @@ export async function rebuildClusterAt(request: RebuildRequest): Promise<Rebuild
     if (context.toUrl !== undefined) await checkTarget(context, context.toUrl);
     return await rebuildCluster(context, {
       ...request,
+      hasObjectStore: url !== '',
       nodes: nodes.map(({ config }) => {
         const { name, zone, weight, addresses } = engineConfig(config);
         return { name, zone: zone ?? '', weight, addresses };
@@ -70,7 +71,8 @@ export async function rebuildClusterAt(request: RebuildRequest): Promise<Rebuild
 /** Opens the object store of the new nodes, or returns that of the lost cluster when it is the same. */
 async function openTarget({ from: settings, nodes }: RebuildRequest, from: ObjectStore): Promise<ObjectStore> {
   const target = nodes[0]?.config.objectStore;
-  if (target === undefined || JSON.stringify(target) === JSON.stringify(settings)) return from;
+  // New nodes without an object store need only the manifest that records the rebuild.
+  if (target === undefined || target.url === '' || JSON.stringify(target) === JSON.stringify(settings)) return from;
   return openRetryingStore(target);
 }
 

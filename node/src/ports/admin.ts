@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Declares the requests of administrators and operators to a node, and its answers.
 import type { NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
+import type { ShardCopy } from '@shortlink/common/salvage/messages.ts';
 import type { ClusterMap } from '../core/cluster/cluster-map.ts';
 import type { OperatorOrder } from '../core/cluster/meta-commands.ts';
 import type { RingReport } from './ring-report.ts';
@@ -14,6 +15,8 @@ type AdminAction =
   | { readonly type: 'status' }
   /** Asks for the report on the ring, which the leader of the meta group makes. */
   | { readonly type: 'ring' }
+  /** Returns what a salvage needs to know. With `survivors`, the node first leaves Raft permanently. */
+  | { readonly type: 'salvage'; readonly survivors?: readonly NodeId[] | undefined }
   /** Makes the caller the operator in charge: orders with earlier epochs are refused from then on. */
   | { readonly type: 'takeOperatorEpoch' }
   /** Raises the feature level of the cluster. Refused while a member does not support it. */
@@ -63,9 +66,21 @@ export interface NodeStatus {
   readonly lowDiskShards: readonly ShardId[];
 }
 
+export interface SalvageState {
+  readonly nodeId: NodeId;
+  readonly map: ClusterMap | undefined;
+  readonly hasLeftRaft: boolean;
+  /** The members to which this node is connected, and the node itself. */
+  readonly connected: readonly NodeId[];
+  /** The end of the log of each replica that has data and has not diverged, except that of the meta group. */
+  readonly replicas: readonly ShardCopy[];
+  readonly divergedShards: readonly ShardId[];
+}
+
 export type AdminResponse =
   | { readonly type: 'status'; readonly status: NodeStatus }
   | { readonly type: 'ring'; readonly report: RingReport }
+  | { readonly type: 'salvage'; readonly state: SalvageState }
   | { readonly type: 'operatorEpoch'; readonly operatorEpoch: number }
   | { readonly type: 'accepted' }
   /** The request cannot be executed; `message` says why and what to do. */

@@ -90,6 +90,8 @@ export interface PeerFrame {
   readonly heartbeat?: NodeHeartbeat | undefined;
   /** From the leader of the meta group, as the answer to a heartbeat: nodes that traffic should avoid. */
   readonly silentNodes?: readonly NodeId[] | undefined;
+  /** The cluster was salvaged without the receiver. */
+  readonly isSalvaged?: true | undefined;
   /** The sender's wall clock, to notice a clock that is wrong against a majority. */
   readonly clockMs: number;
   /** Epoch of the newest cluster map that the sender knows. */

@@ -17,6 +17,7 @@ import type { ChunkContext } from '../engine/cold/base/chunk-context.ts';
 import { ObjectStoreHealth } from '../engine/cold/object-store/object-store-health.ts';
 import { openChunkWork } from '../engine/cold/open-chunk-work.ts';
 import type { ChunkWorkPorts } from '../engine/cold/open-chunk-work.ts';
+import { watchSalvageMark } from '../engine/cold/salvage/watch-mark.ts';
 import { serveBackups } from './backup-channel.ts';
 import { meteredChunks } from './chunk-metrics.ts';
 import { chunkWorkSettings } from './chunk-settings.ts';
@@ -98,6 +99,7 @@ root.run(async () => {
     for (const { name } of corrupt) void context.dropCopy(name).catch(fatal);
   });
   openGateWhenSafe(gate, trouble, context);
+  parts.defer(await watchSalvageMark(ports));
   driver.start();
   parts.defer(() => driver.stop());
   // Readiness waits for the start of this thread, so it keeps its priority until it has reported that.

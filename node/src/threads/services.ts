@@ -2,6 +2,7 @@
 // Creates the services behind the APIs, and connects them with the other threads.
 import { createHash, hash } from 'node:crypto';
 import type { MessagePort } from 'node:worker_threads';
+import { attachReader } from '../adapters/rocksdb/rocks-kv-engine.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { SystemRandom } from '../adapters/system/system-random.ts';
 import { systemTimers } from '../adapters/system/system-timers.ts';
@@ -21,6 +22,7 @@ import type { MaintenanceService } from '../services/admin/maintenance-service.t
 import { noBackups } from '../services/admin/no-backups.ts';
 import { newAdminService } from '../services/admin/nodes.ts';
 import type { AdminService } from '../services/admin/nodes.ts';
+import { SalvageJobs } from '../services/admin/salvage-jobs.ts';
 import { newChangeService } from '../services/changes/changes.ts';
 import type { ChangeService } from '../services/changes/changes.ts';
 import { CountBuffer } from '../services/counters/count-buffer.ts';
@@ -77,6 +79,7 @@ export interface Services {
   readonly newStreamJanitor: (onError: (error: unknown) => void) => StreamJanitor;
   readonly streamTails: StreamTails;
   readonly admin: AdminService;
+  readonly salvage: SalvageJobs;
   readonly chunks: ChunkService;
   readonly maintenance: MaintenanceService;
   readonly backups: Backups;
@@ -148,6 +151,10 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     newStreamJanitor: (onError) => new StreamJanitor({ ...followed, onError }),
     streamTails: new StreamTails({ ...followed, feeds, streams }),
     admin: newAdminService(shards),
+    salvage: new SalvageJobs(async (request, onRows) => {
+      const { runNodeSalvage } = await import('./run-salvage.ts');
+      return runNodeSalvage(config, { engine, reader: attachReader(shares.handle), onRows }, request);
+    }),
     maintenance: newMaintenanceService(
       ports.maintenance === undefined ? undefined : new RemoteMaintenance(portChannel(ports.maintenance), soon),
     ),

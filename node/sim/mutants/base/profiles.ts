@@ -35,7 +35,7 @@ export function quietChunks(more: Partial<Profile>): ChangeProfile {
     const chunks = profile.chunks ?? chunkProfileOf(new SimRandom(1));
     const policy = { ...chunks.settings.policy, sealAfterMs: 15_000 };
     const settings = { ...chunks.settings, policy, checkpointEveryMs: 1_000 };
-    const quiet = busyShard([], { thinkMs: 600, isScrubbed: false, isRebuilt: false })(profile);
+    const quiet = busyShard([], { thinkMs: 600, isScrubbed: false, isRebuilt: false, isSalvaged: false })(profile);
     return { ...quiet, chunks: { ...chunks, settings }, ...more };
   };
 }

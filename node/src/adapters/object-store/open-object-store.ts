@@ -4,6 +4,7 @@ import { parseObjectStoreUrl } from '@shortlink/common/object-store-url.ts';
 import { ObjectStoreError } from '../../ports/object-store.ts';
 import type { ObjectStore } from '../../ports/object-store.ts';
 import { FileObjectStore } from './file-store.ts';
+import type { S3Credentials } from './s3-credentials.ts';
 
 /** The options objectStore.*. */
 export interface ObjectStoreSettings {
@@ -17,6 +18,8 @@ export interface ObjectStoreSettings {
   readonly pathStyle: 'auto' | 'true' | 'false';
   /** A file or a folder (s3-credentials.ts). Empty: the SDK searches, first in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. */
   readonly credentialsFile: string;
+  /** Used if there is no file. No option sets them. */
+  readonly credentials?: Omit<S3Credentials, 'expiration'> | undefined;
 }
 
 /** Opens the store that the options name, without a request to an S3 server. @throws ObjectStoreError */
@@ -35,5 +38,6 @@ export async function openObjectStore(settings: ObjectStoreSettings): Promise<Ob
     region,
     pathStyle: pathStyle === 'auto' ? endpoint !== '' : pathStyle === 'true',
     credentialsFile,
+    credentials: settings.credentials,
   });
 }

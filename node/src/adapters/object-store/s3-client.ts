@@ -2,6 +2,7 @@
 // Configures the S3 client of the AWS SDK: server, region, credentials, checksums and connections.
 import { S3Client } from '@aws-sdk/client-s3';
 import { CredentialsFile } from './s3-credentials.ts';
+import type { S3Credentials } from './s3-credentials.ts';
 
 export interface S3Settings {
   readonly bucket: string;
@@ -15,6 +16,8 @@ export interface S3Settings {
   readonly pathStyle: boolean;
   /** A file or a folder (s3-credentials.ts). Empty: the SDK searches AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, its files, and the role of the machine. */
   readonly credentialsFile: string;
+  /** Used if there is no file. */
+  readonly credentials?: Omit<S3Credentials, 'expiration'> | undefined;
 }
 
 /** The region that servers without regions accept. */
@@ -33,6 +36,7 @@ export function newS3Client(settings: S3Settings): S3Client {
   return new S3Client({
     ...(endpoint === '' ? {} : { endpoint }),
     ...(region === '' ? {} : { region }),
+    ...(settings.credentials === undefined ? {} : { credentials: settings.credentials }),
     ...(file === undefined ? {} : { credentials: async () => file.read() }),
     forcePathStyle: settings.pathStyle,
     // Retries are made by RetryingObjectStore, which finds out whether the first attempt succeeded.

@@ -36,6 +36,7 @@ const fields = {
   mapEpoch: 8,
   heartbeat: 9,
   silence: 10,
+  isSalvaged: 35,
   leases: 11,
   packet: 65,
 } as const;
@@ -72,6 +73,7 @@ export class FrameEncoder {
     this.#begin(frame);
     if (frame.heartbeat !== undefined) this.#add(frame, frame.heartbeat, writeHeartbeatField);
     if (frame.silentNodes !== undefined) this.#add(frame, frame.silentNodes, writeSilenceField);
+    if (frame.isSalvaged === true) this.#add(frame, 1, (writer, flag) => writer.uint(fields.isSalvaged, flag));
     for (const message of frame.raft) this.#add(frame, message, writeGroupMessage);
     for (const lease of frame.leases ?? []) this.#add(frame, lease, writeLeaseField);
     for (const request of frame.requests) this.#add(frame, request, writeRequestField);
@@ -189,6 +191,7 @@ function readFrame(reader: WireReader): PeerFrame {
   let clockMs = 0;
   let mapEpoch = 0;
   let heartbeat: NodeHeartbeat | undefined;
+  let isSalvaged: true | undefined;
   let silentNodes: readonly NodeId[] | undefined;
   for (let field = reader.next(); field !== 0; field = reader.next()) {
     if (field === fields.messages) raft.push(reader.nested(readRaftMessage));
@@ -200,6 +203,7 @@ function readFrame(reader: WireReader): PeerFrame {
     else if (field === fields.clockMs) clockMs = reader.uint();
     else if (field === fields.mapEpoch) mapEpoch = reader.uint();
     else if (field === fields.heartbeat) heartbeat = reader.nested(readNodeHeartbeat);
+    else if (field === fields.isSalvaged) isSalvaged = reader.uint() === 0 ? undefined : true;
     else if (field === fields.silence) silentNodes = reader.nested(readSilence);
     else if (field === fields.packet) packet = reader.nested(readPacket);
     else reader.skip();
@@ -210,5 +214,5 @@ function readFrame(reader: WireReader): PeerFrame {
     const fault = faultOf(message);
     if (fault !== undefined) throw new WireError(fault);
   }
-  return { raft, requests, replies, leases, packet, heartbeat, silentNodes, clockMs, mapEpoch };
+  return { raft, requests, replies, leases, packet, heartbeat, silentNodes, isSalvaged, clockMs, mapEpoch };
 }

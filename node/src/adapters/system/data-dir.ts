@@ -15,6 +15,8 @@ export interface DataDirPaths {
   readonly cache: string;
   /** The search index. It is rebuilt if it is missing. */
   readonly search: string;
+  /** Where a salvage writes the node's data if there is no object store. */
+  readonly salvage: string;
   /** Process id of the node, for people and scripts. It is not the lock. */
   readonly pidFile: string;
   /** Written when the database has been created. If the database is missing later, it was lost. */
@@ -29,6 +31,7 @@ export function dataDirPaths(dataDir: string): DataDirPaths {
     chunks: join(dataDir, 'chunks'),
     cache: join(dataDir, 'cache'),
     search: join(dataDir, 'search'),
+    salvage: join(dataDir, 'salvage'),
     pidFile: join(dataDir, 'pid'),
     nodeIdFile: join(dataDir, 'node-id'),
     tokenKeyFile: join(dataDir, 'token-key'),

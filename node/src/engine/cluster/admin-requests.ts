@@ -12,6 +12,7 @@ import { replicasOf } from '../../core/cluster/meta-state.ts';
 import type { AdminRequest, AdminResponse, NodeStatus, ReplicaStatus } from '../../ports/admin.ts';
 import type { LevelReport, RingReport } from '../../ports/ring-report.ts';
 import type { EngineHealth } from '../contract/engine-api.ts';
+import type { Departure } from '../host/departure.ts';
 import type { Replica } from '../host/replica.ts';
 import type { Replicas } from '../host/replicas.ts';
 import type { Router } from '../host/router.ts';
@@ -30,6 +31,7 @@ export interface AdminParts {
   readonly router: Router;
   readonly ring: RingWatch;
   readonly driver: MembershipDriver;
+  readonly departure: Departure;
   readonly health: () => EngineHealth;
   readonly room: Pick<DiskSpaceGuard, 'of'>;
 }
@@ -63,6 +65,9 @@ export class Admin {
         const report = await this.#askForRing();
         return report === undefined ? noLeader : { type: 'ring', report };
       }
+      case 'salvage':
+        if (request.survivors !== undefined) await this.#parts.departure.leave(request.survivors);
+        return { type: 'salvage', state: this.#parts.departure.state() };
       case 'takeOperatorEpoch': {
         const result = await this.#send({ type: 'takeOperatorEpoch', actor });
         return result?.ok === true && result.operatorEpoch !== undefined
@@ -175,7 +180,9 @@ export class Admin {
       name,
       waitingFor: health().waitingFor,
       map,
-      replicas: [...replicas.byShard.values()].map(replicaStatus),
+      replicas: [...replicas.byShard.values()].map((replica) =>
+        replicaStatus(replica, replicas.departure !== undefined),
+      ),
       leaders: shards.flatMap((shard) => {
         const leader = router.leaderOf(shard);
         return leader === undefined ? [] : [{ shard, nodeId: leader }];
@@ -206,8 +213,8 @@ function answered(result: MetaResult | undefined): AdminResponse {
   return result.ok ? { type: 'accepted' } : { type: 'refused', message: result.message };
 }
 
-function replicaStatus(replica: Replica): ReplicaStatus {
-  const status = replica.status();
+function replicaStatus(replica: Replica, hasLeftRaft: boolean): ReplicaStatus {
+  const status = hasLeftRaft ? ({ ...replica.status(), role: 'follower', lead: 0 } as const) : replica.status();
   const { voters, learners } = replica.machine.confState;
   const { revision, timeMs, stateHash } = replica.machine.status();
   const isLearner = learners.includes(replica.key.replicaId);

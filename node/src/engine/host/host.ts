@@ -45,6 +45,7 @@ export class Host implements TurnPhases {
   readonly #options: HostOptions;
   readonly #loop: TurnLoop;
   readonly #unsavedStates = new Map<Replica, HardState>();
+  readonly #betweenTurns: (() => void)[] = [];
   #syncDue = false;
   /** The timer that sends what the outbox holds back; undefined while none runs. */
   #release: { readonly atMs: number; readonly cancel: CancelTimer } | undefined;
@@ -71,6 +72,14 @@ export class Host implements TurnPhases {
     replicas.wake();
   }
 
+  /** Runs a function when no turn is in progress. */
+  async betweenTurns(run: () => void): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#betweenTurns.push(run, resolve);
+    this.#loop.wake();
+    return promise;
+  }
+
   /** Resolves when no turn runs or will run any more. */
   async stop(): Promise<void> {
     this.#release?.cancel();
@@ -79,6 +88,7 @@ export class Host implements TurnPhases {
 
   step(): { active: readonly Replica[]; work: TurnWork } {
     const { replicas, transfers, clock, clockGuard, observer } = this.#options;
+    if (this.#betweenTurns.length > 0) for (const run of this.#betweenTurns.splice(0)) run();
     const active = replicas.takeActive();
     const context: StepContext = {
       observer,

@@ -31,7 +31,7 @@ export class LostMajorities {
   }
 
   has(shard: ShardId): boolean {
-    return (this.#ticks.get(shard) ?? 0) >= this.#patienceTicks;
+    return this.#options.replicas.departure !== undefined || (this.#ticks.get(shard) ?? 0) >= this.#patienceTicks;
   }
 
   tick(ticks: number): void {

@@ -18,6 +18,7 @@ interface Pile {
   leases?: GroupLease[];
   heartbeat?: NodeHeartbeat;
   silentNodes?: readonly NodeId[];
+  isSalvaged?: true;
 }
 
 /** Collects messages for each node, so that a phase of a turn sends each node one frame with the messages of all groups. */
@@ -92,6 +93,11 @@ export class Outbox {
   /** Adds the leader's answer to a heartbeat: the nodes that are silent. */
   silence(to: NodeId, nodes: readonly NodeId[]): void {
     this.#pile(to).silentNodes = nodes;
+  }
+
+  /** Notifies a node that the cluster was salvaged without it. */
+  salvaged(to: NodeId): void {
+    this.#pile(to).isSalvaged = true;
   }
 
   /** Sends a frame even if it is empty: its header tells the node that there is a newer map. */

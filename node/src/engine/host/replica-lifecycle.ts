@@ -80,6 +80,8 @@ export class ReplicaLifecycle {
   /** Creates and destroys replicas until those here are the ones that the map gives to this node. */
   useMap(map: ClusterMap): void {
     this.#options.replicas.useMap(map);
+    // The replicas may be the last copies of their shards.
+    if (this.#options.replicas.departure !== undefined) return;
     this.#reconcileShard(metaShardId, { replicas: map.meta, founders: [] });
     for (const shard of map.shards) this.#reconcileShard(shard.id, shard);
     for (const shard of this.#options.replicas.byShard.keys()) {

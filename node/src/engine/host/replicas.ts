@@ -15,6 +15,8 @@ export class Replicas {
   mapEpoch = 0;
   /** Number of nodes in that map. */
   clusterSize = 1;
+  /** Set once the node has left Raft for a salvage: see `Departure`. Its replicas are never stepped again. */
+  departure: 'survivor' | 'lost' | undefined;
   readonly #peerAddresses: { useNodes(nodes: ClusterMap['nodes']): void };
   #active = new Set<Replica>();
   #onWake: () => void = () => {};
@@ -49,7 +51,7 @@ export class Replicas {
 
   /** Returns the replicas to be stepped now, and starts the list for the turn after that. */
   takeActive(): readonly Replica[] {
-    const active = [...this.#active];
+    const active = this.departure === undefined ? [...this.#active] : [];
     this.#active = new Set();
     return active;
   }
@@ -57,7 +59,7 @@ export class Replicas {
   /** Hands a Raft message to the replica that it is for; drops it when that one does not live here. */
   deliver(shard: ShardId, message: Message): void {
     const replica = this.byShard.get(shard);
-    if (replica === undefined || replica.key.replicaId !== message.to) return;
+    if (replica === undefined || replica.key.replicaId !== message.to || this.departure !== undefined) return;
     replica.inbox.push(message);
     this.activate(replica);
   }

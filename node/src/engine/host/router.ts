@@ -20,6 +20,7 @@ import { decodeChunkCopyRange } from '../wire/chunk-copy-range-codec.ts';
 import { levelOfRead } from '../wire/read-level.ts';
 import { readModes } from '../wire/shard-payload.ts';
 import { ColdChecks } from './cold-checks.ts';
+import { departureTexts } from './departure.ts';
 import type { Forwarder } from './forwarder.ts';
 import type { LostMajorities } from './lost-majorities.ts';
 import type { Replica } from './replica.ts';
@@ -86,6 +87,10 @@ const writeEvents = {
   refused: 'writeRefused',
 } as const satisfies Record<ForwardStatus, EngineEvent>;
 
+function isStaleRead({ kind, payload }: RoutedRequest): boolean {
+  return kind === 'read' && payload[0] === readModes.stale;
+}
+
 function rangeOf(payload: Uint8Array): ChunkCopyRange | undefined {
   try {
     return decodeChunkCopyRange(payload);
@@ -113,6 +118,9 @@ export class Router {
     if (request.kind === 'copy') return this.#readCopy(request.payload, answer);
     if (request.kind === 'search') return void this.#search(request, answer);
     if (request.kind === 'map') return answer('ok', encodeJson(this.#options.map() ?? null));
+    const { departure } = this.#options.replicas;
+    if (departure === 'lost' || (departure === 'survivor' && !isStaleRead(request)))
+      return answer('unavailable', explain(departureTexts[departure]), { lacksMajority: true });
     const replica = this.#options.replicas.byShard.get(request.shard);
     if (request.kind === 'read') return this.#read(replica, request, answer);
     if (replica?.isLeader !== true || !replica.healthy) return this.#toLeader(request, answer);

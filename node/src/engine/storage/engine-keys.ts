@@ -52,6 +52,8 @@ export const identityKey: Uint8Array = utf8('identity');
 export const formationKey: Uint8Array = utf8('formation');
 /** Row that is written only to measure whether the disk responds. */
 export const pulseKey: Uint8Array = utf8('pulse');
+/** Present once the node has left Raft for a salvage. */
+export const departureKey: Uint8Array = utf8('leftRaft');
 export const mapKey: Uint8Array = utf8('map');
 export const nextSlotKey: Uint8Array = utf8('nextSlot');
 

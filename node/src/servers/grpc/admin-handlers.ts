@@ -32,7 +32,7 @@ import { unary } from './unary.ts';
 export function adminHandlers(
   context: GrpcContext,
   admin: AdminService,
-): Omit<RawHandlers<typeof AdminContract>, 'upload' | 'getChunks' | BackupCalls> {
+): Omit<RawHandlers<typeof AdminContract>, 'upload' | 'getChunks' | 'salvage' | BackupCalls> {
   const { method } = AdminContract;
   return {
     getStatus: unary(context, method.getStatus, async (_request, timeoutMs) => {

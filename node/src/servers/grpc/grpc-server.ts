@@ -23,6 +23,7 @@ import type { Clock } from '../../ports/clock.ts';
 import type { Acks } from '../../services/acks/acks.ts';
 import type { ChunkService } from '../../services/admin/chunks.ts';
 import type { AdminService } from '../../services/admin/nodes.ts';
+import type { SalvageJobs } from '../../services/admin/salvage-jobs.ts';
 import type { ChangeService } from '../../services/changes/changes.ts';
 import type { SeriesService } from '../../services/counters/series.ts';
 import type { KvService } from '../../services/kv/kv.ts';
@@ -50,6 +51,7 @@ import { kvHandlers } from './kv-handlers.ts';
 import { linksHandlers } from './links-handlers.ts';
 import { addRawService } from './raw-service.ts';
 import { reflectionHandlers } from './reflection-handlers.ts';
+import { salvageHandlers } from './salvage-handlers.ts';
 import { seriesHandlers } from './series-handlers.ts';
 import { streamsHandlers } from './streams-handlers.ts';
 import { topicHandlers } from './topic-handlers.ts';
@@ -69,6 +71,7 @@ export interface GrpcServerOptions {
   readonly largeMessages: LargeMessages;
   readonly streamTails: StreamTails;
   readonly admin: AdminService;
+  readonly salvage: SalvageJobs;
   readonly chunks: ChunkService;
   readonly backups: Backups;
   readonly authenticator: Authenticator;
@@ -144,6 +147,7 @@ export class GrpcServer {
       ...adminHandlers(context, admin),
       ...chunkHandlers(context, chunks),
       ...backupHandlers(context, options.backups),
+      ...salvageHandlers(context, options.salvage),
     });
     const health = { isServing: () => options.isReady() && !this.#draining, services: contracts.map(nameOf) };
     addRawService(this.#grpc, Health, healthHandlers(context, health));

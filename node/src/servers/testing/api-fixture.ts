@@ -10,6 +10,7 @@ import { newChunkService } from '../../services/admin/chunks.ts';
 import { newMaintenanceService } from '../../services/admin/maintenance-service.ts';
 import { noBackups } from '../../services/admin/no-backups.ts';
 import { newAdminService } from '../../services/admin/nodes.ts';
+import { SalvageJobs } from '../../services/admin/salvage-jobs.ts';
 import { newChangeService } from '../../services/changes/changes.ts';
 import { CountBuffer } from '../../services/counters/count-buffer.ts';
 import { SeriesReader } from '../../services/counters/series-reader.ts';
@@ -101,6 +102,7 @@ export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkMain
     signed,
     maintenance: newMaintenanceService(jobs),
     backups: noBackups,
+    salvage: new SalvageJobs(async () => Promise.reject(new Error('this node has no volume'))),
     links: newLinksService(dependencies, linkPolicy),
     search: memorySearch(dependencies),
     kv: newKvService(dependencies),

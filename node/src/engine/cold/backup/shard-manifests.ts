@@ -16,7 +16,10 @@ import type { LedShard } from './led-shard.ts';
 import type { ShardSnapshot } from './shard-snapshot.ts';
 
 /** Makes the manifest of a shard from a snapshot of its rows. */
-function shardManifest({ clusterId, info, policy }: LedShard, snapshot: ShardSnapshot): ShardManifest {
+export function shardManifest(
+  { clusterId, info, policy }: Pick<LedShard, 'clusterId' | 'info' | 'policy'>,
+  snapshot: ShardSnapshot,
+): ShardManifest {
   const view = defined(readLifecycle(snapshot, snapshot.scope, noVersion), 'state of a snapshot');
   const { generations, chunks, garbage, merge } = defined(view.records, 'records of a snapshot');
   return {

@@ -8,6 +8,7 @@ import { mintClusterId } from '../../cluster/cluster-ids.ts';
 import { documentOrDamage } from '../backup/damage.ts';
 import { putDocument } from '../backup/documents.ts';
 import { clustersIn, hasManifest, hasUploads } from '../backup/find-clusters.ts';
+import { withSalvaged } from '../salvage/read-salvage.ts';
 import { chooseCluster, supersedeCluster } from './choose-source.ts';
 import type { NewNode } from './new-volumes.ts';
 import { readAtTime } from './read-at-time.ts';
@@ -36,6 +37,8 @@ export interface SourceOptions {
   /** Leave out chunks and manifests of shards that are missing or damaged instead of refusing. */
   readonly skipDamaged: boolean;
   readonly nodes: readonly NewNode[];
+  /** False if the new nodes have no object store, which suits only a salvaged cluster that had none. */
+  readonly hasObjectStore?: boolean | undefined;
 }
 
 export interface Source {
@@ -54,6 +57,9 @@ const revisionsPerSecond = 2 ** 16;
 
 /** The source is checked before anything is written. @throws RebuildError, ObjectStoreError */
 export async function openSource(context: RebuildContext, options: SourceOptions): Promise<Source> {
+  const lacksStore = options.hasObjectStore === false;
+  if (lacksStore && (options.backup !== undefined || options.copy === true))
+    throw new RebuildError('--backup and --copy require objectStore.url for the new cluster');
   if (options.backup !== undefined) return openBackup(context, options.backup, options);
   const { atMs, copy = false } = options;
   const { clusterId: from, others } = await chooseCluster(context.from, options.cluster);
@@ -61,6 +67,8 @@ export async function openSource(context: RebuildContext, options: SourceOptions
     atMs === undefined ? await readLatest(context, from) : await readAtTime(context, from, { atMs, others });
   assertWhole(first, from, others);
   assertManifests(first, options);
+  if (lacksStore && first.shards.some(({ manifest }) => manifest?.chunks[0] !== undefined))
+    throw new RebuildError(`cluster ${from} has chunks, so the new cluster requires objectStore.url`);
   const clusterId = copy ? await claimCopy(context, from) : await supersedeCluster(context, from, options);
   if (atMs !== undefined) return { backup: first, clusterId, usedRevision: await readNewestRevision(context, from) };
   // The old cluster may have uploaded more before it saw the mark.
@@ -70,7 +78,7 @@ export async function openSource(context: RebuildContext, options: SourceOptions
 }
 
 async function readLatest(context: RebuildContext, clusterId: ClusterId): Promise<StoredCluster> {
-  return readBackup(context, clusterId);
+  return withSalvaged(context, await readBackup(context, clusterId));
 }
 
 async function openBackup(context: RebuildContext, name: string, options: SourceOptions): Promise<Source> {

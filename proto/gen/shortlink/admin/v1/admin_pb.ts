@@ -16,7 +16,7 @@ import type { Message, UnknownEnum } from "@bufbuild/protobuf";
  * Describes the file shortlink/admin/v1/admin.proto.
  */
 export const file_shortlink_admin_v1_admin: GenFile = /*@__PURE__*/
-  fileDesc("Ch5zaG9ydGxpbmsvYWRtaW4vdjEvYWRtaW4ucHJvdG8SEnNob3J0bGluay5hZG1pbi52MSISChBHZXRTdGF0dXNSZXF1ZXN0Io8CChFHZXRTdGF0dXNSZXNwb25zZRIPCgdub2RlX2lkGAEgASgJEgwKBG5hbWUYAiABKAkSEwoLd2FpdGluZ19mb3IYAyABKAkSKwoDbWFwGAQgASgLMh4uc2hvcnRsaW5rLmFkbWluLnYxLkNsdXN0ZXJNYXASMwoIcmVwbGljYXMYBSADKAsyIS5zaG9ydGxpbmsuYWRtaW4udjEuUmVwbGljYVN0YXR1cxIrCgdsZWFkZXJzGAYgAygLMhouc2hvcnRsaW5rLmFkbWluLnYxLkxlYWRlchImCgRyaW5nGAcgASgLMhguc2hvcnRsaW5rLmFkbWluLnYxLlJpbmcSDwoHdmVyc2lvbhgIIAEoCSLAAgoEUmluZxIWCg5sZWFkZXJfbm9kZV9pZBgBIAEoCRINCgVlcG9jaBgCIAEoBBIWCg5vcGVyYXRvcl9lcG9jaBgDIAEoBBINCgVicmFrZRgEIAEoCRIrCgVub2RlcxgFIAMoCzIcLnNob3J0bGluay5hZG1pbi52MS5SaW5nTm9kZRIvCgZjaHVua3MYBiABKAsyHy5zaG9ydGxpbmsuYWRtaW4udjEuQ2h1bmtDb3VudHMSMwoLbGFzdF9jaGFuZ2UYByABKAsyHi5zaG9ydGxpbmsuYWRtaW4udjEuUmluZ0NoYW5nZRItCgZldmVudHMYCCADKAsyHS5zaG9ydGxpbmsuYWRtaW4udjEuUmluZ0V2ZW50EigKBWxldmVsGAkgASgLMhkuc2hvcnRsaW5rLmFkbWluLnYxLkxldmVsIrgCCghSaW5nTm9kZRIKCgJpZBgBIAEoCRIrCgVzdGF0ZRgCIAEoDjIcLnNob3J0bGluay5hZG1pbi52MS5MaXZlbmVzcxIRCglzaWxlbnRfbXMYAyABKAQSGgoNaGVsZF91bnRpbF9tcxgEIAEoBEgAiAEBEhgKC2NodW5rc19oZWxkGAUgASgESAGIAQESGAoLY2h1bmtfYnl0ZXMYBiABKARIAogBARIcCg9kaXNrX2ZyZWVfYnl0ZXMYByABKARIA4gBARIVCg1jaHVua19wcm9ibGVtGAggASgJEhUKDXN0b3JlX3Byb2JsZW0YCSABKAlCEAoOX2hlbGRfdW50aWxfbXNCDgoMX2NodW5rc19oZWxkQg4KDF9jaHVua19ieXRlc0ISChBfZGlza19mcmVlX2J5dGVzIoIBCgVMZXZlbBIPCgdjdXJyZW50GAEgASgNEhAKCHBvc3NpYmxlGAIgASgNEhcKD3Bvc3NpYmxlX2Zvcl9tcxgDIAEoBBIOCgZuZXdlc3QYBCABKA0SLQoGYmVoaW5kGAUgAygLMh0uc2hvcnRsaW5rLmFkbWluLnYxLk5vZGVMZXZlbCI6CglOb2RlTGV2ZWwSDwoHbm9kZV9pZBgBIAEoCRISCgVsZXZlbBgCIAEoDUgAiAEBQggKBl9sZXZlbCIiChFSYWlzZUxldmVsUmVxdWVzdBINCgVsZXZlbBgBIAEoDSIUChJSYWlzZUxldmVsUmVzcG9uc2UiRgoLQ2h1bmtDb3VudHMSDQoFdG90YWwYASABKAQSGAoQdW5kZXJfcmVwbGljYXRlZBgCIAEoBBIOCgZtb3ZpbmcYAyABKAQiMAoKUmluZ0NoYW5nZRITCgttb3ZlZF9zaGFyZRgBIAEoARINCgVib3VuZBgCIAEoASK3AQoJUmluZ0V2ZW50EgoKAmlkGAEgASgEEg8KB3RpbWVfbXMYAiABKAQSEgoKcmluZ19lcG9jaBgDIAEoBBIMCgRraW5kGAQgASgJEg8KB25vZGVfaWQYBSABKAkSFQoIc2hhcmRfaWQYBiABKA1IAIgBARIXCgpyZXBsaWNhX2lkGAcgASgESAGIAQESDgoGcmVhc29uGAggASgJQgsKCV9zaGFyZF9pZEINCgtfcmVwbGljYV9pZCIrCgZMZWFkZXISEAoIc2hhcmRfaWQYASABKA0SDwoHbm9kZV9pZBgCIAEoCSL0AQoKQ2x1c3Rlck1hcBISCgpjbHVzdGVyX2lkGAEgASgJEg0KBWVwb2NoGAIgASgEEhYKDnNoYXJkX3JlcGxpY2FzGAMgASgNEhgKEHJldXNlX2RlYWRfY29kZXMYBCABKAgSJwoFbm9kZXMYBSADKAsyGC5zaG9ydGxpbmsuYWRtaW4udjEuTm9kZRIpCgRtZXRhGAYgAygLMhsuc2hvcnRsaW5rLmFkbWluLnYxLlJlcGxpY2ESKQoGc2hhcmRzGAcgAygLMhkuc2hvcnRsaW5rLmFkbWluLnYxLlNoYXJkEhIKCnJpbmdfZXBvY2gYCCABKAQi1wEKBE5vZGUSCgoCaWQYASABKAkSDAoEbmFtZRgCIAEoCRIMCgR6b25lGAMgASgJEiwKBXN0YXRlGAQgASgOMh0uc2hvcnRsaW5rLmFkbWluLnYxLk5vZGVTdGF0ZRIUCgxwZWVyX2FkZHJlc3MYBSABKAkSGAoQcmVkaXJlY3RfYWRkcmVzcxgGIAEoCRITCgthcGlfYWRkcmVzcxgHIAEoCRIUCgxncnBjX2FkZHJlc3MYCCABKAkSDgoGd2VpZ2h0GAkgASgNEg4KBmlzX291dBgKIAEoCCI3CgdSZXBsaWNhEgoKAmlkGAEgASgEEg8KB25vZGVfaWQYAiABKAkSDwoHbGVhcm5lchgDIAEoCCJrCgVTaGFyZBIKCgJpZBgBIAEoDRINCgVzdGFydBgCIAEoDBIQCgNlbmQYAyABKAxIAIgBARItCghyZXBsaWNhcxgEIAMoCzIbLnNob3J0bGluay5hZG1pbi52MS5SZXBsaWNhQgYKBF9lbmQi0wIKDVJlcGxpY2FTdGF0dXMSEAoIc2hhcmRfaWQYASABKA0SEgoKcmVwbGljYV9pZBgCIAEoBBItCgRyb2xlGAMgASgOMh8uc2hvcnRsaW5rLmFkbWluLnYxLlJlcGxpY2FSb2xlEgwKBHRlcm0YBCABKAQSGQoRbGVhZGVyX3JlcGxpY2FfaWQYBSABKAQSFAoMY29tbWl0X2luZGV4GAYgASgEEhUKDWFwcGxpZWRfaW5kZXgYByABKAQSEwoLZmlyc3RfaW5kZXgYCCABKAQSEgoKbGFzdF9pbmRleBgJIAEoBBIOCgZ2b3RlcnMYCiADKAQSEAoIbGVhcm5lcnMYCyADKAQSEAoIcmV2aXNpb24YDCABKAQSFQoNc2hhcmRfdGltZV9tcxgNIAEoBBISCgpzdGF0ZV9oYXNoGA4gASgJEg8KB2hlYWx0aHkYDyABKAgiVAoRUmVtb3ZlTm9kZVJlcXVlc3QSDwoHbm9kZV9pZBgBIAEoCRIbCg5vcGVyYXRvcl9lcG9jaBgCIAEoBEgAiAEBQhEKD19vcGVyYXRvcl9lcG9jaCIUChJSZW1vdmVOb2RlUmVzcG9uc2UiWgoXQ2FuY2VsUmVtb3ZlTm9kZVJlcXVlc3QSDwoHbm9kZV9pZBgBIAEoCRIbCg5vcGVyYXRvcl9lcG9jaBgCIAEoBEgAiAEBQhEKD19vcGVyYXRvcl9lcG9jaCIaChhDYW5jZWxSZW1vdmVOb2RlUmVzcG9uc2UiQQoZVHJhbnNmZXJMZWFkZXJzaGlwUmVxdWVzdBIQCghzaGFyZF9pZBgBIAEoDRISCgp0b19ub2RlX2lkGAIgASgJIhwKGlRyYW5zZmVyTGVhZGVyc2hpcFJlc3BvbnNlIjMKDVVwbG9hZFJlcXVlc3QSFQoIc2hhcmRfaWQYASABKA1IAIgBAUILCglfc2hhcmRfaWQigwIKDlVwbG9hZFJlc3BvbnNlEjoKB3Jlc3VsdHMYASADKAsyKS5zaG9ydGxpbmsuYWRtaW4udjEuVXBsb2FkUmVzcG9uc2UuUmVzdWx0GrQBCgZSZXN1bHQSEAoIc2hhcmRfaWQYASABKA0SHgoRc2VhbGVkX2dlbmVyYXRpb24YAiABKARIAIgBARIgChN3YWl0X2Zvcl9nZW5lcmF0aW9uGAMgASgESAGIAQESKAoFZXJyb3IYBCABKAsyGS5zaG9ydGxpbmsudHlwZXMudjEuRXJyb3JCFAoSX3NlYWxlZF9nZW5lcmF0aW9uQhYKFF93YWl0X2Zvcl9nZW5lcmF0aW9uInAKEEdldENodW5rc1JlcXVlc3QSFQoIc2hhcmRfaWQYASABKA1IAIgBARIWCglwYWdlX3NpemUYAiABKA1IAYgBARISCgpwYWdlX3Rva2VuGAMgASgJQgsKCV9zaGFyZF9pZEIMCgpfcGFnZV9zaXplIl0KEUdldENodW5rc1Jlc3BvbnNlEi8KBnNoYXJkcxgBIAMoCzIfLnNob3J0bGluay5hZG1pbi52MS5TaGFyZENodW5rcxIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkiqAIKC1NoYXJkQ2h1bmtzEhAKCHNoYXJkX2lkGAEgASgNEhkKEWNodW5rX3NldF92ZXJzaW9uGAIgASgEEjMKC2dlbmVyYXRpb25zGAMgAygLMh4uc2hvcnRsaW5rLmFkbWluLnYxLkdlbmVyYXRpb24SEwoLY2h1bmtfY291bnQYBCABKAQSEgoKY2h1bmtfcm93cxgFIAEoBBITCgtjaHVua19ieXRlcxgGIAEoBBIVCg1nYXJiYWdlX2NvdW50GAcgASgEEjcKE29sZGVzdF9nYXJiYWdlX3RpbWUYCCABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEikKBmNodW5rcxgJIAMoCzIZLnNob3J0bGluay5hZG1pbi52MS5DaHVuayKLAwoKR2VuZXJhdGlvbhIKCgJpZBgBIAEoBBIyCgVzdGF0ZRgCIAEoDjIjLnNob3J0bGluay5hZG1pbi52MS5HZW5lcmF0aW9uU3RhdGUSDAoEcm93cxgDIAEoBBINCgVieXRlcxgEIAEoBBIuCgpzdGFydF90aW1lGAUgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBItCglzZWFsX3RpbWUYBiABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEi0KBXZvdGVzGAcgAygLMh4uc2hvcnRsaW5rLmFkbWluLnYxLkRpZ2VzdFZvdGUSLwoGb2JqZWN0GAggASgLMh8uc2hvcnRsaW5rLmFkbWluLnYxLkNodW5rT2JqZWN0EhEKCXJlYWRfYmFjaxgJIAEoCBIXCg9ob2xkZXJfbm9kZV9pZHMYCiADKAkSNQoJd2FpdHNfZm9yGAsgAygLMiIuc2hvcnRsaW5rLmFkbWluLnYxLkdlbmVyYXRpb25XYWl0IjAKCkRpZ2VzdFZvdGUSEgoKcmVwbGljYV9pZBgBIAEoBBIOCgZkaWdlc3QYAiABKAwiTQoOR2VuZXJhdGlvbldhaXQSKgoEc3RlcBgBIAEoDjIcLnNob3J0bGluay5hZG1pbi52MS5XYWl0U3RlcBIPCgdtaXNzaW5nGAIgASgNIoEBCgtDaHVua09iamVjdBIMCgRuYW1lGAEgASgJEhIKCnNpemVfYnl0ZXMYAiABKAQSDAoEcm93cxgDIAEoBBIWCg5jb250ZW50X2RpZ2VzdBgEIAEoDBIUCgxtaW5fcmV2aXNpb24YBSABKAQSFAoMbWF4X3JldmlzaW9uGAYgASgEIqoBCgVDaHVuaxIvCgZvYmplY3QYASABKAsyHy5zaG9ydGxpbmsuYWRtaW4udjEuQ2h1bmtPYmplY3QSGAoQZmlyc3RfZ2VuZXJhdGlvbhgCIAEoBBIXCg9sYXN0X2dlbmVyYXRpb24YAyABKAQSDQoFbGV2ZWwYBCABKA0SFQoNYWRkZWRfdmVyc2lvbhgFIAEoBBIXCg9ob2xkZXJfbm9kZV9pZHMYBiADKAkiGAoWR2V0QmFja3VwU3RhdHVzUmVxdWVzdCK1AgoXR2V0QmFja3VwU3RhdHVzUmVzcG9uc2USEQoJd2luZG93X21zGAEgASgEEjEKDWVhcmxpZXN0X3RpbWUYAiABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEgsKA3VybBgDIAEoCRIoCgRsYXN0GAQgASgLMhouc2hvcnRsaW5rLmFkbWluLnYxLkJhY2t1cBI8Cgx2ZXJpZmljYXRpb24YBSABKAsyJi5zaG9ydGxpbmsuYWRtaW4udjEuQmFja3VwVmVyaWZpY2F0aW9uEjIKB3Byb2JsZW0YBiABKAsyIS5zaG9ydGxpbmsuYWRtaW4udjEuQmFja3VwUHJvYmxlbRIrCgRqb2JzGAcgAygLMh0uc2hvcnRsaW5rLmFkbWluLnYxLkJhY2t1cEpvYiKgAQoGQmFja3VwEgwKBG5hbWUYASABKAkSEgoKY2x1c3Rlcl9pZBgCIAEoCRIuCgpzdGFydF90aW1lGAMgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBIOCgZzaGFyZHMYBCABKA0SDwoHb2JqZWN0cxgFIAEoBBINCgVieXRlcxgGIAEoBBIUCgxjb3BpZWRfYnl0ZXMYByABKAQingEKEkJhY2t1cFZlcmlmaWNhdGlvbhITCgtiYWNrdXBfbmFtZRgBIAEoCRIoCgR0aW1lGAIgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBIVCg1kYW1hZ2VkX2NvdW50GAMgASgEEjIKB2RhbWFnZWQYBCADKAsyIS5zaG9ydGxpbmsuYWRtaW4udjEuRGFtYWdlZE9iamVjdCIuCg1EYW1hZ2VkT2JqZWN0EgwKBG5hbWUYASABKAkSDwoHcHJvYmxlbRgCIAEoCSIwCg1CYWNrdXBQcm9ibGVtEg4KBnJlYXNvbhgBIAEoCRIPCgdtZXNzYWdlGAIgASgJIt0BCglCYWNrdXBKb2ISCgoCaWQYASABKAQSDAoEa2luZBgCIAEoCRITCgtiYWNrdXBfbmFtZRgDIAEoCRINCgVzdGF0ZRgEIAEoCRIwCgxyZXF1ZXN0X3RpbWUYBSABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEiwKCGVuZF90aW1lGAYgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBINCgVieXRlcxgHIAEoBBISCgpieXRlc19kb25lGAggASgEEg8KB21lc3NhZ2UYCSABKAkiFAoSTGlzdEJhY2t1cHNSZXF1ZXN0InkKE0xpc3RCYWNrdXBzUmVzcG9uc2USKwoHYmFja3VwcxgBIAMoCzIaLnNob3J0bGluay5hZG1pbi52MS5CYWNrdXASNQoKdW5yZWFkYWJsZRgCIAMoCzIhLnNob3J0bGluay5hZG1pbi52MS5EYW1hZ2VkT2JqZWN0IiMKE0NyZWF0ZUJhY2t1cFJlcXVlc3QSDAoEbmFtZRgBIAEoCSJCChRDcmVhdGVCYWNrdXBSZXNwb25zZRIqCgNqb2IYASABKAsyHS5zaG9ydGxpbmsuYWRtaW4udjEuQmFja3VwSm9iIiMKE1ZlcmlmeUJhY2t1cFJlcXVlc3QSDAoEbmFtZRgBIAEoCSJCChRWZXJpZnlCYWNrdXBSZXNwb25zZRIqCgNqb2IYASABKAsyHS5zaG9ydGxpbmsuYWRtaW4udjEuQmFja3VwSm9iIiMKE0RlbGV0ZUJhY2t1cFJlcXVlc3QSDAoEbmFtZRgBIAEoCSJCChREZWxldGVCYWNrdXBSZXNwb25zZRIqCgNqb2IYASABKAsyHS5zaG9ydGxpbmsuYWRtaW4udjEuQmFja3VwSm9iIhoKGFRha2VPcGVyYXRvckVwb2NoUmVxdWVzdCIzChlUYWtlT3BlcmF0b3JFcG9jaFJlc3BvbnNlEhYKDm9wZXJhdG9yX2Vwb2NoGAEgASgEIk8KD0hvbGROb2RlUmVxdWVzdBIPCgdub2RlX2lkGAEgASgJEhYKDm9wZXJhdG9yX2Vwb2NoGAIgASgEEhMKC2R1cmF0aW9uX21zGAMgASgEIhIKEEhvbGROb2RlUmVzcG9uc2UiPQoSUmVsZWFzZU5vZGVSZXF1ZXN0Eg8KB25vZGVfaWQYASABKAkSFgoOb3BlcmF0b3JfZXBvY2gYAiABKAQiFQoTUmVsZWFzZU5vZGVSZXNwb25zZSI8ChFIYXN0ZW5Ob2RlUmVxdWVzdBIPCgdub2RlX2lkGAEgASgJEhYKDm9wZXJhdG9yX2Vwb2NoGAIgASgEIhQKEkhhc3Rlbk5vZGVSZXNwb25zZSpzCghMaXZlbmVzcxIYChRMSVZFTkVTU19VTlNQRUNJRklFRBAAEhIKDkxJVkVORVNTX0FMSVZFEAESFAoQTElWRU5FU1NfU1VTUEVDVBACEhEKDUxJVkVORVNTX0RPV04QAxIQCgxMSVZFTkVTU19PVVQQBCpXCglOb2RlU3RhdGUSGgoWTk9ERV9TVEFURV9VTlNQRUNJRklFRBAAEhUKEU5PREVfU1RBVEVfQUNUSVZFEAESFwoTTk9ERV9TVEFURV9EUkFJTklORxACKpUBCgtSZXBsaWNhUm9sZRIcChhSRVBMSUNBX1JPTEVfVU5TUEVDSUZJRUQQABIXChNSRVBMSUNBX1JPTEVfTEVBREVSEAESGQoVUkVQTElDQV9ST0xFX0ZPTExPV0VSEAISGgoWUkVQTElDQV9ST0xFX0NBTkRJREFURRADEhgKFFJFUExJQ0FfUk9MRV9MRUFSTkVSEAQqqQEKD0dlbmVyYXRpb25TdGF0ZRIgChxHRU5FUkFUSU9OX1NUQVRFX1VOU1BFQ0lGSUVEEAASGwoXR0VORVJBVElPTl9TVEFURV9BQ1RJVkUQARIbChdHRU5FUkFUSU9OX1NUQVRFX1NFQUxFRBACEh0KGUdFTkVSQVRJT05fU1RBVEVfRVhQT1JURUQQAxIbChdHRU5FUkFUSU9OX1NUQVRFX1BMQUNFRBAEKsMBCghXYWl0U3RlcBIZChVXQUlUX1NURVBfVU5TUEVDSUZJRUQQABITCg9XQUlUX1NURVBfVk9URVMQARIUChBXQUlUX1NURVBfRVhQT1JUEAISFgoSV0FJVF9TVEVQX1JFQURCQUNLEAMSFwoTV0FJVF9TVEVQX1BMQUNFTUVOVBAEEhUKEVdBSVRfU1RFUF9IT0xERVJTEAUSEwoPV0FJVF9TVEVQX09MREVSEAYSFAoQV0FJVF9TVEVQX1JFVElSRRAHMqwMCgxBZG1pblNlcnZpY2USWAoJR2V0U3RhdHVzEiQuc2hvcnRsaW5rLmFkbWluLnYxLkdldFN0YXR1c1JlcXVlc3QaJS5zaG9ydGxpbmsuYWRtaW4udjEuR2V0U3RhdHVzUmVzcG9uc2USWwoKUmVtb3ZlTm9kZRIlLnNob3J0bGluay5hZG1pbi52MS5SZW1vdmVOb2RlUmVxdWVzdBomLnNob3J0bGluay5hZG1pbi52MS5SZW1vdmVOb2RlUmVzcG9uc2USbQoQQ2FuY2VsUmVtb3ZlTm9kZRIrLnNob3J0bGluay5hZG1pbi52MS5DYW5jZWxSZW1vdmVOb2RlUmVxdWVzdBosLnNob3J0bGluay5hZG1pbi52MS5DYW5jZWxSZW1vdmVOb2RlUmVzcG9uc2UScwoSVHJhbnNmZXJMZWFkZXJzaGlwEi0uc2hvcnRsaW5rLmFkbWluLnYxLlRyYW5zZmVyTGVhZGVyc2hpcFJlcXVlc3QaLi5zaG9ydGxpbmsuYWRtaW4udjEuVHJhbnNmZXJMZWFkZXJzaGlwUmVzcG9uc2USTwoGVXBsb2FkEiEuc2hvcnRsaW5rLmFkbWluLnYxLlVwbG9hZFJlcXVlc3QaIi5zaG9ydGxpbmsuYWRtaW4udjEuVXBsb2FkUmVzcG9uc2USWAoJR2V0Q2h1bmtzEiQuc2hvcnRsaW5rLmFkbWluLnYxLkdldENodW5rc1JlcXVlc3QaJS5zaG9ydGxpbmsuYWRtaW4udjEuR2V0Q2h1bmtzUmVzcG9uc2USagoPR2V0QmFja3VwU3RhdHVzEiouc2hvcnRsaW5rLmFkbWluLnYxLkdldEJhY2t1cFN0YXR1c1JlcXVlc3QaKy5zaG9ydGxpbmsuYWRtaW4udjEuR2V0QmFja3VwU3RhdHVzUmVzcG9uc2USXgoLTGlzdEJhY2t1cHMSJi5zaG9ydGxpbmsuYWRtaW4udjEuTGlzdEJhY2t1cHNSZXF1ZXN0Gicuc2hvcnRsaW5rLmFkbWluLnYxLkxpc3RCYWNrdXBzUmVzcG9uc2USYQoMQ3JlYXRlQmFja3VwEicuc2hvcnRsaW5rLmFkbWluLnYxLkNyZWF0ZUJhY2t1cFJlcXVlc3QaKC5zaG9ydGxpbmsuYWRtaW4udjEuQ3JlYXRlQmFja3VwUmVzcG9uc2USYQoMVmVyaWZ5QmFja3VwEicuc2hvcnRsaW5rLmFkbWluLnYxLlZlcmlmeUJhY2t1cFJlcXVlc3QaKC5zaG9ydGxpbmsuYWRtaW4udjEuVmVyaWZ5QmFja3VwUmVzcG9uc2USYQoMRGVsZXRlQmFja3VwEicuc2hvcnRsaW5rLmFkbWluLnYxLkRlbGV0ZUJhY2t1cFJlcXVlc3QaKC5zaG9ydGxpbmsuYWRtaW4udjEuRGVsZXRlQmFja3VwUmVzcG9uc2UScAoRVGFrZU9wZXJhdG9yRXBvY2gSLC5zaG9ydGxpbmsuYWRtaW4udjEuVGFrZU9wZXJhdG9yRXBvY2hSZXF1ZXN0Gi0uc2hvcnRsaW5rLmFkbWluLnYxLlRha2VPcGVyYXRvckVwb2NoUmVzcG9uc2USWwoKUmFpc2VMZXZlbBIlLnNob3J0bGluay5hZG1pbi52MS5SYWlzZUxldmVsUmVxdWVzdBomLnNob3J0bGluay5hZG1pbi52MS5SYWlzZUxldmVsUmVzcG9uc2USVQoISG9sZE5vZGUSIy5zaG9ydGxpbmsuYWRtaW4udjEuSG9sZE5vZGVSZXF1ZXN0GiQuc2hvcnRsaW5rLmFkbWluLnYxLkhvbGROb2RlUmVzcG9uc2USXgoLUmVsZWFzZU5vZGUSJi5zaG9ydGxpbmsuYWRtaW4udjEuUmVsZWFzZU5vZGVSZXF1ZXN0Gicuc2hvcnRsaW5rLmFkbWluLnYxLlJlbGVhc2VOb2RlUmVzcG9uc2USWwoKSGFzdGVuTm9kZRIlLnNob3J0bGluay5hZG1pbi52MS5IYXN0ZW5Ob2RlUmVxdWVzdBomLnNob3J0bGluay5hZG1pbi52MS5IYXN0ZW5Ob2RlUmVzcG9uc2ViBnByb3RvMw", [file_google_protobuf_timestamp, file_shortlink_types_v1_types]);
+  fileDesc("Ch5zaG9ydGxpbmsvYWRtaW4vdjEvYWRtaW4ucHJvdG8SEnNob3J0bGluay5hZG1pbi52MSISChBHZXRTdGF0dXNSZXF1ZXN0Io8CChFHZXRTdGF0dXNSZXNwb25zZRIPCgdub2RlX2lkGAEgASgJEgwKBG5hbWUYAiABKAkSEwoLd2FpdGluZ19mb3IYAyABKAkSKwoDbWFwGAQgASgLMh4uc2hvcnRsaW5rLmFkbWluLnYxLkNsdXN0ZXJNYXASMwoIcmVwbGljYXMYBSADKAsyIS5zaG9ydGxpbmsuYWRtaW4udjEuUmVwbGljYVN0YXR1cxIrCgdsZWFkZXJzGAYgAygLMhouc2hvcnRsaW5rLmFkbWluLnYxLkxlYWRlchImCgRyaW5nGAcgASgLMhguc2hvcnRsaW5rLmFkbWluLnYxLlJpbmcSDwoHdmVyc2lvbhgIIAEoCSLAAgoEUmluZxIWCg5sZWFkZXJfbm9kZV9pZBgBIAEoCRINCgVlcG9jaBgCIAEoBBIWCg5vcGVyYXRvcl9lcG9jaBgDIAEoBBINCgVicmFrZRgEIAEoCRIrCgVub2RlcxgFIAMoCzIcLnNob3J0bGluay5hZG1pbi52MS5SaW5nTm9kZRIvCgZjaHVua3MYBiABKAsyHy5zaG9ydGxpbmsuYWRtaW4udjEuQ2h1bmtDb3VudHMSMwoLbGFzdF9jaGFuZ2UYByABKAsyHi5zaG9ydGxpbmsuYWRtaW4udjEuUmluZ0NoYW5nZRItCgZldmVudHMYCCADKAsyHS5zaG9ydGxpbmsuYWRtaW4udjEuUmluZ0V2ZW50EigKBWxldmVsGAkgASgLMhkuc2hvcnRsaW5rLmFkbWluLnYxLkxldmVsIrgCCghSaW5nTm9kZRIKCgJpZBgBIAEoCRIrCgVzdGF0ZRgCIAEoDjIcLnNob3J0bGluay5hZG1pbi52MS5MaXZlbmVzcxIRCglzaWxlbnRfbXMYAyABKAQSGgoNaGVsZF91bnRpbF9tcxgEIAEoBEgAiAEBEhgKC2NodW5rc19oZWxkGAUgASgESAGIAQESGAoLY2h1bmtfYnl0ZXMYBiABKARIAogBARIcCg9kaXNrX2ZyZWVfYnl0ZXMYByABKARIA4gBARIVCg1jaHVua19wcm9ibGVtGAggASgJEhUKDXN0b3JlX3Byb2JsZW0YCSABKAlCEAoOX2hlbGRfdW50aWxfbXNCDgoMX2NodW5rc19oZWxkQg4KDF9jaHVua19ieXRlc0ISChBfZGlza19mcmVlX2J5dGVzIoIBCgVMZXZlbBIPCgdjdXJyZW50GAEgASgNEhAKCHBvc3NpYmxlGAIgASgNEhcKD3Bvc3NpYmxlX2Zvcl9tcxgDIAEoBBIOCgZuZXdlc3QYBCABKA0SLQoGYmVoaW5kGAUgAygLMh0uc2hvcnRsaW5rLmFkbWluLnYxLk5vZGVMZXZlbCI6CglOb2RlTGV2ZWwSDwoHbm9kZV9pZBgBIAEoCRISCgVsZXZlbBgCIAEoDUgAiAEBQggKBl9sZXZlbCIiChFSYWlzZUxldmVsUmVxdWVzdBINCgVsZXZlbBgBIAEoDSIUChJSYWlzZUxldmVsUmVzcG9uc2UiRgoLQ2h1bmtDb3VudHMSDQoFdG90YWwYASABKAQSGAoQdW5kZXJfcmVwbGljYXRlZBgCIAEoBBIOCgZtb3ZpbmcYAyABKAQiMAoKUmluZ0NoYW5nZRITCgttb3ZlZF9zaGFyZRgBIAEoARINCgVib3VuZBgCIAEoASK3AQoJUmluZ0V2ZW50EgoKAmlkGAEgASgEEg8KB3RpbWVfbXMYAiABKAQSEgoKcmluZ19lcG9jaBgDIAEoBBIMCgRraW5kGAQgASgJEg8KB25vZGVfaWQYBSABKAkSFQoIc2hhcmRfaWQYBiABKA1IAIgBARIXCgpyZXBsaWNhX2lkGAcgASgESAGIAQESDgoGcmVhc29uGAggASgJQgsKCV9zaGFyZF9pZEINCgtfcmVwbGljYV9pZCIrCgZMZWFkZXISEAoIc2hhcmRfaWQYASABKA0SDwoHbm9kZV9pZBgCIAEoCSL0AQoKQ2x1c3Rlck1hcBISCgpjbHVzdGVyX2lkGAEgASgJEg0KBWVwb2NoGAIgASgEEhYKDnNoYXJkX3JlcGxpY2FzGAMgASgNEhgKEHJldXNlX2RlYWRfY29kZXMYBCABKAgSJwoFbm9kZXMYBSADKAsyGC5zaG9ydGxpbmsuYWRtaW4udjEuTm9kZRIpCgRtZXRhGAYgAygLMhsuc2hvcnRsaW5rLmFkbWluLnYxLlJlcGxpY2ESKQoGc2hhcmRzGAcgAygLMhkuc2hvcnRsaW5rLmFkbWluLnYxLlNoYXJkEhIKCnJpbmdfZXBvY2gYCCABKAQi1wEKBE5vZGUSCgoCaWQYASABKAkSDAoEbmFtZRgCIAEoCRIMCgR6b25lGAMgASgJEiwKBXN0YXRlGAQgASgOMh0uc2hvcnRsaW5rLmFkbWluLnYxLk5vZGVTdGF0ZRIUCgxwZWVyX2FkZHJlc3MYBSABKAkSGAoQcmVkaXJlY3RfYWRkcmVzcxgGIAEoCRITCgthcGlfYWRkcmVzcxgHIAEoCRIUCgxncnBjX2FkZHJlc3MYCCABKAkSDgoGd2VpZ2h0GAkgASgNEg4KBmlzX291dBgKIAEoCCI3CgdSZXBsaWNhEgoKAmlkGAEgASgEEg8KB25vZGVfaWQYAiABKAkSDwoHbGVhcm5lchgDIAEoCCJrCgVTaGFyZBIKCgJpZBgBIAEoDRINCgVzdGFydBgCIAEoDBIQCgNlbmQYAyABKAxIAIgBARItCghyZXBsaWNhcxgEIAMoCzIbLnNob3J0bGluay5hZG1pbi52MS5SZXBsaWNhQgYKBF9lbmQi0wIKDVJlcGxpY2FTdGF0dXMSEAoIc2hhcmRfaWQYASABKA0SEgoKcmVwbGljYV9pZBgCIAEoBBItCgRyb2xlGAMgASgOMh8uc2hvcnRsaW5rLmFkbWluLnYxLlJlcGxpY2FSb2xlEgwKBHRlcm0YBCABKAQSGQoRbGVhZGVyX3JlcGxpY2FfaWQYBSABKAQSFAoMY29tbWl0X2luZGV4GAYgASgEEhUKDWFwcGxpZWRfaW5kZXgYByABKAQSEwoLZmlyc3RfaW5kZXgYCCABKAQSEgoKbGFzdF9pbmRleBgJIAEoBBIOCgZ2b3RlcnMYCiADKAQSEAoIbGVhcm5lcnMYCyADKAQSEAoIcmV2aXNpb24YDCABKAQSFQoNc2hhcmRfdGltZV9tcxgNIAEoBBISCgpzdGF0ZV9oYXNoGA4gASgJEg8KB2hlYWx0aHkYDyABKAgiVAoRUmVtb3ZlTm9kZVJlcXVlc3QSDwoHbm9kZV9pZBgBIAEoCRIbCg5vcGVyYXRvcl9lcG9jaBgCIAEoBEgAiAEBQhEKD19vcGVyYXRvcl9lcG9jaCIUChJSZW1vdmVOb2RlUmVzcG9uc2UiWgoXQ2FuY2VsUmVtb3ZlTm9kZVJlcXVlc3QSDwoHbm9kZV9pZBgBIAEoCRIbCg5vcGVyYXRvcl9lcG9jaBgCIAEoBEgAiAEBQhEKD19vcGVyYXRvcl9lcG9jaCIaChhDYW5jZWxSZW1vdmVOb2RlUmVzcG9uc2UiQQoZVHJhbnNmZXJMZWFkZXJzaGlwUmVxdWVzdBIQCghzaGFyZF9pZBgBIAEoDRISCgp0b19ub2RlX2lkGAIgASgJIhwKGlRyYW5zZmVyTGVhZGVyc2hpcFJlc3BvbnNlIpIBCg5TYWx2YWdlUmVxdWVzdBIKCgJpZBgBIAEoCRIVCg1sb3N0X25vZGVfaWRzGAIgAygJEhkKEXN1cnZpdm9yX25vZGVfaWRzGAMgAygJEg8KB2RyeV9ydW4YBCABKAgSMQoGYnVja2V0GAUgASgLMiEuc2hvcnRsaW5rLmFkbWluLnYxLlNhbHZhZ2VCdWNrZXQimwEKDVNhbHZhZ2VCdWNrZXQSCwoDdXJsGAEgASgJEhAKCGVuZHBvaW50GAIgASgJEg4KBnJlZ2lvbhgDIAEoCRISCgpwYXRoX3N0eWxlGAQgASgJEhUKDWFjY2Vzc19rZXlfaWQYBSABKAkSGQoRc2VjcmV0X2FjY2Vzc19rZXkYBiABKAkSFQoNc2Vzc2lvbl90b2tlbhgHIAEoCSJaCg9TYWx2YWdlUmVzcG9uc2USFAoMcm93c193cml0dGVuGAEgASgEEjEKBnJlc3VsdBgCIAEoCzIhLnNob3J0bGluay5hZG1pbi52MS5TYWx2YWdlUmVzdWx0IqwBCg1TYWx2YWdlUmVzdWx0EgsKA3VybBgBIAEoCRIQCghpc19sb2NhbBgCIAEoCBIvCghyZXBsaWNhcxgDIAMoCzIdLnNob3J0bGluay5hZG1pbi52MS5TaGFyZENvcHkSFwoPZGl2ZXJnZWRfc2hhcmRzGAQgAygNEjIKC2NoZWNrcG9pbnRzGAUgAygLMh0uc2hvcnRsaW5rLmFkbWluLnYxLlNoYXJkQ29weSJLCglTaGFyZENvcHkSEAoIc2hhcmRfaWQYASABKA0SDAoEdGVybRgCIAEoBBINCgVpbmRleBgDIAEoBBIPCgd0aW1lX21zGAQgASgEIjMKDVVwbG9hZFJlcXVlc3QSFQoIc2hhcmRfaWQYASABKA1IAIgBAUILCglfc2hhcmRfaWQigwIKDlVwbG9hZFJlc3BvbnNlEjoKB3Jlc3VsdHMYASADKAsyKS5zaG9ydGxpbmsuYWRtaW4udjEuVXBsb2FkUmVzcG9uc2UuUmVzdWx0GrQBCgZSZXN1bHQSEAoIc2hhcmRfaWQYASABKA0SHgoRc2VhbGVkX2dlbmVyYXRpb24YAiABKARIAIgBARIgChN3YWl0X2Zvcl9nZW5lcmF0aW9uGAMgASgESAGIAQESKAoFZXJyb3IYBCABKAsyGS5zaG9ydGxpbmsudHlwZXMudjEuRXJyb3JCFAoSX3NlYWxlZF9nZW5lcmF0aW9uQhYKFF93YWl0X2Zvcl9nZW5lcmF0aW9uInAKEEdldENodW5rc1JlcXVlc3QSFQoIc2hhcmRfaWQYASABKA1IAIgBARIWCglwYWdlX3NpemUYAiABKA1IAYgBARISCgpwYWdlX3Rva2VuGAMgASgJQgsKCV9zaGFyZF9pZEIMCgpfcGFnZV9zaXplIl0KEUdldENodW5rc1Jlc3BvbnNlEi8KBnNoYXJkcxgBIAMoCzIfLnNob3J0bGluay5hZG1pbi52MS5TaGFyZENodW5rcxIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkiqAIKC1NoYXJkQ2h1bmtzEhAKCHNoYXJkX2lkGAEgASgNEhkKEWNodW5rX3NldF92ZXJzaW9uGAIgASgEEjMKC2dlbmVyYXRpb25zGAMgAygLMh4uc2hvcnRsaW5rLmFkbWluLnYxLkdlbmVyYXRpb24SEwoLY2h1bmtfY291bnQYBCABKAQSEgoKY2h1bmtfcm93cxgFIAEoBBITCgtjaHVua19ieXRlcxgGIAEoBBIVCg1nYXJiYWdlX2NvdW50GAcgASgEEjcKE29sZGVzdF9nYXJiYWdlX3RpbWUYCCABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEikKBmNodW5rcxgJIAMoCzIZLnNob3J0bGluay5hZG1pbi52MS5DaHVuayKLAwoKR2VuZXJhdGlvbhIKCgJpZBgBIAEoBBIyCgVzdGF0ZRgCIAEoDjIjLnNob3J0bGluay5hZG1pbi52MS5HZW5lcmF0aW9uU3RhdGUSDAoEcm93cxgDIAEoBBINCgVieXRlcxgEIAEoBBIuCgpzdGFydF90aW1lGAUgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBItCglzZWFsX3RpbWUYBiABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEi0KBXZvdGVzGAcgAygLMh4uc2hvcnRsaW5rLmFkbWluLnYxLkRpZ2VzdFZvdGUSLwoGb2JqZWN0GAggASgLMh8uc2hvcnRsaW5rLmFkbWluLnYxLkNodW5rT2JqZWN0EhEKCXJlYWRfYmFjaxgJIAEoCBIXCg9ob2xkZXJfbm9kZV9pZHMYCiADKAkSNQoJd2FpdHNfZm9yGAsgAygLMiIuc2hvcnRsaW5rLmFkbWluLnYxLkdlbmVyYXRpb25XYWl0IjAKCkRpZ2VzdFZvdGUSEgoKcmVwbGljYV9pZBgBIAEoBBIOCgZkaWdlc3QYAiABKAwiTQoOR2VuZXJhdGlvbldhaXQSKgoEc3RlcBgBIAEoDjIcLnNob3J0bGluay5hZG1pbi52MS5XYWl0U3RlcBIPCgdtaXNzaW5nGAIgASgNIoEBCgtDaHVua09iamVjdBIMCgRuYW1lGAEgASgJEhIKCnNpemVfYnl0ZXMYAiABKAQSDAoEcm93cxgDIAEoBBIWCg5jb250ZW50X2RpZ2VzdBgEIAEoDBIUCgxtaW5fcmV2aXNpb24YBSABKAQSFAoMbWF4X3JldmlzaW9uGAYgASgEIqoBCgVDaHVuaxIvCgZvYmplY3QYASABKAsyHy5zaG9ydGxpbmsuYWRtaW4udjEuQ2h1bmtPYmplY3QSGAoQZmlyc3RfZ2VuZXJhdGlvbhgCIAEoBBIXCg9sYXN0X2dlbmVyYXRpb24YAyABKAQSDQoFbGV2ZWwYBCABKA0SFQoNYWRkZWRfdmVyc2lvbhgFIAEoBBIXCg9ob2xkZXJfbm9kZV9pZHMYBiADKAkiGAoWR2V0QmFja3VwU3RhdHVzUmVxdWVzdCK1AgoXR2V0QmFja3VwU3RhdHVzUmVzcG9uc2USEQoJd2luZG93X21zGAEgASgEEjEKDWVhcmxpZXN0X3RpbWUYAiABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEgsKA3VybBgDIAEoCRIoCgRsYXN0GAQgASgLMhouc2hvcnRsaW5rLmFkbWluLnYxLkJhY2t1cBI8Cgx2ZXJpZmljYXRpb24YBSABKAsyJi5zaG9ydGxpbmsuYWRtaW4udjEuQmFja3VwVmVyaWZpY2F0aW9uEjIKB3Byb2JsZW0YBiABKAsyIS5zaG9ydGxpbmsuYWRtaW4udjEuQmFja3VwUHJvYmxlbRIrCgRqb2JzGAcgAygLMh0uc2hvcnRsaW5rLmFkbWluLnYxLkJhY2t1cEpvYiKgAQoGQmFja3VwEgwKBG5hbWUYASABKAkSEgoKY2x1c3Rlcl9pZBgCIAEoCRIuCgpzdGFydF90aW1lGAMgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBIOCgZzaGFyZHMYBCABKA0SDwoHb2JqZWN0cxgFIAEoBBINCgVieXRlcxgGIAEoBBIUCgxjb3BpZWRfYnl0ZXMYByABKAQingEKEkJhY2t1cFZlcmlmaWNhdGlvbhITCgtiYWNrdXBfbmFtZRgBIAEoCRIoCgR0aW1lGAIgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBIVCg1kYW1hZ2VkX2NvdW50GAMgASgEEjIKB2RhbWFnZWQYBCADKAsyIS5zaG9ydGxpbmsuYWRtaW4udjEuRGFtYWdlZE9iamVjdCIuCg1EYW1hZ2VkT2JqZWN0EgwKBG5hbWUYASABKAkSDwoHcHJvYmxlbRgCIAEoCSIwCg1CYWNrdXBQcm9ibGVtEg4KBnJlYXNvbhgBIAEoCRIPCgdtZXNzYWdlGAIgASgJIt0BCglCYWNrdXBKb2ISCgoCaWQYASABKAQSDAoEa2luZBgCIAEoCRITCgtiYWNrdXBfbmFtZRgDIAEoCRINCgVzdGF0ZRgEIAEoCRIwCgxyZXF1ZXN0X3RpbWUYBSABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEiwKCGVuZF90aW1lGAYgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBINCgVieXRlcxgHIAEoBBISCgpieXRlc19kb25lGAggASgEEg8KB21lc3NhZ2UYCSABKAkiFAoSTGlzdEJhY2t1cHNSZXF1ZXN0InkKE0xpc3RCYWNrdXBzUmVzcG9uc2USKwoHYmFja3VwcxgBIAMoCzIaLnNob3J0bGluay5hZG1pbi52MS5CYWNrdXASNQoKdW5yZWFkYWJsZRgCIAMoCzIhLnNob3J0bGluay5hZG1pbi52MS5EYW1hZ2VkT2JqZWN0IiMKE0NyZWF0ZUJhY2t1cFJlcXVlc3QSDAoEbmFtZRgBIAEoCSJCChRDcmVhdGVCYWNrdXBSZXNwb25zZRIqCgNqb2IYASABKAsyHS5zaG9ydGxpbmsuYWRtaW4udjEuQmFja3VwSm9iIiMKE1ZlcmlmeUJhY2t1cFJlcXVlc3QSDAoEbmFtZRgBIAEoCSJCChRWZXJpZnlCYWNrdXBSZXNwb25zZRIqCgNqb2IYASABKAsyHS5zaG9ydGxpbmsuYWRtaW4udjEuQmFja3VwSm9iIiMKE0RlbGV0ZUJhY2t1cFJlcXVlc3QSDAoEbmFtZRgBIAEoCSJCChREZWxldGVCYWNrdXBSZXNwb25zZRIqCgNqb2IYASABKAsyHS5zaG9ydGxpbmsuYWRtaW4udjEuQmFja3VwSm9iIhoKGFRha2VPcGVyYXRvckVwb2NoUmVxdWVzdCIzChlUYWtlT3BlcmF0b3JFcG9jaFJlc3BvbnNlEhYKDm9wZXJhdG9yX2Vwb2NoGAEgASgEIk8KD0hvbGROb2RlUmVxdWVzdBIPCgdub2RlX2lkGAEgASgJEhYKDm9wZXJhdG9yX2Vwb2NoGAIgASgEEhMKC2R1cmF0aW9uX21zGAMgASgEIhIKEEhvbGROb2RlUmVzcG9uc2UiPQoSUmVsZWFzZU5vZGVSZXF1ZXN0Eg8KB25vZGVfaWQYASABKAkSFgoOb3BlcmF0b3JfZXBvY2gYAiABKAQiFQoTUmVsZWFzZU5vZGVSZXNwb25zZSI8ChFIYXN0ZW5Ob2RlUmVxdWVzdBIPCgdub2RlX2lkGAEgASgJEhYKDm9wZXJhdG9yX2Vwb2NoGAIgASgEIhQKEkhhc3Rlbk5vZGVSZXNwb25zZSpzCghMaXZlbmVzcxIYChRMSVZFTkVTU19VTlNQRUNJRklFRBAAEhIKDkxJVkVORVNTX0FMSVZFEAESFAoQTElWRU5FU1NfU1VTUEVDVBACEhEKDUxJVkVORVNTX0RPV04QAxIQCgxMSVZFTkVTU19PVVQQBCpXCglOb2RlU3RhdGUSGgoWTk9ERV9TVEFURV9VTlNQRUNJRklFRBAAEhUKEU5PREVfU1RBVEVfQUNUSVZFEAESFwoTTk9ERV9TVEFURV9EUkFJTklORxACKpUBCgtSZXBsaWNhUm9sZRIcChhSRVBMSUNBX1JPTEVfVU5TUEVDSUZJRUQQABIXChNSRVBMSUNBX1JPTEVfTEVBREVSEAESGQoVUkVQTElDQV9ST0xFX0ZPTExPV0VSEAISGgoWUkVQTElDQV9ST0xFX0NBTkRJREFURRADEhgKFFJFUExJQ0FfUk9MRV9MRUFSTkVSEAQqqQEKD0dlbmVyYXRpb25TdGF0ZRIgChxHRU5FUkFUSU9OX1NUQVRFX1VOU1BFQ0lGSUVEEAASGwoXR0VORVJBVElPTl9TVEFURV9BQ1RJVkUQARIbChdHRU5FUkFUSU9OX1NUQVRFX1NFQUxFRBACEh0KGUdFTkVSQVRJT05fU1RBVEVfRVhQT1JURUQQAxIbChdHRU5FUkFUSU9OX1NUQVRFX1BMQUNFRBAEKsMBCghXYWl0U3RlcBIZChVXQUlUX1NURVBfVU5TUEVDSUZJRUQQABITCg9XQUlUX1NURVBfVk9URVMQARIUChBXQUlUX1NURVBfRVhQT1JUEAISFgoSV0FJVF9TVEVQX1JFQURCQUNLEAMSFwoTV0FJVF9TVEVQX1BMQUNFTUVOVBAEEhUKEVdBSVRfU1RFUF9IT0xERVJTEAUSEwoPV0FJVF9TVEVQX09MREVSEAYSFAoQV0FJVF9TVEVQX1JFVElSRRAHMoANCgxBZG1pblNlcnZpY2USWAoJR2V0U3RhdHVzEiQuc2hvcnRsaW5rLmFkbWluLnYxLkdldFN0YXR1c1JlcXVlc3QaJS5zaG9ydGxpbmsuYWRtaW4udjEuR2V0U3RhdHVzUmVzcG9uc2USWwoKUmVtb3ZlTm9kZRIlLnNob3J0bGluay5hZG1pbi52MS5SZW1vdmVOb2RlUmVxdWVzdBomLnNob3J0bGluay5hZG1pbi52MS5SZW1vdmVOb2RlUmVzcG9uc2USbQoQQ2FuY2VsUmVtb3ZlTm9kZRIrLnNob3J0bGluay5hZG1pbi52MS5DYW5jZWxSZW1vdmVOb2RlUmVxdWVzdBosLnNob3J0bGluay5hZG1pbi52MS5DYW5jZWxSZW1vdmVOb2RlUmVzcG9uc2UScwoSVHJhbnNmZXJMZWFkZXJzaGlwEi0uc2hvcnRsaW5rLmFkbWluLnYxLlRyYW5zZmVyTGVhZGVyc2hpcFJlcXVlc3QaLi5zaG9ydGxpbmsuYWRtaW4udjEuVHJhbnNmZXJMZWFkZXJzaGlwUmVzcG9uc2USUgoHU2FsdmFnZRIiLnNob3J0bGluay5hZG1pbi52MS5TYWx2YWdlUmVxdWVzdBojLnNob3J0bGluay5hZG1pbi52MS5TYWx2YWdlUmVzcG9uc2USTwoGVXBsb2FkEiEuc2hvcnRsaW5rLmFkbWluLnYxLlVwbG9hZFJlcXVlc3QaIi5zaG9ydGxpbmsuYWRtaW4udjEuVXBsb2FkUmVzcG9uc2USWAoJR2V0Q2h1bmtzEiQuc2hvcnRsaW5rLmFkbWluLnYxLkdldENodW5rc1JlcXVlc3QaJS5zaG9ydGxpbmsuYWRtaW4udjEuR2V0Q2h1bmtzUmVzcG9uc2USagoPR2V0QmFja3VwU3RhdHVzEiouc2hvcnRsaW5rLmFkbWluLnYxLkdldEJhY2t1cFN0YXR1c1JlcXVlc3QaKy5zaG9ydGxpbmsuYWRtaW4udjEuR2V0QmFja3VwU3RhdHVzUmVzcG9uc2USXgoLTGlzdEJhY2t1cHMSJi5zaG9ydGxpbmsuYWRtaW4udjEuTGlzdEJhY2t1cHNSZXF1ZXN0Gicuc2hvcnRsaW5rLmFkbWluLnYxLkxpc3RCYWNrdXBzUmVzcG9uc2USYQoMQ3JlYXRlQmFja3VwEicuc2hvcnRsaW5rLmFkbWluLnYxLkNyZWF0ZUJhY2t1cFJlcXVlc3QaKC5zaG9ydGxpbmsuYWRtaW4udjEuQ3JlYXRlQmFja3VwUmVzcG9uc2USYQoMVmVyaWZ5QmFja3VwEicuc2hvcnRsaW5rLmFkbWluLnYxLlZlcmlmeUJhY2t1cFJlcXVlc3QaKC5zaG9ydGxpbmsuYWRtaW4udjEuVmVyaWZ5QmFja3VwUmVzcG9uc2USYQoMRGVsZXRlQmFja3VwEicuc2hvcnRsaW5rLmFkbWluLnYxLkRlbGV0ZUJhY2t1cFJlcXVlc3QaKC5zaG9ydGxpbmsuYWRtaW4udjEuRGVsZXRlQmFja3VwUmVzcG9uc2UScAoRVGFrZU9wZXJhdG9yRXBvY2gSLC5zaG9ydGxpbmsuYWRtaW4udjEuVGFrZU9wZXJhdG9yRXBvY2hSZXF1ZXN0Gi0uc2hvcnRsaW5rLmFkbWluLnYxLlRha2VPcGVyYXRvckVwb2NoUmVzcG9uc2USWwoKUmFpc2VMZXZlbBIlLnNob3J0bGluay5hZG1pbi52MS5SYWlzZUxldmVsUmVxdWVzdBomLnNob3J0bGluay5hZG1pbi52MS5SYWlzZUxldmVsUmVzcG9uc2USVQoISG9sZE5vZGUSIy5zaG9ydGxpbmsuYWRtaW4udjEuSG9sZE5vZGVSZXF1ZXN0GiQuc2hvcnRsaW5rLmFkbWluLnYxLkhvbGROb2RlUmVzcG9uc2USXgoLUmVsZWFzZU5vZGUSJi5zaG9ydGxpbmsuYWRtaW4udjEuUmVsZWFzZU5vZGVSZXF1ZXN0Gicuc2hvcnRsaW5rLmFkbWluLnYxLlJlbGVhc2VOb2RlUmVzcG9uc2USWwoKSGFzdGVuTm9kZRIlLnNob3J0bGluay5hZG1pbi52MS5IYXN0ZW5Ob2RlUmVxdWVzdBomLnNob3J0bGluay5hZG1pbi52MS5IYXN0ZW5Ob2RlUmVzcG9uc2ViBnByb3RvMw", [file_google_protobuf_timestamp, file_shortlink_types_v1_types]);
 
 /**
  * @generated from message shortlink.admin.v1.GetStatusRequest
@@ -845,6 +845,203 @@ export const TransferLeadershipResponseSchema: GenMessage<TransferLeadershipResp
   messageDesc(file_shortlink_admin_v1_admin, 22);
 
 /**
+ * @generated from message shortlink.admin.v1.SalvageRequest
+ */
+export type SalvageRequest = Message<"shortlink.admin.v1.SalvageRequest"> & {
+  /**
+   * Chosen by the client. Requests with the same ID refer to the same work.
+   *
+   * @generated from field: string id = 1;
+   */
+  id: string;
+
+  /**
+   * @generated from field: repeated string lost_node_ids = 2;
+   */
+  lostNodeIds: string[];
+
+  /**
+   * Must include the responding node. All other nodes are told to reject clients.
+   *
+   * @generated from field: repeated string survivor_node_ids = 3;
+   */
+  survivorNodeIds: string[];
+
+  /**
+   * Only runs the checks.
+   *
+   * @generated from field: bool dry_run = 4;
+   */
+  dryRun: boolean;
+
+  /**
+   * For a node without an object store, which otherwise writes to its data directory.
+   *
+   * @generated from field: shortlink.admin.v1.SalvageBucket bucket = 5;
+   */
+  bucket?: SalvageBucket | undefined;
+};
+
+/**
+ * Describes the message shortlink.admin.v1.SalvageRequest.
+ * Use `create(SalvageRequestSchema)` to create a new message.
+ */
+export const SalvageRequestSchema: GenMessage<SalvageRequest> = /*@__PURE__*/
+  messageDesc(file_shortlink_admin_v1_admin, 23);
+
+/**
+ * The fields correspond to the options objectStore.*. Without an access key, the node uses its environment.
+ *
+ * @generated from message shortlink.admin.v1.SalvageBucket
+ */
+export type SalvageBucket = Message<"shortlink.admin.v1.SalvageBucket"> & {
+  /**
+   * @generated from field: string url = 1;
+   */
+  url: string;
+
+  /**
+   * @generated from field: string endpoint = 2;
+   */
+  endpoint: string;
+
+  /**
+   * @generated from field: string region = 3;
+   */
+  region: string;
+
+  /**
+   * @generated from field: string path_style = 4;
+   */
+  pathStyle: string;
+
+  /**
+   * @generated from field: string access_key_id = 5;
+   */
+  accessKeyId: string;
+
+  /**
+   * @generated from field: string secret_access_key = 6;
+   */
+  secretAccessKey: string;
+
+  /**
+   * @generated from field: string session_token = 7;
+   */
+  sessionToken: string;
+};
+
+/**
+ * Describes the message shortlink.admin.v1.SalvageBucket.
+ * Use `create(SalvageBucketSchema)` to create a new message.
+ */
+export const SalvageBucketSchema: GenMessage<SalvageBucket> = /*@__PURE__*/
+  messageDesc(file_shortlink_admin_v1_admin, 24);
+
+/**
+ * @generated from message shortlink.admin.v1.SalvageResponse
+ */
+export type SalvageResponse = Message<"shortlink.admin.v1.SalvageResponse"> & {
+  /**
+   * @generated from field: uint64 rows_written = 1;
+   */
+  rowsWritten: bigint;
+
+  /**
+   * Unset until the node has finished.
+   *
+   * @generated from field: shortlink.admin.v1.SalvageResult result = 2;
+   */
+  result?: SalvageResult | undefined;
+};
+
+/**
+ * Describes the message shortlink.admin.v1.SalvageResponse.
+ * Use `create(SalvageResponseSchema)` to create a new message.
+ */
+export const SalvageResponseSchema: GenMessage<SalvageResponse> = /*@__PURE__*/
+  messageDesc(file_shortlink_admin_v1_admin, 25);
+
+/**
+ * @generated from message shortlink.admin.v1.SalvageResult
+ */
+export type SalvageResult = Message<"shortlink.admin.v1.SalvageResult"> & {
+  /**
+   * The object store that receives the node's data.
+   *
+   * @generated from field: string url = 1;
+   */
+  url: string;
+
+  /**
+   * Whether it is a directory in the node's data directory.
+   *
+   * @generated from field: bool is_local = 2;
+   */
+  isLocal: boolean;
+
+  /**
+   * The end of the log of each usable replica on the node.
+   *
+   * @generated from field: repeated shortlink.admin.v1.ShardCopy replicas = 3;
+   */
+  replicas: ShardCopy[];
+
+  /**
+   * @generated from field: repeated uint32 diverged_shards = 4;
+   */
+  divergedShards: number[];
+
+  /**
+   * The newest checkpoint of each shard in the object store.
+   *
+   * @generated from field: repeated shortlink.admin.v1.ShardCopy checkpoints = 5;
+   */
+  checkpoints: ShardCopy[];
+};
+
+/**
+ * Describes the message shortlink.admin.v1.SalvageResult.
+ * Use `create(SalvageResultSchema)` to create a new message.
+ */
+export const SalvageResultSchema: GenMessage<SalvageResult> = /*@__PURE__*/
+  messageDesc(file_shortlink_admin_v1_admin, 26);
+
+/**
+ * The last log entry that a replica or a checkpoint includes.
+ *
+ * @generated from message shortlink.admin.v1.ShardCopy
+ */
+export type ShardCopy = Message<"shortlink.admin.v1.ShardCopy"> & {
+  /**
+   * @generated from field: uint32 shard_id = 1;
+   */
+  shardId: number;
+
+  /**
+   * @generated from field: uint64 term = 2;
+   */
+  term: bigint;
+
+  /**
+   * @generated from field: uint64 index = 3;
+   */
+  index: bigint;
+
+  /**
+   * @generated from field: uint64 time_ms = 4;
+   */
+  timeMs: bigint;
+};
+
+/**
+ * Describes the message shortlink.admin.v1.ShardCopy.
+ * Use `create(ShardCopySchema)` to create a new message.
+ */
+export const ShardCopySchema: GenMessage<ShardCopy> = /*@__PURE__*/
+  messageDesc(file_shortlink_admin_v1_admin, 27);
+
+/**
  * @generated from message shortlink.admin.v1.UploadRequest
  */
 export type UploadRequest = Message<"shortlink.admin.v1.UploadRequest"> & {
@@ -861,7 +1058,7 @@ export type UploadRequest = Message<"shortlink.admin.v1.UploadRequest"> & {
  * Use `create(UploadRequestSchema)` to create a new message.
  */
 export const UploadRequestSchema: GenMessage<UploadRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 23);
+  messageDesc(file_shortlink_admin_v1_admin, 28);
 
 /**
  * @generated from message shortlink.admin.v1.UploadResponse
@@ -878,7 +1075,7 @@ export type UploadResponse = Message<"shortlink.admin.v1.UploadResponse"> & {
  * Use `create(UploadResponseSchema)` to create a new message.
  */
 export const UploadResponseSchema: GenMessage<UploadResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 24);
+  messageDesc(file_shortlink_admin_v1_admin, 29);
 
 /**
  * @generated from message shortlink.admin.v1.UploadResponse.Result
@@ -917,7 +1114,7 @@ export type UploadResponse_Result = Message<"shortlink.admin.v1.UploadResponse.R
  * Use `create(UploadResponse_ResultSchema)` to create a new message.
  */
 export const UploadResponse_ResultSchema: GenMessage<UploadResponse_Result> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 24, 0);
+  messageDesc(file_shortlink_admin_v1_admin, 29, 0);
 
 /**
  * @generated from message shortlink.admin.v1.GetChunksRequest
@@ -950,7 +1147,7 @@ export type GetChunksRequest = Message<"shortlink.admin.v1.GetChunksRequest"> & 
  * Use `create(GetChunksRequestSchema)` to create a new message.
  */
 export const GetChunksRequestSchema: GenMessage<GetChunksRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 25);
+  messageDesc(file_shortlink_admin_v1_admin, 30);
 
 /**
  * @generated from message shortlink.admin.v1.GetChunksResponse
@@ -976,7 +1173,7 @@ export type GetChunksResponse = Message<"shortlink.admin.v1.GetChunksResponse"> 
  * Use `create(GetChunksResponseSchema)` to create a new message.
  */
 export const GetChunksResponseSchema: GenMessage<GetChunksResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 26);
+  messageDesc(file_shortlink_admin_v1_admin, 31);
 
 /**
  * @generated from message shortlink.admin.v1.ShardChunks
@@ -1041,7 +1238,7 @@ export type ShardChunks = Message<"shortlink.admin.v1.ShardChunks"> & {
  * Use `create(ShardChunksSchema)` to create a new message.
  */
 export const ShardChunksSchema: GenMessage<ShardChunks> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 27);
+  messageDesc(file_shortlink_admin_v1_admin, 32);
 
 /**
  * @generated from message shortlink.admin.v1.Generation
@@ -1120,7 +1317,7 @@ export type Generation = Message<"shortlink.admin.v1.Generation"> & {
  * Use `create(GenerationSchema)` to create a new message.
  */
 export const GenerationSchema: GenMessage<Generation> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 28);
+  messageDesc(file_shortlink_admin_v1_admin, 33);
 
 /**
  * @generated from message shortlink.admin.v1.DigestVote
@@ -1144,7 +1341,7 @@ export type DigestVote = Message<"shortlink.admin.v1.DigestVote"> & {
  * Use `create(DigestVoteSchema)` to create a new message.
  */
 export const DigestVoteSchema: GenMessage<DigestVote> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 29);
+  messageDesc(file_shortlink_admin_v1_admin, 34);
 
 /**
  * @generated from message shortlink.admin.v1.GenerationWait
@@ -1168,7 +1365,7 @@ export type GenerationWait = Message<"shortlink.admin.v1.GenerationWait"> & {
  * Use `create(GenerationWaitSchema)` to create a new message.
  */
 export const GenerationWaitSchema: GenMessage<GenerationWait> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 30);
+  messageDesc(file_shortlink_admin_v1_admin, 35);
 
 /**
  * @generated from message shortlink.admin.v1.ChunkObject
@@ -1216,7 +1413,7 @@ export type ChunkObject = Message<"shortlink.admin.v1.ChunkObject"> & {
  * Use `create(ChunkObjectSchema)` to create a new message.
  */
 export const ChunkObjectSchema: GenMessage<ChunkObject> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 31);
+  messageDesc(file_shortlink_admin_v1_admin, 36);
 
 /**
  * @generated from message shortlink.admin.v1.Chunk
@@ -1262,7 +1459,7 @@ export type Chunk = Message<"shortlink.admin.v1.Chunk"> & {
  * Use `create(ChunkSchema)` to create a new message.
  */
 export const ChunkSchema: GenMessage<Chunk> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 32);
+  messageDesc(file_shortlink_admin_v1_admin, 37);
 
 /**
  * @generated from message shortlink.admin.v1.GetBackupStatusRequest
@@ -1275,7 +1472,7 @@ export type GetBackupStatusRequest = Message<"shortlink.admin.v1.GetBackupStatus
  * Use `create(GetBackupStatusRequestSchema)` to create a new message.
  */
 export const GetBackupStatusRequestSchema: GenMessage<GetBackupStatusRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 33);
+  messageDesc(file_shortlink_admin_v1_admin, 38);
 
 /**
  * @generated from message shortlink.admin.v1.GetBackupStatusResponse
@@ -1334,7 +1531,7 @@ export type GetBackupStatusResponse = Message<"shortlink.admin.v1.GetBackupStatu
  * Use `create(GetBackupStatusResponseSchema)` to create a new message.
  */
 export const GetBackupStatusResponseSchema: GenMessage<GetBackupStatusResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 34);
+  messageDesc(file_shortlink_admin_v1_admin, 39);
 
 /**
  * @generated from message shortlink.admin.v1.Backup
@@ -1385,7 +1582,7 @@ export type Backup = Message<"shortlink.admin.v1.Backup"> & {
  * Use `create(BackupSchema)` to create a new message.
  */
 export const BackupSchema: GenMessage<Backup> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 35);
+  messageDesc(file_shortlink_admin_v1_admin, 40);
 
 /**
  * @generated from message shortlink.admin.v1.BackupVerification
@@ -1419,7 +1616,7 @@ export type BackupVerification = Message<"shortlink.admin.v1.BackupVerification"
  * Use `create(BackupVerificationSchema)` to create a new message.
  */
 export const BackupVerificationSchema: GenMessage<BackupVerification> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 36);
+  messageDesc(file_shortlink_admin_v1_admin, 41);
 
 /**
  * @generated from message shortlink.admin.v1.DamagedObject
@@ -1441,7 +1638,7 @@ export type DamagedObject = Message<"shortlink.admin.v1.DamagedObject"> & {
  * Use `create(DamagedObjectSchema)` to create a new message.
  */
 export const DamagedObjectSchema: GenMessage<DamagedObject> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 37);
+  messageDesc(file_shortlink_admin_v1_admin, 42);
 
 /**
  * @generated from message shortlink.admin.v1.BackupProblem
@@ -1465,7 +1662,7 @@ export type BackupProblem = Message<"shortlink.admin.v1.BackupProblem"> & {
  * Use `create(BackupProblemSchema)` to create a new message.
  */
 export const BackupProblemSchema: GenMessage<BackupProblem> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 38);
+  messageDesc(file_shortlink_admin_v1_admin, 43);
 
 /**
  * @generated from message shortlink.admin.v1.BackupJob
@@ -1530,7 +1727,7 @@ export type BackupJob = Message<"shortlink.admin.v1.BackupJob"> & {
  * Use `create(BackupJobSchema)` to create a new message.
  */
 export const BackupJobSchema: GenMessage<BackupJob> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 39);
+  messageDesc(file_shortlink_admin_v1_admin, 44);
 
 /**
  * @generated from message shortlink.admin.v1.ListBackupsRequest
@@ -1543,7 +1740,7 @@ export type ListBackupsRequest = Message<"shortlink.admin.v1.ListBackupsRequest"
  * Use `create(ListBackupsRequestSchema)` to create a new message.
  */
 export const ListBackupsRequestSchema: GenMessage<ListBackupsRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 40);
+  messageDesc(file_shortlink_admin_v1_admin, 45);
 
 /**
  * @generated from message shortlink.admin.v1.ListBackupsResponse
@@ -1569,7 +1766,7 @@ export type ListBackupsResponse = Message<"shortlink.admin.v1.ListBackupsRespons
  * Use `create(ListBackupsResponseSchema)` to create a new message.
  */
 export const ListBackupsResponseSchema: GenMessage<ListBackupsResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 41);
+  messageDesc(file_shortlink_admin_v1_admin, 46);
 
 /**
  * @generated from message shortlink.admin.v1.CreateBackupRequest
@@ -1588,7 +1785,7 @@ export type CreateBackupRequest = Message<"shortlink.admin.v1.CreateBackupReques
  * Use `create(CreateBackupRequestSchema)` to create a new message.
  */
 export const CreateBackupRequestSchema: GenMessage<CreateBackupRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 42);
+  messageDesc(file_shortlink_admin_v1_admin, 47);
 
 /**
  * @generated from message shortlink.admin.v1.CreateBackupResponse
@@ -1605,7 +1802,7 @@ export type CreateBackupResponse = Message<"shortlink.admin.v1.CreateBackupRespo
  * Use `create(CreateBackupResponseSchema)` to create a new message.
  */
 export const CreateBackupResponseSchema: GenMessage<CreateBackupResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 43);
+  messageDesc(file_shortlink_admin_v1_admin, 48);
 
 /**
  * @generated from message shortlink.admin.v1.VerifyBackupRequest
@@ -1624,7 +1821,7 @@ export type VerifyBackupRequest = Message<"shortlink.admin.v1.VerifyBackupReques
  * Use `create(VerifyBackupRequestSchema)` to create a new message.
  */
 export const VerifyBackupRequestSchema: GenMessage<VerifyBackupRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 44);
+  messageDesc(file_shortlink_admin_v1_admin, 49);
 
 /**
  * @generated from message shortlink.admin.v1.VerifyBackupResponse
@@ -1641,7 +1838,7 @@ export type VerifyBackupResponse = Message<"shortlink.admin.v1.VerifyBackupRespo
  * Use `create(VerifyBackupResponseSchema)` to create a new message.
  */
 export const VerifyBackupResponseSchema: GenMessage<VerifyBackupResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 45);
+  messageDesc(file_shortlink_admin_v1_admin, 50);
 
 /**
  * @generated from message shortlink.admin.v1.DeleteBackupRequest
@@ -1658,7 +1855,7 @@ export type DeleteBackupRequest = Message<"shortlink.admin.v1.DeleteBackupReques
  * Use `create(DeleteBackupRequestSchema)` to create a new message.
  */
 export const DeleteBackupRequestSchema: GenMessage<DeleteBackupRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 46);
+  messageDesc(file_shortlink_admin_v1_admin, 51);
 
 /**
  * @generated from message shortlink.admin.v1.DeleteBackupResponse
@@ -1675,7 +1872,7 @@ export type DeleteBackupResponse = Message<"shortlink.admin.v1.DeleteBackupRespo
  * Use `create(DeleteBackupResponseSchema)` to create a new message.
  */
 export const DeleteBackupResponseSchema: GenMessage<DeleteBackupResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 47);
+  messageDesc(file_shortlink_admin_v1_admin, 52);
 
 /**
  * @generated from message shortlink.admin.v1.TakeOperatorEpochRequest
@@ -1688,7 +1885,7 @@ export type TakeOperatorEpochRequest = Message<"shortlink.admin.v1.TakeOperatorE
  * Use `create(TakeOperatorEpochRequestSchema)` to create a new message.
  */
 export const TakeOperatorEpochRequestSchema: GenMessage<TakeOperatorEpochRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 48);
+  messageDesc(file_shortlink_admin_v1_admin, 53);
 
 /**
  * @generated from message shortlink.admin.v1.TakeOperatorEpochResponse
@@ -1705,7 +1902,7 @@ export type TakeOperatorEpochResponse = Message<"shortlink.admin.v1.TakeOperator
  * Use `create(TakeOperatorEpochResponseSchema)` to create a new message.
  */
 export const TakeOperatorEpochResponseSchema: GenMessage<TakeOperatorEpochResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 49);
+  messageDesc(file_shortlink_admin_v1_admin, 54);
 
 /**
  * @generated from message shortlink.admin.v1.HoldNodeRequest
@@ -1734,7 +1931,7 @@ export type HoldNodeRequest = Message<"shortlink.admin.v1.HoldNodeRequest"> & {
  * Use `create(HoldNodeRequestSchema)` to create a new message.
  */
 export const HoldNodeRequestSchema: GenMessage<HoldNodeRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 50);
+  messageDesc(file_shortlink_admin_v1_admin, 55);
 
 /**
  * @generated from message shortlink.admin.v1.HoldNodeResponse
@@ -1747,7 +1944,7 @@ export type HoldNodeResponse = Message<"shortlink.admin.v1.HoldNodeResponse"> & 
  * Use `create(HoldNodeResponseSchema)` to create a new message.
  */
 export const HoldNodeResponseSchema: GenMessage<HoldNodeResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 51);
+  messageDesc(file_shortlink_admin_v1_admin, 56);
 
 /**
  * @generated from message shortlink.admin.v1.ReleaseNodeRequest
@@ -1769,7 +1966,7 @@ export type ReleaseNodeRequest = Message<"shortlink.admin.v1.ReleaseNodeRequest"
  * Use `create(ReleaseNodeRequestSchema)` to create a new message.
  */
 export const ReleaseNodeRequestSchema: GenMessage<ReleaseNodeRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 52);
+  messageDesc(file_shortlink_admin_v1_admin, 57);
 
 /**
  * @generated from message shortlink.admin.v1.ReleaseNodeResponse
@@ -1782,7 +1979,7 @@ export type ReleaseNodeResponse = Message<"shortlink.admin.v1.ReleaseNodeRespons
  * Use `create(ReleaseNodeResponseSchema)` to create a new message.
  */
 export const ReleaseNodeResponseSchema: GenMessage<ReleaseNodeResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 53);
+  messageDesc(file_shortlink_admin_v1_admin, 58);
 
 /**
  * @generated from message shortlink.admin.v1.HastenNodeRequest
@@ -1804,7 +2001,7 @@ export type HastenNodeRequest = Message<"shortlink.admin.v1.HastenNodeRequest"> 
  * Use `create(HastenNodeRequestSchema)` to create a new message.
  */
 export const HastenNodeRequestSchema: GenMessage<HastenNodeRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 54);
+  messageDesc(file_shortlink_admin_v1_admin, 59);
 
 /**
  * @generated from message shortlink.admin.v1.HastenNodeResponse
@@ -1817,7 +2014,7 @@ export type HastenNodeResponse = Message<"shortlink.admin.v1.HastenNodeResponse"
  * Use `create(HastenNodeResponseSchema)` to create a new message.
  */
 export const HastenNodeResponseSchema: GenMessage<HastenNodeResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_admin_v1_admin, 55);
+  messageDesc(file_shortlink_admin_v1_admin, 60);
 
 /**
  * @generated from enum shortlink.admin.v1.Liveness
@@ -2087,6 +2284,18 @@ export const AdminService: GenService<{
     methodKind: "unary";
     input: typeof TransferLeadershipRequestSchema;
     output: typeof TransferLeadershipResponseSchema;
+  },
+  /**
+   * Makes the responding node leave Raft permanently and write its data to an object store, after a majority of nodes is
+   * lost. Returns immediately; repeat the request until the response has a result. Fails with FAILED_PRECONDITION if a
+   * lost node is connected, the survivors have a quorum, or the object store is unusable.
+   *
+   * @generated from rpc shortlink.admin.v1.AdminService.Salvage
+   */
+  salvage: {
+    methodKind: "unary";
+    input: typeof SalvageRequestSchema;
+    output: typeof SalvageResponseSchema;
   },
   /**
    * Seals the shards' active generations and uploads them in the background. Returns immediately; poll

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+// Drives a salvage for `shortlink cluster salvage` and `kubectl shortlink salvage`. Every survivor first makes a dry
+// run, which checks the destination and that the lost nodes are unreachable. Only if all pass is any of them told to
+// leave Raft, because that cannot be undone.
+import { CliError } from '../cli/exit-codes.ts';
+import type { ClusterId, NodeId, ShardId } from '../ids.ts';
+import { compareLogs } from './messages.ts';
+import type { SalvageBucket, SalvageProgress, SalvageRequest, SalvageResult } from './messages.ts';
+
+export interface Member {
+  readonly id: NodeId;
+  readonly name: string;
+  readonly isOut: boolean;
+}
+
+/** The newest cluster map that a survivor has. */
+export interface KnownCluster<M extends Member> {
+  readonly clusterId: ClusterId;
+  readonly nodes: readonly M[];
+  /** Without the meta group. */
+  readonly shards: readonly { readonly id: ShardId; readonly replicas: readonly { readonly nodeId: NodeId }[] }[];
+}
+
+export interface SalvageOptions<M extends Member> {
+  /** Names or IDs. */
+  readonly lost: readonly string[];
+  readonly dryRun: boolean;
+  readonly bucket: SalvageBucket | undefined;
+  readonly newId: () => string;
+  /** @throws CliError, of kind `unavailable` if the node does not respond */
+  readonly call: (node: M, request: SalvageRequest) => Promise<SalvageProgress>;
+  readonly pause: () => Promise<void>;
+  readonly onProgress: (text: string) => void;
+}
+
+export interface SalvagedShard {
+  readonly shard: ShardId;
+  /** The name of a survivor, `bucket`, or null if no copy of the shard is left. */
+  readonly source: string | null;
+  readonly term: number;
+  readonly index: number;
+  /** The time of the last write that is kept. */
+  readonly keptUntilMs: number | null;
+  /** Whether a majority of its replicas is usable, so that no acknowledged write is missing. */
+  readonly isComplete: boolean;
+}
+
+export interface SalvageReport {
+  readonly clusterId: ClusterId;
+  readonly dryRun: boolean;
+  readonly lost: readonly string[];
+  readonly survivors: readonly (Pick<SalvageResult, 'url' | 'isLocal' | 'divergedShards'> & {
+    readonly name: string;
+  })[];
+  readonly shards: readonly SalvagedShard[];
+}
+
+type NodeResult = SalvageResult & Member;
+
+/** @throws CliError */
+export async function runSalvage<M extends Member>(
+  cluster: KnownCluster<M>,
+  options: SalvageOptions<M>,
+): Promise<SalvageReport> {
+  const lost = [...new Set(options.lost.map((name) => findMember(cluster, name)))];
+  const holdsData = (node: M): boolean =>
+    cluster.shards.some(({ replicas }) => replicas.some(({ nodeId }) => nodeId === node.id));
+  const survivors = cluster.nodes.filter((node) => !lost.includes(node) && (!node.isOut || holdsData(node)));
+  if (survivors.length === 0)
+    throw new CliError('usage', '--lost names every node; without a survivor, restore the cluster from its bucket');
+  const nodeIds = { lostNodeIds: lost.map(({ id }) => id), survivorNodeIds: survivors.map(({ id }) => id) };
+  const onAll = async (dryRun: boolean): Promise<NodeResult[]> => {
+    const request = { id: options.newId(), ...nodeIds, dryRun, bucket: options.bucket };
+    return Promise.all(survivors.map(async (node) => ({ ...node, ...(await complete(node, request, options)) })));
+  };
+  const checked = await onAll(true);
+  const results = options.dryRun ? checked : await onAll(false);
+  return {
+    clusterId: cluster.clusterId,
+    dryRun: options.dryRun,
+    lost: lost.map(({ name }) => name),
+    survivors: results.map(({ name, url, isLocal, divergedShards }) => ({ name, url, isLocal, divergedShards })),
+    shards: cluster.shards.map((shard) => bestCopy(shard, results)),
+  };
+}
+
+/** A node that replaces one that is OUT may have its name. */
+function findMember<M extends Member>({ nodes }: KnownCluster<M>, idOrName: string): M {
+  const found = nodes.filter(({ id, name }) => id === idOrName || name === idOrName);
+  const member = found.find(({ isOut }) => !isOut) ?? found[0];
+  if (member !== undefined) return member;
+  const known = nodes.map(({ name }) => name).join(', ');
+  throw new CliError('notFound', `node ${JSON.stringify(idOrName)} not found; the cluster has ${known}`);
+}
+
+async function complete<M extends Member>(
+  node: M,
+  request: SalvageRequest,
+  { call, pause, onProgress }: SalvageOptions<M>,
+): Promise<SalvageResult> {
+  for (;;) {
+    const { rowsWritten, result } = await call(node, request).catch((cause: unknown) => {
+      throw cause instanceof CliError ? withAdvice(cause, node, request) : cause;
+    });
+    if (result !== undefined) return result;
+    onProgress(request.dryRun ? `checking ${node.name}` : `${node.name}: ${rowsWritten} rows written`);
+    await pause();
+  }
+}
+
+function withAdvice(cause: CliError, { name, id }: Member, { dryRun }: SalvageRequest): CliError {
+  const isSilent = cause.exit === 'unavailable';
+  const what = isSilent ? `node ${name} (${id}) does not respond: ${cause.message}` : `${name}: ${cause.message}`;
+  if (!dryRun) return new CliError(cause.exit, `${what}\nThe salvage is incomplete. Run the command again.`, { cause });
+  const advice = isSilent ? 'Start it, or add it to --lost if its data is gone. ' : '';
+  return new CliError(cause.exit, `${what}\n${advice}This command has changed nothing.`, { cause });
+}
+
+function bestCopy(
+  { id: shard, replicas }: KnownCluster<Member>['shards'][number],
+  results: readonly NodeResult[],
+): SalvagedShard {
+  const onNodes = results.flatMap(({ name: source, replicas: copies }) =>
+    copies.filter((copy) => copy.shard === shard).map((copy) => ({ ...copy, source })),
+  );
+  const inBucket = results.flatMap(({ checkpoints }) =>
+    checkpoints.filter((copy) => copy.shard === shard).map((copy) => ({ ...copy, source: 'bucket' })),
+  );
+  const [best] = [...onNodes, ...inBucket].toSorted((a, b) => compareLogs(b, a));
+  const isComplete = 2 * onNodes.length > replicas.length;
+  if (best === undefined) return { shard, source: null, term: 0, index: 0, keptUntilMs: null, isComplete };
+  return { shard, source: best.source, term: best.term, index: best.index, keptUntilMs: best.timeMs, isComplete };
+}

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+// The flags and the output that `shortlink cluster salvage` and `kubectl shortlink salvage` share.
+import { CliError } from '../cli/exit-codes.ts';
+import { renderTable } from '../cli/table.ts';
+import { checkObjectStoreUrl } from '../object-store-url.ts';
+import type { OptionTable, RawValues } from '../options.ts';
+import type { SalvageBucket } from './messages.ts';
+import type { SalvagedShard, SalvageReport } from './run-salvage.ts';
+
+export const salvageFlags = {
+  lost: {
+    kind: 'list',
+    default: [],
+    maxItems: 256,
+    unit: 'NODE,NODE',
+    help: 'Names or IDs of the nodes whose data is permanently lost. Required.',
+  },
+  'dry-run': {
+    kind: 'bool',
+    default: false,
+    help: 'Check the survivors and the destination, and show what would be kept, without changing the cluster.',
+  },
+  to: {
+    kind: 'string',
+    unit: 'URL',
+    check: (text: string) => (text.startsWith('s3://') ? checkObjectStoreUrl(text) : 'not s3://BUCKET/PREFIX'),
+    help: 'Bucket for the salvaged data, as s3://BUCKET/PREFIX, if the cluster has no object store.',
+  },
+  endpoint: { kind: 'string', unit: 'URL', help: 'S3 endpoint of --to. Defaults to Amazon S3.' },
+  region: { kind: 'string', help: 'Region of --to.' },
+  'path-style': {
+    kind: 'enum',
+    values: ['auto', 'true', 'false'],
+    default: 'auto',
+    help: 'Use path-style URLs for --to. auto enables them if --endpoint is set.',
+  },
+} as const satisfies OptionTable;
+
+export const moreLostArgument = {
+  name: 'node',
+  repeated: true,
+  help: 'further lost nodes, so that --lost A B means --lost A,B',
+} as const;
+
+type Flags = RawValues<typeof salvageFlags>;
+
+/** @throws CliError */
+export function lostNodesOf({ lost }: Flags, more: readonly string[]): readonly string[] {
+  if (lost.length === 0) throw new CliError('usage', '--lost is required: name the nodes whose data is gone');
+  return [...lost, ...more];
+}
+
+/** `variables` holds `AWS_ACCESS_KEY_ID` and the like. @throws CliError */
+export function bucketOf(
+  { to, endpoint, region, 'path-style': pathStyle }: Flags,
+  variables: Readonly<Record<string, string | undefined>>,
+): SalvageBucket | undefined {
+  if (to === undefined) {
+    if (endpoint === undefined && region === undefined) return undefined;
+    throw new CliError('usage', '--endpoint and --region require --to');
+  }
+  const value = (name: string): string => variables[name]?.trim() ?? '';
+  return {
+    url: to,
+    endpoint: endpoint ?? '',
+    region: region ?? '',
+    pathStyle,
+    accessKeyId: value('AWS_ACCESS_KEY_ID'),
+    secretAccessKey: value('AWS_SECRET_ACCESS_KEY'),
+    sessionToken: value('AWS_SESSION_TOKEN'),
+  };
+}
+
+/** `nextStep` says how to restore the salvaged data. */
+export function salvageText({ clusterId, dryRun, survivors, shards }: SalvageReport, nextStep: string): string {
+  const names = survivors.map(({ name }) => name).join(', ');
+  const rows = shards.map((shard) => [
+    String(shard.shard),
+    shard.source ?? 'none',
+    String(shard.term),
+    String(shard.index),
+    shard.keptUntilMs === null || shard.keptUntilMs === 0 ? '-' : new Date(shard.keptUntilMs).toISOString(),
+    missingText(shard),
+  ]);
+  const destinations = survivors.flatMap(({ name, url, divergedShards }) => [
+    `${name} ${dryRun ? 'would write' : 'wrote'} its data to ${url}`,
+    ...divergedShards.map((shard) => `${name}: its replica of shard ${shard} has diverged and is not used`),
+  ]);
+  return [
+    dryRun
+      ? `dry run: cluster ${clusterId} can be salvaged from ${names}`
+      : `cluster ${clusterId} was salvaged from ${names}`,
+    renderTable(['shard', 'source', 'term', 'index', 'kept until', 'may be missing'], rows),
+    destinations.join('\n'),
+    dryRun
+      ? 'Without --dry-run, the survivors leave Raft permanently, and the cluster never accepts writes again. If a lost node can still return, bring it back instead.'
+      : nextStep,
+  ].join('\n\n');
+}
+
+function missingText({ source, isComplete }: SalvagedShard): string {
+  if (source === null) return 'ALL DATA';
+  return isComplete ? 'nothing' : 'later writes';
+}

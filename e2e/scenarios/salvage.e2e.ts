@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+// Loses two of three disks, and follows docs/operations/backup.md. SALVAGE_LINKS sets the number of links.
+import { join } from 'node:path';
+import { describe, expect, it, vi } from 'vitest';
+import { cli } from '../harness/command-line.ts';
+import { createLink, follow } from '../harness/links-api.ts';
+import { freeBasePort } from '../harness/ports.ts';
+import { startS3Server, whyNoS3Servers } from '../harness/s3-server.ts';
+import { streamsReady } from '../harness/streams-ready.ts';
+import { TestCluster } from '../harness/test-cluster.ts';
+import type { TestNode } from '../harness/test-node.ts';
+import { eventually } from '../harness/wait.ts';
+
+const linkCount = Number(process.env['SALVAGE_LINKS'] ?? 2000);
+const batchSize = 500;
+const json = { 'content-type': 'application/json' };
+const urlOf = (i: number): string => `https://example.com/${i}`;
+
+/** Node 2 is down for the last link, so that node 0 must have acknowledged it. */
+async function startWithLinks(set: readonly string[]): Promise<TestCluster> {
+  const cluster = await TestCluster.start({ nodes: 3, shards: 2, set: ['chunks.checkpointEveryMs=600000', ...set] });
+  for (let from = 0; from < linkCount; from += batchSize) {
+    const links = Array.from({ length: batchSize }, (_, i) => ({ url: urlOf(from + i), creatorId: 'loader' }));
+    const request = {
+      method: 'POST',
+      headers: { ...json, 'idempotency-key': `b${from}` },
+      body: JSON.stringify({ links }),
+    };
+    await eventually('a batch', async () => (await fetch(`${cluster.node(0).api}/api/v1/links:batch`, request)).ok);
+  }
+  await cluster.node(2).kill();
+  const last = { url: urlOf(-1), code: 'last' };
+  await eventually(
+    'the last link',
+    async () => (await createLink(cluster.node(1), last, { 'idempotency-key': 'l' })).ok,
+  );
+  return cluster;
+}
+
+/** Runs the command that the salvage has printed, and starts the new cluster. */
+async function rebuild(old: TestCluster, printed: string): Promise<TestCluster> {
+  const data = join(old.data, 'new');
+  const basePort = await freeBasePort(1);
+  const words = (/^npx shortlink (.*)$/m.exec(printed)?.[1] ?? '').replace('DIR', data).split(' ');
+  expect(await cli(old, ...words, '--nodes', '1', '--base-port', String(basePort))).toMatchObject({ exitCode: 0 });
+  return TestCluster.open({ data, basePort, nodes: 1 });
+}
+
+async function expectAllLinks(node: TestNode): Promise<void> {
+  expect(await follow(node, 'last')).toMatchObject({ location: urlOf(-1), isStale: false });
+  const urls = new Set<string>();
+  for (let cursor = ''; ;) {
+    const response = await fetch(`${node.api}/api/v1/links?creatorId=loader&limit=500${cursor}`);
+    const page = (await response.json()) as { links: { url: string }[]; nextCursor?: string | null };
+    for (const { url } of page.links) urls.add(url);
+    if (typeof page.nextCursor !== 'string') break;
+    cursor = `&cursor=${encodeURIComponent(page.nextCursor)}`;
+  }
+  expect(urls.size).toBe(linkCount);
+  expect((await createLink(node, { url: urlOf(-2) })).status).toBe(201);
+}
+
+async function waitingFor({ ops }: TestNode): Promise<string> {
+  return fetch(`${ops}/readyz`).then(
+    async (response) => response.text(),
+    () => '',
+  );
+}
+
+describe('shortlink cluster salvage', { timeout: 300_000 }, () => {
+  it.each([
+    ['with a bucket', ['chunks.sealAfterBytes=100000']],
+    ['without a bucket', ['objectStore.url=']],
+  ])('recovers the whole log of the only survivor %s', async (title, set) => {
+    await using old = await startWithLinks(set);
+    const [survivor, lost] = [old.node(0), [old.node(1), old.node(2)]];
+    const salvage = async (...args: readonly string[]) => cli(old, 'cluster', 'salvage', '--lost', ...args);
+    expect((await salvage('node1', 'node2')).err).toContain('node1 is still running');
+    await old.node(1).kill();
+    expect((await salvage('node1,node2', '--dry-run')).out).toMatch(/^1 +node0 .* later writes$/m);
+    expect(await waitingFor(survivor)).not.toContain('salvaged');
+
+    const startedMs = performance.now();
+    const [first, second] = await Promise.all([salvage('node1', 'node2'), salvage('node1', 'node2')]);
+    expect([first, second]).toMatchObject([{ exitCode: 0 }, first]);
+    await using rebuilt = await rebuild(old, first.out);
+    const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
+    process.stderr.write(`${linkCount} links ${title}: ${seconds} s from the salvage until the new cluster is ready\n`);
+    await expectAllLinks(rebuilt.node(0));
+    await rebuilt.kill();
+
+    await survivor.kill();
+    survivor.start();
+    await eventually(
+      'a stale redirect',
+      async () => (await follow(survivor, 'last').catch(() => {}))?.isStale === true,
+    );
+    expect(await salvage('node1', 'node2')).toEqual(first);
+    // With a bucket, the returning nodes need no survivor to learn of the salvage.
+    if (title === 'with a bucket') await survivor.kill();
+    for (const node of lost) node.start();
+    for (const node of lost) {
+      await eventually('the notice', async () => (await waitingFor(node)).includes('salvaged without this node'));
+      await eventually('a rejection', async () => (await follow(node, 'last').catch(() => {}))?.status === 503);
+      expect(await (await createLink(node, { url: urlOf(-3) })).text()).toContain('salvaged without this node');
+    }
+  });
+
+  it.skipIf(whyNoS3Servers() !== undefined)('uses a bucket that is supplied later, and rewinds consumers', async () => {
+    const server = await startS3Server('versitygw');
+    await using cleanup = new AsyncDisposableStack();
+    cleanup.defer(async () => server.stop());
+    cleanup.defer(() => void vi.unstubAllEnvs());
+    await using old = await TestCluster.start({ nodes: 3, set: ['objectStore.url='] });
+    await streamsReady(old.nodes.map(({ live }) => live));
+    const stream = (node: TestNode): string => `${node.live}/streams/news`;
+    const messages = async (node: TestNode, query = ''): Promise<{ position: string }> =>
+      (await fetch(`${node.api}/api/v1/streams/news/messages${query}`)).json() as Promise<{ position: string }>;
+    await fetch(stream(old.node(0)), { method: 'PUT', headers: json, body: '"kept"' });
+    await messages(old.node(2));
+    await old.node(2).terminate();
+    expect((await fetch(stream(old.node(0)), { method: 'POST', headers: json, body: '"lost"' })).ok).toBe(true);
+    const { position } = await messages(old.node(0));
+    for (const node of [old.node(0), old.node(1)]) await node.kill();
+    old.node(2).start();
+    await eventually('the survivor', async () => (await waitingFor(old.node(2))).includes('leader'));
+
+    const { bucket, prefix, endpoint } = server.place('salvaged');
+    const salvage = async (secret: string) => {
+      vi.stubEnv('AWS_ACCESS_KEY_ID', server.credentials.AWS_ACCESS_KEY_ID);
+      vi.stubEnv('AWS_SECRET_ACCESS_KEY', secret);
+      const to = ['--to', `s3://${bucket}/${prefix}`, '--endpoint', endpoint];
+      return cli(old, 'cluster', 'salvage', '--lost', 'node0', 'node1', ...to);
+    };
+    expect((await salvage('wrong')).err).toMatch(/cannot use s3:.*This command has changed nothing/s);
+    expect(await waitingFor(old.node(2))).not.toContain('salvaged');
+    await using rebuilt = await rebuild(old, (await salvage(server.credentials.AWS_SECRET_ACCESS_KEY)).out);
+    expect(await (await fetch(stream(rebuilt.node(0)))).json()).toEqual(['kept']);
+    expect(await messages(rebuilt.node(0), `?position=${encodeURIComponent(position)}`)).toMatchObject({
+      gone: { rewoundTo: expect.any(Number) as number },
+    });
+  });
+});

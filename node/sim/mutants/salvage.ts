@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+// Puts mistakes into the salvage of a surviving node. The simulator must catch them.
+import type { Mutant, Mutation } from '../run/mutant.ts';
+import { quietChunks } from './base/profiles.ts';
+
+const salvaged: Mutation = { profile: quietChunks({ isRebuilt: true, isSalvaged: true }) };
+
+export const salvageMutants: readonly Mutant[] = [
+  {
+    name: 'a salvage applies the log only up to the commit index',
+    knownFrom: 'invariant SV-I1: a survivor applies its whole log',
+    breaks: 'durability',
+    source: [
+      {
+        file: 'engine/host/departure.ts',
+        from: 'const last = log.lastIndex();',
+        to: 'const last = log.hardState?.commit ?? 0;',
+      },
+    ],
+    mutation: salvaged,
+  },
+  {
+    name: 'a rebuild compares salvaged logs by index alone',
+    knownFrom: 'invariant SV-I2: a rebuild takes the copy with the highest term, and then index',
+    breaks: 'durability',
+    source: [
+      {
+        file: 'engine/cold/salvage/read-salvage.ts',
+        from: "import { compareLogs } from '@shortlink/common/salvage/messages.ts';",
+        to: 'const compareLogs = (a, b) => a.index - b.index;',
+      },
+    ],
+    mutation: salvaged,
+  },
+];

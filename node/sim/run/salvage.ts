@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+// Loses two of three machines and salvages the third, at moments that leave no acknowledged link missing.
+import { defined } from '@shortlink/common/assert.ts';
+import type { BackupStore } from '../../src/engine/cold/backup/documents.ts';
+import { salvageNode } from '../../src/engine/cold/salvage/salvage-node.ts';
+import type { SimNode } from '../process/sim-node.ts';
+import type { SimRandom } from '../world/sim-random.ts';
+import type { Cluster } from './cluster.ts';
+import type { Workload } from './workload.ts';
+
+export interface SalvageRun {
+  readonly cluster: Cluster;
+  readonly store: BackupStore;
+  readonly workload: Pick<Workload, 'createOne'>;
+  /** Creates links and waits until the object store has them. */
+  readonly backUpNewLinks: () => Promise<void>;
+}
+
+const second = 1_000_000;
+const electionUs = 10 * second;
+/** More entries than the next leader appends. */
+const uncommittedLinks = 30;
+
+/** Returns whether three nodes are running, each with a replica of every shard. */
+export function canBeSalvaged(cluster: Cluster): boolean {
+  const map = cluster.newestMap();
+  if (map?.nodes.length !== 3 || cluster.live.length !== 3) return false;
+  const areMembers = cluster.live.every(({ lastNodeId }) => map.nodes.some(({ id }) => id === lastNodeId));
+  return areMembers && map.shards.every(({ replicas }) => replicas.length === 3);
+}
+
+/** @throws if the salvage fails */
+export async function loseMajorityAndSalvage(run: SalvageRun): Promise<void> {
+  const { cluster, store } = run;
+  const { world } = cluster;
+  const random = world.random('salvage');
+  const survivor = await (random.chance(0.5) ? leaveFollower(run, random) : leaveDeposedLeader(run, random));
+  world.note('phase', `only ${survivor.name} survives`);
+  if (random.chance(0.5)) {
+    survivor.crash();
+    survivor.start();
+  }
+  await world.sleep(electionUs);
+  const { engine, store: reader } = defined(survivor.process, 'process of the survivor');
+  const ids = defined(engine.volume.map, 'cluster map').nodes.map(({ id }) => id);
+  const tools = { yieldThread: async () => {}, checkDestination: async () => {}, onRows: () => {} };
+  await salvageNode(
+    { ...store, ...tools, engine, reader, random },
+    { lostNodeIds: ids.filter((id) => id !== engine.nodeId), survivorNodeIds: [engine.nodeId], dryRun: false },
+  );
+}
+
+/** The survivor has acknowledged the last link to its leader, and never learns that it was committed. */
+async function leaveFollower({ cluster, workload }: SalvageRun, random: SimRandom): Promise<SimNode> {
+  random.pick(cluster.live).crash();
+  await cluster.world.sleep(electionUs);
+  const leader = leaderOf(cluster, random);
+  await workload.createOne(leader, random);
+  leader.crash();
+  return defined(cluster.live[0], 'survivor');
+}
+
+/** The survivor has the longest log, but the object store has the links of a later term. */
+async function leaveDeposedLeader(run: SalvageRun, random: SimRandom): Promise<SimNode> {
+  const { cluster } = run;
+  const { network, world } = cluster;
+  const survivor = leaderOf(cluster, random);
+  const others = cluster.live.filter((node) => node !== survivor);
+  for (const { address } of others) {
+    network.block(survivor.address, address);
+    network.block(address, survivor.address);
+  }
+  const gateway = defined(cluster.gatewayOf(survivor), 'gateway of the survivor');
+  for (let i = 0; i < uncommittedLinks; i++) {
+    gateway.create({ url: `https://example.com/uncommitted/${i}` }, `uncommitted-${i}`).catch(() => undefined);
+    await world.sleep(second / 100);
+  }
+  await world.sleep(electionUs);
+  survivor.crash();
+  await run.backUpNewLinks();
+  for (const node of others) node.crash();
+  network.heal();
+  survivor.start();
+  return survivor;
+}
+
+function leaderOf({ live }: Cluster, random: SimRandom): SimNode {
+  return live.find(({ process }) => process?.engine.replicas.leads(1) === true) ?? random.pick(live);
+}

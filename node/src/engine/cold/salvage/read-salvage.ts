@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+// Lets a rebuild choose, for each shard, between the survivors of a salvage and the cluster's own backup.
+import { compareLogs } from '@shortlink/common/salvage/messages.ts';
+import { listObjects } from '../backup/documents.ts';
+import type { StoredCluster, StoredShard } from '../rebuild/read-backup.ts';
+import type { RebuildContext } from '../rebuild/rebuild-context.ts';
+import {
+  damageOfReplica,
+  getSalvageDocument,
+  markName,
+  salvagePrefix,
+  survivorFile,
+  survivorPrefix,
+} from './salvage-documents.ts';
+import type { SalvagedReplica, SalvageMark, SalvageStore } from './salvage-documents.ts';
+
+const advice = 'run shortlink cluster salvage again';
+
+/**
+ * Replaces the shards of which a survivor has a newer copy. Missing or corrupt data of a survivor counts as a lost
+ * manifest, because a rebuild without it may lose acknowledged writes.
+ * @throws ObjectStoreError
+ */
+export async function withSalvaged(context: RebuildContext, backup: StoredCluster): Promise<StoredCluster> {
+  const store = { ...context.from, yieldThread: context.yieldThread, clusterId: backup.map.clusterId };
+  const mark = await getSalvageDocument(store, 'salvage', markName(store.clusterId));
+  if (mark === undefined) return backup;
+  const gaps = mark instanceof Error ? [mark.message] : [];
+  const replicas = await readReplicas(store, mark instanceof Error ? [] : mark.survivors, gaps);
+  const shards: StoredShard[] = [];
+  for (const shard of backup.shards) shards.push(await newestCopy(store, shard, replicas, gaps));
+  const salvaged = shards.filter((shard) => !backup.shards.includes(shard));
+  const isResolved = (problem: string): boolean =>
+    salvaged.some(({ info }) => problem.startsWith(`shard ${info.id} has no `));
+  return {
+    ...backup,
+    shards,
+    problems: [...backup.problems.filter((problem) => !isResolved(problem)), ...gaps],
+    lostManifests: [...backup.lostManifests, ...gaps],
+  };
+}
+
+async function readReplicas(
+  store: SalvageStore,
+  survivors: SalvageMark['survivors'],
+  gaps: string[],
+): Promise<SalvagedReplica[]> {
+  const names = new Set<string>();
+  for await (const { name } of listObjects(store, salvagePrefix(store.clusterId)))
+    if (name.endsWith(`/${survivorFile}`)) names.add(name);
+  for (const { id, name: node } of survivors) {
+    const name = survivorPrefix(store.clusterId, id) + survivorFile;
+    if (!names.has(name)) gaps.push(`${name} is missing: ${advice}, or copy the salvage directory of ${node} here`);
+  }
+  const replicas: SalvagedReplica[] = [];
+  for (const name of names) {
+    const survivor = await getSalvageDocument(store, 'survivor', name);
+    if (survivor instanceof Error) gaps.push(`${survivor.message}: ${advice}`);
+    else replicas.push(...(survivor?.replicas ?? []));
+  }
+  return replicas;
+}
+
+async function newestCopy(
+  store: SalvageStore,
+  stored: StoredShard,
+  replicas: readonly SalvagedReplica[],
+  gaps: string[],
+): Promise<StoredShard> {
+  const newestFirst = replicas
+    .filter(({ checkpoint }) => checkpoint.shard === stored.info.id)
+    .toSorted((a, b) => compareLogs(b.checkpoint, a.checkpoint));
+  for (const replica of newestFirst) {
+    if (stored.checkpoint !== undefined && compareLogs(stored.checkpoint, replica.checkpoint) > 0) break;
+    const damage = await damageOfReplica(store, replica);
+    if (damage !== undefined) {
+      gaps.push(`${damage}: ${advice}`);
+      continue;
+    }
+    // A lagging survivor may refer to chunks that a merge has since replaced.
+    const lags = (stored.manifest?.chunkSetVersion ?? -1) > replica.manifest.chunkSetVersion;
+    return { ...stored, manifest: lags ? stored.manifest : replica.manifest, checkpoint: replica.checkpoint };
+  }
+  return stored;
+}

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+// Names, reads and writes the objects of a salvage (docs/spec/salvage.md).
+import { DecodeError } from '@shortlink/common/byte-reader.ts';
+import type { ClusterId, NodeId } from '@shortlink/common/ids.ts';
+import { decodeChecked, encodeChecked } from '../../../core/backup/checked-json.ts';
+import { documentVersion } from '../../../core/backup/manifests.ts';
+import type { CheckpointManifest, ShardManifest } from '../../../core/backup/manifests.ts';
+import { clusterPrefix } from '../../../core/lifecycle/chunk-names.ts';
+import { damageOfPart } from '../backup/damage.ts';
+import { getDocumentBytes } from '../backup/documents.ts';
+import type { BackupStore } from '../backup/documents.ts';
+
+/** Says that the cluster is being salvaged. It is written before any survivor leaves Raft. */
+export interface SalvageMark {
+  readonly kind: 'salvage';
+  readonly survivors: readonly { readonly id: NodeId; readonly name: string }[];
+}
+
+export interface SalvagedReplica {
+  readonly manifest: ShardManifest;
+  readonly checkpoint: CheckpointManifest;
+}
+
+/** Everything that one survivor holds. It is written after the parts of its checkpoints. */
+export interface SurvivorDocument {
+  readonly kind: 'survivor';
+  readonly name: string;
+  readonly replicas: readonly SalvagedReplica[];
+}
+
+export interface SalvageStore extends BackupStore {
+  readonly clusterId: ClusterId;
+  /** Yields to other work on the same thread. */
+  readonly yieldThread: () => Promise<void>;
+}
+
+type SalvageDocument = SalvageMark | SurvivorDocument;
+
+export const survivorFile = 'replicas.json';
+const timeoutMs = 60_000;
+
+export function salvagePrefix(cluster: ClusterId): string {
+  return `${clusterPrefix(cluster)}salvage/`;
+}
+
+export function markName(cluster: ClusterId): string {
+  return `${salvagePrefix(cluster)}mark.json`;
+}
+
+export function survivorPrefix(cluster: ClusterId, node: NodeId): string {
+  return `${salvagePrefix(cluster)}${node}/`;
+}
+
+/** Creates a document unless it exists. @throws ObjectStoreError */
+export async function putSalvageDocument(
+  { objects, codec, clusterId }: SalvageStore,
+  name: string,
+  document: SalvageDocument,
+): Promise<void> {
+  const bytes = encodeChecked({ ...document, version: documentVersion, clusterId }, (input) => codec.sha256Of(input));
+  await objects.put(name, bytes, { timeoutMs, crc32: codec.crc32(bytes) });
+}
+
+/** Returns undefined if the document does not exist, and an error if it is corrupt. @throws ObjectStoreError */
+export async function getSalvageDocument<K extends SalvageDocument['kind']>(
+  store: Omit<SalvageStore, 'yieldThread'>,
+  kind: K,
+  name: string,
+): Promise<Extract<SalvageDocument, { readonly kind: K }> | DecodeError | undefined> {
+  const bytes = await getDocumentBytes(store, name);
+  if (bytes === undefined) return undefined;
+  try {
+    const found = decodeChecked(bytes, name, (input) => store.codec.sha256Of(input)) as Record<string, unknown> | null;
+    if (found?.['kind'] === kind && found['version'] === documentVersion && found['clusterId'] === store.clusterId)
+      return found as unknown as Extract<SalvageDocument, { readonly kind: K }>;
+    return new DecodeError(`${name} is not a ${kind} document of version ${documentVersion} for this cluster`);
+  } catch (error) {
+    if (error instanceof DecodeError) return error;
+    throw error;
+  }
+}
+
+/** Reads every row of a replica's checkpoint. Returns a description of the first damaged object. @throws ObjectStoreError */
+export async function damageOfReplica(store: SalvageStore, replica: SalvagedReplica): Promise<string | undefined> {
+  for (const { object } of replica.checkpoint.parts) {
+    const damage = await damageOfPart({ ...store, pace: async () => {} }, object);
+    if (damage !== undefined) return `${object.name}: ${damage.message}`;
+  }
+  return undefined;
+}

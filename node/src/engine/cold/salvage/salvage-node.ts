@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+// Salvages the data of one surviving node: checks that a salvage is justified and possible, marks the cluster as
+// salvaged in the destination, leaves Raft, and exports the replicas. Every step can be repeated.
+import { assert, defined } from '@shortlink/common/assert.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import type { NodeId } from '@shortlink/common/ids.ts';
+import type { SalvageRequest, SalvageResult, ShardCopy } from '@shortlink/common/salvage/messages.ts';
+import { checkpointPrefix } from '../../../core/backup/backup-names.ts';
+import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
+import type { SalvageState } from '../../../ports/admin.ts';
+import type { EngineApi } from '../../contract/engine-api.ts';
+import { documentOrDamage } from '../backup/damage.ts';
+import { listSequence } from '../backup/documents.ts';
+import { exportReplicas } from './export-replicas.ts';
+import type { ExportContext } from './export-replicas.ts';
+import { getSalvageDocument, markName, putSalvageDocument } from './salvage-documents.ts';
+import type { SalvageStore } from './salvage-documents.ts';
+
+export interface SalvageContext extends Omit<ExportContext, 'clusterId' | 'nodeId' | 'map'> {
+  readonly engine: Pick<EngineApi, 'admin'>;
+  /** @throws if data written to `objects` could be lost */
+  readonly checkDestination: () => Promise<void>;
+}
+
+type Nodes = Pick<SalvageRequest, 'lostNodeIds' | 'survivorNodeIds'>;
+
+/** @throws ServiceError, ObjectStoreError */
+export async function salvageNode(
+  context: SalvageContext,
+  request: Nodes & Pick<SalvageRequest, 'dryRun'>,
+): Promise<Omit<SalvageResult, 'url' | 'isLocal'>> {
+  const { engine } = context;
+  const known = (await salvageState(engine)).map;
+  if (known === undefined) throw rejection('this node has lost its data; add it to --lost');
+  const store = { ...context, clusterId: known.clusterId };
+  await context.checkDestination();
+  const checkpoints = await newestCheckpoints(store, known);
+  const isMarked = (await getSalvageDocument(store, 'salvage', markName(store.clusterId))) !== undefined;
+  // Read after the slow steps, during which a lost node may have returned.
+  let state = await salvageState(engine);
+  if (!request.survivorNodeIds.includes(state.nodeId))
+    throw rejection(`the node at this address is ${state.nodeId}, which is not a survivor; add this name to --lost`);
+  if (!isMarked && !state.hasLeftRaft) assertJustified(known, state.connected, request);
+  if (!request.dryRun) {
+    const survivors = request.survivorNodeIds.map((id) => ({ id, name: nameOf(known, id) }));
+    await putSalvageDocument(store, markName(store.clusterId), { kind: 'salvage', survivors });
+    await salvageState(engine, request.survivorNodeIds);
+    // Applying the logs may have changed the map, or shown that a replica has diverged.
+    state = await salvageState(engine);
+    await exportReplicas({ ...store, nodeId: state.nodeId, map: defined(state.map, 'map of a member') });
+  }
+  return { replicas: state.replicas, divergedShards: state.divergedShards, checkpoints };
+}
+
+/** With `survivors`, the node first leaves Raft. */
+export async function salvageState(
+  engine: Pick<EngineApi, 'admin'>,
+  survivors?: readonly NodeId[],
+): Promise<SalvageState> {
+  return new Promise((resolve) => {
+    engine.admin({ type: 'salvage', survivors }, (response) => {
+      assert(response.type === 'salvage', 'a salvage request returns the salvage state');
+      resolve(response.state);
+    });
+  });
+}
+
+function assertJustified(map: ClusterMap, connected: readonly NodeId[], nodes: Nodes): void {
+  const heard = nodes.lostNodeIds.filter((id) => connected.includes(id)).map((id) => nameOf(map, id));
+  if (heard.length > 0) throw rejection(`${heard.join(', ')} is still running and connected; remove it from --lost`);
+  const hasQuorum = [map.meta, ...map.shards.map(({ replicas }) => replicas)].every((replicas) => {
+    const voters = replicas.filter(({ role }) => role === 'voter');
+    return 2 * voters.filter(({ nodeId }) => nodes.survivorNodeIds.includes(nodeId)).length > voters.length;
+  });
+  if (hasQuorum)
+    throw rejection('the survivors have a quorum in every shard; replace the lost nodes instead, which loses no data');
+}
+
+async function newestCheckpoints(store: SalvageStore, { clusterId, shards }: ClusterMap): Promise<ShardCopy[]> {
+  const copies: ShardCopy[] = [];
+  for (const { id: shard } of shards) {
+    for (const { name } of await listSequence(store, checkpointPrefix(clusterId, shard))) {
+      const checkpoint = await documentOrDamage(store, { kind: 'checkpoint', clusterId, name });
+      if (checkpoint instanceof Error) continue;
+      copies.push({ shard, term: checkpoint.term, index: checkpoint.index, timeMs: checkpoint.timeMs });
+      break;
+    }
+  }
+  return copies;
+}
+
+function nameOf({ nodes }: ClusterMap, id: NodeId): string {
+  return nodes.find((node) => node.id === id)?.name ?? id;
+}
+
+function rejection(message: string): ServiceError {
+  return new ServiceError('preconditionFailed', message);
+}

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+// Makes a node leave Raft when the object store says that its cluster was salvaged without it. This reaches nodes that
+// return after the survivors were shut down.
+import type { Timers } from '../../../ports/clock.ts';
+import { ObjectStoreError } from '../../../ports/object-store.ts';
+import type { EngineApi } from '../../contract/engine-api.ts';
+import type { BackupStore } from '../backup/documents.ts';
+import { getSalvageDocument, markName } from './salvage-documents.ts';
+import { salvageState } from './salvage-node.ts';
+
+export interface MarkWatchPorts extends BackupStore {
+  readonly engine: Pick<EngineApi, 'admin'>;
+  readonly timers: Timers;
+  readonly onFatal: (error: unknown) => void;
+}
+
+const checkEveryMs = 30_000;
+/** An unavailable object store must not keep a node from starting. */
+const firstCheckMaxMs = 2000;
+
+/** Resolves after the first check, so that a node can wait for it before it serves. @returns a function that stops it */
+export async function watchSalvageMark(ports: MarkWatchPorts): Promise<() => void> {
+  const { timers, onFatal } = ports;
+  let isStopped = false;
+  let cancel = (): void => {};
+  const round = async (): Promise<void> => {
+    await checkMark(ports).catch((error: unknown) => {
+      if (!isStopped && !(error instanceof ObjectStoreError)) onFatal(error);
+    });
+    if (!isStopped) cancel = timers.after(checkEveryMs, () => void round());
+  };
+  const { promise: timeout, resolve } = Promise.withResolvers<void>();
+  const cancelTimeout = timers.after(firstCheckMaxMs, resolve);
+  await Promise.race([round(), timeout]);
+  cancelTimeout();
+  return () => {
+    isStopped = true;
+    cancel();
+  };
+}
+
+async function checkMark(ports: MarkWatchPorts): Promise<void> {
+  const { map, nodeId, hasLeftRaft } = await salvageState(ports.engine);
+  if (map === undefined || hasLeftRaft) return;
+  const { clusterId } = map;
+  const mark = await getSalvageDocument({ ...ports, clusterId }, 'salvage', markName(clusterId));
+  if (mark === undefined) return;
+  // A corrupt mark still counts.
+  const survivors = mark instanceof Error ? [] : mark.survivors.map(({ id }) => id);
+  if (!survivors.includes(nodeId)) await salvageState(ports.engine, survivors);
+}
