@@ -9,6 +9,7 @@ import type { ProblemKind } from './problems.ts';
 export const tags = {
   links: 'Short links.',
   keys: 'An ordered key-value store.',
+  caches: 'In-memory key spaces with TTLs and LRU eviction.',
   changes: 'Transactions over a link, a key and streams.',
   streams: 'Streams and their messages. Use the live listener to subscribe to them.',
   series: 'Counters and time series.',
@@ -61,6 +62,8 @@ export interface Operation<
   readonly isIdempotent?: true;
   /** An idempotency key changes the behaviour, so clients do not generate one, and do not retry without one. */
   readonly isKeyExplicit?: true;
+  /** Marks a write that clients must not repeat after an unknown outcome. */
+  readonly isAtMostOnce?: true;
 }
 
 /** Operations by operation ID. */

@@ -9,7 +9,18 @@ export interface Permission {
   /** `read` includes `watch`, and `write` includes `append`. */
   readonly action: 'append' | 'read' | 'watch' | 'write';
   /** `range` can be required but not granted. It means the keys from `value` up to, but excluding, `end`. */
-  readonly item: 'code' | 'creatorId' | 'group' | 'key' | 'links' | 'owner' | 'prefix' | 'range' | 'series' | 'stream';
+  readonly item:
+    | 'cache'
+    | 'code'
+    | 'creatorId'
+    | 'group'
+    | 'key'
+    | 'links'
+    | 'owner'
+    | 'prefix'
+    | 'range'
+    | 'series'
+    | 'stream';
   /** Keys are encoded by `keyText`. */
   readonly value: string;
   /** Undefined: the range has no upper bound. */

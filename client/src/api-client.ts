@@ -31,10 +31,10 @@ export function apiMethods(send: (request: ApiRequest) => Promise<unknown>): Met
   return Object.fromEntries(methods) as Methods;
 }
 
-function requestOf({ method, path, hasIdempotencyKey, isKeyExplicit }: Route, input: Input): ApiRequest {
+function requestOf({ method, path, hasIdempotencyKey, isKeyExplicit, ...route }: Route, input: Input): ApiRequest {
   const { body, idempotencyKey, ifRevision, ifAbsent, ack, consistency = 'linearizable', ...parameters } = input;
   const headers: Record<string, string> = ackHeaders(ack);
-  const isAtMostOnce = isKeyExplicit === true && idempotencyKey === undefined;
+  const isAtMostOnce = route.isAtMostOnce ?? (isKeyExplicit === true && idempotencyKey === undefined);
   // Every attempt carries the same key, so a retry after a lost response has no second effect.
   if (hasIdempotencyKey && !isAtMostOnce) headers['idempotency-key'] = idempotencyKey ?? randomId();
   if (ifRevision !== undefined) headers['if-match'] = `"${ifRevision}"`;

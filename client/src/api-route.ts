@@ -7,6 +7,8 @@ export interface Route {
   readonly hasIdempotencyKey: boolean;
   /** The key is sent only if the caller supplies one. */
   readonly isKeyExplicit?: boolean;
+  /** The request must not be repeated after an unknown outcome. */
+  readonly isAtMostOnce?: boolean;
 }
 
 /** Inputs that are sent as request headers. */

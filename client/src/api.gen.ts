@@ -129,6 +129,62 @@ export interface Methods {
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
     readonly ack?: HeaderOptions['ack'];
   }, options?: CallOptions) => Promise<KeyWritten>;
+  /** List caches. */
+  readonly listCaches: (input?: Record<string, never>, options?: CallOptions) => Promise<CacheList>;
+  /** Create a cache, or change its size and database. */
+  readonly putCache: (input: {
+    /** The name of the cache. */
+    readonly cache: string;
+    readonly body: Loose<CacheDefinition>;
+  }, options?: CallOptions) => Promise<Cache>;
+  /** Delete a cache and its contents. */
+  readonly deleteCache: (input: {
+    /** The name of the cache. */
+    readonly cache: string;
+  }, options?: CallOptions) => Promise<void>;
+  /** List the keys and values of a cache. */
+  readonly scanCache: (input: {
+    /** The name of the cache. */
+    readonly cache: string;
+    /** Returns only keys with this prefix. */
+    readonly prefix?: string | undefined;
+    /** The first key, inclusive. */
+    readonly start?: string | undefined;
+    /** The end key, exclusive. */
+    readonly end?: string | undefined;
+    /** Maximum page size. Any page may be shorter. */
+    readonly limit?: number | undefined;
+    /** The cursor returned with the previous page. */
+    readonly cursor?: string | undefined;
+  }, options?: CallOptions) => Promise<CachePage>;
+  /** Get a cached value. If the cache itself does not exist, the `field` of the 404 response is `cache`. */
+  readonly getCacheKey: (input: {
+    /** The name of the cache. */
+    readonly cache: string;
+    /** The key, as text. Slashes may be written as / or %2F. */
+    readonly key: string;
+  }, options?: CallOptions) => Promise<CacheEntry>;
+  /** Set a cached value. */
+  readonly putCacheKey: (input: {
+    /** The name of the cache. */
+    readonly cache: string;
+    /** The key, as text. Slashes may be written as / or %2F. */
+    readonly key: string;
+    readonly body: Loose<NewCacheValue>;
+  }, options?: CallOptions) => Promise<CacheKeyStored>;
+  /** Delete a cached value. */
+  readonly deleteCacheKey: (input: {
+    /** The name of the cache. */
+    readonly cache: string;
+    /** The key, as text. Slashes may be written as / or %2F. */
+    readonly key: string;
+  }, options?: CallOptions) => Promise<CacheKeyDeleted>;
+  /** Add to a cached integer. A missing key counts as 0. `ttlMs` applies only if the request creates the key. */
+  readonly incrementCacheKey: (input: {
+    /** The name of the cache. */
+    readonly cache: string;
+    readonly body: Loose<CacheIncrement>;
+  }, options?: CallOptions) => Promise<CacheKeyIncremented>;
   /** Run a transaction. Applies all parts in order, or none; an error names the rejected part. All parts must share a routing key, as the link hello, the key hello and streams with {hello} in their names do. */
   readonly change: (input: {
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
@@ -565,6 +621,68 @@ export interface BatchResults {
   readonly results: ReadonlyArray<BatchResult>;
 }
 
+export interface Cache {
+  readonly name: string;
+  /** The memory limit. The least recently used keys are evicted to stay within it. */
+  readonly sizeBytes: number;
+  /** The number by which Redis clients select the cache. */
+  readonly database?: number;
+  /** The ID of the node that holds the cache. */
+  readonly owner: string;
+  readonly ownerName: string;
+  /** Increases whenever the contents are lost. */
+  readonly epoch: number;
+}
+
+export interface CacheDefinition {
+  /** The memory limit. The least recently used keys are evicted to stay within it. */
+  readonly sizeBytes?: number;
+  /** The number by which Redis clients select the cache. */
+  readonly database?: number;
+}
+
+export interface CacheEntry {
+  readonly key?: string;
+  /** Replaces the text field for bytes that are not valid UTF-8. */
+  readonly keyBase64?: string;
+  readonly value?: string;
+  /** Replaces the text field for bytes that are not valid UTF-8. */
+  readonly valueBase64?: string;
+  /** Absent if the key does not expire. */
+  readonly ttlMs?: number;
+}
+
+export interface CacheIncrement {
+  readonly key?: string;
+  /** Replaces the text field for bytes that are not valid UTF-8. */
+  readonly keyBase64?: string;
+  readonly by?: number;
+  /** Milliseconds until the key expires. By default, it does not. */
+  readonly ttlMs?: number;
+}
+
+export interface CacheKeyDeleted {
+  readonly existed: boolean;
+}
+
+export interface CacheKeyIncremented {
+  readonly value: string;
+}
+
+export interface CacheKeyStored {
+  readonly stored: boolean;
+}
+
+export interface CacheList {
+  readonly caches: ReadonlyArray<Cache>;
+}
+
+export interface CachePage {
+  readonly entries: ReadonlyArray<CacheEntry>;
+  /** Cursor for the next page; null on the last page. */
+  readonly cursor: string | null;
+}
+
 export interface Change {
   readonly createLink?: NewLink;
   readonly updateLink?: {
@@ -989,6 +1107,16 @@ export interface NewApiKey {
 export interface NewBackup {
   /** By default, the backup is named after the time. */
   readonly name?: string;
+}
+
+export interface NewCacheValue {
+  readonly value?: string;
+  /** Replaces the text field for bytes that are not valid UTF-8. */
+  readonly valueBase64?: string;
+  /** Milliseconds until the key expires. By default, it does not. */
+  readonly ttlMs?: number;
+  /** Leaves an existing key unchanged. */
+  readonly ifAbsent?: boolean;
 }
 
 export interface NewLink {

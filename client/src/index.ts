@@ -2,6 +2,7 @@
 // The Shortlink client for browsers and Node.js: links, keys, watches and streams.
 import type { AckOption } from './api-route.ts';
 import type * as Api from './api.gen.ts';
+import { Cache } from './cache.ts';
 import { change } from './changes.ts';
 import type { Changed, Part } from './changes.ts';
 import { Keys } from './keys.ts';
@@ -17,6 +18,7 @@ import type { Changes, WatchOptions } from './watch.ts';
 
 export { ShortlinkError } from './errors.ts';
 export type { AckOption, Api };
+export type { Cache, CacheRange, CacheSetOptions } from './cache.ts';
 export type { Append, Changed, Numbers, Part, Written } from './changes.ts';
 export type { IfRevision, Link, LinkChanges, Links, NewLink } from './links.ts';
 export type { ConsumeOptions } from './consumer.ts';
@@ -34,6 +36,8 @@ export interface Shortlink {
   readonly api: Api.Methods;
   readonly links: Links;
   readonly keys: Keys;
+  /** Returns a handle for a cache that an administrator has created. */
+  cache(name: string): Cache;
   /**
    * Applies the operations in order as one transaction. The link `hello`, the key `hello` and streams with `{hello}` in
    * their names are always on the same shard, so they can be combined.
@@ -60,6 +64,7 @@ export function connect(options: ConnectOptions): Shortlink {
     api,
     links: new Links(api),
     keys: new Keys(api),
+    cache: (name) => new Cache(api, name),
     change: async (parts, { ack } = {}) => change(api, parts, ack),
     // A watch fails over independently of other calls.
     watch: (watched) => watch(new Transport(options, transport.turn), watched),

@@ -162,7 +162,9 @@ export class Transport {
   }
 
   /** `fetch` does not report upload progress, so the wait for the headers grows with the body and with each retry. */
-  #headersTimeoutMs({ body = '' }: Request, silenceMs: number, attempt: number): number {
+  #headersTimeoutMs({ body = '', isAtMostOnce }: Request, silenceMs: number, attempt: number): number {
+    // Such a request cannot fail over, so giving up early gains nothing.
+    if (isAtMostOnce === true) return Infinity;
     const uploadMs = Math.floor(body.length / uploadBytesPerMs) * (attempt + 1);
     const limitMs = attempt === 0 ? Math.max(silenceMs, this.timeoutMs * firstUploadShare) : Infinity;
     return Math.min(silenceMs + uploadMs, limitMs);

@@ -39,6 +39,9 @@ export const backupLevel = 4;
 /** From this level on, the cluster map records the machine of each node, and placement treats it as a failure domain. */
 export const machineLevel = 4;
 
+/** From this level on, the cluster map records caches and their owners. */
+export const cacheLevel = 4;
+
 /** A cluster that was formed so lately has no older release to go back to, and is raised at once. */
 export const newClusterMs = 60_000;
 

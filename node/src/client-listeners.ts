@@ -5,20 +5,25 @@ import type { NodeId } from '@shortlink/common/ids.ts';
 import { widenServerWindows } from './adapters/peers/server-window.ts';
 import { dataDirPaths, removeSearchIndex } from './adapters/system/data-dir.ts';
 import { systemClock } from './adapters/system/system-clock.ts';
+import { systemTimers } from './adapters/system/system-timers.ts';
 import { newApiServers } from './api-servers.ts';
 import type { ListeningApi } from './api-servers.ts';
 import { visitorConnections } from './config/component-limits.ts';
 import { liveAddresses } from './config/live-addresses.ts';
 import type { Config } from './config/options.ts';
+import { respAddresses } from './config/resp-options.ts';
 import { loadConsoleBundle } from './servers/console/console-bundle.ts';
 import { ConsoleSite, shortUrlBase } from './servers/console/console-site.ts';
 import { checkFree } from './servers/shared/listen.ts';
+import { CacheService } from './services/caches/caches.ts';
 import type { CountBuffer } from './services/counters/count-buffer.ts';
 import type { LocalMetrics } from './telemetry/local-metrics.ts';
 import type { MetricsHub } from './telemetry/metrics-hub.ts';
+import { CacheWorker } from './threads/cache-worker.ts';
 import type { ChunkThreads } from './threads/chunk-threads.ts';
 import type { ClientAccess } from './threads/client-access.ts';
 import { newConnectionPool } from './threads/connection-budget.ts';
+import type { ConnectionPool } from './threads/connection-budget.ts';
 import type { EngineWorker } from './threads/engine-worker.ts';
 import { groupMetrics } from './threads/group-metrics.ts';
 import { ListenerWorker } from './threads/listener-worker.ts';
@@ -58,6 +63,7 @@ export class ClientListeners {
   readonly #startWorkers: () => readonly ListenerWorker[];
   readonly #startJobs: () => readonly BackgroundJob[];
   readonly #search: SearchWorker | undefined;
+  readonly #caches: CacheWorker;
   #workers: readonly ListenerWorker[] = [];
   #jobs: readonly BackgroundJob[] = [];
   readonly #stopWidening = widenServerWindows('/shortlink.streams.v1.');
@@ -80,13 +86,23 @@ export class ClientListeners {
     this.counts = services.counts;
     access.attach(services);
     this.#config = config;
-    this.#startWorkers = () => startWorkers(config, dependencies);
+    const sharesConnections = liveAddresses(config).length + respAddresses(config.resp).length > 0;
+    const pool = sharesConnections ? newConnectionPool(visitorConnections(dependencies.openFiles)) : undefined;
+    this.#caches = prepareCaches(config, dependencies, pool);
+    services.onMap(({ caches = [] }) => void (caches.length > 0 && this.#caches.start()));
+    this.#startWorkers = () => startWorkers(config, dependencies, pool);
     this.#startJobs = () => [
       services.newStreamJanitor(onError),
       services.newLagMonitor({ onGroups: groupMetrics(metrics), onError }),
     ];
     this.#apis = newApiServers(config, access, {
       ...services,
+      caches: new CacheService({
+        ...services,
+        clock: systemClock,
+        timers: systemTimers,
+        execute: this.#caches.execute,
+      }),
       authenticator: access.authenticator,
       signed: access.signed,
       consoleSite: new ConsoleSite(loadConsoleBundle, {
@@ -112,14 +128,20 @@ export class ClientListeners {
     this.#workers = this.#startWorkers();
     for (const { server, address } of this.#apis) await server.listen(address);
     await Promise.all(this.#workers.map(async (worker) => worker.started()));
+    if (respAddresses(this.#config.resp).length > 0) await this.#caches.start();
     this.#jobs = this.#startJobs();
+  }
+
+  /** Moves the caches that this node owns to other nodes, with the entries that can be sent within `timeoutMs`. */
+  async handOverCaches(timeoutMs: number): Promise<void> {
+    await this.#caches.handOver(timeoutMs);
   }
 
   /** Closes the ports once clients have stopped connecting, and resolves when every request is answered. */
   async drain(): Promise<void> {
     for (const job of this.#jobs) job.stop();
     const { lameDuckMs } = this.#config.shutdown;
-    const workers = this.#workers.map(async (worker) => worker.drain());
+    const workers = [...this.#workers, this.#caches].map(async (worker) => worker.drain());
     await Promise.all([...this.#apis.map(async ({ server }) => server.drain(lameDuckMs)), ...workers]);
   }
 
@@ -127,7 +149,7 @@ export class ClientListeners {
   async close(): Promise<void> {
     this.#stopWidening();
     for (const job of this.#jobs) job.stop();
-    const workers = this.#workers.map(async (worker) => worker.stop());
+    const workers = [...this.#workers, this.#caches].map(async (worker) => worker.stop());
     await Promise.all([...this.#apis.map(async ({ server }) => server.close()), ...workers]);
     await this.#search?.stop();
   }
@@ -151,16 +173,33 @@ function prepareSearch(
   return worker;
 }
 
+function prepareCaches(
+  config: Config,
+  { nodeId, engine, shares, chunks, hub, onFatal }: ListenerDependencies,
+  pool: ConnectionPool | undefined,
+): CacheWorker {
+  const ports = () => ({
+    engine: engine.connect(),
+    coldTier: chunks?.connect(),
+    channel: engine.connectChannel('caches'),
+  });
+  return new CacheWorker(() => ({ config, nodeId, shares, pool, ...ports() }), {
+    onFatal,
+    onMetrics: (snapshot) => hub.update('cache', snapshot),
+  });
+}
+
 /** Starts the threads for redirects, and one for the listener `live` where it has an address. */
 function startWorkers(
   config: Config,
-  { engine, shares, chunks, hub, openFiles, onFatal }: ListenerDependencies,
+  { engine, shares, chunks, hub, onFatal }: ListenerDependencies,
+  pool: ConnectionPool | undefined,
 ): readonly ListenerWorker[] {
-  const pool = liveAddresses(config).length === 0 ? undefined : newConnectionPool(visitorConnections(openFiles));
   const common = () => ({ config, shares, engine: engine.connect(), coldTier: chunks?.connect() });
   const eventsOf = (name: string): WorkerEvents => ({ onFatal, onMetrics: (snapshot) => hub.update(name, snapshot) });
   const redirects = Array.from({ length: config.redirect.threads }, (_, i) =>
     ListenerWorker.redirect({ ...common(), pool }, eventsOf(`redirect-${i}`)),
   );
-  return pool === undefined ? redirects : [...redirects, ListenerWorker.live({ ...common(), pool }, eventsOf('live'))];
+  if (pool === undefined || liveAddresses(config).length === 0) return redirects;
+  return [...redirects, ListenerWorker.live({ ...common(), pool }, eventsOf('live'))];
 }

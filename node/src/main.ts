@@ -9,6 +9,7 @@ import { ClientListeners } from './client-listeners.ts';
 import { apiConnections, fitToComponents, opsConnections } from './config/component-limits.ts';
 import { liveAddresses } from './config/live-addresses.ts';
 import type { Config } from './config/options.ts';
+import { respAddresses } from './config/resp-options.ts';
 import { Fence, waitWhileFenced } from './fence.ts';
 import type { Authenticator } from './servers/auth/authenticator.ts';
 import { OpsServer } from './servers/ops-server.ts';
@@ -206,9 +207,11 @@ function lookAfterThreads(metrics: LocalMetrics, engine: EngineWorker): () => vo
 
 /** @throws Error when clients of other machines could use an API without a token. */
 function checkExposure(config: Config, authenticator: Authenticator): void {
-  const problems = [...apiAddresses(config), ...liveAddresses(config)].flatMap(({ option, address }) => {
-    return exposureProblem({ option, address }, authenticator.isConfigured) ?? [];
-  });
+  const problems = [...apiAddresses(config), ...liveAddresses(config), ...respAddresses(config.resp)].flatMap(
+    ({ option, address }) => {
+      return exposureProblem({ option, address }, authenticator.isConfigured) ?? [];
+    },
+  );
   if (problems.length > 0) throw new Error(problems.join('\n'));
 }
 

@@ -18,7 +18,7 @@ function stop(shutdown: Readonly<Record<string, number>>, parts = new AsyncDispo
   const done = shutDown(loaded.config, reasons, {
     ops: idle,
     engine,
-    listeners: idle,
+    listeners: { ...idle, handOverCaches: async () => {} },
     counts: { beginShutdown: () => {}, close: async () => 0 },
     parts,
     logger: pino({ level: 'silent' }),

@@ -12,6 +12,7 @@ import type { EngineWorker } from './threads/engine-worker.ts';
 const handOverMs = 2000;
 const closeConnectionsMs = 5000;
 const flushCountsMs = 2000;
+const cacheShareOfTimeout = 0.3;
 
 /**
  * Resolves on SIGTERM or SIGINT. Each is caught once only: when it comes again, Node.js ends the process at once, as it
@@ -35,7 +36,7 @@ export interface StopReasons {
 export interface RunningNode {
   readonly ops: Pick<OpsServer, 'drain'>;
   readonly engine: Pick<EngineWorker, 'drain'>;
-  readonly listeners: Pick<ClientListeners, 'drain'>;
+  readonly listeners: Pick<ClientListeners, 'drain' | 'handOverCaches'>;
   readonly counts: Pick<CountBuffer, 'beginShutdown' | 'close'>;
   /** Everything that was started. Disposing it stops the parts in the reverse order of their start. */
   readonly parts: AsyncDisposableStack;
@@ -57,6 +58,8 @@ export async function shutDown(config: Config, { signal, fenced }: StopReasons, 
   counts.beginShutdown();
   await sleep(config.shutdown.lameDuckMs);
   setTimeout(() => onFatal('graceful shutdown timed out'), config.shutdown.timeoutMs).unref();
+  const cachesMs = config.shutdown.timeoutMs * cacheShareOfTimeout;
+  await within(cachesMs + handOverMs, listeners.handOverCaches(cachesMs));
   await engine.drain(handOverMs);
   await within(closeConnectionsMs, listeners.drain());
   const unconfirmed = await counts.close(flushCountsMs);

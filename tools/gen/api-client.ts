@@ -21,9 +21,10 @@ export function apiClientFiles(): readonly Generated[] {
         ? `export type ${name} = ${typeOf(schema)};`
         : `export interface ${name} ${typeOf(schema)}`,
     );
-  const routes = callable.map(([id, { method, path, headers = [], isKeyExplicit }]) => {
+  const routes = callable.map(([id, { method, path, headers = [], isKeyExplicit, isAtMostOnce }]) => {
+    const once = isAtMostOnce === true ? ', isAtMostOnce: true' : '';
     const explicit = isKeyExplicit === true ? ', isKeyExplicit: true' : '';
-    return `${id}: { method: '${method}', path: '${path}', hasIdempotencyKey: ${headers.includes('idempotencyKey')}${explicit} },`;
+    return `${id}: { method: '${method}', path: '${path}', hasIdempotencyKey: ${headers.includes('idempotencyKey')}${explicit}${once} },`;
   });
   const declarations = [
     `${head}\nimport type { CallOptions, HeaderOptions, Loose } from './api-route.ts';`,

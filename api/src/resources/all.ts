@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { apiKeyOperations, sessionOperations } from './access.ts';
 import { backupOperations } from './backups.ts';
+import { cacheOperations } from './caches.ts';
 import { changeOperations } from './changes.ts';
 import { chunkJobOperations } from './chunk-jobs.ts';
 import { chunkOperations } from './chunks.ts';
@@ -21,6 +22,7 @@ export const operations = {
   ...linkHistoryOperations,
   ...searchOperations,
   ...keyOperations,
+  ...cacheOperations,
   ...changeOperations,
   ...streamOperations,
   ...seriesOperations,

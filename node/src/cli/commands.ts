@@ -6,6 +6,7 @@ import { version } from '../telemetry/version.ts';
 import { addNodeCommand } from './commands/add-node.ts';
 import { apiKeyCreate, apiKeyExpire, apiKeyList, apiKeyRevoke, whoamiCommand } from './commands/api-key.ts';
 import { backupCreate, backupDelete, backupList, backupStatus, backupVerify } from './commands/backup.ts';
+import { cacheCreate, cacheDelete, cacheList } from './commands/cache.ts';
 import { changeCommand } from './commands/change.ts';
 import { chunkDump, chunkInspect, chunkVerify } from './commands/chunk-file.ts';
 import { chunkGcCommand } from './commands/chunk-gc.ts';
@@ -57,6 +58,9 @@ export const shortlink: Program = {
     getCommand,
     deleteCommand,
     scanCommand,
+    cacheCreate,
+    cacheList,
+    cacheDelete,
     changeCommand,
     watchCommand,
     streamAppend,

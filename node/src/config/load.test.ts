@@ -159,7 +159,7 @@ describe('ports of the APIs for TLS', () => {
     const found = problems({ argv: [...needed, ...files] });
     expect(found).toHaveLength(2);
     expect(found[0]).toMatch(
-      /^tls\.api\.certFile: has no effect without a TLS listener: set api\.tlsAddress, grpc\.tlsAddress or live\.tlsAddress/,
+      /^tls\.api\.certFile: has no effect without a TLS listener: set api\.tlsAddress, grpc\.tlsAddress, live\.tlsAddress or resp/,
     );
   });
 

@@ -28,9 +28,9 @@ interface CrossCheck {
 }
 
 /** Listeners of the APIs for TLS. They may be empty. */
-const apiTlsListeners = ['api.tlsAddress', 'grpc.tlsAddress', 'live.tlsAddress'] as const;
+const apiTlsListeners = ['api.tlsAddress', 'grpc.tlsAddress', 'live.tlsAddress', 'resp.tlsAddress'] as const;
 /** Listeners that need authentication. `live.address` may be missing. */
-const apiListeners = ['api.address', 'grpc.address', 'live.address', ...apiTlsListeners] as const;
+const apiListeners = ['api.address', 'grpc.address', 'live.address', 'resp.address', ...apiTlsListeners] as const;
 const listeners = ['redirect.address', ...apiListeners, 'peer.address', 'ops.address'] as const;
 const membership = ['node.name', 'cluster.initialNodes', 'cluster.join'] as const;
 const peerTls = ['tls.peer.caFile', 'tls.peer.certFile', 'tls.peer.keyFile'] as const;
@@ -215,7 +215,8 @@ function apiTlsProblems(raw: RawConfig): OptionProblem[] {
   const listener = apiTlsListeners.find((name) => raw[name] !== '');
   const given = apiTls.filter((name) => raw[name] !== '');
   if (listener === undefined) {
-    const message = 'has no effect without a TLS listener: set api.tlsAddress, grpc.tlsAddress or live.tlsAddress';
+    const message =
+      'has no effect without a TLS listener: set api.tlsAddress, grpc.tlsAddress, live.tlsAddress or resp.tlsAddress';
     return given.map((option) => ({ option, source: undefined, message }));
   }
   const missing = apiTls.filter((name) => raw[name] === '');

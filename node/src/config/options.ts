@@ -12,6 +12,7 @@ import { liveOptions } from './live-options.ts';
 import { nodeOptions } from './node-options.ts';
 import { objectStoreOptions } from './object-store-options.ts';
 import { raftOptions } from './raft-options.ts';
+import { respOptions } from './resp-options.ts';
 import { searchOptions } from './search-options.ts';
 import { streamOptions } from './stream-options.ts';
 
@@ -241,6 +242,7 @@ export const options = {
     help: 'Additional listen address for the gRPC API over TLS, using tls.api.certFile. Disabled if empty.',
   },
   ...liveOptions,
+  ...respOptions,
   'peer.address': {
     kind: 'string',
     default: '0.0.0.0:8083',
@@ -282,7 +284,7 @@ export const options = {
     kind: 'string',
     path: true,
     default: '',
-    help: 'PEM file with the server certificate for api.tlsAddress, grpc.tlsAddress and live.tlsAddress. Reloaded when it changes.',
+    help: 'PEM file with the server certificate for the tlsAddress of api, grpc, live and resp. Reloaded when it changes.',
   },
   'tls.api.keyFile': {
     kind: 'string',

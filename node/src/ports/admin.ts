@@ -2,6 +2,7 @@
 // Declares the requests of administrators and operators to a node, and its answers.
 import type { NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import type { ShardCopy } from '@shortlink/common/salvage/messages.ts';
+import type { CacheCommand } from '../core/cluster/caches.ts';
 import type { ClusterMap } from '../core/cluster/cluster-map.ts';
 import type { OperatorOrder } from '../core/cluster/meta-commands.ts';
 import type { RingReport } from './ring-report.ts';
@@ -17,6 +18,9 @@ type AdminAction =
   | { readonly type: 'ring' }
   /** Returns what a salvage needs to know. With `survivors`, the node first leaves Raft permanently. */
   | { readonly type: 'salvage'; readonly survivors?: readonly NodeId[] | undefined }
+  /** Reads the cluster map linearizably. */
+  | { readonly type: 'readMap' }
+  | { readonly type: 'changeCaches'; readonly command: CacheCommand }
   /** Makes the caller the operator in charge: orders with earlier epochs are refused from then on. */
   | { readonly type: 'takeOperatorEpoch' }
   /** Raises the feature level of the cluster. Refused while a member does not support it. */
@@ -81,6 +85,7 @@ export type AdminResponse =
   | { readonly type: 'status'; readonly status: NodeStatus }
   | { readonly type: 'ring'; readonly report: RingReport }
   | { readonly type: 'salvage'; readonly state: SalvageState }
+  | { readonly type: 'map'; readonly map: ClusterMap }
   | { readonly type: 'operatorEpoch'; readonly operatorEpoch: number }
   | { readonly type: 'accepted' }
   /** The request cannot be executed; `message` says why and what to do. */

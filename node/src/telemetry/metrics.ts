@@ -2,11 +2,13 @@
 import type { MetricTable } from '@shortlink/common/metric-table.ts';
 import { backupMetrics } from './backup-metrics.ts';
 import { byteSizes, counts, secondsFine } from './buckets.ts';
+import { cacheMetrics } from './cache-metrics.ts';
 import { countMetrics } from './count-metrics.ts';
 import { requestMetrics } from './request-metrics.ts';
+import { ringMetrics } from './ring-metrics.ts';
 import { searchMetrics } from './search-metrics.ts';
 
-const threads = ['main', 'engine', 'redirect', 'live', 'chunk', 'cold', 'search'] as const;
+const threads = ['main', 'engine', 'redirect', 'live', 'cache', 'chunk', 'cold', 'search'] as const;
 const tiers = ['local', 'cache', 'holder', 'store'] as const;
 const chunkEvents = [
   'digested',
@@ -334,41 +336,7 @@ export const nodeMetrics = {
     type: 'counter',
     help: 'Peer streams rejected, for example because the peer belongs to another cluster. See the log for the reason.',
   },
-  shortlink_node_ring_epoch: {
-    type: 'gauge',
-    merge: 'max',
-    help: 'Latest ring epoch known to this node.',
-  },
-  shortlink_node_level: {
-    type: 'gauge',
-    merge: 'max',
-    help: 'Cluster feature level, as seen by this node.',
-  },
-  shortlink_node_level_possible: {
-    type: 'gauge',
-    merge: 'max',
-    help: 'Highest feature level that all nodes support. Only the leader of the meta group reports it.',
-  },
-  shortlink_node_ring_nodes: {
-    type: 'gauge',
-    merge: 'max',
-    labels: { state: ['ALIVE', 'SUSPECT', 'DOWN', 'OUT'] },
-    help: 'Cluster nodes by liveness state. Only the leader of the meta group reports it.',
-  },
-  shortlink_node_ring_braked: {
-    type: 'gauge',
-    merge: 'max',
-    help: '1 while data movement is paused because too many nodes are DOWN. Only the leader of the meta group reports it.',
-  },
-  shortlink_node_heartbeats_withheld: {
-    type: 'gauge',
-    merge: 'max',
-    help: '1 while this node withholds heartbeats because its disk or engine is stalled.',
-  },
-  shortlink_node_heartbeats_total: {
-    type: 'counter',
-    help: 'Heartbeats sent to the meta group. The node sends none while its disk or engine is stalled.',
-  },
+  ...ringMetrics,
   shortlink_node_replica_healthy: {
     type: 'gauge',
     merge: 'max',
@@ -380,6 +348,7 @@ export const nodeMetrics = {
   ...requestMetrics,
   ...searchMetrics,
   ...countMetrics,
+  ...cacheMetrics,
 
   shortlink_node_event_loop_delay_seconds: {
     type: 'gauge',

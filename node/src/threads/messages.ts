@@ -70,7 +70,7 @@ export interface RedirectThreadData {
   readonly engine: MessagePort;
   /** Undefined without an object store. */
   readonly coldTier: MessagePort | undefined;
-  /** Connections that redirects share with the listener `live`; undefined without that. */
+  /** Connections that redirects share with the listeners `live` and `resp`; undefined without those. */
   readonly pool: ConnectionPool | undefined;
 }
 

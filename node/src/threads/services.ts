@@ -12,6 +12,7 @@ import { RemoteMaintenance } from '../engine/client/maintenance-channel.ts';
 import { remoteSearch } from '../engine/client/remote-search.ts';
 import type { Backups } from '../ports/backups.ts';
 import type { SearchEndpoint } from '../ports/search-index.ts';
+import type { Shards } from '../ports/shards.ts';
 import { ApiKeys } from '../services/access/api-keys.ts';
 import { Sessions } from '../services/access/sessions.ts';
 import { Acks } from '../services/acks/acks.ts';
@@ -58,6 +59,7 @@ import type { EngineShares } from './messages.ts';
 import { portChannel, soon } from './port-channel.ts';
 
 export interface Services {
+  readonly shards: Shards;
   readonly links: LinksService;
   readonly search: SearchService;
   readonly apiKeys: ApiKeys;
@@ -132,6 +134,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
   const counts = new CountBuffer({ ...followed, ...config.counters, metrics });
   const seriesReader = new SeriesReader(dependencies, counts);
   return {
+    shards,
     links: newLinksService(dependencies, policy),
     search: newSearchService(dependencies, config.search.enabled ? newIndexRouter(dependencies, indexes) : undefined),
     apiKeys: new ApiKeys(dependencies),

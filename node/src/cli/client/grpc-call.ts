@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs gRPC calls with failover, and maps their errors to exit codes.
+import { create } from '@bufbuild/protobuf';
 import type { DescService } from '@bufbuild/protobuf';
 import { InterceptingCall, status } from '@grpc/grpc-js';
 import type { Interceptor } from '@grpc/grpc-js';
@@ -7,6 +8,7 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { ExitName } from '@shortlink/common/cli/exit-codes.ts';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import type { ClientCallOptions, ServiceClient } from '@shortlink/proto/grpc-service.ts';
+import { Health, HealthCheckRequestSchema } from '@shortlink/proto/health.ts';
 import { callWithFailover } from './call-with-failover.ts';
 import type { Failure, Question } from './call-with-failover.ts';
 import { ackOf, apiOf } from './client-flags.ts';
@@ -16,6 +18,7 @@ import { ackInterceptor } from './grpc-ack.ts';
 import { tlsContextOf } from './grpc-tls.ts';
 
 export interface GrpcCall<S extends DescService> {
+  readonly address: string;
   readonly client: ServiceClient<S>;
   readonly options: ClientCallOptions;
 }
@@ -53,7 +56,7 @@ export async function withService<S extends DescService, T>(
     const client = newGrpcClient(address, tls);
     const options = { deadline, metadata, interceptors: [watched(signal, onSign), ackInterceptor(ackOf(flags))] };
     try {
-      return { answer: await run({ client: serviceClient(contract, client), options }) };
+      return { answer: await run({ address, client: serviceClient(contract, client), options }) };
     } catch (error) {
       return failureOf(error, address, exitFor);
     } finally {
@@ -63,6 +66,19 @@ export async function withService<S extends DescService, T>(
   const reply = await callWithFailover({ addresses, timeoutMs: Math.max(0, deadline - Date.now()), rounds: 1, ask });
   if ('answer' in reply) return reply.answer;
   throw new CliError('unavailable', reply.failure);
+}
+
+/** Calls the first node that responds to a health check, and never a second one, because the call is not idempotent. */
+export async function withServiceOnce<S extends DescService, T>(
+  contract: S,
+  flags: GrpcFlags,
+  run: (call: GrpcCall<S>) => Promise<T>,
+): Promise<T> {
+  const address = await withService(Health, flags, async (call) => {
+    await call.client.check(create(HealthCheckRequestSchema), call.options);
+    return call.address;
+  });
+  return withService(contract, { ...flags, grpc: [address] }, run, exitOfStreams);
 }
 
 /**

@@ -11,6 +11,7 @@ import { existingNodes, planNodes, writeNode } from '../dev/folders.ts';
 import type { DevNode } from '../dev/folders.ts';
 import { devMaxNodes, parseSettings } from '../dev/layout.ts';
 import type { GivenOptions } from '../dev/layout.ts';
+import { withResp } from '../dev/resp.ts';
 import { runNodes } from '../dev/run-nodes.ts';
 import { settingsFlag } from '../dev/settings-flag.ts';
 import { startableNodes } from '../dev/startable-nodes.ts';
@@ -30,6 +31,11 @@ const flags = {
     help:
       'Base port. Node i uses these offsets: redirect +i, api +100+i, grpc +200+i, peer +300+i, ops +400+i, and ' +
       'live +500+i if free. Defaults to the existing nodes’ base port, or 7400.',
+  },
+  resp: {
+    kind: 'bool',
+    default: false,
+    help: 'Serve Redis clients at base port +600+i, and create a cache as database 0.',
   },
   shards: { kind: 'int', min: 1, max: 1024, help: 'Number of shards in a new cluster.' },
   replicas: { kind: 'int', min: 1, max: 7, help: 'Number of replicas per shard in a new cluster.' },
@@ -59,7 +65,7 @@ export function devCommand(program: string): Command {
     ],
     args: [],
     flags,
-    run: async ({ flags: values, io }) => runNodes(await nodesToRun(values, io), program, io),
+    run: async ({ flags: values, io }) => runNodes(await nodesToRun(values, io), program, io, values.resp),
   });
 }
 
@@ -80,7 +86,7 @@ async function nodesToRun(values: Values, io: Io): Promise<readonly DevNode[]> {
   const plan = { data: values.data, indexes: missing, basePort: values['base-port'], settings };
   const planned = planNodes(existing, plan, io);
   const all = [...existing, ...planned].toSorted((a, b) => a.index - b.index);
-  const startable = await startableNodes(all, io);
+  const startable = await startableNodes(values.resp ? all.map(withResp) : all, io);
   if (existing.length === 0) await refuseUsedStore(planned[0]);
   for (const node of planned) writeNode(node);
   return startable;

@@ -12,7 +12,17 @@ import { bytesJson, bytesText } from '../output/bytes-text.ts';
 import { printResult } from '../output/print-result.ts';
 
 const keyArgument = { name: 'key', verbatim: true, help: 'the key, as text' } as const;
-const kvFlags = { ...grpcFlags, ...clientFlags } as const;
+const kvFlags = {
+  cache: { kind: 'string', unit: 'NAME', help: 'Use this in-memory cache instead of the durable store.' },
+  ...grpcFlags,
+  ...clientFlags,
+} as const;
+const ttlFlag = {
+  kind: 'durationMs',
+  min: 1,
+  max: Number.MAX_SAFE_INTEGER,
+  help: 'Time until the key expires. Requires --cache.',
+} as const;
 const mutationFlags = {
   'if-revision': {
     kind: 'int',
@@ -32,13 +42,17 @@ export const setCommand = command({
   path: ['set'],
   summary: 'Set the value of a key',
   args: [keyArgument, { name: 'value', verbatim: true, help: 'the value, as text' }],
-  flags: { ...mutationFlags, ...kvFlags },
+  flags: { ttl: ttlFlag, ...mutationFlags, ...kvFlags },
   warning: plaintextWarning,
   run: async ({ flags, args, io }) => {
     if (args.value === '-' && io.hasPipedInput?.() === true)
       io.err(
         'shortlink: warning: standard input is ignored and the value is a literal "-"; pass "$(cat)" to store the input',
       );
+    if (flags.cache !== undefined)
+      return (await cacheKeys(flags)).setCached({ cache: flags.cache, flags, io }, args.key, args.value);
+    if (flags.ttl !== undefined)
+      throw new CliError('usage', '--ttl requires --cache, because durable keys do not expire');
     const request = { ...mutationOf(flags, args.key), value: utf8(args.value) };
     const { withKv, newPut } = await import('../client/kv-client.ts');
     const { revision, existed } = await withKv(flags, ({ client, options }) => client.put(newPut(request), options));
@@ -62,6 +76,8 @@ export const getCommand = command({
   },
   warning: plaintextWarning,
   run: async ({ flags, args, io }) => {
+    if (flags.cache !== undefined)
+      return (await cacheKeys(flags)).getCached({ cache: flags.cache, flags, io }, args.key);
     const { withKv, newGet, consistencies, ageMsOf } = await import('../client/kv-client.ts');
     const answerAge = new AnswerAge();
     const request = newGet({ key: utf8(args.key), consistency: consistencies[flags.consistency] });
@@ -81,6 +97,8 @@ export const deleteCommand = command({
   flags: { ...mutationFlags, ...kvFlags },
   warning: plaintextWarning,
   run: async ({ flags, args, io }) => {
+    if (flags.cache !== undefined)
+      return (await cacheKeys(flags)).deleteCached({ cache: flags.cache, flags, io }, args.key);
     const request = mutationOf(flags, args.key);
     const { withKv, newDelete } = await import('../client/kv-client.ts');
     const { revision, existed } = await withKv(flags, ({ client, options }) =>
@@ -120,6 +138,7 @@ export const scanCommand = command({
   warning: plaintextWarning,
   run: async ({ flags, args, io }) => {
     const range = rangeOf(flags.prefix, args.start, args.end);
+    if (flags.cache !== undefined) return (await cacheKeys(flags)).scanCached({ cache: flags.cache, flags, io }, range);
     const { withKv, newStreamRange, consistencies, ageMsOf } = await import('../client/kv-client.ts');
     const answerAge = new AnswerAge();
     const request = newStreamRange({
@@ -149,6 +168,14 @@ export const scanCommand = command({
     );
   },
 });
+
+/** Loads the implementation of `--cache`. @throws CliError for flags that apply only to durable keys */
+async function cacheKeys(flags: Readonly<Record<string, unknown>>) {
+  const isGiven = (name: string): boolean => flags[name] !== undefined && flags[name] !== false;
+  const durableOnly = [...Object.keys(mutationFlags), 'reverse'].find(isGiven);
+  if (durableOnly !== undefined) throw new CliError('usage', `--${durableOnly} cannot be combined with --cache`);
+  return import('../client/cache-keys.ts');
+}
 
 function rangeOf(prefix: string | undefined, start: string | undefined, end: string | undefined) {
   if (prefix !== undefined && start !== undefined)

@@ -31,7 +31,7 @@ export function startChild(node: DevNode, program: string): Child {
   const log = inFolder(node.folder, () => openLog(logFile));
   // In a process group of its own, the node does not get Ctrl-C: `dev` stops it in order. The IPC channel tells the node when
   // `dev` itself is killed.
-  const child = spawn(process.execPath, [...process.execArgv, program, 'node', '--config', node.configFile], {
+  const child = spawn(process.execPath, [...process.execArgv, program, ...nodeArguments(node)], {
     stdio: ['ignore', log, log, 'ipc'],
     detached: true,
   });
@@ -46,6 +46,10 @@ export function startChild(node: DevNode, program: string): Child {
     child.once('exit', (code, signal) => finish(signal ?? `exit code ${code}`));
   });
   return { node, logFile, end: () => end, ended, signal: (name) => child.kill(name) };
+}
+
+export function nodeArguments({ configFile, flags = [] }: DevNode): readonly string[] {
+  return ['node', '--config', configFile, ...flags];
 }
 
 function openLog(logFile: string): number {

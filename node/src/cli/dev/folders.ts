@@ -23,6 +23,8 @@ export interface DevNode {
   readonly folder: string;
   readonly configFile: string;
   readonly config: Config;
+  /** Options that the node gets on its command line. `config` includes them. */
+  readonly flags?: readonly string[];
 }
 
 /** Reads the nodes in the folder `data`, in the order of their numbers. @throws CliError */

@@ -7,11 +7,12 @@ import type { Io } from '@shortlink/common/cli/io.ts';
 import { isRecord } from '@shortlink/common/cli/json.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { endWithLauncher } from '../node-process/end-with-launcher.ts';
-import { logTail, startChild } from './child.ts';
+import { logTail, nodeArguments, startChild } from './child.ts';
 import type { Child } from './child.ts';
 import type { DevNode } from './folders.ts';
 import { connectable } from './layout.ts';
 import { withDevLive } from './live-address.ts';
+import { createDevCache } from './resp.ts';
 import { stopSignal } from './stop-signal.ts';
 
 const pollMs = 100;
@@ -24,7 +25,7 @@ const keepAliveMs = 60_000;
 const tailLines = 3;
 
 /** Runs each node as a process of `program` until a signal comes, and then stops them. @throws CliError */
-export async function runNodes(nodes: readonly DevNode[], program: string, io: Io): Promise<void> {
+export async function runNodes(nodes: readonly DevNode[], program: string, io: Io, needsCache = false): Promise<void> {
   const stop = stopSignal(io);
   endWithLauncher(io);
   const children: Child[] = [];
@@ -35,12 +36,17 @@ export async function runNodes(nodes: readonly DevNode[], program: string, io: I
     for (const node of nodes) children.push(startChild(node, program));
     io.out(table);
     if (nodes[0] !== undefined) io.out(`console: http://${connectable(nodes[0].config.api.address)}/console/`);
+    const respAddresses = nodes.map(({ config }) => config.resp.address).filter((address) => address !== '');
+    if (respAddresses.length > 0)
+      io.out(`redis: ${respAddresses.map((one) => `redis://${connectable(one)}`).join(' ')}`);
     for (const child of children) {
       void child.ended.then((end) => {
         if (!stop.signal.aborted) io.err(deathNotice(child, end.reason, children));
       });
     }
-    const wasReady = await announceReady(children, stop.signal, io);
+    const wasReady = await untilReady(children, stop.signal, io);
+    if (wasReady && needsCache) await createDevCache(nodes, stop.signal, io);
+    if (wasReady && !stop.signal.aborted) io.out('ready');
     // The user may kill every node and start them again by hand, so the end of all nodes is no reason to stop.
     if (wasReady) await stop.requested;
   } finally {
@@ -73,16 +79,16 @@ function deathNotice({ node, logFile }: Child, reason: string, all: readonly Chi
   const tail = logTail(logFile, tailLines).map((line) => `  ${line}`);
   const rest = all.some((one) => one.end() === undefined) ? 'the other nodes are still running' : 'no nodes are left';
   const advice = existsSync(node.configFile)
-    ? `restart it with: npx shortlink node --config ${node.configFile}`
+    ? `restart it with: npx shortlink ${nodeArguments(node).join(' ')}`
     : `its directory ${node.folder} no longer exists and will be re-created the next time you run shortlink dev`;
   return [`${node.name} ended (${reason}); ${rest}; ${advice}`, ...tail].join('\n');
 }
 
 /**
- * Prints `ready` when the running nodes accept writes, or when one does and the others had time enough.
+ * Waits until the running nodes accept writes, or one does and the others had time enough.
  * @returns false when a signal came first, or all nodes have ended
  */
-async function announceReady(children: readonly Child[], stop: AbortSignal, io: Io): Promise<boolean> {
+async function untilReady(children: readonly Child[], stop: AbortSignal, io: Io): Promise<boolean> {
   let firstReadyAtMs: number | undefined;
   while (!stop.aborted) {
     const alive = children.filter((child) => child.end() === undefined);
@@ -93,7 +99,6 @@ async function announceReady(children: readonly Child[], stop: AbortSignal, io: 
     const waitedEnough = firstReadyAtMs !== undefined && performance.now() - firstReadyAtMs > stragglerMs;
     if (ready > 0 && (ready === alive.length || waitedEnough)) {
       clearProgress(io);
-      io.out('ready');
       return true;
     }
     if (alive.length === 0) break;

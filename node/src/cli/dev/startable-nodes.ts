@@ -15,7 +15,7 @@ export async function startableNodes<N extends DevNode>(nodes: readonly N[], io:
   const startable: N[] = [];
   const running: string[] = [];
   for (const node of nodes) {
-    const names = ['redirect', 'api', 'grpc', 'live', 'peer', 'ops'] as const;
+    const names = ['redirect', 'api', 'grpc', 'live', 'resp', 'peer', 'ops'] as const;
     const addresses = names.flatMap((name) => node.config[name].address ?? []).filter((address) => address !== '');
     const taken = await firstTaken(addresses);
     if (taken === undefined) {

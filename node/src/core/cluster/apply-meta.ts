@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { applyCacheCommand } from './apply-caches.ts';
 import { denyTokens } from './apply-denials.ts';
 import { raiseLevel } from './apply-level.ts';
 import { markBack, markOut, putNode, removeNode, setNodeState } from './apply-nodes.ts';
@@ -34,6 +35,11 @@ export function applyMetaCommand(before: MetaState, command: MetaCommand, timeMs
       return raiseLevel(state, map, { ...command, why });
     case 'denyTokens':
       return denyTokens(state, map, command);
+    case 'putCache':
+    case 'deleteCache':
+    case 'assignCache':
+    case 'claimCache':
+      return applyCacheCommand(state, map, command);
     case 'takeOperatorEpoch':
       return takeOperatorEpoch(state, map);
     case 'order':

@@ -100,6 +100,8 @@ export function removeNode(state: MetaState, map: ClusterMap, { nodeId, why }: C
   if (!map.nodes.some((n) => n.id === nodeId)) return unchanged(state, map);
   const holding = [map.meta, ...map.shards.map((s) => s.replicas)].some((rs) => rs.some((r) => r.nodeId === nodeId));
   if (holding) return refused(state, `node ${nodeId} still holds replicas; drain it first`);
+  if (map.caches?.some(({ owner }) => owner === nodeId) === true)
+    return refused(state, `node ${nodeId} has not handed over its caches yet`);
   const nodes = map.nodes.filter((n) => n.id !== nodeId);
   const event: NewEvent = { kind: 'nodeRemoved', nodeId, reason: why };
   return changed(withoutHold(state, nodeId), { ...map, nodes }, event);

@@ -101,6 +101,23 @@ export interface ClusterMap {
   readonly shards: readonly ShardInfo[];
   /** Undefined until a signed token is denied. */
   readonly deniedTokens?: readonly DeniedTokens[] | undefined;
+  /** Sorted by name. Undefined until a cache is created. */
+  readonly caches?: readonly CacheInfo[] | undefined;
+}
+
+export interface CacheDefinition {
+  readonly name: string;
+  readonly sizeBytes: number;
+  /** The number by which Redis clients select the cache. */
+  readonly database?: number | undefined;
+}
+
+export interface CacheInfo extends CacheDefinition {
+  readonly owner: NodeId;
+  /** Identifies the process that may serve the cache. Every change of owner is a compare-and-set on it. */
+  readonly claim: string;
+  /** Increases whenever the contents are lost. */
+  readonly epoch: number;
 }
 
 /** The signed tokens of one issuer that were ended early. */

@@ -13,7 +13,16 @@ import {
   isWithin,
 } from '@shortlink/common/shape.ts';
 import type { Shape } from '@shortlink/common/shape.ts';
-import type { ClusterMap, ClusterPolicy, DeniedTokens, NodeDescription, Rebuilt, ReplicaInfo } from './cluster-map.ts';
+import type {
+  CacheDefinition,
+  CacheInfo,
+  ClusterMap,
+  ClusterPolicy,
+  DeniedTokens,
+  NodeDescription,
+  Rebuilt,
+  ReplicaInfo,
+} from './cluster-map.ts';
 import { initialShardsMax, streamShardsMax } from './initial-splits.ts';
 import type { InitialShards } from './initial-splits.ts';
 import type { FormationRecord, MetaCommand, MetaMutation, OperatorOrder } from './meta-commands.ts';
@@ -43,6 +52,9 @@ const isPolicy = hasFields<ClusterPolicy>({
   rebuilt: isOptional(hasFields<Rebuilt>({ origin: isText, count: isCount })),
 });
 
+const cacheDefinition = { name: isText, sizeBytes: isCount, database: isOptional(isCount) };
+const isCache = hasFields<CacheInfo>({ ...cacheDefinition, owner: isText, claim: isText, epoch: isCount });
+
 export const isClusterMap: Shape<ClusterMap> = hasFields<ClusterMap>({
   version: (value): value is ClusterMap['version'] => value === 2 || value === 3,
   level: isOptional(isCount),
@@ -54,6 +66,7 @@ export const isClusterMap: Shape<ClusterMap> = hasFields<ClusterMap>({
     hasFields<ClusterMap['nodes'][number]>({ ...description, state: isOneOf('active', 'draining'), isOut: isFlag }),
   ),
   meta: isListOf(isReplica),
+  caches: isOptional(isListOf(isCache)),
   deniedTokens: isOptional(
     isListOf(
       hasFields<DeniedTokens>({ issuer: isText, ids: isListOf(isText), issuedUpToMs: isCount, endsAtMs: isCount }),
@@ -94,6 +107,7 @@ const isOrder = isVariant<'type', OperatorOrder>('type', {
 
 type FieldsOf<T extends MetaMutation['type']> = Omit<Extract<MetaMutation, { readonly type: T }>, 'type'>;
 const ofReplica = hasFields<FieldsOf<'promoteReplica'>>({ shard: isCount, replicaId: isCount });
+const ownerChange = { name: isText, replaces: isText, nodeId: isText };
 const isMutation = isVariant<'type', MetaMutation>('type', {
   initialize: hasFields<FieldsOf<'initialize'>>({ record: isFormationRecord }),
   putNode: hasFields<FieldsOf<'putNode'>>({
@@ -107,6 +121,10 @@ const isMutation = isVariant<'type', MetaMutation>('type', {
   markBack: ofNode,
   raiseLevel: hasFields<FieldsOf<'raiseLevel'>>({ to: isCount, members: isListOf(isText) }),
   denyTokens: hasFields<FieldsOf<'denyTokens'>>({ ids: isListOf(isText), nowMs: isCount }),
+  putCache: hasFields<FieldsOf<'putCache'>>({ cache: hasFields<CacheDefinition>(cacheDefinition) }),
+  deleteCache: hasFields<FieldsOf<'deleteCache'>>({ name: isText }),
+  assignCache: hasFields<FieldsOf<'assignCache'>>(ownerChange),
+  claimCache: hasFields<FieldsOf<'claimCache'>>({ ...ownerChange, claim: isText, keepsContents: isFlag }),
   takeOperatorEpoch: hasFields<object>({}),
   order: hasFields<FieldsOf<'order'>>({ operatorEpoch: isCount, order: isOrder }),
   addReplica: hasFields<FieldsOf<'addReplica'>>({ shard: isCount, nodeId: isText }),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the commands that change the cluster map, and the orders that an operator can give.
 import type { ClusterId, NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
+import type { CacheCommand } from './caches.ts';
 import type { ClusterPolicy, NodeDescription } from './cluster-map.ts';
 import type { InitialShards } from './initial-splits.ts';
 
@@ -57,6 +58,7 @@ export type MetaMutation =
   | { readonly type: 'raiseLevel'; readonly to: number; readonly members: readonly NodeId[] }
   /** Ends signed tokens early. `nowMs` is the time at the node that was asked. */
   | { readonly type: 'denyTokens'; readonly ids: readonly string[]; readonly nowMs: number }
+  | CacheCommand
   | { readonly type: 'takeOperatorEpoch' }
   /** Obeyed only under the current epoch. An operator that takes a later epoch replaces the previous one. */
   | { readonly type: 'order'; readonly operatorEpoch: number; readonly order: OperatorOrder }

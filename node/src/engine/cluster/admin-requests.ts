@@ -2,11 +2,12 @@
 // Answers requests of administrators and operators: status, removing a node, moving a leadership, raising the feature
 // level.
 import { metaShardId } from '@shortlink/common/ids.ts';
-import { actorLevel, nodesBelow, releaseFor, signedTokenLevel } from '@shortlink/common/levels.ts';
+import { actorLevel, cacheLevel, nodesBelow, releaseFor, signedTokenLevel } from '@shortlink/common/levels.ts';
+import { noCachesYet } from '../../core/cluster/apply-caches.ts';
 import { noDenialsYet } from '../../core/cluster/apply-denials.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
-import { readShape } from '../../core/cluster/map-codec.ts';
+import { decodeMap, readShape } from '../../core/cluster/map-codec.ts';
 import type { MetaCommand, MetaResult } from '../../core/cluster/meta-commands.ts';
 import { replicasOf } from '../../core/cluster/meta-state.ts';
 import type { AdminRequest, AdminResponse, NodeStatus, ReplicaStatus } from '../../ports/admin.ts';
@@ -16,6 +17,7 @@ import type { Departure } from '../host/departure.ts';
 import type { Replica } from '../host/replica.ts';
 import type { Replicas } from '../host/replicas.ts';
 import type { Router } from '../host/router.ts';
+import { readModes } from '../wire/shard-payload.ts';
 import { isRingReport } from './answer-shapes.ts';
 import type { DiskSpaceGuard } from './disk-space-guard.ts';
 import { encodeOrder } from './group-control.ts';
@@ -68,6 +70,12 @@ export class Admin {
       case 'salvage':
         if (request.survivors !== undefined) await this.#parts.departure.leave(request.survivors);
         return { type: 'salvage', state: this.#parts.departure.state() };
+      case 'readMap':
+        return this.#readMap();
+      case 'changeCaches':
+        return levelOf(this.#parts.volume.map) < cacheLevel
+          ? { type: 'unavailable', message: noCachesYet }
+          : this.#propose({ ...request.command, actor });
       case 'takeOperatorEpoch': {
         const result = await this.#send({ type: 'takeOperatorEpoch', actor });
         return result?.ok === true && result.operatorEpoch !== undefined
@@ -113,6 +121,18 @@ export class Admin {
     const { volume, driver } = this.#parts;
     const level = command.type === 'raiseLevel' ? command.to : levelOf(volume.map);
     return driver.propose(level < actorLevel ? { ...command, actor: undefined } : command);
+  }
+
+  async #readMap(): Promise<AdminResponse> {
+    const payload = Uint8Array.of(readModes.linearizable);
+    const bytes = await this.#parts.router.call({
+      kind: 'read',
+      shard: metaShardId,
+      payload,
+      timeoutMs: ringTimeoutMs,
+    });
+    const map = bytes === undefined ? undefined : decodeMap(bytes);
+    return map === undefined ? noLeader : { type: 'map', map };
   }
 
   async #askForRing(): Promise<RingReport | undefined> {

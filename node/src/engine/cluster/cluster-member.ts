@@ -14,6 +14,7 @@ import type { Outbox } from '../host/outbox.ts';
 import type { ReplicaLifecycle } from '../host/replica-lifecycle.ts';
 import type { Replicas } from '../host/replicas.ts';
 import type { Router } from '../host/router.ts';
+import { CacheKeeper } from './cache-keeper.ts';
 import type { DiskSpaceGuard } from './disk-space-guard.ts';
 import type { Formation } from './formation.ts';
 import { Heartbeats } from './heartbeats.ts';
@@ -65,6 +66,7 @@ export class ClusterMember {
   readonly #peerAddresses: PeerAddresses;
   readonly #keeper: RingKeeper;
   readonly #levelKeeper: LevelKeeper;
+  readonly #cacheKeeper: CacheKeeper;
   readonly #mapWatch: MapWatch;
   readonly #supportedLevel: number;
   #isInitializing = false;
@@ -100,6 +102,7 @@ export class ClusterMember {
     const parts = { ...options, driver: this.driver };
     this.#keeper = new RingKeeper({ ...parts, settings: config.ring });
     this.#levelKeeper = new LevelKeeper({ ...parts, levelSoakMs: config.levelSoakMs });
+    this.#cacheKeeper = new CacheKeeper(parts);
     this.#mapWatch = new MapWatch(parts);
     this.formation = newFormation(parts);
   }
@@ -111,6 +114,7 @@ export class ClusterMember {
       this.#peerAddresses.attempt(),
       this.#keeper.attempt(),
       this.#levelKeeper.attempt(),
+      this.#cacheKeeper.attempt(),
       this.driver.attempt(),
       this.#initialize(),
     ];

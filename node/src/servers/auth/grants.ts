@@ -3,10 +3,11 @@
 import { keyText } from '@shortlink/api/permissions.ts';
 import type { Permission } from '@shortlink/api/permissions.ts';
 import { prefixEnd } from '@shortlink/common/bytes.ts';
+import { cacheNamePattern } from '@shortlink/common/cache-limits.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { coversPattern, patternProblem, patternWarning } from '../../services/watch/stream-pattern.ts';
 
-const form = /^(append|read|watch|write) (code|creatorId|group|key|links|owner|prefix|series|stream)=(\S*)$/;
+const form = /^(append|read|watch|write) (cache|code|creatorId|group|key|links|owner|prefix|series|stream)=(\S*)$/;
 /** Grants on these items take name patterns. */
 const patternItems: ReadonlySet<string | undefined> = new Set(['group', 'series', 'stream']);
 const linkItems: ReadonlySet<Permission['item']> = new Set(['code', 'creatorId', 'links', 'owner']);
@@ -22,6 +23,7 @@ export function parseGrant(text: string): Permission | undefined {
   const [, action, item, encoded] = form.exec(text.trim()) ?? [];
   if (encoded === undefined || (action === 'append' && item !== 'series' && item !== 'stream')) return undefined;
   if (action === 'watch' && item === 'series') return undefined;
+  if (item === 'cache' && (action === 'watch' || !cacheNamePattern.test(encoded))) return undefined;
   if ((item === 'links' && encoded !== 'all') || (item === 'owner' && encoded === '')) return undefined;
   try {
     const value = decodeURIComponent(encoded);

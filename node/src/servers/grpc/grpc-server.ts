@@ -8,6 +8,7 @@ import type { ConnectionInjector, ServerInterceptor } from '@grpc/grpc-js';
 import type { Scope } from '@shortlink/api/permissions.ts';
 import type { HostPort } from '@shortlink/common/host-port.ts';
 import { AdminService as AdminContract } from '@shortlink/proto/admin.ts';
+import { CacheAdminService as CacheAdminContract, CacheService as CacheContract } from '@shortlink/proto/caches.ts';
 import { ChangeService as ChangesContract } from '@shortlink/proto/changes.ts';
 import { Health } from '@shortlink/proto/health.ts';
 import { KvService as KvContract } from '@shortlink/proto/kv.ts';
@@ -24,6 +25,7 @@ import type { Acks } from '../../services/acks/acks.ts';
 import type { ChunkService } from '../../services/admin/chunks.ts';
 import type { AdminService } from '../../services/admin/nodes.ts';
 import type { SalvageJobs } from '../../services/admin/salvage-jobs.ts';
+import type { CacheService } from '../../services/caches/caches.ts';
 import type { ChangeService } from '../../services/changes/changes.ts';
 import type { SeriesService } from '../../services/counters/series.ts';
 import type { KvService } from '../../services/kv/kv.ts';
@@ -41,6 +43,7 @@ import { boundAddress, handshakeTimeoutMs, listen, openConnections } from '../sh
 import { adminHandlers } from './admin-handlers.ts';
 import { authorization } from './authorization.ts';
 import { backupHandlers } from './backup-handlers.ts';
+import { cacheAdminHandlers, cacheHandlers } from './cache-handlers.ts';
 import type { GrpcContext, OpenStream } from './call-context.ts';
 import { changesHandlers } from './changes-handlers.ts';
 import { chunkHandlers } from './chunk-handlers.ts';
@@ -61,6 +64,7 @@ import { writeAhead } from './write-ahead.ts';
 export interface GrpcServerOptions {
   readonly links: LinksService;
   readonly kv: KvService;
+  readonly caches: CacheService;
   readonly changes: ChangeService;
   readonly series: SeriesService;
   readonly watches: WatchService;
@@ -96,6 +100,8 @@ const keepaliveTimeoutMs = 10_000;
 const contracts = [
   LinksContract,
   KvContract,
+  CacheContract,
+  CacheAdminContract,
   ChangesContract,
   WatchContract,
   StreamsContract,
@@ -105,6 +111,7 @@ const contracts = [
 ] as const;
 const scopes: ReadonlyMap<string, Scope | undefined> = new Map<string, Scope | undefined>([
   [AdminContract.typeName, 'admin'],
+  [CacheAdminContract.typeName, 'admin'],
   [Health.typeName, undefined],
 ]);
 
@@ -134,6 +141,8 @@ export class GrpcServer {
     });
     addRawService(this.#grpc, LinksContract, linksHandlers(context, links));
     addRawService(this.#grpc, KvContract, kvHandlers(context, kv));
+    addRawService(this.#grpc, CacheContract, cacheHandlers(context, options.caches));
+    addRawService(this.#grpc, CacheAdminContract, cacheAdminHandlers(context, options.caches));
     addRawService(this.#grpc, ChangesContract, changesHandlers(context, changes));
     addRawService(this.#grpc, SeriesContract, seriesHandlers(context, options.series));
     addRawService(this.#grpc, TopicService, topicHandlers(context, options));

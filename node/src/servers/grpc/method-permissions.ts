@@ -1,9 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lists the permissions that each gRPC method requires from a token without a scope.
 import type { DescMethod, DescService, MessageShape } from '@bufbuild/protobuf';
-import { groupPermission, keyText, permissionsForNewLink, topicPermission } from '@shortlink/api/permissions.ts';
+import {
+  groupPermission,
+  keyText,
+  permissionsForNewLink,
+  read,
+  topicPermission,
+  write,
+} from '@shortlink/api/permissions.ts';
 import type { Permission } from '@shortlink/api/permissions.ts';
 import { defined } from '@shortlink/common/assert.ts';
+import { CacheService } from '@shortlink/proto/caches.ts';
 import { ChangeService } from '@shortlink/proto/changes.ts';
 import type { Part } from '@shortlink/proto/changes.ts';
 import { KvService } from '@shortlink/proto/kv.ts';
@@ -62,6 +70,13 @@ export const methodPermissions: ReadonlyMap<string, (bytes: Uint8Array) => Permi
       if (kind === undefined) return [];
       return kind === 'get' ? [keyPermission('read', value)] : [rangePermission('read', value)];
     },
+  }),
+  ...entriesOf(CacheService, {
+    get: ({ cache }) => [read('cache', cache)],
+    scan: ({ cache }) => [read('cache', cache)],
+    set: ({ cache }) => [write('cache', cache)],
+    delete: ({ cache }) => [write('cache', cache)],
+    increment: ({ cache }) => [read('cache', cache), write('cache', cache)],
   }),
   ...entriesOf(StreamService, {
     append: (request) => [appendPermission(request)],
@@ -182,7 +197,7 @@ function entriesOf(
 ): readonly Entry[] {
   return service.methods.map((method: DescMethod) => {
     const permissionsFor = defined(permissions[method.localName], 'permissions of a method');
-    const read = (bytes: Uint8Array): Permissions => permissionsFor(decodeMessage(method.input, bytes) as never);
-    return [`/${service.typeName}/${method.name}`, read];
+    const ofRequest = (bytes: Uint8Array): Permissions => permissionsFor(decodeMessage(method.input, bytes) as never);
+    return [`/${service.typeName}/${method.name}`, ofRequest];
   });
 }

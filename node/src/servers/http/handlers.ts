@@ -6,6 +6,7 @@ import type { Backups } from '../../ports/backups.ts';
 import type { ChunkService } from '../../services/admin/chunks.ts';
 import type { MaintenanceService } from '../../services/admin/maintenance-service.ts';
 import type { AdminService } from '../../services/admin/nodes.ts';
+import type { CacheService } from '../../services/caches/caches.ts';
 import type { ChangeService } from '../../services/changes/changes.ts';
 import type { SeriesService } from '../../services/counters/series.ts';
 import type { KvService } from '../../services/kv/kv.ts';
@@ -23,6 +24,7 @@ import { requestHead } from '../shared/public-url.ts';
 import { requestTarget } from '../shared/request-target.ts';
 import { apiKeyHandlers } from './api-key-handlers.ts';
 import { backupHandlers } from './backup-handlers.ts';
+import { cacheHandlers } from './cache-handlers.ts';
 import { changeHandlers } from './change-handlers.ts';
 import { chunkHandlers } from './chunk-handlers.ts';
 import { chunkJobHandlers } from './chunk-job-handlers.ts';
@@ -46,6 +48,7 @@ export interface ApiServices extends StoredCredentials {
   readonly links: LinksService;
   readonly search: SearchService;
   readonly kv: KvService;
+  readonly caches: CacheService;
   readonly changes: ChangeService;
   readonly series: SeriesService;
   readonly streams: StreamService;
@@ -68,6 +71,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     ...linkHistoryHandlers(services.links),
     ...searchHandlers(services.search),
     ...keyHandlers(services.kv),
+    ...cacheHandlers(services.caches),
     ...changeHandlers(services.changes),
     ...streamHandlers(streams, new TtlRefresher(streams, signed.clock)),
     ...seriesHandlers(services.series),

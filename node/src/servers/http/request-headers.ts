@@ -55,7 +55,8 @@ function consistencyOf(headers: IncomingHttpHeaders): Consistency {
 function idempotencyKeyOf(operation: Operation, headers: IncomingHttpHeaders): string | undefined {
   const key = headers['idempotency-key']?.toString();
   if (key === undefined || operation.headers?.includes('idempotencyKey') === true) return key;
-  if (operation.method !== 'POST' || operation.isIdempotent === true) return undefined;
+  const isRepeatable = operation.method === 'POST' ? operation.isIdempotent === true : operation.isAtMostOnce !== true;
+  if (isRepeatable) return undefined;
   throw unsupported('Idempotency-Key');
 }
 

@@ -11,6 +11,7 @@ import { newMaintenanceService } from '../../services/admin/maintenance-service.
 import { noBackups } from '../../services/admin/no-backups.ts';
 import { newAdminService } from '../../services/admin/nodes.ts';
 import { SalvageJobs } from '../../services/admin/salvage-jobs.ts';
+import { memoryCaches } from '../../services/caches/testing/memory-caches.ts';
 import { newChangeService } from '../../services/changes/changes.ts';
 import { CountBuffer } from '../../services/counters/count-buffer.ts';
 import { SeriesReader } from '../../services/counters/series-reader.ts';
@@ -106,6 +107,7 @@ export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkMain
     links: newLinksService(dependencies, linkPolicy),
     search: memorySearch(dependencies),
     kv: newKvService(dependencies),
+    caches: memoryCaches().service,
     changes: newChangeService(dependencies, linkPolicy),
     counts,
     seriesReader,

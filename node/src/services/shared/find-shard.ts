@@ -11,7 +11,7 @@ import { routingKeyOf } from '../../core/statemachine/routing.ts';
 import type { Shards } from '../../ports/shards.ts';
 
 /** Returns the newest cluster map. @throws ServiceError unavailable before the cluster has formed. */
-export function currentMap(shards: Shards): ClusterMap {
+export function currentMap(shards: Pick<Shards, 'map'>): ClusterMap {
   const map = shards.map();
   if (map === undefined) throw new ServiceError('unavailable', 'the cluster has not formed yet');
   return map;

@@ -3,9 +3,9 @@
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { newClusterMs } from '@shortlink/common/levels.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
+import type { Clock } from '../../ports/clock.ts';
 import type { RingReport } from '../../ports/ring-report.ts';
-import type { CallOptions } from '../../ports/shards.ts';
-import type { ServiceDependencies } from './dependencies.ts';
+import type { CallOptions, Shards } from '../../ports/shards.ts';
 import { currentMap } from './find-shard.ts';
 
 const retryAfterMs = 1000;
@@ -18,7 +18,7 @@ export interface LevelRequirement {
 
 /** @throws ServiceError unless the cluster has reached the level. */
 export async function requireLevel(
-  { shards, clock }: Pick<ServiceDependencies, 'shards' | 'clock'>,
+  { shards, clock }: { readonly shards: Pick<Shards, 'map' | 'admin'>; readonly clock: Clock },
   { level, feature }: LevelRequirement,
   { timeoutMs }: CallOptions,
 ): Promise<void> {

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+import { afterEach, expect, it, vi } from 'vitest';
+import { connect } from './index.ts';
+
+afterEach(() => void vi.unstubAllGlobals());
+
+const problem = (status: number, kind: string, field?: string): Response =>
+  Response.json({ type: `https://example.com/${kind}`, detail: kind, field, retryable: status === 503 }, { status });
+const networkError = (code: string): TypeError =>
+  new TypeError('fetch failed', { cause: Object.assign(new Error(code), { code }) });
+
+/** The first request fails in this way, and later ones succeed. */
+function cacheAfter(failure: Response | Error) {
+  const fetch = vi.fn<() => Promise<Response>>(async () => Response.json({ value: '1' }));
+  vi.stubGlobal(
+    'fetch',
+    failure instanceof Error ? fetch.mockRejectedValueOnce(failure) : fetch.mockResolvedValueOnce(failure),
+  );
+  return { fetch, cache: connect({ nodes: ['http://a.invalid', 'http://b.invalid'] }).cache('c') };
+}
+
+it.each([
+  ['an unavailable cache', problem(503, 'unavailable'), 2],
+  ['a refused connection', networkError('ECONNREFUSED'), 2],
+  ['a timeout', problem(503, 'timeout'), 1],
+  ['a broken connection', networkError('ECONNRESET'), 1],
+  ['an error of a proxy', new Response('', { status: 502 }), 1],
+])('after %s, a cache write is repeated only if it had no effect', async (_, failure, attempts) => {
+  const { cache, fetch } = cacheAfter(failure);
+  const [{ status }] = await Promise.allSettled([cache.increment('n')]);
+  expect([status, fetch.mock.calls.length]).toEqual([attempts === 2 ? 'fulfilled' : 'rejected', attempts]);
+});
+
+it('a cache read is repeated after a timeout', async () => {
+  expect(await cacheAfter(problem(503, 'timeout')).cache.get('n')).toEqual({ value: '1' });
+});
+
+it('a missing key is undefined, but a missing cache is an error', async () => {
+  expect(await cacheAfter(problem(404, 'not-found')).cache.get('n')).toBeUndefined();
+  await expect(cacheAfter(problem(404, 'not-found', 'cache')).cache.get('n')).rejects.toMatchObject({ status: 404 });
+});

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+// Carries the requests between cache threads over a node channel.
+import { DecodeError } from '@shortlink/common/byte-reader.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import type { CachePeers, CacheRequest, CacheResponse } from '../../ports/cache-peers.ts';
+import type { NodeChannel } from '../../ports/node-channel.ts';
+import { decodeCacheRequest, decodeCacheResponse, encodeCacheRequest, encodeCacheResponse } from './cache-codec.ts';
+
+export function channelCachePeers(channel: NodeChannel): CachePeers {
+  return {
+    call: async (node, request, timeoutMs) => {
+      try {
+        return decodeCacheResponse(await channel.request(node, encodeCacheRequest(request), timeoutMs));
+      } catch (error) {
+        if (error instanceof ServiceError && error.kind !== 'timeout')
+          return { type: 'rejected', reason: error.message };
+        if (error instanceof ServiceError || error instanceof DecodeError) return { type: 'unknown' };
+        throw error;
+      }
+    },
+  };
+}
+
+/** Starts the channel. */
+export function serveCachePeers(channel: NodeChannel, handle: (request: CacheRequest) => Promise<CacheResponse>): void {
+  const respondTo = async (payload: Uint8Array): Promise<CacheResponse> => {
+    try {
+      return await handle(decodeCacheRequest(payload));
+    } catch (error) {
+      if (error instanceof DecodeError) return { type: 'rejected', reason: error.message };
+      throw error;
+    }
+  };
+  channel.listen({
+    onUp() {},
+    onDown() {},
+    onDrain() {},
+    onMessage() {},
+    onRequest: (_from, payload, respond) => void respondTo(payload).then((one) => respond(encodeCacheResponse(one))),
+  });
+}

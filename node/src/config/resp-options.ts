@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+import { checkedHostPort } from '@shortlink/common/host-port.ts';
+import type { HostPort } from '@shortlink/common/host-port.ts';
+import type { OptionTable } from '@shortlink/common/options.ts';
+import { checkOptionalAddress } from './addresses.ts';
+
+/** Options of the listener for Redis clients. */
+export const respOptions = {
+  'resp.address': {
+    kind: 'string',
+    default: '',
+    unit: 'host:port',
+    check: checkOptionalAddress,
+    help: 'Listen address for Redis clients (RESP). Disabled if empty.',
+  },
+  'resp.tlsAddress': {
+    kind: 'string',
+    default: '',
+    unit: 'host:port',
+    check: checkOptionalAddress,
+    help: 'Additional listen address for Redis clients over TLS, using tls.api.certFile. Disabled if empty.',
+  },
+} as const satisfies OptionTable;
+
+interface RespAddress {
+  readonly isTls: boolean;
+  readonly option: keyof typeof respOptions;
+  readonly address: HostPort;
+}
+
+/** Returns the addresses that are configured. */
+export function respAddresses(resp: { readonly address: string; readonly tlsAddress: string }): readonly RespAddress[] {
+  const given = [
+    { isTls: false, option: 'resp.address', text: resp.address },
+    { isTls: true, option: 'resp.tlsAddress', text: resp.tlsAddress },
+  ] as const;
+  return given.flatMap(({ isTls, option, text }) =>
+    text === '' ? [] : [{ isTls, option, address: checkedHostPort(text) }],
+  );
+}

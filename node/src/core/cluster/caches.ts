@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+// Defines caches as the cluster map records them, and chooses their owners.
+import type { NodeId } from '@shortlink/common/ids.ts';
+import type { CacheDefinition, CacheInfo, ClusterMap } from './cluster-map.ts';
+import { takesData } from './cluster-map.ts';
+import type { ClusterLiveness, NodeLiveness } from './liveness.ts';
+
+/** Takes effect only while the cache still has the claim `replaces`. */
+interface OwnerChange {
+  readonly name: string;
+  readonly replaces: string;
+  readonly nodeId: NodeId;
+}
+
+export type CacheCommand =
+  /** Creates a cache, or changes its size and database. */
+  | { readonly type: 'putCache'; readonly cache: CacheDefinition }
+  | { readonly type: 'deleteCache'; readonly name: string }
+  /** Proposed by the leader of the meta group when the owner has failed. */
+  | ({ readonly type: 'assignCache' } & OwnerChange)
+  /** Proposed by the node that will serve the cache. `keepsContents`: the previous owner has handed them over. */
+  | ({ readonly type: 'claimCache'; readonly claim: string; readonly keepsContents: boolean } & OwnerChange);
+
+/** A killed process is recognized by its closed connection, so its caches need not wait until it is SUSPECT. */
+const disconnectedSilenceMs = 3000;
+
+export function cacheNamed(map: ClusterMap | undefined, name: string): CacheInfo | undefined {
+  return map?.caches?.find((cache) => cache.name === name);
+}
+
+/** Returns the nodes that may own a cache, starting with the one whose caches are smallest in total. */
+export function ownerCandidates({ nodes, caches = [] }: ClusterMap): readonly NodeId[] {
+  const bytesOf = (id: NodeId): number =>
+    caches.reduce((sum, { owner, sizeBytes }) => sum + (owner === id ? sizeBytes : 0), 0);
+  return nodes
+    .filter(takesData)
+    .map(({ id }) => id)
+    .sort((a, b) => bytesOf(a) - bytesOf(b));
+}
+
+/** Returns the commands that assign the caches of failed nodes to live ones. */
+export function planCacheOwners(
+  map: ClusterMap,
+  { nodes }: ClusterLiveness,
+  isConnected: (node: NodeId) => boolean,
+): readonly CacheCommand[] {
+  const hasFailed = ({ id, state, silentMs }: NodeLiveness): boolean =>
+    state !== 'ALIVE' || (silentMs >= disconnectedSilenceMs && !isConnected(id));
+  const survivors = nodes.filter((node) => !hasFailed(node));
+  const orphans = map.caches?.filter(({ owner }) => !survivors.some(({ id }) => id === owner)) ?? [];
+  if (orphans.length === 0) return [];
+  const heirs = ownerCandidates(map).filter(
+    (candidate) => isConnected(candidate) && survivors.some(({ id, isHeard }) => id === candidate && isHeard),
+  );
+  return orphans.flatMap(({ name, claim }, i) => {
+    const nodeId = heirs[i % heirs.length];
+    return nodeId === undefined ? [] : [{ type: 'assignCache', name, replaces: claim, nodeId }];
+  });
+}

@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: Apache-2.0
+// One client connection: its credentials, its input and output buffers, and flow control. Replies to all commands of one
+// read are written together.
+import type { Socket } from 'node:net';
+import { TLSSocket } from 'node:tls';
+import type { Permission } from '@shortlink/api/permissions.ts';
+import { cacheLimits } from '@shortlink/common/cache-limits.ts';
+import type { ByteString } from '../../ports/cache-peers.ts';
+import type { Authenticator } from '../auth/authenticator.ts';
+import { missingToken, requirePermissions } from '../auth/authorization.ts';
+import type { Credentials } from '../auth/credentials.ts';
+import type { Principal } from '../auth/principals.ts';
+import type { CommandTable } from './command-table.ts';
+import { Dispatcher } from './dispatcher.ts';
+import { encodeReply } from './reply.ts';
+import type { Protocol, Reply } from './reply.ts';
+import { ProtocolError, RequestReader } from './request-reader.ts';
+import type { RespRequest } from './request-reader.ts';
+import type { RespCaches, RespSession } from './resp-command.ts';
+
+/** Enough for `HELLO` with the longest token. */
+const unauthenticatedMaxBytes = 16 * 1024;
+/** Reading stops at this much unprocessed input. */
+const inputMaxBytes = 256 * 1024;
+/** Commands wait at this much unsent output. It is large because some clients send a whole pipeline before they read. */
+const outputPauseBytes = 16 * 2 ** 20;
+const outputMaxBytes = 32 * 2 ** 20;
+const flushBytes = 64 * 1024;
+/** How long a client may take to read its last replies. */
+const lingerMs = 2000;
+
+export interface ConnectionOptions {
+  readonly table: CommandTable;
+  readonly caches: RespCaches;
+  readonly authenticator: Authenticator;
+  readonly onReply: (isError: boolean) => void;
+  readonly onError: (error: unknown) => void;
+}
+
+export class RespConnection implements RespSession {
+  readonly id: number;
+  protocol: Protocol = 2;
+  name = '';
+  database: number | string = 0;
+  subscriptions = 0;
+  readonly #socket: Socket;
+  readonly #options: ConnectionOptions;
+  readonly #reader = new RequestReader();
+  readonly #dispatcher: Dispatcher;
+  readonly #recheckListeners: (() => void)[] = [];
+  /** Commands that were parsed but not executed. They precede those in the reader. */
+  readonly #returned: RespRequest[] = [];
+  #credentials: Credentials;
+  #principal: Principal | undefined;
+  #output: ByteString = '';
+  #protocolError: ProtocolError | undefined;
+  #isWaiting = false;
+  #isClosing = false;
+
+  constructor(id: number, socket: Socket, options: ConnectionOptions) {
+    this.id = id;
+    this.#socket = socket;
+    this.#options = options;
+    this.#credentials = {
+      authorization: undefined,
+      hasClientCertificate: socket instanceof TLSSocket && socket.authorized,
+    };
+    this.#principal = options.authenticator.principalOf(this.#credentials);
+    this.#dispatcher = new Dispatcher({
+      ...options,
+      session: this,
+      take: () => this.#take(),
+      putBack: (requests) => void this.#returned.unshift(...requests),
+      reply: (reply) => this.#reply(reply),
+    });
+    socket.on('data', (chunk: Buffer) => {
+      if (this.#isClosing) return;
+      this.#reader.push(chunk);
+      this.#process();
+    });
+    socket.on('drain', () => this.#process());
+    socket.on('end', () => this.#process());
+    socket.on('error', () => socket.destroy());
+  }
+
+  get isAuthenticated(): boolean {
+    return this.#principal !== undefined;
+  }
+
+  async authenticate(token: ByteString): Promise<boolean> {
+    const { authenticator } = this.#options;
+    const credentials = { authorization: `Bearer ${token.trim()}`, hasClientCertificate: false };
+    await authenticator.load(credentials);
+    const principal = authenticator.principalOf(credentials);
+    if (principal === undefined) return false;
+    this.#credentials = credentials;
+    this.#principal = principal;
+    return true;
+  }
+
+  require(permissions: readonly Permission[]): void {
+    if (this.#principal === undefined) throw missingToken();
+    if (this.#principal.scope === undefined) requirePermissions(this.#principal, permissions);
+  }
+
+  /** Closes the connection if its token has expired or was revoked. */
+  async recheck(): Promise<void> {
+    const { authenticator } = this.#options;
+    const credentials = this.#credentials;
+    try {
+      await authenticator.load(credentials);
+      if (credentials !== this.#credentials) return;
+      this.#principal = authenticator.principalOf(credentials);
+      this.require([]);
+      for (const listener of this.#recheckListeners) listener();
+    } catch {
+      this.#socket.destroy();
+    }
+  }
+
+  push(reply: Reply): void {
+    if (this.#socket.writableLength > outputMaxBytes) return void this.#socket.destroy();
+    if (this.#output === '') queueMicrotask(() => this.#flush());
+    this.#write(reply);
+  }
+
+  close(): void {
+    this.#isClosing = true;
+    queueMicrotask(() => this.#process());
+  }
+
+  onClose(listener: () => void): void {
+    if (this.#socket.closed) listener();
+    else this.#socket.once('close', listener);
+  }
+
+  onRecheck(listener: () => void): void {
+    this.#recheckListeners.push(listener);
+  }
+
+  #process(): void {
+    const socket = this.#socket;
+    try {
+      const isIdle = this.#executeBuffered();
+      if (isIdle && this.#protocolError !== undefined && !this.#isClosing)
+        this.#reply({ error: `ERR Protocol error: ${this.#protocolError.message}` });
+      this.#isClosing ||= isIdle && (this.#protocolError !== undefined || socket.readableEnded);
+      this.#flush();
+      if (!isIdle && !this.#isClosing && this.#reader.bufferedBytes > inputMaxBytes) socket.pause();
+      else if (socket.isPaused()) socket.resume();
+      if (this.#isClosing && !this.#isWaiting && socket.writable) this.#end();
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  /** Returns true if every complete command has been executed. */
+  #executeBuffered(): boolean {
+    const socket = this.#socket;
+    while (!this.#isWaiting && !this.#isClosing && socket.writable && socket.writableLength < outputPauseBytes) {
+      const request = this.#take();
+      if (request === undefined) return true;
+      const pending = this.#dispatcher.dispatch(request);
+      if (pending === undefined) continue;
+      this.#isWaiting = true;
+      pending.then(
+        () => {
+          this.#isWaiting = false;
+          this.#process();
+        },
+        (error: unknown) => this.#fail(error),
+      );
+    }
+    return false;
+  }
+
+  #take(): RespRequest | undefined {
+    if (this.#returned.length > 0) return this.#returned.shift();
+    if (this.#protocolError !== undefined) return undefined;
+    try {
+      return this.#reader.next(this.isAuthenticated ? cacheLimits.messageMaxBytes : unauthenticatedMaxBytes);
+    } catch (error) {
+      if (!(error instanceof ProtocolError)) throw error;
+      this.#protocolError = error;
+      return undefined;
+    }
+  }
+
+  #reply(reply: Reply): void {
+    this.#options.onReply(typeof reply === 'object' && reply !== null && 'error' in reply);
+    this.#write(reply);
+  }
+
+  #write(reply: Reply): void {
+    this.#output += encodeReply(reply, this.protocol);
+    if (this.#output.length > flushBytes) this.#flush();
+  }
+
+  #flush(): void {
+    if (this.#output !== '' && this.#socket.writable) this.#socket.write(this.#output, 'latin1');
+    this.#output = '';
+  }
+
+  /** Input is still read and discarded, because closing with unread input would reset the connection and lose replies. */
+  #end(): void {
+    this.#socket.end();
+    const timer = setTimeout(() => this.#socket.destroy(), lingerMs);
+    this.onClose(() => clearTimeout(timer));
+  }
+
+  #fail(error: unknown): void {
+    this.#options.onError(error);
+    this.#socket.destroy();
+  }
+}

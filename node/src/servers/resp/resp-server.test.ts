@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: Apache-2.0
+import { cacheLimits } from '@shortlink/common/cache-limits.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import type { CacheBatch } from '../../ports/cache-peers.ts';
+import { memoryCaches } from '../../services/caches/testing/memory-caches.ts';
+import { newAuthenticator, recheckMs } from '../auth/authenticator.ts';
+import type { TokenEntry } from '../auth/credentials.ts';
+import { apiToken, pageEntry, pageToken, testTokens } from '../testing/api-fixture.ts';
+import { connectionCommands } from './connection-commands.ts';
+import type { RespCaches } from './resp-command.ts';
+import { RespServer } from './resp-server.ts';
+import { RespClient } from './testing/resp-client.ts';
+
+interface Setup {
+  readonly isOwner?: boolean;
+  readonly tokens?: () => readonly TokenEntry[];
+  /** Runs before each forwarded batch. */
+  readonly onForward?: (batch: CacheBatch) => Promise<void> | void;
+}
+
+async function start({ isOwner = true, tokens, onForward }: Setup = {}) {
+  const { meta, executeNow } = memoryCaches();
+  for (const [name, database] of [
+    ['main', 0],
+    ['second', 1],
+    ['private', undefined],
+  ] as const)
+    meta.apply({ type: 'putCache', cache: { name, database, sizeBytes: cacheLimits.defaultBytes } });
+  const caches: RespCaches = {
+    list: () => meta.map().caches ?? [],
+    refresh: async () => true,
+    tryExecute: (batch) => (isOwner ? executeNow(batch) : undefined),
+    execute: async (batch) => {
+      await onForward?.(batch);
+      return executeNow(batch);
+    },
+  };
+  const errors: unknown[] = [];
+  const server = new RespServer({
+    caches,
+    commands: connectionCommands(caches),
+    authenticator: newAuthenticator(tokens),
+    authenticationTimeoutMs: 60_000,
+    onError: (error) => errors.push(error),
+  });
+  const { port } = await server.listen({ host: '127.0.0.1', port: 0 });
+  onTestFinished(async () => {
+    await server.close();
+    expect(errors).toEqual([]);
+  });
+  return { server, client: await RespClient.connect(port) };
+}
+
+const error = (pattern: RegExp): unknown => expect.stringMatching(pattern);
+
+afterEach(() => void vi.useRealTimers());
+
+describe.each([
+  ['at the owner', true],
+  ['through another node', false],
+])('%s', (_, isOwner) => {
+  it('executes a pipeline in order across errors and SELECT', async () => {
+    const { client } = await start({ isOwner });
+    const commands = [
+      'SET a 1',
+      'incr a',
+      'HSET h f v',
+      'GET',
+      'SELECT 1',
+      'GET a',
+      'SELECT main',
+      'GET a',
+      'SELECT 9',
+    ];
+    expect(await client.pipeline(commands)).toEqual([
+      '+OK',
+      ':2',
+      error(/^-ERR unknown command 'HSET': shortlink supports/),
+      "-ERR wrong number of arguments for 'get' command",
+      '+OK',
+      null,
+      '+OK',
+      '2',
+      error(/^-ERR DB index is out of range.*--database 9$/),
+    ]);
+  });
+
+  it('returns every reply of a pipeline with large values exactly once', async () => {
+    const { client } = await start({ isOwner });
+    const value = '\u0000\r\nÿ'.repeat(50_000);
+    await client.call(['SET', 'large', value]);
+    const replies = await client.pipeline(Array.from({ length: 5 }, () => ['GET large', 'INCR n']).flat());
+    expect(replies).toEqual([1, 2, 3, 4, 5].flatMap((n) => [value, `:${n}`]));
+  });
+
+  it('executes a transaction as a whole, or not at all after a rejected command', async () => {
+    const { client } = await start({ isOwner });
+    const committed = await client.pipeline(['MULTI', 'SET a x', 'PING', 'INCR a', 'GET a', 'EXEC']);
+    expect(committed.at(-1)).toEqual(['+OK', '+PONG', error(/^-ERR value is not an integer/), 'x']);
+    const aborted = await client.pipeline(['MULTI', 'DEL a', 'SELECT 1', 'EXEC', 'GET a']);
+    expect(aborted.slice(2)).toEqual([error(/not allowed inside a transaction/), error(/^-EXECABORT/), 'x']);
+  });
+
+  it('replies to the commands before a protocol error, and then closes', async () => {
+    const { client } = await start({ isOwner });
+    client.socket.write('SET a "b c"\r\nGET a\r\n*1\r\n$x\r\nPING\r\n');
+    const replies = await Promise.all([client.read(), client.read(), client.read()]);
+    expect(replies).toEqual(['+OK', 'b c', '-ERR Protocol error: invalid bulk length']);
+    await expect(client.read()).rejects.toThrow('connection closed');
+  });
+
+  it('replies to a client that has closed its side', async () => {
+    const { client } = await start({ isOwner });
+    client.socket.end('INCR n\nINCR n\n');
+    expect([await client.read(), await client.read()]).toEqual([':1', ':2']);
+    await client.closed;
+  });
+});
+
+describe('a RESP connection', () => {
+  it('switches to RESP 3 with HELLO', async () => {
+    const { client } = await start();
+    expect(await client.pipeline(['GET a', 'HELLO 4', 'HELLO 3 SETNAME app', 'GET a', 'CLIENT GETNAME'])).toEqual([
+      null,
+      error(/^-NOPROTO/),
+      expect.arrayContaining(['proto', ':3']),
+      '_',
+      'app',
+    ]);
+  });
+
+  it('rejects oversized values, commands and replies, and stays usable', async () => {
+    const { client } = await start();
+    const value = 'x'.repeat(cacheLimits.valueMaxBytes);
+    const commands = [
+      ['SET', 'a', `${value}x`],
+      ['SET', 'a', value.repeat(3)],
+      ['SET', 'a', value],
+      'MGET a a a',
+      'DBSIZE',
+    ];
+    const tooLarge = error(/^-TOOLARGE/);
+    expect(await client.pipeline(commands)).toEqual([tooLarge, tooLarge, '+OK', tooLarge, ':1']);
+  });
+
+  it('does not execute the body of an HTTP request', async () => {
+    const { client } = await start();
+    client.socket.write('POST / HTTP/1.1\r\nHost: localhost\r\n\r\nFLUSHALL\r\n');
+    expect(await client.read()).toMatch(/does not serve HTTP/);
+    await expect(client.read()).rejects.toThrow('connection closed');
+  });
+
+  it('flushes only the caches that have a database number', async () => {
+    const { client } = await start();
+    const fill = ['SET a 1', 'SELECT 1', 'SET a 1', 'SELECT private', 'SET a 1'];
+    const replies = await client.pipeline([...fill, 'FLUSHALL', 'DBSIZE', 'SELECT 1', 'DBSIZE', 'SELECT 0', 'DBSIZE']);
+    expect(replies.slice(-5)).toEqual([':1', '+OK', ':0', '+OK', ':0']);
+  });
+
+  it('reports an unknown outcome for each forwarded command without repeating any', async () => {
+    const onForward = vi.fn<() => void>().mockImplementationOnce(() => {
+      throw new ServiceError('timeout', 'no response');
+    });
+    const { client } = await start({ isOwner: false, onForward });
+    expect(await client.pipeline(['INCR n', 'INCR n'])).toEqual(['-TIMEOUT no response', '-TIMEOUT no response']);
+    expect(await client.call('GET n')).toBeNull();
+  });
+
+  it('finishes its current command before a shutdown closes it', async () => {
+    const [arrived, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const onForward = async (): Promise<void> => {
+      arrived.resolve();
+      return released.promise;
+    };
+    const { client, server } = await start({ isOwner: false, onForward });
+    const reply = client.call('INCR n');
+    await arrived.promise;
+    const drained = server.drain();
+    released.resolve();
+    expect(await reply).toBe(':1');
+    await drained;
+  });
+});
+
+describe('RESP authentication', () => {
+  it('requires a valid token, and keeps it after a failed attempt', async () => {
+    const { client } = await start({ tokens: () => testTokens });
+    const commands = [
+      'GET a',
+      'HELLO 3',
+      'AUTH wrong',
+      `AUTH default ${apiToken}`,
+      'HELLO 3 AUTH default wrong',
+      'GET a',
+    ];
+    const [noAuth, wrongPass] = [error(/^-NOAUTH/), error(/^-WRONGPASS/)];
+    expect(await client.pipeline(commands)).toEqual([noAuth, noAuth, wrongPass, '+OK', wrongPass, null]);
+  });
+
+  it.each([true, false])('applies cache grants (at the owner: %s)', async (isOwner) => {
+    const { client } = await start({ isOwner, tokens: () => [pageEntry('write cache=main, read cache=second')] });
+    await client.call(`AUTH ${pageToken}`);
+    const revealing = ['GET a', 'SET a 2 GET', 'GETDEL a', 'INCR a', 'KEYS *'];
+    expect(await client.pipeline(['SET a 1', ...revealing, 'SELECT 1', 'GET a', 'DEL a', 'FLUSHALL'])).toEqual([
+      '+OK',
+      ...revealing.map(() => '-NOPERM the token lacks the grant "read cache=main"'),
+      '+OK',
+      null,
+      error(/"write cache=second"/),
+      error(/"write cache=second"/),
+    ]);
+  });
+
+  it('closes the connection when its token is revoked', async () => {
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+    let tokens = testTokens;
+    const { client } = await start({ tokens: () => tokens });
+    await client.call(`AUTH ${apiToken}`);
+    vi.advanceTimersByTime(recheckMs);
+    expect(await client.call('PING')).toBe('+PONG');
+    tokens = [];
+    vi.advanceTimersByTime(recheckMs);
+    await expect(client.read()).rejects.toThrow('connection closed');
+  });
+});

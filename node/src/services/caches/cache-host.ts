@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+// Holds the caches that this node owns (docs/spec/caches.md).
+//
+// A node serves a cache only under a claim: a random ID that this process has written to the cluster map with a
+// compare-and-set. A restarted process knows no claims, so it cannot continue an earlier epoch with missing contents.
+//
+// The map alone is not enough, because a partitioned owner does not learn that it was replaced. The owner therefore also
+// needs a lease, which lasts `leaseMs` from the start of a linearizable read of the map. Its successor waits `takeoverMs`,
+// unless the owner has stopped serving and handed its contents over.
+import { toHex } from '@shortlink/common/bytes.ts';
+import type { NodeId } from '@shortlink/common/ids.ts';
+import { cacheNamed } from '../../core/cluster/caches.ts';
+import type { CacheInfo, ClusterMap } from '../../core/cluster/cluster-map.ts';
+import type { CacheBatch, CacheReply, CacheResponse } from '../../ports/cache-peers.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { Random } from '../../ports/random.ts';
+import type { CacheDirectory } from './cache-directory.ts';
+import { CacheStore } from './cache-store.ts';
+import type { CommandContext } from './commands/command.ts';
+import { executeBatch } from './commands/table.ts';
+
+const leaseMs = 1600;
+/** The difference from `leaseMs` allows for clocks that run at different rates. */
+export const takeoverMs = 2000;
+/** Only requests renew the lease, so an idle cache causes no Raft traffic. */
+const renewAfterMs = 400;
+/** Bounds the pause when many entries expire together. */
+const expiriesPerTick = 20_000;
+
+/** A cache that this node owns, or is claiming. */
+export interface Holding extends CommandContext {
+  readonly name: string;
+  readonly claim: string;
+  readonly replaces: string;
+  readonly keepsContents: boolean;
+  /** Undefined until the map shows the claim. */
+  servesFromMs: number | undefined;
+  /** Set when a handover starts. The cache is never served under this claim again. */
+  isFrozen: boolean;
+  isProposing: boolean;
+}
+
+export interface CacheHostOptions {
+  readonly nodeId: NodeId;
+  readonly directory: CacheDirectory;
+  readonly clock: Clock;
+  readonly random: Random;
+  /** If the sizes of this node's caches add up to more, each is reduced in proportion. */
+  readonly capacityBytes: number;
+}
+
+export class CacheHost {
+  readonly #options: CacheHostOptions;
+  readonly #holdings = new Map<string, Holding>();
+  /** The start of the latest successful read of the map. */
+  #confirmedAtMs = -Infinity;
+  #renewal: Promise<void> | undefined;
+
+  constructor(options: CacheHostOptions) {
+    this.#options = options;
+    options.directory.onMap((map) => this.#useMap(map));
+  }
+
+  get holdings(): ReadonlyMap<string, Holding> {
+    return this.#holdings;
+  }
+
+  /** Returns undefined, without executing anything, unless this node can serve the cache at once. */
+  tryExecute(batch: CacheBatch): readonly CacheReply[] | undefined {
+    const holding = this.#holdings.get(batch.cache);
+    if (holding?.servesFromMs === undefined || holding.isFrozen) return undefined;
+    const nowMs = this.#options.clock.monotonicMs();
+    if (nowMs < holding.servesFromMs) return undefined;
+    const ageMs = nowMs - this.#confirmedAtMs;
+    if (ageMs >= renewAfterMs) this.#renewal ??= this.#renew(nowMs);
+    if (ageMs >= leaseMs) return undefined;
+    holding.store.nowMs = Math.floor(nowMs);
+    return executeBatch(holding, batch);
+  }
+
+  /** Like `tryExecute`, but waits for a lease renewal that is in progress. */
+  async execute(batch: CacheBatch): Promise<CacheResponse> {
+    let replies = this.tryExecute(batch);
+    if (replies === undefined && this.#renewal !== undefined) {
+      await this.#renewal;
+      replies = this.tryExecute(batch);
+    }
+    if (replies !== undefined) return { type: 'done', replies };
+    const { servesFromMs = Infinity, isFrozen = false } = this.#holdings.get(batch.cache) ?? {};
+    const isOwner = !isFrozen && servesFromMs <= this.#options.clock.monotonicMs();
+    return { type: 'rejected', reason: isOwner ? 'its owner cannot reach the meta group' : 'its owner is changing' };
+  }
+
+  /** Proposes this node as the owner, with the contents that the current owner has handed over, if any. */
+  async claim(cache: CacheInfo, contents?: CacheStore): Promise<void> {
+    const { random, clock } = this.#options;
+    const holding: Holding = {
+      name: cache.name,
+      claim: toHex(random.bytes(12)),
+      replaces: cache.claim,
+      keepsContents: contents !== undefined,
+      store: contents ?? new CacheStore(cache.sizeBytes),
+      wallMs: () => clock.nowMs(),
+      cursorTag: 1 + random.int(2 ** 28),
+      servesFromMs: undefined,
+      isFrozen: false,
+      isProposing: false,
+    };
+    this.#holdings.set(cache.name, holding);
+    await this.#propose(holding);
+  }
+
+  /** Removes expired entries, and repeats claims whose outcome is still open. Call it about once a second. */
+  tick(): void {
+    for (const holding of this.#holdings.values()) {
+      if (holding.servesFromMs === undefined) void this.#propose(holding);
+      if (holding.isFrozen) continue;
+      holding.store.nowMs = Math.floor(this.#options.clock.monotonicMs());
+      holding.store.removeExpired(expiriesPerTick);
+    }
+  }
+
+  async #propose(holding: Holding): Promise<void> {
+    if (holding.isProposing) return;
+    const { directory, nodeId } = this.#options;
+    const { name, replaces, claim, keepsContents } = holding;
+    holding.isProposing = true;
+    await directory.propose({ type: 'claimCache', name, replaces, nodeId, claim, keepsContents });
+    holding.isProposing = false;
+  }
+
+  /** One lease covers all holdings, because reading the map drops those that have lost their claim. */
+  async #renew(startMs: number): Promise<void> {
+    if (await this.#options.directory.refresh()) this.#confirmedAtMs = startMs;
+    this.#renewal = undefined;
+  }
+
+  #useMap(map: ClusterMap): void {
+    const { nodeId, clock, capacityBytes } = this.#options;
+    for (const holding of this.#holdings.values()) {
+      const claim = cacheNamed(map, holding.name)?.claim;
+      if (claim === holding.claim)
+        holding.servesFromMs ??= clock.monotonicMs() + (holding.keepsContents ? 0 : takeoverMs);
+      else if (claim !== holding.replaces) this.#holdings.delete(holding.name);
+    }
+    const owned = map.caches?.filter(({ owner }) => owner === nodeId) ?? [];
+    const share = Math.min(1, capacityBytes / owned.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0));
+    for (const cache of owned) {
+      if (!this.#holdings.has(cache.name)) void this.claim(cache);
+      const holding = this.#holdings.get(cache.name);
+      if (holding?.isFrozen === false) holding.store.resize(Math.floor(cache.sizeBytes * share));
+    }
+  }
+}

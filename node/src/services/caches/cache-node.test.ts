@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
+import { cacheLimits } from '@shortlink/common/cache-limits.ts';
+import { describe, expect, it } from 'vitest';
+import { cacheNamed } from '../../core/cluster/caches.ts';
+import type { CacheInfo } from '../../core/cluster/cluster-map.ts';
+import type { MetaCommand } from '../../core/cluster/meta-commands.ts';
+import type { AdminRequest, AdminResponse } from '../../ports/admin.ts';
+import type { CacheRequest, CacheResponse } from '../../ports/cache-peers.ts';
+import { FakeTime } from '../watch/testing/fake-time.ts';
+import { CacheDirectory } from './cache-directory.ts';
+import { takeoverMs } from './cache-host.ts';
+import { CacheNode } from './cache-node.ts';
+import { FakeMeta } from './testing/fake-meta.ts';
+
+type Deliver = () => Promise<CacheResponse>;
+
+/** Three nodes with the cache `c` on n0. Their monotonic clocks have different origins. */
+class Cluster {
+  readonly time = new FakeTime();
+  readonly meta = new FakeMeta();
+  readonly isolated = new Set<string>();
+  readonly outcomes: string[] = [];
+  intercept = async (_request: CacheRequest, deliver: Deliver): Promise<CacheResponse> => deliver();
+  readonly #nodes = new Map<string, CacheNode>();
+  #draws = 0;
+
+  static async start(capacityBytes = Infinity): Promise<Cluster> {
+    const cluster = new Cluster();
+    for (const id of ['n0', 'n1', 'n2']) cluster.restart(id, capacityBytes);
+    cluster.apply({ type: 'putCache', cache: { name: 'c', sizeBytes: cacheLimits.defaultBytes } });
+    await cluster.time.pass(takeoverMs);
+    return cluster;
+  }
+
+  get cache(): CacheInfo {
+    return defined(cacheNamed(this.meta.map(), 'c'), 'the cache');
+  }
+
+  node(id: string): CacheNode {
+    return defined(this.#nodes.get(id), id);
+  }
+
+  restart(nodeId: string, capacityBytes = Infinity): void {
+    const admin = async (request: AdminRequest): Promise<AdminResponse> => {
+      await this.sleep(0);
+      if (this.isolated.has(nodeId)) return { type: 'unavailable', message: '' };
+      return this.meta.admin(request).finally(() => this.#publish());
+    };
+    const originMs = 1e6 * ++this.#draws;
+    const node = new CacheNode({
+      nodeId,
+      capacityBytes,
+      directory: new CacheDirectory({ admin }),
+      clock: { nowMs: () => this.time.nowMs(), monotonicMs: () => originMs + this.time.monotonicMs() },
+      timers: this.time,
+      random: { int: () => ++this.#draws, bytes: () => Uint8Array.of(++this.#draws) },
+      peers: { call: async (to, request) => this.intercept(request, async () => this.node(to).handle(request)) },
+      onHandover: (_, outcome) => this.outcomes.push(outcome),
+    });
+    this.#nodes.set(nodeId, node);
+    this.#publish();
+  }
+
+  apply(command: MetaCommand): AdminResponse {
+    const response = this.meta.apply(command);
+    this.#publish();
+    return response;
+  }
+
+  async sleep(ms: number): Promise<void> {
+    await new Promise<void>((resolve) => void this.time.after(ms, resolve));
+  }
+
+  /** Lets time pass until the work has finished. */
+  async finish<T>(work: Promise<T>): Promise<T> {
+    const state = { isDone: false };
+    void work.finally(() => (state.isDone = true));
+    for (await this.time.pass(0); !state.isDone;) await this.time.pass(50);
+    return work;
+  }
+
+  /** Returns the reply, or the error. */
+  async call(id: string, ...args: readonly string[]): Promise<unknown> {
+    const replies = this.node(id).execute({ cache: 'c', commands: [args], isAtomic: true }, 5000);
+    return this.finish(
+      replies.then(
+        ([reply]) => reply,
+        (error: unknown) => error,
+      ),
+    );
+  }
+
+  #publish(): void {
+    for (const [id, node] of this.#nodes) if (!this.isolated.has(id)) node.directory.learn(this.meta.map());
+  }
+}
+
+describe('the owner of a cache', () => {
+  it('does not serve a value that was deleted at its successor while it was partitioned', async () => {
+    const cluster = await Cluster.start();
+    await cluster.call('n0', 'set', 'session', 'secret');
+    cluster.isolated.add('n0');
+    cluster.apply({ type: 'assignCache', name: 'c', replaces: cluster.cache.claim, nodeId: 'n1' });
+    expect(await cluster.call('n0', 'get', 'session')).toBe('secret');
+    expect(await cluster.call('n2', 'del', 'session')).toBe(0);
+    expect(await cluster.call('n0', 'get', 'session')).toMatchObject({ kind: 'unavailable' });
+    cluster.isolated.clear();
+    expect(await cluster.call('n0', 'get', 'session')).toBeNull();
+  });
+
+  it('starts a new epoch after a crash', async () => {
+    const cluster = await Cluster.start();
+    await cluster.call('n1', 'set', 'a', '1');
+    const { epoch } = cluster.cache;
+    cluster.restart('n0');
+    expect(await cluster.call('n1', 'get', 'a')).toBeNull();
+    expect(cluster.cache.epoch).toBeGreaterThan(epoch);
+  });
+
+  it('evicts early if its heap is smaller than the cache', async () => {
+    const cluster = await Cluster.start(2 ** 20);
+    for (const key of ['a', 'b', 'c']) await cluster.call('n1', 'set', key, 'x'.repeat(400_000));
+    expect(await cluster.call('n1', 'keys', '*')).toEqual(['b', 'c']);
+  });
+});
+
+describe('forwarding', () => {
+  it('does not repeat a command whose response was lost', async () => {
+    const cluster = await Cluster.start();
+    cluster.intercept = async (_, deliver) => deliver().then(() => ({ type: 'unknown' }));
+    expect(await cluster.call('n1', 'incr', 'n')).toMatchObject({ kind: 'timeout' });
+    expect(await cluster.call('n0', 'get', 'n')).toBe('1');
+  });
+});
+
+describe('a handover', () => {
+  it('keeps values, TTLs and the epoch, and loses no concurrent increment', async () => {
+    const cluster = await Cluster.start();
+    await cluster.call('n0', 'set', 'a', '1', 'px', '60000');
+    const [{ epoch }, endMs] = [cluster.cache, cluster.time.nowMs() + 60_000];
+    cluster.intercept = async ({ type }, deliver) => cluster.sleep(type === 'execute' ? 0 : 100).then(deliver);
+    const leaving = cluster.node('n0').handovers.leave(5000);
+    for (let n = 1; n <= 10; n++) {
+      expect(await cluster.call('n2', 'incr', 'a')).toBe(1 + n);
+      await cluster.time.pass(30);
+    }
+    await cluster.finish(leaving);
+    expect(cluster.cache).toMatchObject({ owner: 'n1', epoch });
+    expect(await cluster.call('n0', 'pttl', 'a')).toBe(endMs - cluster.time.nowMs());
+  });
+
+  it('keeps the most recently used entries when it runs out of time', async () => {
+    const cluster = await Cluster.start();
+    for (const key of ['a', 'b', 'c', 'd']) await cluster.call('n0', 'set', key, 'x'.repeat(300_000));
+    await cluster.call('n0', 'get', 'a');
+    cluster.intercept = async ({ type }, deliver) => cluster.sleep(type === 'entries' ? 600 : 0).then(deliver);
+    await cluster.finish(cluster.node('n0').handovers.leave(1000));
+    expect([await cluster.call('n2', 'keys', '*'), cluster.outcomes]).toEqual([['a', 'd'], ['partial']]);
+  });
+
+  it('skips a node that is also shutting down', async () => {
+    const cluster = await Cluster.start();
+    await cluster.call('n0', 'set', 'a', '1');
+    await cluster.finish(Promise.all(['n1', 'n0'].map(async (id) => cluster.node(id).handovers.leave(5000))));
+    expect([cluster.cache.owner, await cluster.call('n2', 'get', 'a')]).toEqual(['n2', '1']);
+  });
+
+  it('precedes the removal of a draining node, which keeps serving while it fails', async () => {
+    const cluster = await Cluster.start();
+    await cluster.call('n0', 'set', 'a', '1');
+    cluster.apply({ type: 'setNodeState', nodeId: 'n0', state: 'draining' });
+    for (const [lost, owner] of [
+      ['commit', 'n0'],
+      ['nothing', 'n1'],
+    ]) {
+      cluster.intercept = async ({ type }, deliver) => (type === lost ? { type: 'unknown' } : deliver());
+      cluster.node('n0').tick();
+      await cluster.time.pass(100);
+      expect([await cluster.call('n2', 'get', 'a'), cluster.cache.owner]).toEqual(['1', owner]);
+    }
+  });
+});

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+// Every API expresses its cache operations as these commands, which have the names and semantics of Redis commands.
+import { cacheLimits } from '@shortlink/common/cache-limits.ts';
+import type { CacheArgs, CacheBatch, CacheReply } from '../../../ports/cache-peers.ts';
+import { CommandError, hasArity, tooLargeCode, wrongArity } from './command.ts';
+import type { CacheCommandSpec, CommandContext } from './command.ts';
+import { expiryCommands } from './expiry-commands.ts';
+import { keyCommands } from './key-commands.ts';
+import { valueCommands } from './value-commands.ts';
+
+export const cacheCommands: ReadonlyMap<string, CacheCommandSpec> = new Map(
+  Object.entries({ ...valueCommands, ...expiryCommands, ...keyCommands }),
+);
+
+/** An upper bound for the framing of one string or number, so that many small items also count as large. */
+export const itemOverheadBytes = 8;
+/** A batch that is not atomic ends once its replies exceed this. */
+const batchRepliesBytes = 256 * 1024;
+
+const replyTooLarge = {
+  error:
+    `${tooLargeCode} the command was executed, but its reply exceeds ${cacheLimits.messageMaxBytes} bytes; ` +
+    'request fewer keys, or use SCAN',
+} as const;
+
+/** Returns the replies to the commands that it executed: all of them if the batch is atomic, otherwise at least one. */
+export function executeBatch(context: CommandContext, { commands, isAtomic }: CacheBatch): readonly CacheReply[] {
+  const replies: CacheReply[] = [];
+  let bytes = 0;
+  for (const args of commands) {
+    const reply = execute(context, args);
+    const size = sizeOf(reply);
+    const fits = size <= itemOverheadBytes || (isAtomic ? bytes + size : size) <= cacheLimits.messageMaxBytes;
+    replies.push(fits ? reply : replyTooLarge);
+    if (fits) bytes += size;
+    if (!isAtomic && bytes > batchRepliesBytes) break;
+  }
+  return replies;
+}
+
+function execute(context: CommandContext, args: CacheArgs): CacheReply {
+  const name = args[0] ?? '';
+  const command = cacheCommands.get(name);
+  if (command === undefined) return { error: `ERR the owner of the cache does not support '${name.slice(0, 64)}'` };
+  if (!hasArity(command.arity, args)) return { error: wrongArity(name) };
+  try {
+    return command.run(context, args);
+  } catch (error) {
+    if (error instanceof CommandError) return { error: error.message };
+    throw error;
+  }
+}
+
+export function isList(reply: unknown): reply is readonly CacheReply[] {
+  return Array.isArray(reply);
+}
+
+/** Estimates the encoded size of a reply or a command. */
+export function sizeOf(reply: CacheReply): number {
+  if (typeof reply === 'string') return itemOverheadBytes + reply.length;
+  if (!isList(reply)) return itemOverheadBytes;
+  let bytes = itemOverheadBytes;
+  for (const item of reply) bytes += sizeOf(item);
+  return bytes;
+}

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { MetricTable } from '@shortlink/common/metric-table.ts';
+
+/** Metrics of the ring and of failure detection. */
+export const ringMetrics = {
+  shortlink_node_ring_epoch: {
+    type: 'gauge',
+    merge: 'max',
+    help: 'Latest ring epoch known to this node.',
+  },
+  shortlink_node_level: {
+    type: 'gauge',
+    merge: 'max',
+    help: 'Cluster feature level, as seen by this node.',
+  },
+  shortlink_node_level_possible: {
+    type: 'gauge',
+    merge: 'max',
+    help: 'Highest feature level that all nodes support. Only the leader of the meta group reports it.',
+  },
+  shortlink_node_ring_nodes: {
+    type: 'gauge',
+    merge: 'max',
+    labels: { state: ['ALIVE', 'SUSPECT', 'DOWN', 'OUT'] },
+    help: 'Cluster nodes by liveness state. Only the leader of the meta group reports it.',
+  },
+  shortlink_node_ring_braked: {
+    type: 'gauge',
+    merge: 'max',
+    help: '1 while data movement is paused because too many nodes are DOWN. Only the leader of the meta group reports it.',
+  },
+  shortlink_node_heartbeats_withheld: {
+    type: 'gauge',
+    merge: 'max',
+    help: '1 while this node withholds heartbeats because its disk or engine is stalled.',
+  },
+  shortlink_node_heartbeats_total: {
+    type: 'counter',
+    help: 'Heartbeats sent to the meta group. The node sends none while its disk or engine is stalled.',
+  },
+} as const satisfies MetricTable;
