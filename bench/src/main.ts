@@ -19,6 +19,7 @@ import { profileNode } from './workloads/profile.ts';
 import { benchRedirects } from './workloads/redirects.ts';
 import { benchSeal } from './workloads/seal.ts';
 import { benchSearch } from './workloads/search.ts';
+import { benchSeries } from './workloads/series.ts';
 import { benchSize } from './workloads/size.ts';
 import { benchSoak } from './workloads/soak.ts';
 import { benchStoppedFollower } from './workloads/stopped-follower.ts';
@@ -97,6 +98,8 @@ async function reportOf(
         { ...plan, packages, links: flags.links, urlFile: flags.urls, settings: flags.set },
         processes,
       );
+    case 'series':
+      return benchSeries();
     case 'tiers':
       return benchTiers(plan, processes);
     case 'zipf':

@@ -50,7 +50,10 @@ export const levels: Readonly<Record<number, { readonly release: string; readonl
   1: { release: '0.1', adds: 'everything that release 0.1 reads and writes' },
   2: { release: '0.2', adds: 'read leases for in-memory redirects; faster key writes' },
   3: { release: '0.2', adds: 'streams; transactions; token names in the log' },
-  4: { release: '0.3', adds: 'link titles, tags, notes and history; API keys; machines as failure domains' },
+  4: {
+    release: '0.3',
+    adds: 'link titles, tags, notes and history; API keys; counters and series; machines as failure domains',
+  },
 };
 
 /** Returns what a node needs for a level, for messages: "release 0.2 or later". */

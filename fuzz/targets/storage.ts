@@ -27,6 +27,13 @@ import type { LinkVersion } from '../../node/src/core/statemachine/rows/link-his
 import { decodeLinkRow, encodeDeadLink, encodeLiveLink } from '../../node/src/core/statemachine/rows/link-row.ts';
 import { decodeRecordRow, encodeRecordRow, recordTombstone } from '../../node/src/core/statemachine/rows/record-row.ts';
 import {
+  decodeBucket,
+  decodeSeriesHead,
+  encodeBucket,
+  encodeSeriesHead,
+} from '../../node/src/core/statemachine/rows/series-row.ts';
+import type { SeriesHead, Sums } from '../../node/src/core/statemachine/rows/series-row.ts';
+import {
   decodeShardState,
   encodeShardState,
   initialShardState,
@@ -54,6 +61,7 @@ const entry = fc.record({
   commands: fc.array(loggedCommand, { maxLength: 4 }),
 });
 
+const sums = new Map(Object.entries({ views: 3, café: -70_000, max: Number.MAX_SAFE_INTEGER }));
 const attributes = { title: 'Café', tags: ['a', 'b'], notes: 'one\ntwo' };
 const remembered = createLink('abc');
 const sha256Of = (bytes: Uint8Array): Uint8Array => createHash('sha256').update(bytes).digest();
@@ -127,6 +135,12 @@ export const targets: readonly Target[] = [
     parse: decodeRecordRow,
     errors: ['DecodeError'],
   },
+  codecTarget<SeriesHead>('series-head', {
+    values: [{ retentionMs: 60_000, totals: sums }],
+    encode: encodeSeriesHead,
+    decode: decodeSeriesHead,
+  }),
+  codecTarget<Sums>('series-bucket', { values: [sums], encode: encodeBucket, decode: decodeBucket }),
   {
     name: 'kv-row',
     samples: [utf8('value'), undefined].map((value) =>

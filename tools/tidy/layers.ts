@@ -105,7 +105,7 @@ export const allowed: Readonly<
   e2e: { values: ['common', 'proto'] },
   // Checks the promises of releases from outside, as a user would.
   compat: { values: ['e2e', 'common', 'proto'] },
-  bench: { values: ['e2e', 'core', 'engine', 'ports', 'adapters', 'common', 'proto'] },
+  bench: { values: ['e2e', 'core', 'engine', 'services', 'telemetry', 'ports', 'adapters', 'common', 'proto'] },
   // Calls every parser directly; as test code it may import all rings.
   fuzz: { values: [] },
   tools: {

@@ -92,6 +92,7 @@ export const seriesOperations = {
       to: timestampMs.optional().describe('The exclusive end of the range. Defaults to the end of the current bucket.'),
     },
     response: { status: 200, description: 'The sums.', schema: values },
+    errors: ['preconditionFailed'],
     permissions: (input) => [read('series', input.series)],
   }),
   configureSeries: operation({

@@ -34,6 +34,8 @@ export const invariants = {
   'kept messages': 'a reader misses no message, unless it was deleted or trimmed or has passed a limit',
   'gone messages': 'what was deleted or trimmed, or has passed a limit, is not read again',
   'stream conditions': 'a stream refuses an append when another has the number or has taken over, and only then',
+  'counts once': 'no read of a series counts an addition twice',
+  'counts converge': 'after healing, every node reports all additions, except uncommitted ones of a crashed process',
   answers: 'a client gets an answer, or an error that allows another try',
   liveness: 'a repaired cluster soon accepts and settles everything again',
   'no defects': 'no process ends by itself',

@@ -3,6 +3,7 @@ import type { Mutant } from '../run/mutant.ts';
 import { answerMutants } from './answers.ts';
 import { backupMutants } from './backups.ts';
 import { collectorMutants } from './collectors.ts';
+import { counterMutants } from './counters.ts';
 import { electionMutants } from './elections.ts';
 import { exportMutants } from './exports.ts';
 import { fenceMutants } from './fences.ts';
@@ -30,6 +31,7 @@ export const mutants: readonly Mutant[] = [
   ...readMutants,
   ...watchMutants,
   ...streamMutants,
+  ...counterMutants,
   ...stateMutants,
   ...backupMutants,
   ...salvageMutants,

@@ -16,6 +16,10 @@ import type { EngineApi } from '../../src/engine/contract/engine-api.ts';
 import type { AdminRequest, AdminResponse } from '../../src/ports/admin.ts';
 import type { Shards } from '../../src/ports/shards.ts';
 import { Acks } from '../../src/services/acks/acks.ts';
+import { CountBuffer } from '../../src/services/counters/count-buffer.ts';
+import { SeriesReader } from '../../src/services/counters/series-reader.ts';
+import { newSeriesService } from '../../src/services/counters/series.ts';
+import type { SeriesService } from '../../src/services/counters/series.ts';
 import { newKvService } from '../../src/services/kv/kv.ts';
 import type { KvService } from '../../src/services/kv/kv.ts';
 import type { KvWriteAnswer, KvWriteRequest } from '../../src/services/kv/write-many.ts';
@@ -32,6 +36,7 @@ import type { StreamService } from '../../src/services/streams/streams.ts';
 import { ShardFeeds } from '../../src/services/watch/shard-feeds.ts';
 import { newWatchService } from '../../src/services/watch/watches.ts';
 import type { WatchService } from '../../src/services/watch/watches.ts';
+import { noMetrics } from '../../src/telemetry/sink.ts';
 import type { World } from '../world/world.ts';
 import type { SimProcess } from './sim-process.ts';
 import type { SimThread } from './sim-thread.ts';
@@ -64,6 +69,9 @@ export class Gateway {
   readonly streams: StreamService;
   readonly streamTails: StreamTails;
   readonly #acks: Acks;
+  readonly counts: CountBuffer;
+  readonly seriesReader: SeriesReader;
+  readonly series: SeriesService;
   /** Redirects with the default fallback to stale data. The other methods must stay linearizable, and have none. */
   readonly staleRedirects: Resolver;
   readonly #world: World;
@@ -124,6 +132,9 @@ export class Gateway {
     const destinations = { schemes: new Set(['https']), ownHosts: new Set<string>() };
     this.#links = newLinksService(dependencies, { codeLength: 8, destinations });
     this.#kv = newKvService(dependencies);
+    this.counts = new CountBuffer({ ...dependencies, timers, metrics: noMetrics });
+    this.seriesReader = new SeriesReader(dependencies, this.counts);
+    this.series = newSeriesService(dependencies, this.counts, this.seriesReader);
     const followed = { ...dependencies, timers, shards: watchedShards(this.#shards) };
     const feeds = new ShardFeeds(followed);
     this.watches = newWatchService(followed, feeds);

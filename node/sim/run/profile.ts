@@ -64,6 +64,8 @@ export interface Profile {
   readonly hasExpiringLinks: boolean;
   /** True if there are clients that write several keys in one request. */
   readonly hasKeyWriters: boolean;
+  /** True if there are clients that add to series and read them. */
+  readonly hasCounters: boolean;
   /** True if there are streams, with writers and readers. */
   readonly hasStreams: boolean;
   /** True if there are readers who are content with stale answers. Their ages rely on clocks that do not jump. */
@@ -136,6 +138,7 @@ export function profileOf(random: SimRandom): Profile {
     hasExpiringLinks: random.split('expiry').chance(0.2),
     watchers: random.split('watchers').pick([0, 0, 2]),
     hasKeyWriters: random.split('key writers').chance(0.3),
+    hasCounters: random.split('counters').chance(0.4),
     hasStreams,
     hasStaleReaders: random.split('stale readers').chance(0.5),
     ring: random.pick([usualRing, hastyRing, hastyRing]),

@@ -15,6 +15,7 @@ import { acceptEverything } from './acceptance.ts';
 import { AckWriter } from './ack-writer.ts';
 import { Cluster } from './cluster.ts';
 import type { ClusterOptions } from './cluster.ts';
+import { CounterUsers } from './counter-users.ts';
 import { ExpiringLinks } from './expiring-links.ts';
 import { Faults } from './faults.ts';
 import { KeyWriters } from './key-writers.ts';
@@ -144,7 +145,7 @@ function drawProfile(options: SimulationOptions, world: World): Profile {
   const calm =
     options.mutation === undefined
       ? drawn
-      : { ...drawn, watchers: 0, hasKeyWriters: false, hasStaleReaders: false, hasStreams: false };
+      : { ...drawn, watchers: 0, hasKeyWriters: false, hasCounters: false, hasStaleReaders: false, hasStreams: false };
   return options.mutation?.profile?.(calm) ?? calm;
 }
 
@@ -163,6 +164,7 @@ interface Run {
   /** All clients, those of the workload included. */
   readonly users: readonly Users[];
   readonly streams: StreamUsers;
+  readonly counters: CounterUsers;
   readonly watchers: Watchers;
   readonly faults: Faults;
   readonly history: History;
@@ -174,7 +176,7 @@ interface Run {
 function usersOf(
   cluster: Cluster,
   { profile, history, violations }: { readonly profile: Profile } & Pick<Run, 'history' | 'violations'>,
-): Pick<Run, 'workload' | 'users' | 'streams'> {
+): Pick<Run, 'workload' | 'users' | 'streams' | 'counters'> {
   const { world, nodes } = cluster;
   const { clients, thinkMs, operationsPerKeySet, popularity, faults } = profile;
   const connections = { world, nodes, gatewayOf: cluster.gatewayOf.bind(cluster), history, violations };
@@ -185,8 +187,10 @@ function usersOf(
   const newestMap = cluster.newestMap.bind(cluster);
   const { coverage } = cluster;
   const streams = new StreamUsers({ ...connections, coverage, newestMap, isWanted: profile.hasStreams });
+  const counters = new CounterUsers({ ...connections, newestMap, isWanted: profile.hasCounters });
   const users = [
     workload,
+    counters,
     streams,
     new Visitors({
       ...connections,
@@ -200,7 +204,7 @@ function usersOf(
     new AckWriter({ ...connections, newestMap, isWanted: profile.hasStaleReaders }),
     new StaleReaders({ ...connections, isWanted: profile.hasStaleReaders && areClocksRight }),
   ];
-  return { workload, users, streams };
+  return { workload, users, counters, streams };
 }
 
 async function play(run: Run, { faultsFromStart, isUpgraded, isScrubbed, isRebuilt }: Profile): Promise<void> {
@@ -323,7 +327,7 @@ function hotReplicas(cluster: Cluster, rowsOf: typeof hotRowsOf): string[] {
 }
 
 /** Reads all acknowledged data through each node. The linearizability check then evaluates the answers. */
-async function readEverything({ cluster, workload, streams, history, violations }: Run): Promise<void> {
+async function readEverything({ cluster, workload, streams, counters, history, violations }: Run): Promise<void> {
   const map = cluster.newestMap();
   const keys = new Map(history.operations.map(({ kind, input }) => [`${kind} ${input.key}`, { kind, key: input.key }]));
   for (const node of cluster.live.filter(({ lastNodeId }) => map?.nodes.some(({ id }) => id === lastNodeId))) {
@@ -333,6 +337,7 @@ async function readEverything({ cluster, workload, streams, history, violations 
     });
     await workload.checkBatches(node);
     await streams.readThrough(node);
+    await counters.readThrough(node);
     await sideBySide([...workload.generated], async ([code, url]) => {
       const found = await workload.resolveThrough(node, code);
       if (found === url) return;

@@ -71,7 +71,9 @@ export function newSeriesService(
     },
     read: async (series, query, options) => {
       checkSeriesName(series);
-      return reader.read(series, rangeOf(query, clock.nowMs()), options);
+      const range = rangeOf(query, clock.nowMs());
+      await requireLevel(dependencies, requirement, options);
+      return reader.read(series, range, options);
     },
     setRetention: async (series, keepSeconds, options) => {
       checkSeriesName(series);

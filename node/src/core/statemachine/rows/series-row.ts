@@ -110,6 +110,7 @@ export function readSums(reader: ByteReader): Map<string, number> {
   const names = reader.text();
   if (names === '') return sums;
   for (const name of names.split(separator)) {
+    if (name === '') throw new DecodeError('a sum has no name');
     const first = reader.uint8();
     const size = (first & 0x3f) + ((first & 0x40) === 0 ? 0 : reader.varint() * 64);
     if (size > Number.MAX_SAFE_INTEGER) throw new DecodeError('a sum exceeds 2^53 - 1');

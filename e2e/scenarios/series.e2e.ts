@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+import { mkdtempDisposableSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { expect, it } from 'vitest';
+import { connect } from '../../client/src/index.ts';
+import { FaultyCluster } from '../faults/cluster/faulty-cluster.ts';
+import { checkpointed } from '../harness/checkpointed.ts';
+import { cli } from '../harness/command-line.ts';
+import { metric } from '../harness/metric.ts';
+import { folderStore } from '../harness/object-stores.ts';
+import { TestCluster } from '../harness/test-cluster.ts';
+import type { TestNode } from '../harness/test-node.ts';
+import { eventually } from '../harness/wait.ts';
+
+/** One series in each of two shards. */
+const names = ['Apples', 'zebras'];
+const apiOf = ({ api }: TestNode) => connect({ nodes: [api], timeoutMs: 30_000 }).api;
+
+async function addToAll(node: TestNode, sums: Record<string, number>, wait = false): Promise<string[]> {
+  const added = await Promise.all(
+    names.map(async (series) => apiOf(node).addToSeries({ series, body: { sums, wait } })),
+  );
+  return added.map(({ state }) => state);
+}
+
+async function expectEventually(nodes: readonly TestNode[], totals: object, partialReason?: string): Promise<void> {
+  for (const node of nodes)
+    for (const series of names)
+      await eventually(`${node.name} to report ${JSON.stringify(totals)} (${partialReason}) in ${series}`, async () => {
+        const read = await apiOf(node).getSeries({ series });
+        return isDeepStrictEqual([read.totals, read.partialReason], [totals, partialReason]);
+      });
+}
+
+async function run(cluster: TestCluster, ...args: readonly string[]): Promise<string> {
+  const ran = await cli(cluster, ...args);
+  expect(ran, ran.err).toMatchObject({ exitCode: 0 });
+  return ran.out;
+}
+
+it('both sides of a partition accept additions, and converge to the exact sum despite kill -9', async () => {
+  await using cluster = await FaultyCluster.start(3);
+  const leader = await cluster.leader();
+  const index = cluster.nodes.indexOf(leader);
+  const [alone, first, second] = [0, 1, 2].map((i) => cluster.targets[(index + i) % 3]) as [
+    TestNode,
+    TestNode,
+    TestNode,
+  ];
+  await addToAll(alone, { n: 1 }, true);
+  await expectEventually(cluster.targets, { n: 1 });
+
+  // Held batches are delivered after healing, together with their retries.
+  const ways = cluster.waysOf([leader]);
+  for (const way of ways) way.hold();
+  expect(await addToAll(alone, { n: 10 }, true)).toEqual(['buffered', 'buffered']);
+  for (let i = 0; i < 20; i++) await Promise.all([addToAll(alone, { n: -1 }), addToAll(first, { n: 100 })]);
+  await expectEventually([alone], { n: -9 }, 'stale');
+  await expectEventually([second], { n: 2001 }, 'nodeUnreachable');
+
+  cluster.nodes[first.index]?.crash();
+  expect(await addToAll(second, { n: 5000 })).toEqual(['buffered', 'buffered']);
+  for (const way of ways) way.mend();
+  await cluster.ready();
+  await expectEventually(cluster.targets, { n: 6991 });
+  for (const node of cluster.targets) expect(await metric(node, 'shortlink_node_counts_dropped_total')).toBe(0);
+});
+
+it('series survive chunks, a snapshot, a graceful shutdown and a rebuild', async () => {
+  await using store = folderStore();
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'shortlink-series-'));
+  const set = [
+    `objectStore.url=${store.url}`,
+    'chunks.checkpointEveryMs=1000',
+    'raft.compactEntries=20',
+    'counters.flushMs=60000',
+  ];
+  await using lost = await TestCluster.start({ nodes: 3, shards: 2, set });
+  await addToAll(lost.node(0), { n: 1 }, true);
+  const past = ['series', 'add', 'past', 'in=5', 'out=-2', '--time', '2020-02-29', '--idempotency-key'];
+  expect(await run(lost, ...past, 'one')).toContain('committed');
+  await run(lost, 'series', 'configure', 'past', '--keep-for', '20000d');
+  await run(lost, 'shard', 'upload', '--all', '--wait');
+
+  // A crash loses the buffer, and a graceful shutdown flushes it.
+  await addToAll(lost.node(2), { lost: 1 });
+  await lost.node(2).kill();
+  for (const key of ['one', 'two']) await run(lost, ...past, key);
+  for (let i = 0; i < 50; i++) await addToAll(lost.node(0), { n: 1 }, true);
+  await lost.node(2).startUntilReady();
+  expect(await addToAll(lost.node(1), { n: 100 })).toEqual(['buffered', 'buffered']);
+  await lost.node(1).terminate();
+  await lost.node(1).startUntilReady();
+  await expectEventually(lost.nodes, { n: 151 });
+  await checkpointed(lost, 2);
+  await lost.kill();
+
+  const { basePort } = lost;
+  const data = join(folder.path, 'new');
+  const flags = ['--from', store.url, '--data', data, '--base-port', `${basePort}`];
+  await run(lost, 'cluster', 'rebuild', ...flags, ...set.flatMap((one) => ['--set', one]));
+  await using cluster = await TestCluster.open({ data, basePort, nodes: 3 });
+  await addToAll(cluster.node(2), { n: 1 }, true);
+  await expectEventually(cluster.nodes, { n: 152 });
+  const range = ['--resolution', 'day', '--from', '2020-01-01', '--to', '2021-01-01'];
+  expect(await run(cluster, 'series', 'get', 'past', ...range)).toMatch(/^2020-02-29\S+ +in +10\n\S+ +out +-4$/m);
+  expect(await run(cluster, 'series', 'configure', 'past')).toContain('1728000000 seconds');
+});

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+// Checks reads of series against what was added. Each process adds to sums of its own, so every sum has known bounds:
+// at most what the process accepted, and at least what it reported as committed. Only a crash may lose the difference.
+import type { Sums } from '../../src/core/statemachine/rows/series-row.ts';
+import type { SeriesValues } from '../../src/services/counters/series-reader.ts';
+import type { Violations } from './violations.ts';
+
+/** The additions of one process to one series. */
+export interface Account {
+  readonly process: number;
+  /** Includes requests in progress. */
+  offered: number;
+  accepted: number;
+  committed: number;
+}
+
+/** Lower bounds by process. */
+type Floors = ReadonlyMap<number, number>;
+
+export class CountLedger {
+  readonly series: string;
+  readonly #violations: Violations;
+  readonly #accounts = new Map<number, Account>();
+  #converged: string | undefined;
+
+  constructor(series: string, violations: Violations) {
+    this.series = series;
+    this.#violations = violations;
+  }
+
+  accountOf(process: number): Account {
+    const account = this.#accounts.get(process) ?? { process, offered: 0, accepted: 0, committed: 0 };
+    this.#accounts.set(process, account);
+    return account;
+  }
+
+  /** Returns what a confirmed read that starts now must include. `isComplete` selects processes that may lack nothing. */
+  floors(isComplete: (process: number) => boolean): Floors {
+    return new Map(
+      [...this.#accounts].map(([process, { accepted, committed }]) => [
+        process,
+        isComplete(process) ? accepted : committed,
+      ]),
+    );
+  }
+
+  checkRead(node: string, { totals, partial }: SeriesValues, floors: Floors): void {
+    const isConfirmed = partial === undefined || partial === 'nodeUnreachable';
+    for (const { process, offered } of this.#accounts.values()) {
+      const sum = totals.get(`up${process}`) ?? 0;
+      const read = `${node} reads ${sum} for process ${process} in ${this.series}`;
+      if (sum > offered) this.#violations.add('counts once', `${read}, but only ${offered} was added`);
+      const floor = isConfirmed ? (floors.get(process) ?? 0) : 0;
+      if (sum < floor) this.#violations.add('counts converge', `${read}, but at least ${floor} was added`);
+      if (sum + (totals.get(`down${process}`) ?? 0) !== 0)
+        this.#violations.add('counts converge', `${read}, but not its negative counterpart`);
+    }
+  }
+
+  /** After healing, all reads are equal, and the buckets add up to the totals. */
+  checkConverged(node: string, { totals, buckets }: SeriesValues): void {
+    const added = new Map<string, number>();
+    for (const { sums } of buckets) for (const [name, sum] of sums) added.set(name, (added.get(name) ?? 0) + sum);
+    this.#converged ??= textOf(totals);
+    for (const text of [textOf(totals), textOf(added)])
+      if (text !== this.#converged)
+        this.#violations.add(
+          'counts converge',
+          `${node} reads ${text} in ${this.series} instead of ${this.#converged}`,
+        );
+  }
+}
+
+export function sumsOf({ process }: Account, amount: number): readonly (readonly [string, number])[] {
+  return [
+    [`up${process}`, amount],
+    [`down${process}`, -amount],
+  ];
+}
+
+function textOf(sums: Sums): string {
+  return [...sums]
+    .map(([name, sum]) => `${name}=${sum}`)
+    .sort()
+    .join(' ');
+}

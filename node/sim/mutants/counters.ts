@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+// Injects bugs that count an addition twice or lose it.
+import type { Mutant } from '../run/mutant.ts';
+import { busyShard } from './base/profiles.ts';
+
+const profile = busyShard(['isolate', 'cut one way', 'break streams'], {
+  clients: 1,
+  thinkMs: 2000,
+  hasCounters: true,
+});
+
+export const counterMutants: readonly Mutant[] = [
+  {
+    name: 'a retried batch of counts is applied again',
+    knownFrom: 'invariant N-I1: a shard ignores a batch whose number it has already applied',
+    breaks: 'counts once',
+    source: [
+      {
+        file: 'core/statemachine/commands/series/add-counts.ts',
+        from: 'command.sequence <= decodeLastBatch(',
+        to: 'command.sequence < decodeLastBatch(',
+      },
+    ],
+    mutation: { profile },
+  },
+  {
+    name: 'a read adds pending counts that are already applied',
+    knownFrom: 'invariant N-I3: a read includes a batch in flight only if the stored rows do not',
+    breaks: 'counts once',
+    source: [{ file: 'services/counters/series-reader.ts', from: 'sequence > page.lastBatch[1]', to: 'sequence > 0' }],
+    mutation: { profile },
+  },
+  {
+    name: 'a batch of counts is discarded after a failed flush',
+    knownFrom: 'invariant N-I2: a batch is retried until it is acknowledged',
+    breaks: 'counts converge',
+    source: [{ file: 'services/counters/count-buffer.ts', from: '      return false;', to: '      return true;' }],
+    mutation: { profile },
+  },
+];

@@ -1,0 +1,239 @@
+// SPDX-License-Identifier: Apache-2.0
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { beforeEach, describe, expect, it } from 'vitest';
+import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
+import type { Command } from '../../core/statemachine/commands/table.ts';
+import type { Shards } from '../../ports/shards.ts';
+import { fakeDependencies, FakeShards } from '../testing/fake-shards.ts';
+import { FakeTime } from '../watch/testing/fake-time.ts';
+import { CountBuffer } from './count-buffer.ts';
+import { SeriesReader } from './series-reader.ts';
+import { newSeriesService } from './series.ts';
+import type { SeriesService } from './series.ts';
+
+const options = { timeoutMs: 5000 };
+const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];
+const unavailable = new ServiceError('unavailable', 'no quorum');
+
+let shards: FakeShards;
+let time: FakeTime;
+let dropped: string[];
+let buffer: CountBuffer;
+let series: SeriesService;
+let write: Shards['write'];
+
+function startNode(maxBytes?: number): { buffer: CountBuffer; series: SeriesService } {
+  const base = fakeDependencies(shards);
+  const clock = { nowMs: () => shards.nowMs, monotonicMs: () => time.monotonicMs() };
+  const dependencies = {
+    ...base,
+    clock,
+    random: { ...base.random, bytes: (length: number) => crypto.getRandomValues(new Uint8Array(length)) },
+  };
+  const metrics = {
+    add: (name: string, value: number, labels?: unknown) => {
+      if (name === 'shortlink_node_counts_dropped_total') dropped.push(`${value} ${JSON.stringify(labels)}`);
+    },
+    set: () => {},
+  };
+  const counts = new CountBuffer({ ...dependencies, timers: time, metrics, maxBytes });
+  return { buffer: counts, series: newSeriesService(dependencies, counts, new SeriesReader(dependencies, counts)) };
+}
+
+beforeEach(() => {
+  shards = new FakeShards(['i']);
+  write = shards.write.bind(shards);
+  time = new FakeTime();
+  dropped = [];
+  ({ buffer, series } = startNode());
+});
+
+const add = async (name: string, amount = 1, more: object = {}) =>
+  series.add(name, { sums: [['n', amount]], ...more }, options);
+const total = async (name: string, through = series) => (await through.read(name, {}, options)).totals.get('n');
+const stored = async (name: string) => total(name, startNode().series);
+const writes = () => shards.calls.filter(({ type }) => type === 'write');
+
+function loseResponses(): void {
+  shards.write = async (...call) => {
+    await write(...call);
+    throw new ServiceError('timeout', 'the response was lost');
+  };
+}
+
+describe('buffering', () => {
+  it('costs one write per shard and flush, however many additions there are', async () => {
+    for (let i = 0; i < 500; i++) for (const name of ['a', 'b', 'z']) expect(await add(name, 2)).toBe('buffered');
+    expect([await total('a'), await stored('a')]).toEqual([1000, undefined]);
+    await time.pass(60_000);
+    expect(writes().map(({ shard }) => shard)).toEqual([1, 2]);
+    expect([await total('a'), await stored('z')]).toEqual([1000, 1000]);
+  });
+
+  it('reports a commit to a waiting caller, or that the addition is still buffered', async () => {
+    expect(await add('a', 5, { wait: true })).toBe('committed');
+    shards.failures.set(1, unavailable);
+    const waiting = add('a', -2, { wait: true });
+    await time.pass(3000);
+    expect(await waiting).toBe('buffered');
+    shards.failures.clear();
+    await time.pass(2000);
+    expect(await stored('a')).toBe(3);
+  });
+
+  it('counts once when responses are lost for an hour, in reads too', async () => {
+    loseResponses();
+    await add('a', 1);
+    await time.pass(2000);
+    await add('a', 10);
+    expect([await total('a'), await stored('a')]).toEqual([11, 1]);
+    shards.nowMs += hourMs;
+    await time.pass(2000);
+    shards.write = write;
+    await time.pass(2000);
+    expect([await total('a'), await stored('a')]).toEqual([11, 11]);
+  });
+
+  it('divides a large backlog into valid commands', async () => {
+    for (let i = 0; i < 1000; i++) {
+      await add('a', 1, { atMs: i * minuteMs });
+      await add(`b${i}`);
+    }
+    await time.pass(2000);
+    const { totals, buckets } = await startNode().series.read(
+      'a',
+      { resolution: 'minute', fromMs: 0, toMs: dayMs },
+      options,
+    );
+    expect([totals.get('n'), buckets.length, await stored('b999')]).toEqual([1000, 1000, 1]);
+  });
+
+  it('rejects additions when it is full, and recovers', async () => {
+    ({ series } = startNode(1));
+    shards.failures.set(1, unavailable);
+    await add('a');
+    await expect(add('b')).rejects.toMatchObject({ kind: 'overloaded' });
+    expect(dropped).toEqual(['1 {"reason":"bufferFull"}']);
+    shards.failures.clear();
+    await time.pass(2000);
+    expect([await add('b'), await stored('a')]).toEqual(['buffered', 1]);
+  });
+
+  it('flushes at shutdown, and reports what a shard did not confirm', async () => {
+    shards.failures.set(2, unavailable);
+    for (const name of ['z', 'z', 'a']) await add(name);
+    const closing = buffer.close(1000);
+    await time.pass(1000);
+    expect([await closing, await stored('a'), dropped]).toEqual([2, 1, ['2 {"reason":"shutdown"}']]);
+    await expect(add('a')).rejects.toMatchObject({ kind: 'overloaded' });
+  });
+
+  it('drops a batch before the shard can forget its number', async () => {
+    ({ series } = startNode());
+    loseResponses();
+    await add('a');
+    await time.pass(2000);
+    const late = time.monotonicMs() + 31 * dayMs;
+    time.monotonicMs = () => late;
+    shards.nowMs += 31 * dayMs;
+    await time.pass(2000);
+    expect([await stored('a'), dropped]).toEqual([1, ['1 {"reason":"expired"}']]);
+  });
+
+  it('sends an unconfirmed batch to the successors of a split shard under the same number', async () => {
+    const split = shards.map();
+    const [first] = split?.shards ?? [];
+    let map = { ...split, epoch: -1, shards: [{ ...first, id: 9, end: undefined }] } as ClusterMap | undefined;
+    shards.map = () => map;
+    const sent: string[] = [];
+    shards.write = async (shard, commands: readonly Command[], more) => {
+      for (const command of commands)
+        if (command.type === 'addCounts')
+          sent.push(`${shard} #${command.sequence} ${command.deltas.map((delta) => delta.series).join()}`);
+      if (shard === 9) throw unavailable;
+      return write(shard, commands, more);
+    };
+    for (const name of ['a', 'z']) await add(name);
+    await time.pass(2000);
+    await add('a');
+    map = split;
+    await time.pass(2000);
+    expect(sent.toSorted()).toEqual(['1 #1 a', '1 #2 a', '2 #1 z', '9 #1 a,z']);
+    expect([await stored('a'), await stored('z')]).toEqual([2, 1]);
+  });
+});
+
+describe('reading', () => {
+  it('marks reads without a quorum as partial, and includes pending additions', async () => {
+    await add('a', 5, { wait: true });
+    await add('a', 2);
+    const read = shards.read.bind(shards);
+    shards.read = async (shard, operations, how) =>
+      how.consistency === 'stale' ? read(shard, operations, how) : Promise.reject(unavailable);
+    expect(await series.read('a', {}, options)).toMatchObject({ partial: 'stale', totals: new Map([['n', 7]]) });
+    shards.failures.set(1, unavailable);
+    expect(await series.read('a', {}, options)).toMatchObject({ partial: 'pendingOnly', totals: new Map([['n', 2]]) });
+  });
+
+  it('marks a confirmed read as partial while another node may be unreachable', async () => {
+    expect((await series.read('a', {}, options)).partial).toBeUndefined();
+    await time.pass(1000);
+    shards.admin = async () => Promise.reject(unavailable);
+    expect((await series.read('a', {}, options)).partial).toBe('nodeUnreachable');
+  });
+
+  it('returns the buckets that overlap the range, committed or not', async () => {
+    await add('a', 1, { atMs: dayMs - 1, wait: true });
+    await add('a', 2, { atMs: dayMs, wait: true });
+    await add('a', 4, { atMs: dayMs + minuteMs });
+    await add('ab', 8, { atMs: dayMs, wait: true });
+    const sums = async (resolution: 'day' | 'minute', fromMs: number, toMs: number) =>
+      (await series.read('a', { resolution, fromMs, toMs }, options)).buckets.map((one) => [
+        one.startMs,
+        one.sums.get('n'),
+      ]);
+    expect(await sums('day', 5, dayMs + 1)).toEqual([
+      [0, 1],
+      [dayMs, 6],
+    ]);
+    expect(await sums('minute', dayMs, dayMs + minuteMs)).toEqual([[dayMs, 2]]);
+  });
+
+  it('adds a pending addition once to a range of several pages', async () => {
+    const sums = Array.from({ length: 100 }, (_, i) => [String(i).padEnd(64, '.'), 1] as const);
+    for (let i = 0; i < 200; i++) await series.add('a', { sums, atMs: i * minuteMs }, options);
+    await time.pass(2000);
+    for (const i of [0, 199]) await series.add('a', { sums, atMs: i * minuteMs }, options);
+    const { buckets } = await series.read('a', { resolution: 'minute', fromMs: 0, toMs: dayMs }, options);
+    expect(shards.calls.filter(({ type }) => type === 'read')).toHaveLength(2);
+    expect(buckets.map((bucket) => [...bucket.sums.values()][0])).toEqual([2, ...Array<number>(198).fill(1), 2]);
+  });
+});
+
+it('commits an addition with an idempotency key once, even if the retry arrives in another minute', async () => {
+  const keyed = async (amount: number) =>
+    series.add('a', { sums: [['n', amount]] }, { ...options, idempotencyKey: 'k' });
+  expect(await keyed(3)).toBe('committed');
+  shards.nowMs += minuteMs;
+  expect([await keyed(3), await stored('a')]).toEqual(['committed', 3]);
+  await expect(keyed(4)).rejects.toMatchObject({ kind: 'idempotencyMismatch' });
+});
+
+it('applies a new retention to existing buckets, and keeps the totals', async () => {
+  const days = async () =>
+    (await series.read('a', { resolution: 'day' }, options)).buckets.map(({ sums }) => sums.get('n'));
+  for (const age of [10, 3, 0]) await add('a', age + 1, { atMs: shards.nowMs - age * dayMs, wait: true });
+  await series.setRetention('a', 5 * 86_400, options);
+  await add('a', 100, { atMs: shards.nowMs - 20 * dayMs, wait: true });
+  expect([await days(), await total('a')]).toEqual([[4, 1], 116]);
+  await series.setRetention('a', 0, options);
+  shards.nowMs += 9 * dayMs;
+  expect(await days()).toEqual([4, 1]);
+});
+
+it('names the required feature level', async () => {
+  shards.level = 3;
+  for (const call of [add('a'), total('a'), series.setRetention('a', 1, options)].map(async (one) => one.catch(String)))
+    expect(await call).toContain('feature level 4');
+  expect(writes()).toEqual([]);
+});
