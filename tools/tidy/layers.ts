@@ -17,7 +17,7 @@ export const allowed: Readonly<
   core: { values: ['common'] },
   ports: { values: ['common'], types: ['core'] },
   engine: { values: ['core', 'ports', 'common'] },
-  services: { values: ['core', 'ports', 'common'] },
+  services: { values: ['core', 'ports', 'common'], types: ['telemetry'] },
   telemetry: { values: ['common'] },
   config: { values: ['common'] },
   servers: { values: ['api', 'services', 'ports', 'common', 'proto', 'telemetry'], types: ['core'] },
@@ -105,7 +105,7 @@ export const allowed: Readonly<
   e2e: { values: ['common', 'proto'] },
   // Checks the promises of releases from outside, as a user would.
   compat: { values: ['e2e', 'common', 'proto'] },
-  bench: { values: ['e2e', 'core', 'engine', 'services', 'telemetry', 'ports', 'adapters', 'common', 'proto'] },
+  bench: { values: ['e2e', 'core', 'engine', 'services', 'ports', 'adapters', 'common', 'proto'] },
   // Calls every parser directly; as test code it may import all rings.
   fuzz: { values: [] },
   tools: {

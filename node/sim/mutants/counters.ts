@@ -17,8 +17,8 @@ export const counterMutants: readonly Mutant[] = [
     source: [
       {
         file: 'core/statemachine/commands/series/add-counts.ts',
-        from: 'command.sequence <= decodeLastBatch(',
-        to: 'command.sequence < decodeLastBatch(',
+        from: 'sequence <= decodeLastBatch(',
+        to: 'sequence < decodeLastBatch(',
       },
     ],
     mutation: { profile },
@@ -27,7 +27,7 @@ export const counterMutants: readonly Mutant[] = [
     name: 'a read adds pending counts that are already applied',
     knownFrom: 'invariant N-I3: a read includes a batch in flight only if the stored rows do not',
     breaks: 'counts once',
-    source: [{ file: 'services/counters/series-reader.ts', from: 'sequence > page.lastBatch[1]', to: 'sequence > 0' }],
+    source: [{ file: 'services/counters/series-reader.ts', from: "inclusionOf(item, page) === 'missing'", to: 'true' }],
     mutation: { profile },
   },
   {

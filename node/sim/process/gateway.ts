@@ -36,7 +36,6 @@ import type { StreamService } from '../../src/services/streams/streams.ts';
 import { ShardFeeds } from '../../src/services/watch/shard-feeds.ts';
 import { newWatchService } from '../../src/services/watch/watches.ts';
 import type { WatchService } from '../../src/services/watch/watches.ts';
-import { noMetrics } from '../../src/telemetry/sink.ts';
 import type { World } from '../world/world.ts';
 import type { SimProcess } from './sim-process.ts';
 import type { SimThread } from './sim-thread.ts';
@@ -132,7 +131,7 @@ export class Gateway {
     const destinations = { schemes: new Set(['https']), ownHosts: new Set<string>() };
     this.#links = newLinksService(dependencies, { codeLength: 8, destinations });
     this.#kv = newKvService(dependencies);
-    this.counts = new CountBuffer({ ...dependencies, timers, metrics: noMetrics });
+    this.counts = new CountBuffer({ ...dependencies, timers, metrics: { add() {}, set() {} } });
     this.seriesReader = new SeriesReader(dependencies, this.counts);
     this.series = newSeriesService(dependencies, this.counts, this.seriesReader);
     const followed = { ...dependencies, timers, shards: watchedShards(this.#shards) };

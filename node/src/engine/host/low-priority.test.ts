@@ -10,7 +10,7 @@ import { isLowPriorityWrite } from './low-priority.ts';
 import { ProposalQueue } from './proposal-queue.ts';
 
 const delta = { series: 's', caps: [], defaultRetentionMs: undefined, totals: new Map([['n', 1]]), buckets: [] };
-const counts: Command = { type: 'addCounts', writer: 'w', sequence: 1, deltas: [delta], coldLookups: [] };
+const counts: Command = { type: 'addCounts', writer: 'w', sequence: 1, earlier: [], deltas: [delta], coldLookups: [] };
 const link = createLink('a');
 
 it('an overloaded shard rejects counts before links', () => {

@@ -24,6 +24,8 @@ import type { CountAddition } from './pending-series.ts';
 import { ShardQueue } from './shard-queue.ts';
 import type { Batch } from './shard-queue.ts';
 
+type DropReason = 'bufferFull' | 'unsupported' | 'shutdown' | 'expired';
+
 export interface CountBufferOptions {
   readonly shards: Shards;
   readonly clock: Clock;
@@ -34,8 +36,7 @@ export interface CountBufferOptions {
   readonly maxBytes?: number | undefined;
 }
 
-export type AdditionState = 'committed' | 'buffered' | 'dropped';
-type DropReason = 'bufferFull' | 'unsupported' | 'shutdown' | 'expired';
+type AdditionState = 'committed' | 'buffered' | 'dropped';
 
 const defaultFlushMs = 2000;
 const defaultMaxBytes = 64 * 1024 * 1024;
@@ -46,7 +47,7 @@ const batchMaxAgeMs = writerTtlMs - 86_400_000;
 
 export class CountBuffer {
   readonly #options: CountBufferOptions;
-  #writer: string | undefined;
+  #id: string | undefined;
   #sequence = 0;
   #queues = new Map<ShardId, ShardQueue>();
   #epoch: number | undefined;
@@ -60,9 +61,10 @@ export class CountBuffer {
     this.#flushMs = options.flushMs ?? defaultFlushMs;
   }
 
-  /** Identifies this buffer in the shards' deduplication records. */
-  get writer(): string {
-    return (this.#writer ??= toHex(this.#options.random.bytes(16)));
+  /** Returns the ID of this buffer's deduplication record in a shard. */
+  writerFor(shard: ShardId): string {
+    this.#id ??= toHex(this.#options.random.bytes(16));
+    return `${this.#id}.${shard}`;
   }
 
   /** Returns false if the addition was dropped. The caller must have validated it. */
@@ -79,7 +81,7 @@ export class CountBuffer {
     return outcome;
   }
 
-  /** Returns the uncommitted additions to a series. Their `sequence` is set when they are sent. */
+  /** Returns the uncommitted additions to a series. Their `sentAs` grows when they are sent. */
   pendingOf(series: string): readonly PendingSeries[] {
     const map = this.#followMap();
     const queue = map && this.#queues.get(shardOfKey(map, seriesRoutingKey(series)));
@@ -97,7 +99,7 @@ export class CountBuffer {
     this.#isClosed = true;
     this.beginShutdown();
     const all = (): PendingSeries[] => [...this.#queues.values()].flatMap((queue) => queue.items);
-    // A queue is committed in order, so its last item settles last. A split can spread a queue, hence the loop.
+    // A queue is committed in order, so its last item settles last.
     const deadlineMs = this.#options.clock.monotonicMs() + timeoutMs;
     for (let last = all().at(-1); last !== undefined; last = all().at(-1))
       if ((await this.#outcomeOf(last, deadlineMs - this.#options.clock.monotonicMs())) === 'buffered') break;
@@ -143,8 +145,8 @@ export class CountBuffer {
   }
 
   /**
-   * Moves the additions for a shard that was split to its successors. Its batch keeps its number: each successor has
-   * a copy of the deduplication record, and so knows whether its part was applied before the split.
+   * Moves the additions for a shard that was split or merged to its successors. An unconfirmed batch remembers its ID:
+   * each successor has a copy of the deduplication record, and so knows whether the predecessor applied it.
    */
   #followMap(): ClusterMap | undefined {
     const map = this.#options.shards.map();
@@ -152,12 +154,13 @@ export class CountBuffer {
     this.#epoch = map.epoch;
     const successorOf = ({ series }: PendingSeries): ShardQueue =>
       this.#queueOf(shardOfKey(map, seriesRoutingKey(series)));
-    for (const [shard, { batch, waiting }] of this.#queues) {
+    for (const [shard, { batches, waiting }] of this.#queues) {
       if (map.shards.some(({ id }) => id === shard)) continue;
       this.#queues.delete(shard);
-      for (const item of waiting) successorOf(item).push(item);
-      if (batch === undefined) continue;
-      for (const item of batch.items) (successorOf(item).batch ??= { ...batch, items: [] }).items.push(item);
+      for (const { createdMs, items } of batches.splice(0))
+        for (const [successor, part] of Map.groupBy(items, successorOf))
+          successor.batches.push({ createdMs, items: part, earlier: part[0]?.sentAs ?? [] });
+      for (const item of waiting.splice(0)) successorOf(item).push(item);
     }
     return map;
   }
@@ -184,27 +187,28 @@ export class CountBuffer {
     for (let batch = this.#nextBatch(queue); batch !== undefined; batch = this.#nextBatch(queue)) {
       const isExpired = this.#options.clock.monotonicMs() - batch.createdMs > batchMaxAgeMs;
       if (!isExpired && !(await this.#write(shard, batch))) break;
-      // After a split, the successors' queues own the items.
+      // After a split or merge, the successors' queues own the items.
       if (this.#queues.get(shard) !== queue) break;
-      queue.batch = undefined;
+      queue.batches.shift();
       this.#settle(batch.items, isExpired ? 'expired' : undefined);
     }
     queue.isSending = false;
   }
 
   #nextBatch(queue: ShardQueue): Batch | undefined {
-    if (queue.batch !== undefined) return queue.batch;
-    const items = queue.takeDue();
-    if (items.length === 0) return undefined;
-    const sequence = ++this.#sequence;
-    for (const item of items) item.sequence = sequence;
-    return (queue.batch = { sequence, createdMs: this.#options.clock.monotonicMs(), items });
+    const items = queue.batches.length === 0 ? queue.takeDue() : [];
+    if (items.length > 0) queue.batches.push({ createdMs: this.#options.clock.monotonicMs(), items, earlier: [] });
+    return queue.batches[0];
   }
 
   /** Returns whether the batch is committed. */
-  async #write(shard: ShardId, { sequence, items }: Batch): Promise<boolean> {
+  async #write(shard: ShardId, batch: Batch): Promise<boolean> {
+    const { earlier, items } = batch;
+    const id = { writer: this.writerFor(shard), sequence: (batch.sequence ??= ++this.#sequence) };
+    const sentAs = [...earlier, id];
+    for (const item of items) item.sentAs = sentAs;
     const deltas = items.map(({ delta }) => delta);
-    const command = { type: 'addCounts', writer: this.writer, sequence, deltas, coldLookups: [] } as const;
+    const command = { type: 'addCounts', ...id, earlier, deltas, coldLookups: [] } as const;
     try {
       await this.#options.shards.write(shard, [command], { timeoutMs: writeTimeoutMs });
       return true;

@@ -2,6 +2,7 @@
 // Accumulates uncommitted additions to one series in memory.
 import { bucketStart, resolutions } from '@shortlink/common/series.ts';
 import type { Resolution } from '@shortlink/common/series.ts';
+import type { BatchId } from '../../core/statemachine/commands/series/add-counts.ts';
 import type { SeriesDelta } from '../../core/statemachine/commands/series/series-delta.ts';
 import { addAmount } from '../../core/statemachine/rows/add-sums.ts';
 import type { BucketId, SumCap } from '../../core/statemachine/rows/series-row.ts';
@@ -41,8 +42,8 @@ export class PendingSeries {
   readonly series: string;
   /** Called with true after the commit, or with false if the additions are dropped. */
   readonly waiters = new Set<(isCommitted: boolean) => void>();
-  /** The number of the batch that carries it; undefined until it is sent. */
-  sequence: number | undefined;
+  /** The batches that have carried it: none until it is sent, and more than one after a split or merge. */
+  sentAs: readonly BatchId[] = [];
   count = 0;
   bytes = seriesBytes;
   readonly #shape: SeriesShape;

@@ -47,7 +47,6 @@ interface Query {
 /** The time for a linearizable read is limited, so that a node in a minority responds promptly. */
 const confirmMaxMs = 2000;
 const attemptsMax = 3;
-const emptyPage: StoredPage = { head: undefined, buckets: [], nextMs: undefined, lastBatch: [0, 0] };
 
 export class SeriesReader {
   readonly #dependencies: Pick<ServiceDependencies, 'shards' | 'clock'>;
@@ -67,11 +66,10 @@ export class SeriesReader {
     const query = { series, range: range && wholeBuckets(range), pending: this.#buffer.pendingOf(series) };
     const areAllReachable = this.#nodes.areAllReachable();
     const left = timeLeft(clock, { timeoutMs, consistency: 'stale' } as const);
-    const writer = query.pending.length === 0 ? undefined : this.#buffer.writer;
     const stored = async (options: () => ReadOptions) =>
-      this.#collect(query, async (rest) => readStoredPage(shards, { series, range: rest, writer }, options())).catch(
-        asServiceError,
-      );
+      this.#collect(query, async (rest) =>
+        readStoredPage(shards, { series, range: rest, writers: this.#writersOf(query) }, options()),
+      ).catch(asServiceError);
 
     const limit = { timeoutMs: Math.min(confirmMaxMs, timeoutMs / 2), consistency: 'linearizable' } as const;
     const confirmed = await stored(timeLeft(clock, limit));
@@ -79,7 +77,7 @@ export class SeriesReader {
       return { ...confirmed, partial: (await areAllReachable) ? undefined : 'nodeUnreachable' };
     const stale = await stored(left);
     if (!(stale instanceof ServiceError)) return { ...stale, partial: 'stale' };
-    return { ...(await this.#collect(query, async () => emptyPage)), partial: 'pendingOnly' };
+    return { ...(await this.#collect(query, async () => emptyPage(this.#writersOf(query)))), partial: 'pendingOnly' };
   }
 
   /** Returns the committed totals of many series, with one read per shard. */
@@ -97,6 +95,14 @@ export class SeriesReader {
     return series.map((id) => decodeSeriesHead(heads.get(id)).totals);
   }
 
+  /** Returns the writers that have sent the pending additions, or will send them. */
+  #writersOf({ series, pending }: Query): string[] {
+    if (pending.length === 0) return [];
+    const shard = shardOfKey(currentMap(this.#dependencies.shards), seriesRoutingKey(series));
+    const earlier = pending.flatMap(({ sentAs }) => sentAs.map(({ writer }) => writer));
+    return [...new Set([this.#buffer.writerFor(shard), ...earlier])];
+  }
+
   #isSupported(): boolean {
     return levelOf(currentMap(this.#dependencies.shards)) >= recordLevel;
   }
@@ -108,9 +114,7 @@ export class SeriesReader {
     const buckets = new Map<number, Map<string, number>>();
     for (let rest = range; ;) {
       const page = await unambiguousPage(pending, async () => readPage(rest));
-      const missing = pending
-        .filter(({ sequence = Infinity }) => sequence > page.lastBatch[1])
-        .map(({ delta }) => delta);
+      const missing = pending.filter((item) => inclusionOf(item, page) === 'missing').map(({ delta }) => delta);
       for (const { startMs, value } of page.buckets) buckets.set(startMs, decodeBucket(value));
       for (const { caps, buckets: added } of missing)
         for (const { resolution, startMs, sums } of added) {
@@ -150,10 +154,20 @@ async function unambiguousPage(
 ): Promise<StoredPage> {
   for (let attempt = 1; ; attempt++) {
     const page = await read();
-    const [before, after] = page.lastBatch;
-    if (attempt === attemptsMax || !pending.some(({ sequence = 0 }) => sequence > before && sequence <= after))
-      return page;
+    if (attempt === attemptsMax || pending.every((item) => inclusionOf(item, page) !== 'unknown')) return page;
   }
+}
+
+function inclusionOf({ sentAs }: PendingSeries, { lastBatches }: StoredPage): 'included' | 'missing' | 'unknown' {
+  if (sentAs.every(({ writer, sequence }) => sequence > (lastBatches.get(writer)?.after ?? Infinity))) return 'missing';
+  return sentAs.some(({ writer, sequence }) => sequence <= (lastBatches.get(writer)?.before ?? 0))
+    ? 'included'
+    : 'unknown';
+}
+
+function emptyPage(writers: readonly string[]): StoredPage {
+  const lastBatches = new Map(writers.map((writer) => [writer, { before: 0, after: 0 }]));
+  return { head: undefined, buckets: [], nextMs: undefined, lastBatches };
 }
 
 function wholeBuckets({ resolution, fromMs, toMs }: BucketRange): BucketRange {

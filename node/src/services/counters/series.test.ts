@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import { utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
-import type { Command } from '../../core/statemachine/commands/table.ts';
 import type { Shards } from '../../ports/shards.ts';
 import { fakeDependencies, FakeShards } from '../testing/fake-shards.ts';
 import { FakeTime } from '../watch/testing/fake-time.ts';
@@ -140,26 +140,46 @@ describe('buffering', () => {
     expect([await stored('a'), dropped]).toEqual([1, ['1 {"reason":"expired"}']]);
   });
 
-  it('sends an unconfirmed batch to the successors of a split shard under the same number', async () => {
-    const split = shards.map();
-    const [first] = split?.shards ?? [];
-    let map = { ...split, epoch: -1, shards: [{ ...first, id: 9, end: undefined }] } as ClusterMap | undefined;
-    shards.map = () => map;
-    const sent: string[] = [];
-    shards.write = async (shard, commands: readonly Command[], more) => {
-      for (const command of commands)
-        if (command.type === 'addCounts')
-          sent.push(`${shard} #${command.sequence} ${command.deltas.map((delta) => delta.series).join()}`);
-      if (shard === 9) throw unavailable;
-      return write(shard, commands, more);
+  it.each([true, false])('counts once across a split and a merge (applied before: %s)', async (isApplied) => {
+    // All shards share one state here, as if every successor had a copy of its predecessors' rows.
+    shards = new FakeShards();
+    ({ series } = startNode());
+    const [whole, apply, read] = [shards.map(), shards.write.bind(shards), shards.read.bind(shards)];
+    const useShards = (...ids: number[]): void => {
+      const ranges = ids.map((id, i) => ({ ...whole?.shards[0], id, start: utf8(i === 0 ? '' : 'i') }));
+      shards.map = () => ({ ...whole, epoch: ids[0], shards: ranges }) as ClusterMap;
     };
-    for (const name of ['a', 'z']) await add(name);
+    shards.read = async (_shard, ...rest) => read(1, ...rest);
+    shards.write = async (shard, ...rest) => {
+      if (shard === 5) return apply(1, ...rest);
+      if (isApplied && shard !== 4) await apply(1, ...rest);
+      throw unavailable;
+    };
+    for (const ids of [[2], [3, 4], [5]]) {
+      useShards(...ids);
+      for (const name of ['a', 'z']) await add(name);
+      await time.pass(2000);
+      expect(await total('z')).toBe(await total('a'));
+    }
+    expect([await total('a'), await stored('a'), await stored('z')]).toEqual([3, 3, 3]);
+  });
+
+  it('keeps the unconfirmed batches of two merged shards apart', async () => {
+    shards.write = async (shard, ...rest) => {
+      if (shard === 3) return write(1, ...rest);
+      if (shard === 1) await write(1, ...rest);
+      throw unavailable;
+    };
+    const before = shards.map();
+    const useShards = (...ranges: object[]) =>
+      void (shards.map = () => ({ ...before, epoch: -ranges.length, shards: ranges }) as ClusterMap);
+    useShards({ id: 1, start: utf8('') }, { id: 2, start: utf8('b') });
+    for (const name of ['a', 'c']) await add(name);
     await time.pass(2000);
-    await add('a');
-    map = split;
+    useShards({ id: 3, start: utf8('') });
     await time.pass(2000);
-    expect(sent.toSorted()).toEqual(['1 #1 a', '1 #2 a', '2 #1 z', '9 #1 a,z']);
-    expect([await stored('a'), await stored('z')]).toEqual([2, 1]);
+    shards.map = () => before;
+    expect([await stored('a'), await stored('c')]).toEqual([1, 1]);
   });
 });
 

@@ -1,20 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
-// Holds the uncommitted additions for one shard: a queue, and at most one batch whose outcome is not known yet.
+// Holds the uncommitted additions for one shard: those that wait for a flush, and batches that are not confirmed yet.
+import type { BatchId } from '../../core/statemachine/commands/series/add-counts.ts';
 import { commandMaxRows } from '../../core/statemachine/commands/series/series-rows.ts';
 import type { PendingSeries } from './pending-series.ts';
 
 export interface Batch {
-  readonly sequence: number;
+  /** Assigned when it is first sent to this shard. */
+  sequence?: number;
+  /** See `AddCounts.earlier`. */
+  readonly earlier: readonly BatchId[];
   /** On the monotonic clock. */
   readonly createdMs: number;
-  readonly items: PendingSeries[];
+  readonly items: readonly PendingSeries[];
 }
 
 const batchMaxBytes = 1024 * 1024;
 
 export class ShardQueue {
-  /** Never changed once it has been sent. */
-  batch: Batch | undefined;
+  /** Only the first one is in flight. There are several only if they were inherited from other shards. */
+  readonly batches: Batch[] = [];
   isSending = false;
   readonly waiting: PendingSeries[] = [];
   /** The newest waiting item of each series. */
@@ -23,7 +27,7 @@ export class ShardQueue {
   #due = 0;
 
   get items(): readonly PendingSeries[] {
-    return [...(this.batch?.items ?? []), ...this.waiting];
+    return [...this.batches.flatMap(({ items }) => items), ...this.waiting];
   }
 
   /** Returns the item that accepts further additions to a series. */

@@ -27,24 +27,24 @@ export interface StoredPage {
   readonly buckets: readonly (RecordEntry & { readonly startMs: number })[];
   /** Where the next page starts; undefined on the last page. */
   readonly nextMs: number | undefined;
-  /** The page includes the writer's batches up to the first number, and none after the second. */
-  readonly lastBatch: readonly [before: number, after: number];
+  /** By writer: the page includes its batches up to `before`, and none beyond `after`. */
+  readonly lastBatches: ReadonlyMap<string, { readonly before: number; readonly after: number }>;
 }
 
 interface PageQuery {
   readonly series: string;
   readonly range: BucketRange | undefined;
-  /** The writer whose last batch is reported. */
-  readonly writer?: string | undefined;
+  /** The writers whose last batches are reported. */
+  readonly writers?: readonly string[];
 }
 
 export async function readStoredPage(
   shards: Shards,
-  { series, range, writer }: PageQuery,
+  { series, range, writers = [] }: PageQuery,
   options: ReadOptions,
 ): Promise<StoredPage> {
-  // The operations run in order while entries are applied, so the writer's record is read on both sides.
-  const lastBatch: ReadOp[] = writer === undefined ? [] : [{ type: 'record', key: countWriterKey(writer) }];
+  // The operations run in order while entries are applied, so the writers' records are read on both sides.
+  const lastBatch = writers.map((writer): ReadOp => ({ type: 'record', key: countWriterKey(writer) }));
   const operations: ReadOp[] = [{ type: 'record', key: seriesHeadKey(series) }];
   if (range !== undefined) {
     const keyAt = (startMs: number): Uint8Array => bucketKey(series, { resolution: range.resolution, startMs });
@@ -53,8 +53,11 @@ export async function readStoredPage(
   const shard = shardOfKey(currentMap(shards), seriesRoutingKey(series));
   const results = (await shards.read(shard, [...lastBatch, ...operations, ...lastBatch], options)).map(recordsOf);
   const [head, page] = results.slice(lastBatch.length);
-  const batchAt = (i: number): number => (writer === undefined ? 0 : decodeLastBatch(results.at(i)?.records[0]?.value));
-  const common = { head: head?.records[0]?.value, lastBatch: [batchAt(0), batchAt(-1)] } as const;
+  const batchAt = (i: number): number => decodeLastBatch(results.at(i)?.records[0]?.value);
+  const lastBatches = new Map(
+    writers.map((writer, i) => [writer, { before: batchAt(i), after: batchAt(i - writers.length) }]),
+  );
+  const common = { head: head?.records[0]?.value, lastBatches };
   if (range === undefined || page === undefined) return { ...common, buckets: [], nextMs: undefined };
   const { resolution } = range;
   return {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Encodes the records of series (docs/spec/series.md): a head with all-time totals and the retention, one record for
-// each time bucket, and one record for each writing process, which holds the number of its last batch.
+// each time bucket, and one record for each writer, which holds the number of its last batch.
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { fitsUtf8, utf8 } from '@shortlink/common/bytes.ts';

@@ -32,6 +32,7 @@ export const seriesCommand: fc.Arbitrary<Command> = fc.oneof(
     type: fc.constant('addCounts'),
     writer: name,
     sequence: fc.integer({ min: 1 }),
+    earlier: few(fc.record({ writer: name, sequence: fc.integer({ min: 1 }) })),
     deltas: fc.array(delta, { minLength: 1, maxLength: 2 }),
     coldLookups,
   }),

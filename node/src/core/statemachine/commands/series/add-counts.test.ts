@@ -22,7 +22,7 @@ const minute = { resolution: 'minute', startMs: 0 } as const;
 function batch(sequence: number, amounts: Record<string, number>, more: Partial<SeriesDelta> = {}): AddCounts {
   const sums = new Map(Object.entries(amounts));
   const delta = { series: 's', caps: [], defaultRetentionMs: undefined, totals: sums, buckets: [{ ...minute, sums }] };
-  return { type: 'addCounts', writer: 'w', sequence, deltas: [{ ...delta, ...more }], coldLookups: [] };
+  return { type: 'addCounts', writer: 'w', sequence, earlier: [], deltas: [{ ...delta, ...more }], coldLookups: [] };
 }
 
 const apply = (command: AddCounts) => shard.apply(shard.coldChecked(command));
@@ -46,6 +46,14 @@ it('ignores repeated and delayed batches of a writer, also when its record is in
   apply(batch(3, { n: 3 }));
   apply({ ...batch(1, { n: -10 }), writer: 'other' });
   expect([totals(), bucket()]).toEqual([{ n: -6 }, { n: -6 }]);
+});
+
+it('ignores a batch that a predecessor of the shard applied under an earlier ID', () => {
+  apply(batch(5, { n: 1 }));
+  moveToChunk();
+  for (const sequence of [5, 6, 6])
+    apply({ ...batch(sequence + 10, { n: 10 }), writer: 'successor', earlier: [{ writer: 'w', sequence }] });
+  expect(totals()).toEqual({ n: 11 });
 });
 
 it('changes nothing if rows moved to a chunk after the cold check', () => {

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Adds to series exactly once. `addCounts` carries a numbered batch of one process, and the shard ignores numbers that
 // it has already applied. `addCountsOnce` carries one client request with an idempotency key.
+import { defined } from '@shortlink/common/assert.ts';
+import type { ByteReader } from '@shortlink/common/byte-reader.ts';
+import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import { countWriterKey, decodeLastBatch, encodeLastBatch, seriesRoutingKey } from '../../rows/series-row.ts';
 import { readList, writeList } from '../../rows/wire-fields.ts';
@@ -16,12 +19,17 @@ import type { SeriesDelta } from './series-delta.ts';
 import { coldCheckOfRecords, openRecords, recordRows } from './series-rows.ts';
 import type { ColdLookups } from './series-rows.ts';
 
-export interface AddCounts {
-  readonly type: 'addCounts';
-  /** Random, and new after every restart. */
+export interface BatchId {
+  /** Identifies one buffer and one shard, so only that shard ever updates the writer's record. */
   readonly writer: string;
   /** Increases from batch to batch, possibly with gaps. */
   readonly sequence: number;
+}
+
+export interface AddCounts extends BatchId {
+  readonly type: 'addCounts';
+  /** The IDs under which the deltas were sent to predecessors of this shard, before a split or merge. */
+  readonly earlier: readonly BatchId[];
   readonly deltas: readonly SeriesDelta[];
   readonly coldLookups: ColdLookups;
 }
@@ -41,18 +49,21 @@ export const addCounts: CommandSpec<AddCounts> = {
   number: 34,
   isLowPriority: true,
   write(writer, command) {
-    writeList(writer.text(command.writer).varint(command.sequence), command.deltas, writeDelta);
+    writeBatchId(writer, command);
+    writeList(writer, command.earlier, writeBatchId);
+    writeList(writer, command.deltas, writeDelta);
     writeList(writer, command.coldLookups, writeColdLookup);
   },
   read: (reader) => ({
     type: 'addCounts',
-    writer: reader.text(),
-    sequence: reader.varint(),
+    ...readBatchId(reader),
+    earlier: readList(reader, readBatchId),
     deltas: readList(reader, readDelta),
     coldLookups: readList(reader, readColdLookup),
   }),
-  problem: ({ writer, sequence, deltas }) =>
-    textProblem('writer', writer, writerMaxBytes) ?? numberProblem('sequence', sequence, 1) ?? deltasProblem(deltas),
+  problem: (command) =>
+    [command, ...command.earlier].map(batchIdProblem).find((problem) => problem !== undefined) ??
+    deltasProblem(command.deltas),
   rows: (command) => recordRows(keysOfBatch(command)),
   routingKeys: ({ deltas }) => deltas.map(({ series }) => seriesRoutingKey(series)),
   coldCheck: coldCheckOfRecords,
@@ -86,17 +97,33 @@ export const addCountsOnce: CommandSpec<AddCountsOnce> = {
   },
 };
 
-function keysOfBatch({ writer, deltas }: AddCounts): Uint8Array[] {
-  return [countWriterKey(writer), ...keysOfDeltas(deltas)];
+function writeBatchId(writer: ByteWriter, id: BatchId): void {
+  writer.text(id.writer).varint(id.sequence);
+}
+
+function readBatchId(reader: ByteReader): BatchId {
+  return { writer: reader.text(), sequence: reader.varint() };
+}
+
+function batchIdProblem({ writer, sequence }: BatchId): string | undefined {
+  return textProblem('writer', writer, writerMaxBytes) ?? numberProblem('sequence', sequence, 1);
+}
+
+function keysOfBatch(command: AddCounts): Uint8Array[] {
+  return [
+    ...[command, ...command.earlier].map(({ writer }) => countWriterKey(writer)),
+    ...keysOfDeltas(command.deltas),
+  ];
 }
 
 function applyBatch(context: ApplyContext, command: AddCounts): CommandResult {
-  const [lastBatch, ...records] = openRecords(context, keysOfBatch(command), command.coldLookups) ?? [];
-  if (lastBatch === undefined) return { kind: 'lookAgain' };
-  if (command.sequence <= decodeLastBatch(lastBatch.get())) return { kind: 'nothing' };
+  const records = openRecords(context, keysOfBatch(command), command.coldLookups);
+  if (records === undefined) return { kind: 'lookAgain' };
+  const ids = [command, ...command.earlier];
+  if (ids.some(({ sequence }, i) => sequence <= decodeLastBatch(records[i]?.get()))) return { kind: 'nothing' };
   const { timeMs } = context.state;
   nextRevision(context);
-  applyDeltas(command.deltas, records, timeMs);
-  lastBatch.put(encodeLastBatch(command.sequence), timeMs + writerTtlMs);
+  applyDeltas(command.deltas, records.slice(ids.length), timeMs);
+  defined(records[0], 'record of the writer').put(encodeLastBatch(command.sequence), timeMs + writerTtlMs);
   return { kind: 'nothing' };
 }
