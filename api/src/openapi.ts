@@ -77,7 +77,14 @@ function operationObject(operationId: string, operation: Operation, components: 
       [response.status]: {
         description: response.description,
         ...(response.headers && { headers: Object.fromEntries(responseHeaders) }),
-        ...(response.schema && { content: content('application/json', response.schema) }),
+        ...(response.schema && {
+          content: {
+            ...content('application/json', response.schema),
+            ...(response.csv !== undefined && {
+              'text/csv': { schema: { type: 'string', description: response.csv } },
+            }),
+          },
+        }),
       },
       ...Object.fromEntries(errors),
     },

@@ -49,6 +49,8 @@ export interface Operation<
     readonly status: number;
     readonly description: string;
     readonly schema?: Output;
+    /** Describes the CSV form of the response, if it has one. */
+    readonly csv?: string;
     /** Descriptions by header name. The server derives `ETag` from the `revision` of the response. */
     readonly headers?: Readonly<Record<string, string>>;
   };

@@ -9,6 +9,7 @@ import { ratioOf, typicalRound } from './report/comparison.ts';
 import type { Comparison } from './report/comparison.ts';
 import { renderComparisons } from './report/text.ts';
 import { benchChunk } from './workloads/chunk.ts';
+import { benchClicks } from './workloads/clicks.ts';
 import { benchCold } from './workloads/cold.ts';
 import { benchFailover } from './workloads/failover.ts';
 import { benchIdleStreams } from './workloads/idle-streams.ts';
@@ -104,6 +105,8 @@ async function reportOf(
       return benchTiers(plan, processes);
     case 'zipf':
       return benchZipf(plan, processes);
+    case 'clicks':
+      return benchClicks({ ...plan, links: flags.links }, processes);
     case 'idle':
       return benchIdle(plan, processes);
     case 'messages':

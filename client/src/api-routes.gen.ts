@@ -12,6 +12,8 @@ export const routes = {
   listTrash: { method: 'GET', path: '/api/v1/links:trash', hasIdempotencyKey: false },
   searchLinks: { method: 'GET', path: '/api/v1/links:search', hasIdempotencyKey: false },
   listTags: { method: 'GET', path: '/api/v1/tags', hasIdempotencyKey: false },
+  getClicks: { method: 'GET', path: '/api/v1/clicks', hasIdempotencyKey: false },
+  importClicks: { method: 'POST', path: '/api/v1/clicks:import', hasIdempotencyKey: false },
   listKeys: { method: 'GET', path: '/api/v1/keys', hasIdempotencyKey: false },
   getKey: { method: 'GET', path: '/api/v1/keys/{key}', hasIdempotencyKey: false },
   putKey: { method: 'PUT', path: '/api/v1/keys/{key}', hasIdempotencyKey: true },

@@ -83,6 +83,10 @@ export interface Methods {
     readonly url?: string | undefined;
     /** Only disabled links, or only enabled ones. */
     readonly disabled?: boolean | undefined;
+    /** clicks lists the most clicked links first. */
+    readonly sort?: "newest" | "clicks" | undefined;
+    /** Return the clicks of each link. Implied by sort=clicks. */
+    readonly includeClicks?: boolean | undefined;
     /** Maximum page size. Any page may be shorter. */
     readonly limit?: number | undefined;
     /** The cursor returned with the previous page. */
@@ -92,9 +96,30 @@ export interface Methods {
   readonly listTags: (input?: {
     /** Only links of this creator. */
     readonly creatorId?: string | undefined;
+    /** Order by the number of links, or by their clicks. */
+    readonly sort?: "links" | "clicks" | undefined;
     /** Maximum number of tags. */
     readonly limit?: number | undefined;
   }, options?: CallOptions) => Promise<TagList>;
+  /** Get click statistics. Returns the statistics of one link, of one creator, or of all links that the caller may read. The period consists of whole UTC days. */
+  readonly getClicks: (input?: {
+    /** The code of a link. */
+    readonly code?: string | undefined;
+    /** The creator, instead of a code. */
+    readonly creatorId?: string | undefined;
+    /** First day, such as 2030-01-31. Defaults to a period of 30 days, or 2 by hour. */
+    readonly from?: string | undefined;
+    /** Last day, inclusive. Defaults to today. */
+    readonly to?: string | undefined;
+    /** The period may have up to 1,100 days, or 92 by hour. */
+    readonly interval?: "hour" | "day" | undefined;
+    /** Defaults to csv if the Accept header starts with text/csv. The typed client supports only json. */
+    readonly format?: "json" | "csv" | undefined;
+  }, options?: CallOptions) => Promise<ClickStats>;
+  /** Add past visits to a link. Visits are classified and buffered like live ones. Repeating a request counts them again. */
+  readonly importClicks: (input: {
+    readonly body: Loose<ClickImport>;
+  }, options?: CallOptions) => Promise<ClickImportResult>;
   /** List keys and their values. */
   readonly listKeys: (input?: {
     /** Returns only keys with this prefix. */
@@ -806,6 +831,60 @@ export interface ChunkPage {
   readonly cursor: string | null;
 }
 
+export interface ClickImport {
+  readonly code: string;
+  readonly visits: ReadonlyArray<ImportedVisits>;
+}
+
+export interface ClickImportResult {
+  /** Number of leading entries that fit in the buffer. Send the rest again. */
+  readonly accepted: number;
+}
+
+export interface ClickPeriod {
+  readonly from: string;
+  /** Exclusive. */
+  readonly to: string;
+  readonly interval: "hour" | "day";
+  readonly clicks: number;
+  readonly bots: number;
+  readonly previews: number;
+}
+
+export interface ClickPoint {
+  readonly start: string;
+  readonly clicks: number;
+}
+
+export interface ClickShare {
+  readonly name: string;
+  readonly clicks: number;
+}
+
+export interface ClickStats {
+  /** All-time clicks, without bots and link previews. */
+  readonly total: number;
+  /** All-time visits by crawlers and monitors, and HEAD requests. */
+  readonly bots: number;
+  /** All-time link previews and browser prefetches. */
+  readonly previews: number;
+  readonly period: ClickPeriod;
+  /** Clicks in each interval of the period. */
+  readonly series: ReadonlyArray<ClickPoint>;
+  /** Clicks in the period by ISO 3166-1 code, or unknown. */
+  readonly countries: ReadonlyArray<ClickShare>;
+  /** Clicks in the period by desktop, mobile, tablet, tv or unknown. */
+  readonly devices: ReadonlyArray<ClickShare>;
+  /** Clicks in the period by browser name, or unknown. */
+  readonly browsers: ReadonlyArray<ClickShare>;
+  /** Clicks in the period by referrer host, direct or other. */
+  readonly referrers: ReadonlyArray<ClickShare>;
+  /** Whether this node counts clicks; see the clicks.enabled option. */
+  readonly counting: boolean;
+  /** True if the shard has no quorum, so that recent clicks may be missing. */
+  readonly partial: boolean;
+}
+
 export interface Cluster {
   /** Null until the cluster has formed. */
   readonly clusterId: string | null;
@@ -895,6 +974,27 @@ export interface Document {
   readonly paths: unknown;
 }
 
+export interface FoundLink {
+  readonly code: string;
+  /** The destination, normalized as browsers do (WHATWG URL). */
+  readonly url: string;
+  readonly creatorId: string;
+  readonly createdAt: string;
+  readonly updatedAt: string;
+  readonly expiresAt: string | null;
+  readonly disabled: boolean;
+  /** Increases with every change. The ETag contains it. */
+  readonly revision: number;
+  /** A display name for the link. */
+  readonly title?: string;
+  /** Labels for filtering, stored in lower case. */
+  readonly tags?: ReadonlyArray<string>;
+  /** Free-form notes. */
+  readonly notes?: string;
+  /** All-time clicks, if requested. */
+  readonly clicks?: number;
+}
+
 export interface Generation {
   readonly id: number;
   readonly state: "active" | "sealed" | "exported" | "placed";
@@ -935,6 +1035,16 @@ export interface Heartbeat {
 export interface HoldOrder {
   readonly operatorEpoch: number;
   readonly durationMs: number;
+}
+
+export interface ImportedVisits {
+  /** A date or an RFC 3339 timestamp. */
+  readonly at: string;
+  readonly count?: number;
+  readonly userAgent?: string;
+  /** The URL of the referring page. */
+  readonly referrer?: string;
+  readonly country?: string;
 }
 
 export interface Kept {
@@ -1310,7 +1420,7 @@ export interface ScrubOrder {
 }
 
 export interface SearchPage {
-  readonly links: ReadonlyArray<Link>;
+  readonly links: ReadonlyArray<FoundLink>;
   /** Cursor for the next page; absent on the last page. */
   readonly nextCursor?: string;
   /** False if the search index is being built, is behind a shard, or has exceeded its size limit. */
@@ -1446,6 +1556,8 @@ export interface StreamTrimmed {
 export interface TagCount {
   readonly tag: string;
   readonly count: number;
+  /** All-time clicks of these links, with sort=clicks. */
+  readonly clicks?: number;
 }
 
 export interface TagList {

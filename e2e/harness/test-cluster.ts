@@ -15,6 +15,8 @@ import { eventually } from './wait.ts';
 export interface ClusterOptions extends Launch {
   readonly nodes: number;
   readonly shards?: number;
+  /** Passes --demo. */
+  readonly demo?: boolean;
   readonly replicas?: number;
   /** Node options, as `option=value`. */
   readonly set?: readonly string[];
@@ -64,6 +66,7 @@ export class TestCluster implements AsyncDisposable {
     const basePort = options.basePort ?? (await freeBasePort(options.nodes + spareNodes));
     const args = ['dev', '--nodes', String(options.nodes), '--data', data, '--base-port', String(basePort)];
     if (options.shards !== undefined) args.push('--shards', String(options.shards));
+    if (options.demo === true) args.push('--demo');
     if (options.replicas !== undefined) args.push('--replicas', String(options.replicas));
     for (const setting of options.set ?? []) args.push('--set', setting);
     const cluster = new TestCluster({ ...options, data, basePort });

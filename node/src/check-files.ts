@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks the certificates and tokens that a configuration names, for `shortlink node --check`.
+// Checks the certificates, tokens and other files that a configuration names, for `shortlink node --check`.
 import { decodeText } from '@shortlink/common/decode-text.ts';
 import { readTogether } from './adapters/system/file-snapshot.ts';
+import { CountryDatabase } from './adapters/visitors/country-database.ts';
 import type { Config } from './config/options.ts';
 import { parseAdminToken, parseTokens } from './servers/auth/tokens-file.ts';
 import { parseTls } from './threads/tls-files.ts';
@@ -14,7 +15,7 @@ export interface FileFindings {
 }
 
 /** Reads the files as a node does at its start, and changes nothing. */
-export function checkFiles({ auth, tls }: Config): FileFindings {
+export function checkFiles({ auth, tls, redirect }: Config): FileFindings {
   const problems: string[] = [];
   const warnings: string[] = [];
   const attempt = <T>(option: string, work: () => T): T | undefined => {
@@ -53,6 +54,8 @@ export function checkFiles({ auth, tls }: Config): FileFindings {
   checkTls('auth.clientCaFile', { ca: auth.clientCaFile }, { mayTrustNobody: true });
   checkTls('tls.peer', { ca: tls.peer.caFile, cert: tls.peer.certFile, key: tls.peer.keyFile });
   checkTls('tls.api', { cert: tls.api.certFile, key: tls.api.keyFile });
+  const countries = read('redirect.countryFile', redirect.countryFile);
+  if (countries !== undefined) attempt('redirect.countryFile', () => new CountryDatabase(countries));
   return { problems, warnings };
 }
 

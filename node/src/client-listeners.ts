@@ -21,6 +21,7 @@ import type { LocalMetrics } from './telemetry/local-metrics.ts';
 import type { MetricsHub } from './telemetry/metrics-hub.ts';
 import { CacheWorker } from './threads/cache-worker.ts';
 import type { ChunkThreads } from './threads/chunk-threads.ts';
+import { ClicksWorker } from './threads/clicks-worker.ts';
 import type { ClientAccess } from './threads/client-access.ts';
 import { newConnectionPool } from './threads/connection-budget.ts';
 import type { ConnectionPool } from './threads/connection-budget.ts';
@@ -56,8 +57,8 @@ interface BackgroundJob {
 
 /** The listeners of clients: the HTTP API and the gRPC API on the main thread, redirects and watches on threads of their own. */
 export class ClientListeners {
-  /** Additions to series that clients have sent. A graceful shutdown flushes them. */
-  readonly counts: CountBuffer;
+  /** Additions to series that clients have sent, and clicks. A graceful shutdown flushes them. */
+  readonly counts: Pick<CountBuffer, 'beginShutdown' | 'close'>;
   readonly #config: Config;
   readonly #apis: readonly ListeningApi[];
   readonly #startWorkers: () => readonly ListenerWorker[];
@@ -83,14 +84,22 @@ export class ClientListeners {
       },
       metrics,
     );
-    this.counts = services.counts;
+    const clicks = prepareClicks(config, dependencies);
+    services.onMap((map) => clicks.onMap(map));
+    this.counts = {
+      beginShutdown: () => {
+        services.counts.beginShutdown();
+        clicks.beginShutdown();
+      },
+      close: async (timeoutMs) => (await Promise.all([services.counts.close(timeoutMs), clicks.stop()]))[0],
+    };
     access.attach(services);
     this.#config = config;
     const sharesConnections = liveAddresses(config).length + respAddresses(config.resp).length > 0;
     const pool = sharesConnections ? newConnectionPool(visitorConnections(dependencies.openFiles)) : undefined;
     this.#caches = prepareCaches(config, dependencies, pool);
     services.onMap(({ caches = [] }) => void (caches.length > 0 && this.#caches.start()));
-    this.#startWorkers = () => startWorkers(config, dependencies, pool);
+    this.#startWorkers = () => startWorkers(config, dependencies, pool, clicks.visits);
     this.#startJobs = () => [
       services.newStreamJanitor(onError),
       services.newLagMonitor({ onGroups: groupMetrics(metrics), onError }),
@@ -189,16 +198,24 @@ function prepareCaches(
   });
 }
 
+function prepareClicks(config: Config, { engine, shares, chunks, hub, onFatal }: ListenerDependencies): ClicksWorker {
+  return new ClicksWorker(config, () => ({ shares, engine: engine.connect(), coldTier: chunks?.connect() }), {
+    onFatal,
+    onMetrics: (snapshot) => hub.update('clicks', snapshot),
+  });
+}
+
 /** Starts the threads for redirects, and one for the listener `live` where it has an address. */
 function startWorkers(
   config: Config,
   { engine, shares, chunks, hub, onFatal }: ListenerDependencies,
   pool: ConnectionPool | undefined,
+  visitQueues: readonly SharedArrayBuffer[],
 ): readonly ListenerWorker[] {
   const common = () => ({ config, shares, engine: engine.connect(), coldTier: chunks?.connect() });
   const eventsOf = (name: string): WorkerEvents => ({ onFatal, onMetrics: (snapshot) => hub.update(name, snapshot) });
-  const redirects = Array.from({ length: config.redirect.threads }, (_, i) =>
-    ListenerWorker.redirect({ ...common(), pool }, eventsOf(`redirect-${i}`)),
+  const redirects = visitQueues.map((visits, i) =>
+    ListenerWorker.redirect({ ...common(), pool, visits }, eventsOf(`redirect-${i}`)),
   );
   if (pool === undefined || liveAddresses(config).length === 0) return redirects;
   return [...redirects, ListenerWorker.live({ ...common(), pool }, eventsOf('live'))];

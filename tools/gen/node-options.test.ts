@@ -22,6 +22,7 @@ const ownOptions = [
   /^tls\./,
   /^auth\./,
   /^objectStore\.credentialsFile$/,
+  /^redirect\.countryFile$/,
   /^raft\.(?:tickMs|electionTicks|heartbeatTicks)$/,
   /^stateHash\./,
   // These matter only with spec.redirect.serveWithoutQuorum, and can be set through the pod template.
@@ -69,7 +70,8 @@ describe('the options of a node', () => {
     expect(fields.size).toBe(mapped.length);
   });
 
-  test.each(mapped.filter(({ name }) => name !== 'objectStore.pathStyle'))('$path is $name', ({ path, name }) => {
+  const withAuto = new Set(['objectStore.pathStyle', 'clicks.enabled']);
+  test.each(mapped.filter(({ name }) => !withAuto.has(name)))('$path is $name', ({ path, name }) => {
     const [schema, spec] = [schemaAt(path), specs[name]];
     if (spec === undefined) throw new Error(`${name} is no option`);
     // A field that is absent by default is an empty text in the option.
@@ -108,6 +110,7 @@ describe('a text that the API server admits', () => {
     'spec.links.publicUrl',
     'spec.links.ownHosts',
     'spec.links.schemes',
+    'spec.redirect.trustedProxies',
   ] as const)('as %s, a node admits', (path) => {
     const schema = schemaAt(path);
     const { pattern = '', maxLength } = schema.items ?? schema;

@@ -5,6 +5,7 @@ import { cacheOperations } from './caches.ts';
 import { changeOperations } from './changes.ts';
 import { chunkJobOperations } from './chunk-jobs.ts';
 import { chunkOperations } from './chunks.ts';
+import { clickOperations } from './clicks.ts';
 import { clusterOperations } from './cluster.ts';
 import { discoveryOperations } from './discovery.ts';
 import { keyOperations } from './keys.ts';
@@ -21,6 +22,7 @@ export const operations = {
   ...linkOperations,
   ...linkHistoryOperations,
   ...searchOperations,
+  ...clickOperations,
   ...keyOperations,
   ...cacheOperations,
   ...changeOperations,

@@ -4,7 +4,7 @@ import { maxLabels } from '@shortlink/common/link-attributes.ts';
 import { z } from 'zod';
 import { operation } from '../operation.ts';
 import { read } from '../permissions.ts';
-import { boundedArray, cursor, positive } from '../schemas.ts';
+import { boundedArray, cursor, natural, positive } from '../schemas.ts';
 import { link } from './links.ts';
 
 const creatorId = z.string().max(limits.creatorIdMaxBytes).optional().describe('Only links of this creator.');
@@ -12,6 +12,8 @@ const limit = positive.max(limits.listMaxLinks);
 const complete = z
   .boolean()
   .describe('False if the search index is being built, is behind a shard, or has exceeded its size limit.');
+
+const clicks = natural.optional();
 
 const fromIndex = {
   method: 'GET',
@@ -39,15 +41,19 @@ export const searchOperations = {
       creatorId,
       url: z.string().max(limits.urlMaxBytes).optional().describe('Only links with exactly this destination.'),
       disabled: z.boolean().optional().describe('Only disabled links, or only enabled ones.'),
+      sort: z.enum(['newest', 'clicks']).default('newest').describe('clicks lists the most clicked links first.'),
+      includeClicks: z.boolean().default(false).describe('Return the clicks of each link. Implied by sort=clicks.'),
       limit: limit.default(50).describe('Maximum page size. Any page may be shorter.'),
       cursor,
     },
     response: {
       status: 200,
-      description: 'A page of links, newest first.',
+      description: 'A page of links.',
       schema: z
         .object({
-          links: z.array(link),
+          links: z.array(
+            link.extend({ clicks: clicks.describe('All-time clicks, if requested.') }).meta({ id: 'FoundLink' }),
+          ),
           nextCursor: z.string().optional().describe('Cursor for the next page; absent on the last page.'),
           complete,
         })
@@ -59,12 +65,27 @@ export const searchOperations = {
     path: '/api/v1/tags',
     summary: 'Count links by tag',
     description: 'For members, only their own links are counted.',
-    parameters: { creatorId, limit: limit.default(100).describe('Maximum number of tags.') },
+    parameters: {
+      creatorId,
+      sort: z.enum(['links', 'clicks']).default('links').describe('Order by the number of links, or by their clicks.'),
+      limit: limit.default(100).describe('Maximum number of tags.'),
+    },
     response: {
       status: 200,
-      description: 'Tags, most used first.',
+      description: 'Tags, in descending order.',
       schema: z
-        .object({ tags: z.array(z.object({ tag: z.string(), count: positive }).meta({ id: 'TagCount' })), complete })
+        .object({
+          tags: z.array(
+            z
+              .object({
+                tag: z.string(),
+                count: positive,
+                clicks: clicks.describe('All-time clicks of these links, with sort=clicks.'),
+              })
+              .meta({ id: 'TagCount' }),
+          ),
+          complete,
+        })
         .meta({ id: 'TagList' }),
     },
   }),

@@ -133,6 +133,18 @@ groups:
           summary: Pod {{ $labels.namespace }}/{{ $labels.pod }} is dropping redirect connections.
           description: '{{ $value | printf "%.1f" }} connections per second are dropped because the connection limit (redirect.maxConnections) has been reached.'
           runbook_url: RUNBOOKS/ShortLinkConnectionsDropped.md
+      - alert: ShortLinkCountsDropped
+        expr: |
+          sum by (namespace, shortlink_cluster, pod) (
+            increase(shortlink_node_visits_dropped_total[15m]) or increase(shortlink_node_counts_dropped_total[15m])
+          ) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: Pod {{ $labels.namespace }}/{{ $labels.pod }} is dropping counts.
+          description: '{{ $value | printf "%.0f" }} clicks or additions to series were dropped in 15 minutes. Redirects are not affected.'
+          runbook_url: RUNBOOKS/ShortLinkCountsDropped.md
 
   - name: shortlink-consensus
     rules:

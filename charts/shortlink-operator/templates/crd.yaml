@@ -625,11 +625,53 @@ spec:
                       default: 2000000
                       minimum: 1
                       maximum: 100000000
+                clicks:
+                  type: object
+                  description: Click analytics. Requires release 0.3 on the nodes.
+                  default: {}
+                  properties:
+                    enabled:
+                      type: boolean
+                      description: Whether nodes count clicks. If unset, counting is on in clusters created by release 0.3 or later, and off in upgraded clusters.
+                    queueSize:
+                      type: string
+                      description: Memory per redirect thread for visits that wait to be counted. Visits that do not fit are redirected but not counted.
+                      default: 8Mi
+                      maxLength: 20
+                      pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$
+                      x-kubernetes-validations:
+                        - rule: quantity(self).compareTo(quantity('64Ki')) >= 0 && quantity(self).compareTo(quantity('1Gi')) <= 0
+                          message: must be between 64Ki and 1Gi
                 redirect:
                   type: object
                   description: Redirect server settings.
                   default: {}
                   properties:
+                    trustedProxies:
+                      type: array
+                      description: Proxies, such as the pods of an ingress controller, whose X-Forwarded-For header identifies the visitor. Requires release 0.3 on the nodes.
+                      default: []
+                      maxItems: 64
+                      x-kubernetes-list-type: set
+                      items:
+                        type: string
+                        description: An IP address or a CIDR range, such as 10.0.0.0/8 or fd00::/8.
+                        maxLength: 43
+                        pattern: ^((25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])(\.(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])){3}(/(3[0-2]|[12]?[0-9]))?|([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){7}|([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){0,2})?::([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){0,3})?|[0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){3,5}::([0-9a-fA-F]{1,4})?)(/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))?)$
+                    countryDatabase:
+                      type: object
+                      description: An MMDB file that maps IP addresses to countries. Nodes reload it when it changes. If unset, countries are unknown. Requires release 0.3 on the nodes.
+                      required: [volume, file]
+                      properties:
+                        volume:
+                          type: object
+                          description: A pod volume source without a name, such as `persistentVolumeClaim` or `image`. The volume is named `countries` and is mounted read-only.
+                          x-kubernetes-preserve-unknown-fields: true
+                        file:
+                          type: string
+                          description: Path of the file in the volume, such as `GeoLite2-Country.mmdb`.
+                          maxLength: 253
+                          pattern: ^[A-Za-z0-9_][A-Za-z0-9._-]*(/[A-Za-z0-9_][A-Za-z0-9._-]*)*$
                     status:
                       type: integer
                       format: int32

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
+import { sampleTag, Statistics } from '../clicks/statistics.tsx';
 import { api, hasStatus } from '../state/api.ts';
 import { canEdit } from '../state/session.ts';
 import { useQuery } from '../state/use-query.ts';
@@ -37,7 +38,7 @@ async function loadLink(code: string, options: { signal: AbortSignal }): Promise
   }
 }
 
-/** The screen of one link: its form, QR code and history. */
+/** The screen of one link: its statistics, form, QR code and history. */
 export function LinkPage({ code }: { readonly code: string }): VNode {
   const query = useQuery(code, async (options) => loadLink(code, options));
   const { link, isLive = false } = query.data ?? {};
@@ -106,6 +107,10 @@ function Details({ link, isLive }: { readonly link: Api.Link; readonly isLive: b
         </Notice>
       )}
       {isLive && link.disabled && <Notice tone="warn">This link is disabled and does not redirect.</Notice>}
+      {link.tags?.includes(sampleTag) && (
+        <Notice tone="warn">This is a sample link. Its past clicks are invented.</Notice>
+      )}
+      {isLive && <Statistics code={link.code} />}
       <div class="link-columns">
         <Card title="Details">
           <LinkForm link={link} isEditable={isEditable} />

@@ -42,6 +42,17 @@ export function Filters({ user }: { readonly user: Api.Session }): VNode {
         </select>
         <Icon name="down" />
       </div>
+      <div class="select">
+        <select
+          aria-label="Sort"
+          value={params.get('sort') ?? ''}
+          onChange={(event) => setParam('sort', event.currentTarget.value)}
+        >
+          <option value="">Newest</option>
+          <option value="clicks">Most clicked</option>
+        </select>
+        <Icon name="down" />
+      </div>
       <div class="chips">
         {creator && (
           <button

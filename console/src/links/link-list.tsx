@@ -22,7 +22,7 @@ interface LinksProps {
 
 const shownTags = 3;
 
-export function LinkList({ links }: LinksProps): VNode {
+export function LinkList({ links }: { readonly links: readonly Api.FoundLink[] }): VNode {
   const [codes, setCodes] = useState<readonly string[]>([]);
   // Bulk actions never affect a link that is not in the list.
   const selected = links.filter(({ code }) => codes.includes(code));
@@ -61,6 +61,7 @@ export function LinkList({ links }: LinksProps): VNode {
               <CopyButton text={shortUrl(link.code)} isCompact />
             </LinkSummary>
             <Badges link={link} />
+            <small class="link-clicks">{plural(link.clicks ?? 0, 'click')}</small>
             <small class="age wide-only">
               <Time value={link.createdAt} />
             </small>

@@ -20,6 +20,8 @@ function searchOf(params: URLSearchParams): Parameters<typeof api.searchLinks>[0
   const status = params.get('status');
   return {
     tag: params.getAll('tag'),
+    sort: params.get('sort') === 'clicks' ? 'clicks' : 'newest',
+    includeClicks: true,
     ...(q && { q }),
     ...(creatorId && { creatorId }),
     ...(status && { disabled: status === 'disabled' }),
@@ -31,7 +33,7 @@ export function LinksPage({ user }: { readonly user: Api.Session }): VNode {
   const { params } = useStore(route);
   const query = usePagedQuery(String(params), async (page, options) => ({
     ...(await api.searchLinks({ ...searchOf(params), ...page }, options)),
-    isFiltered: params.size > 0,
+    isFiltered: [...params.keys()].some((name) => name !== 'sort'),
   }));
   return (
     <>

@@ -4,6 +4,7 @@ import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { ApiKeysPage } from '../api-keys/api-keys-page.tsx';
+import { OverviewPage } from '../clicks/overview-page.tsx';
 import { ClusterPage } from '../cluster/cluster-page.tsx';
 import { LinkPage } from '../link/link-page.tsx';
 import { LinksPage } from '../links/links-page.tsx';
@@ -29,6 +30,7 @@ interface Screen {
 
 const screens: readonly Screen[] = [
   { path: '/', label: 'Links', icon: 'link', Page: LinksPage },
+  { path: '/overview', label: 'Overview', icon: 'chart', Page: OverviewPage },
   { path: '/trash', label: 'Trash', icon: 'trash', Page: TrashPage },
   { path: '/api-keys', label: 'API keys', icon: 'key', Page: ApiKeysPage, isAllowed: (user) => user.role === 'admin' },
   {

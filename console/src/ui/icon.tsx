@@ -4,6 +4,7 @@ import type { VNode } from 'preact';
 const paths = {
   alert: 'M12 4 3 20h18zM12 10v4m0 3v.01',
   back: 'm14 6-6 6 6 6',
+  chart: 'M6 20v-8m6 8V4m6 16V9',
   check: 'm5 12.5 4.5 4.5L19 7',
   close: 'm6 6 12 12M18 6 6 18',
   cluster: 'M5 4h14l1 1v4l-1 1H5L4 9V5zm0 10h14l1 1v4l-1 1H5l-1-1v-4zm3-7h.01M8 17h.01',

@@ -258,6 +258,57 @@ tests:
       - eval_time: 20m
         alertname: ShortLinkWritesRefused
         exp_alerts: []
+  - name: 'ShortLinkCountsDropped fires: the visit queue is full'
+    interval: 1m
+    input_series:
+      - series: 'shortlink_node_visits_dropped_total{namespace="web", shortlink_cluster="links", pod="links-0"}'
+        values: '0+10x30'
+      - series: 'shortlink_node_counts_dropped_total{namespace="web", shortlink_cluster="links", pod="links-0", reason="bufferFull"}'
+        values: '0+0x30'
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: ShortLinkCountsDropped
+        exp_alerts:
+          - exp_labels:
+              namespace: web
+              pod: links-0
+              severity: warning
+              shortlink_cluster: links
+            exp_annotations:
+              summary: 'Pod web/links-0 is dropping counts.'
+              description: '150 clicks or additions to series were dropped in 15 minutes. Redirects are not affected.'
+              runbook_url: 'RUNBOOKS/ShortLinkCountsDropped.md'
+  - name: 'ShortLinkCountsDropped fires: the count buffer is full'
+    interval: 1m
+    input_series:
+      - series: 'shortlink_node_visits_dropped_total{namespace="web", shortlink_cluster="links", pod="links-0"}'
+        values: '0+0x30'
+      - series: 'shortlink_node_counts_dropped_total{namespace="web", shortlink_cluster="links", pod="links-0", reason="bufferFull"}'
+        values: '0+2x30'
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: ShortLinkCountsDropped
+        exp_alerts:
+          - exp_labels:
+              namespace: web
+              pod: links-0
+              severity: warning
+              shortlink_cluster: links
+            exp_annotations:
+              summary: 'Pod web/links-0 is dropping counts.'
+              description: '30 clicks or additions to series were dropped in 15 minutes. Redirects are not affected.'
+              runbook_url: 'RUNBOOKS/ShortLinkCountsDropped.md'
+  - name: 'ShortLinkCountsDropped is quiet: the last drop was long ago'
+    interval: 1m
+    input_series:
+      - series: 'shortlink_node_visits_dropped_total{namespace="web", shortlink_cluster="links", pod="links-0"}'
+        values: '7+0x30'
+      - series: 'shortlink_node_counts_dropped_total{namespace="web", shortlink_cluster="links", pod="links-0", reason="bufferFull"}'
+        values: '3+0x30'
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: ShortLinkCountsDropped
+        exp_alerts: []
   - name: 'ShortLinkConnectionsDropped fires: connections are dropped all the time'
     interval: 1m
     input_series:

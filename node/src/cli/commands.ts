@@ -22,6 +22,7 @@ import { deleteCommand, getCommand, scanCommand, setCommand } from './commands/k
 import { levelCommand } from './commands/level.ts';
 import { linkHistory, linkRestore, linkTrash } from './commands/link-history.ts';
 import { linkSearch, linkTags } from './commands/link-search.ts';
+import { linkStats } from './commands/link-stats.ts';
 import { linkCreate, linkDelete, linkGet, linkList, linkUpdate } from './commands/link.ts';
 import { nodeCommand } from './commands/node.ts';
 import { objectStoreCheckCommand } from './commands/object-store.ts';
@@ -53,6 +54,7 @@ export const shortlink: Program = {
     linkTrash,
     linkList,
     linkSearch,
+    linkStats,
     linkTags,
     setCommand,
     getCommand,

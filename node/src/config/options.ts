@@ -6,6 +6,7 @@ import { authOptions } from './auth-options.ts';
 import { backupOptions } from './backup-options.ts';
 import { balancingOptions } from './balancing-options.ts';
 import { chunkOptions } from './chunk-options.ts';
+import { clickOptions } from './click-options.ts';
 import { counterOptions } from './counter-options.ts';
 import { linkOptions } from './link-options.ts';
 import { liveOptions } from './live-options.ts';
@@ -299,6 +300,7 @@ export const options = {
   ...streamOptions,
   ...searchOptions,
   ...counterOptions,
+  ...clickOptions,
 
   ...linkOptions,
   'idempotency.windowMs': {

@@ -62,7 +62,13 @@ function servingThread(cluster: TestCluster, engine: Engine) {
 }
 
 function found(url: string): LinkResolution {
-  return { kind: 'found', url, expiresAtMs: undefined };
+  return {
+    kind: 'found',
+    url,
+    expiresAtMs: undefined,
+    createRevision: expect.any(Number),
+    creatorId: expect.any(String),
+  };
 }
 
 function viewOf(engine: Engine): ReadView {

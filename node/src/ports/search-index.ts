@@ -14,11 +14,20 @@ export interface LinkFilter {
 }
 
 /** Identifies a link and its position in search results, which is the same on every node. */
-export type SearchHit = Pick<Link, 'createdAtMs' | 'createRevision' | 'code'>;
+export interface SearchHit extends Pick<Link, 'createdAtMs' | 'createRevision' | 'code'> {
+  /** Set if the results are sorted by clicks. */
+  readonly clicks?: number | undefined;
+}
+
+export interface LinkClicks extends Pick<Link, 'createRevision' | 'code'> {
+  readonly clicks: number;
+}
 
 export interface TagCount {
   readonly tag: string;
   readonly count: number;
+  /** Set if the tags are sorted by clicks. */
+  readonly clicks?: number | undefined;
 }
 
 export interface ShardProgress {
@@ -58,6 +67,14 @@ export interface SearchIndex {
   find(filter: LinkFilter, limit: number, after?: SearchHit): readonly SearchHit[];
   /** Returns the most used tags of one creator, or of all. */
   countTags(creatorId: string | undefined, limit: number): readonly TagCount[];
+  /** Stores click totals, ignoring links that are not in the index. */
+  setClicks(totals: readonly LinkClicks[]): void;
+  /** Recomputes the clicks of each tag from the stored totals. */
+  sumTagClicks(): void;
+  /** Like `find`, but with the most clicked links first. */
+  findByClicks(filter: LinkFilter, limit: number, after?: SearchHit): readonly SearchHit[];
+  /** Like `countTags`, but with the most clicked tags first. */
+  rankTags(creatorId: string | undefined, limit: number): readonly TagCount[];
   /** Drops updates that were not committed. */
   close(): void;
 }

@@ -3,12 +3,13 @@ import type { MetricTable } from '@shortlink/common/metric-table.ts';
 import { backupMetrics } from './backup-metrics.ts';
 import { byteSizes, counts, secondsFine } from './buckets.ts';
 import { cacheMetrics } from './cache-metrics.ts';
+import { clickMetrics } from './click-metrics.ts';
 import { countMetrics } from './count-metrics.ts';
 import { requestMetrics } from './request-metrics.ts';
 import { ringMetrics } from './ring-metrics.ts';
 import { searchMetrics } from './search-metrics.ts';
 
-const threads = ['main', 'engine', 'redirect', 'live', 'cache', 'chunk', 'cold', 'search'] as const;
+const threads = ['main', 'engine', 'redirect', 'live', 'cache', 'chunk', 'cold', 'search', 'clicks'] as const;
 const tiers = ['local', 'cache', 'holder', 'store'] as const;
 const chunkEvents = [
   'digested',
@@ -349,6 +350,7 @@ export const nodeMetrics = {
   ...searchMetrics,
   ...countMetrics,
   ...cacheMetrics,
+  ...clickMetrics,
 
   shortlink_node_event_loop_delay_seconds: {
     type: 'gauge',

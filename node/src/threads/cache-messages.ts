@@ -5,7 +5,7 @@ import type { ErrorKind } from '@shortlink/common/errors.ts';
 import type { CacheBatch, CacheReply } from '../ports/cache-peers.ts';
 import type { DrainOrder, DrainReport, RedirectThreadData } from './messages.ts';
 
-export interface CacheThreadData extends RedirectThreadData {
+export interface CacheThreadData extends Omit<RedirectThreadData, 'visits'> {
   readonly nodeId: string;
   /** The node channel to the cache threads of other nodes. */
   readonly channel: MessagePort;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Starts, drains and stops a thread that serves clients.
-import type { DrainOrder, DrainReport, LiveThreadData, RedirectThreadData } from './messages.ts';
+import type { DrainOrder, DrainReport, LiveThreadData, RedirectThreadData, ShardThreadData } from './messages.ts';
 import { WorkerThread } from './worker-thread.ts';
 import type { WorkerEvents, WorkerPlan } from './worker-thread.ts';
 
@@ -14,7 +14,7 @@ export class ListenerWorker {
 
   private constructor(
     plan: Pick<WorkerPlan<DrainReport>, 'url' | 'name' | 'heapHeadroomMib'>,
-    data: RedirectThreadData,
+    data: ShardThreadData,
     events: WorkerEvents,
   ) {
     const transfer = data.coldTier === undefined ? [data.engine] : [data.engine, data.coldTier];

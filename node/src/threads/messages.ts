@@ -64,21 +64,32 @@ export interface EngineThreadData {
   readonly openFiles: number;
 }
 
-export interface RedirectThreadData {
+/** Passed to every thread that reads or writes shards. */
+export interface ShardThreadData {
   readonly config: Config;
   readonly shares: EngineShares;
   readonly engine: MessagePort;
   /** Undefined without an object store. */
   readonly coldTier: MessagePort | undefined;
+}
+
+export interface RedirectThreadData extends ShardThreadData {
+  /** The memory of the thread's VisitQueue. */
+  readonly visits: SharedArrayBuffer;
   /** Connections that redirects share with the listeners `live` and `resp`; undefined without those. */
   readonly pool: ConnectionPool | undefined;
 }
 
-export interface SearchThreadData extends Omit<RedirectThreadData, 'pool'> {
+export interface ClicksThreadData extends ShardThreadData {
+  /** The memory of each redirect thread's VisitQueue. */
+  readonly visits: readonly SharedArrayBuffer[];
+}
+
+export interface SearchThreadData extends ShardThreadData {
   readonly queries: MessagePort;
 }
 
-export interface LiveThreadData extends RedirectThreadData {
+export interface LiveThreadData extends ShardThreadData {
   readonly pool: ConnectionPool;
 }
 
@@ -132,6 +143,11 @@ export interface ChunkReport {
 /** Accept nothing new, and report `drained` when the last connection is closed. */
 export interface DrainOrder {
   readonly type: 'drain';
+}
+
+/** The node is shutting down: commit counts immediately from now on, while its peers may still be running. */
+export interface ClicksOrder {
+  readonly type: 'beginShutdown';
 }
 
 export interface DrainReport {

@@ -258,7 +258,13 @@ const components: Readonly<Record<string, Component>> = {
   'the redirect server': {
     takes: ['redirect.threads', 'redirect.maxConnections', 'redirect.maxAgeSeconds'],
     use: async ({ redirect }) => {
-      const found = { kind: 'found', url: 'https://example.org/', expiresAtMs: undefined } as const;
+      const found = {
+        kind: 'found',
+        url: 'https://example.org/',
+        expiresAtMs: undefined,
+        createRevision: 1,
+        creatorId: 'ann',
+      } as const;
       let port = 0;
       for (let i = 0; i < redirect.threads; i++) {
         const server = new RedirectServer({

@@ -13,7 +13,10 @@ import { ShardsClient } from '../engine/client/shards-client.ts';
 import { LeaseBoard } from '../engine/contract/lease-board.ts';
 import { LinkVersions } from '../engine/contract/link-versions.ts';
 import { noColdTier } from '../ports/cold-tier.ts';
+import type { OnVisit } from '../servers/redirect/connection.ts';
 import { RedirectServer } from '../servers/redirect/redirect-server.ts';
+import { VisitQueue } from '../servers/redirect/visit-queue.ts';
+import { countsClicks } from '../services/clicks/click-policy.ts';
 import { newRedirectService } from '../services/links/redirect.ts';
 import { StaleLinks } from '../services/links/stale-links.ts';
 import type { MetricsSink } from '../telemetry/sink.ts';
@@ -35,6 +38,18 @@ function publishCache(cache: LinkCache, sink: MetricsSink): void {
   sink.set('shortlink_node_link_cache_bytes', bytes);
 }
 
+/** Returns the function that queues a visit for the clicks thread, once the cluster map allows counting. */
+function captureVisits(engine: RemoteEngine): OnVisit {
+  const queue = new VisitQueue(root.data.visits);
+  const needsAddress = config.redirect.countryFile !== '';
+  let isCounting = false;
+  engine.onMap((map) => (isCounting = countsClicks(config.clicks.enabled, map)));
+  return (code, link, socket, head) => {
+    if (isCounting && !queue.add(code, link, needsAddress ? (socket.remoteAddress ?? '') : '', head))
+      metrics.add('shortlink_node_visits_dropped_total', 1);
+  };
+}
+
 root.run(async () => {
   const { cacheBytes } = config.redirect;
   const versions = new LinkVersions(shares.linkVersions);
@@ -43,8 +58,9 @@ root.run(async () => {
   const reader = attachReader(shares.handle);
   const known = cache && new LeasedLinks({ leases, versions, cache, clock: systemClock, reader });
   const maxMs = staleMaxMsOf(config);
+  const engine = new RemoteEngine(portChannel(enginePort), atOnce, systemTimers);
   const shards = new ShardsClient({
-    engine: new RemoteEngine(portChannel(enginePort), atOnce, systemTimers),
+    engine,
     clock: systemClock,
     timers: systemTimers,
     random: new SystemRandom(),
@@ -73,6 +89,7 @@ root.run(async () => {
     maxConnections: config.redirect.maxConnections,
     limits: { idleTimeoutMs: config.connections.idleTimeoutMs },
     sharesAddress: config.redirect.threads > 1,
+    onVisit: captureVisits(engine),
     onError: (error) => root.logger.error({ err: error }, 'failed to resolve a redirect'),
   });
   const onRefused = (): void => metrics.add('shortlink_node_redirect_connections_dropped_total', 1);

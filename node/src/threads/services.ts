@@ -26,6 +26,7 @@ import type { AdminService } from '../services/admin/nodes.ts';
 import { SalvageJobs } from '../services/admin/salvage-jobs.ts';
 import { newChangeService } from '../services/changes/changes.ts';
 import type { ChangeService } from '../services/changes/changes.ts';
+import { ClickService } from '../services/clicks/clicks.ts';
 import { CountBuffer } from '../services/counters/count-buffer.ts';
 import { SeriesReader } from '../services/counters/series-reader.ts';
 import { newSeriesService } from '../services/counters/series.ts';
@@ -62,6 +63,7 @@ export interface Services {
   readonly shards: Shards;
   readonly links: LinksService;
   readonly search: SearchService;
+  readonly clicks: ClickService;
   readonly apiKeys: ApiKeys;
   readonly sessions: Sessions;
   readonly kv: KvService;
@@ -133,9 +135,11 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
   const indexes = { local: ports.search, nodes: config.search.nodes, remote: remoteSearch(engine) };
   const counts = new CountBuffer({ ...followed, ...config.counters, metrics });
   const seriesReader = new SeriesReader(dependencies, counts);
+  const links = newLinksService(dependencies, policy);
   return {
     shards,
-    links: newLinksService(dependencies, policy),
+    links,
+    clicks: new ClickService({ ...dependencies, links, counts, seriesReader }, config.clicks.enabled),
     search: newSearchService(dependencies, config.search.enabled ? newIndexRouter(dependencies, indexes) : undefined),
     apiKeys: new ApiKeys(dependencies),
     sessions: new Sessions(dependencies),

@@ -42,6 +42,9 @@ export const nodeOptions = {
   'spec.search.enabled': 'search.enabled',
   'spec.search.maxLinks': 'search.maxLinks',
   'spec.search.nodes': 'search.nodes',
+  'spec.clicks.enabled': 'clicks.enabled',
+  'spec.clicks.queueSize': 'clicks.queueBytes',
+  'spec.redirect.trustedProxies': 'redirect.trustedProxies',
   'spec.redirect.status': 'redirect.status',
   'spec.redirect.maxAgeSeconds': 'redirect.maxAgeSeconds',
   'spec.redirect.threads': 'redirect.threads',
@@ -73,10 +76,14 @@ export const nodeOptions = {
  * variables, which older releases ignore.
  */
 export const optionReleases: Readonly<Partial<Record<string, string>>> = {
+  'clicks.enabled': '0.3',
+  'clicks.queueBytes': '0.3',
   'connections.idleTimeoutMs': '0.2',
   'links.historyDays': '0.3',
   'links.publicUrl': '0.3',
+  'redirect.countryFile': '0.3',
   'redirect.leases': '0.2',
+  'redirect.trustedProxies': '0.3',
   'search.enabled': '0.3',
   'search.maxLinks': '0.3',
   'search.nodes': '0.3',

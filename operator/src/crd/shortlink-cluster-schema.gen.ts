@@ -448,10 +448,54 @@ export const shortLinkClusterSchema: Schema = {
             }
           }
         },
+        "clicks": {
+          "type": "object",
+          "default": {},
+          "properties": {
+            "enabled": {
+              "type": "boolean"
+            },
+            "queueSize": {
+              "type": "string",
+              "default": "8Mi",
+              "pattern": "^[0-9]+(Ki|Mi|Gi|Ti)?$",
+              "maxLength": 20
+            }
+          }
+        },
         "redirect": {
           "type": "object",
           "default": {},
           "properties": {
+            "trustedProxies": {
+              "type": "array",
+              "default": [],
+              "maxItems": 64,
+              "items": {
+                "type": "string",
+                "pattern": "^((25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])(\\.(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])){3}(/(3[0-2]|[12]?[0-9]))?|([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){7}|([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){0,2})?::([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){0,3})?|[0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){3,5}::([0-9a-fA-F]{1,4})?)(/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))?)$",
+                "maxLength": 43
+              },
+              "x-kubernetes-list-type": "set"
+            },
+            "countryDatabase": {
+              "type": "object",
+              "required": [
+                "volume",
+                "file"
+              ],
+              "properties": {
+                "volume": {
+                  "type": "object",
+                  "x-kubernetes-preserve-unknown-fields": true
+                },
+                "file": {
+                  "type": "string",
+                  "pattern": "^[A-Za-z0-9_][A-Za-z0-9._-]*(/[A-Za-z0-9_][A-Za-z0-9._-]*)*$",
+                  "maxLength": 253
+                }
+              }
+            },
             "status": {
               "type": "integer",
               "format": "int32",

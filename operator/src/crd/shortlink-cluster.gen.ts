@@ -48,6 +48,8 @@ export interface ShortLinkClusterSpec {
   readonly links: LinksSpec;
   /** The index behind link search, tag counts and the link list of the console. Requires release 0.3 on the nodes. */
   readonly search: SearchSpec;
+  /** Click analytics. Requires release 0.3 on the nodes. */
+  readonly clicks: ClicksSpec;
   /** Redirect server settings. */
   readonly redirect: RedirectSpec;
   /** Per-node limits and timeouts. */
@@ -319,8 +321,32 @@ export interface SearchSpec {
   readonly maxLinks: number;
 }
 
+/** Click analytics. Requires release 0.3 on the nodes. */
+export interface ClicksSpec {
+  /**
+   * Whether nodes count clicks. If unset, counting is on in clusters created by release 0.3 or later, and off in
+   * upgraded clusters.
+   */
+  readonly enabled?: boolean;
+  /**
+   * Memory per redirect thread for visits that wait to be counted. Visits that do not fit are redirected but not
+   * counted.
+   */
+  readonly queueSize: string;
+}
+
 /** Redirect server settings. */
 export interface RedirectSpec {
+  /**
+   * Proxies, such as the pods of an ingress controller, whose X-Forwarded-For header identifies the visitor. Requires
+   * release 0.3 on the nodes.
+   */
+  readonly trustedProxies: readonly string[];
+  /**
+   * An MMDB file that maps IP addresses to countries. Nodes reload it when it changes. If unset, countries are unknown.
+   * Requires release 0.3 on the nodes.
+   */
+  readonly countryDatabase?: RedirectCountryDatabaseSpec;
   /** HTTP status of a redirect. Clients may cache 301 and 308 indefinitely, and then miss updates and deletions. */
   readonly status: 301 | 302 | 303 | 307 | 308;
   /**
@@ -345,6 +371,20 @@ export interface RedirectSpec {
   readonly leases: boolean;
   /** Maximum number of open connections per thread. Additional connections are closed immediately. */
   readonly maxConnections: number;
+}
+
+/**
+ * An MMDB file that maps IP addresses to countries. Nodes reload it when it changes. If unset, countries are unknown.
+ * Requires release 0.3 on the nodes.
+ */
+export interface RedirectCountryDatabaseSpec {
+  /**
+   * A pod volume source without a name, such as `persistentVolumeClaim` or `image`. The volume is named `countries` and
+   * is mounted read-only.
+   */
+  readonly volume: Readonly<Record<string, unknown>>;
+  /** Path of the file in the volume, such as `GeoLite2-Country.mmdb`. */
+  readonly file: string;
 }
 
 /** Per-node limits and timeouts. */

@@ -7,6 +7,7 @@ import type { ShortLinkCluster } from '../crd/shortlink-cluster.gen.ts';
 import { hasLivePort, offersApiTls, requiresApiTls } from './api-tls.ts';
 import type { ClusterInput, PodInput, PodOverlay, RebuildInput } from './cluster-input.ts';
 import { objectNames } from './names.ts';
+import { paths } from './pod-volumes.ts';
 import { pullPolicyOf } from './pull-policy.ts';
 
 /**
@@ -35,11 +36,16 @@ export function clusterInputOf(cluster: ShortLinkCluster, image: string): Cluste
 function podInputOf(cluster: ShortLinkCluster, image: string): PodInput {
   const { metadata, spec } = cluster;
   const { scheduling, shutdown, objectStore, apiTokens } = spec;
+  const { countryDatabase } = spec.redirect;
   return {
     image,
     imagePullPolicy: pullPolicyOf(cluster, image),
     imagePullSecrets: (spec.imagePullSecrets ?? []).map(({ name }) => name),
-    options: nodeOptionValues(cluster),
+    options: {
+      ...nodeOptionValues(cluster),
+      ...(countryDatabase && { 'redirect.countryFile': `${paths.countries}/${countryDatabase.file}` }),
+    },
+    countryVolume: countryDatabase?.volume,
     lameDuckMs: readDuration(shutdown.lameDuck),
     stopTimeoutMs: readDuration(shutdown.timeout),
     credentialsSecret: objectStore?.credentialsSecretRef?.name,

@@ -51,6 +51,8 @@ export interface PodInput {
   readonly requiresTls?: true | undefined;
   /** True when pods stay ready while they can only serve stale redirects; otherwise undefined. */
   readonly servesWithoutQuorum?: true | undefined;
+  /** Source of the volume with the MMDB file; undefined without one. */
+  readonly countryVolume?: Fields | undefined;
   /** Secret with the key `token` and, optionally, `tokens`. */
   readonly tokensSecret: string;
   /** `spec.resources`, whose default is in the CRD. */

@@ -14,6 +14,7 @@ export const paths = {
   tokens: `${etcFolder}/tokens`,
   objectStore: `${etcFolder}/object-store`,
   tls: `${etcFolder}/tls`,
+  countries: `${etcFolder}/countries`,
   tmp: '/tmp',
 } as const;
 
@@ -42,6 +43,8 @@ export function mounted({ name, pod }: ClusterInput): Mounted {
   if (pod.credentialsSecret !== undefined)
     files.push({ name: 'object-store', path: paths.objectStore, source: secret(pod.credentialsSecret) });
   if (pod.tlsSecret !== undefined) files.push({ name: 'tls', path: paths.tls, source: secret(pod.tlsSecret) });
+  if (pod.countryVolume !== undefined)
+    files.push({ name: 'countries', path: paths.countries, source: { ...pod.countryVolume, name: 'countries' } });
   return {
     volumes: [
       ...files.map((file) => ({ name: file.name, ...file.source })),

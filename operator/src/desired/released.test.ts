@@ -60,7 +60,7 @@ describe('pods of release 0.1', () => {
   });
 
   it('get options that are newer as environment variables, which it ignores', () => {
-    const newer = Object.values(nodeOptions).filter((option) => !known.has(option));
+    const newer = [...Object.values(nodeOptions), 'redirect.countryFile'].filter((option) => !known.has(option));
     expect(Object.keys(optionReleases).toSorted()).toEqual(newer.toSorted());
     const today = readFixture(root, 'full.yaml');
     expect(optionsOf(today).filter((option) => !known.has(option))).toEqual([]);

@@ -76,6 +76,21 @@ const redirects: Row = {
   ],
 };
 
+const counts: Row = {
+  title: 'Clicks and counters',
+  panels: [
+    lines('Classified visits', 'reqps', [[rate(`shortlink_node_visits_total{${c}}`, 'result'), '{{result}}']]),
+    lines('Dropped counts', 'ops', [
+      [totalRate(`shortlink_node_visits_dropped_total{${c}}`), 'queueFull'],
+      [rate(`shortlink_node_counts_dropped_total{${c}}`, 'reason'), '{{reason}}'],
+    ]),
+    highest('Uncommitted counts', 'bytes', [
+      `sum by (pod) (shortlink_node_counts_buffered_bytes{${c}} or 0 * shortlink_node_info{${c}})`,
+      '{{pod}}',
+    ]),
+  ],
+};
+
 const leases: Row = {
   title: 'Read leases',
   panels: [
@@ -254,5 +269,5 @@ export const clusterDashboard: Dashboard = {
       of: 'shortlink_cluster',
     },
   ],
-  rows: [overview, redirects, leases, writes, streams, watches, consensus, cold, operator],
+  rows: [overview, redirects, counts, leases, writes, streams, watches, consensus, cold, operator],
 };

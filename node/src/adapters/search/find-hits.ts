@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Plans and runs a query against the search index.
-import type { DatabaseSync } from 'node:sqlite';
+import type { DatabaseSync, SQLOutputValue } from 'node:sqlite';
 import type { LinkFilter, SearchHit } from '../../ports/search-index.ts';
 import { sampleStride, sequenceBits } from './schema.ts';
 import { queryTerms } from './terms.ts';
@@ -12,12 +12,41 @@ import type { QueryTerm } from './terms.ts';
  */
 const commonPrefixLinks = 30_000;
 const maxRowId = 2n ** 63n - 1n;
+const hasNoClicks =
+  'NOT EXISTS (SELECT 1 FROM clicks WHERE clicks.code = links.code AND clicks.create_revision = links.create_revision)';
 
 export function findHits(db: DatabaseSync, filter: LinkFilter, limit: number, after?: SearchHit): SearchHit[] {
   const terms = queryTerms(filter);
+  return terms === undefined ? [] : firstHits(matches(db, terms, after?.createdAtMs), limit, after);
+}
+
+/** Returns the matches with clicks, most clicked first, and then the others, newest first. */
+export function findHitsByClicks(db: DatabaseSync, filter: LinkFilter, limit: number, after?: SearchHit): SearchHit[] {
+  const terms = queryTerms(filter);
   if (terms === undefined) return [];
+  const afterUnclicked = after?.clicks === 0 ? after : undefined;
+  const clicked = afterUnclicked === undefined ? clickedHits(db, terms, limit, after) : [];
+  if (clicked.length === limit) return clicked;
+  const unclicked = matches(db, terms, afterUnclicked?.createdAtMs, hasNoClicks);
+  const rest = firstHits(unclicked, limit - clicked.length, afterUnclicked);
+  return [...clicked, ...rest.map((hit) => ({ ...hit, clicks: 0 }))];
+}
+
+function clickedHits(db: DatabaseSync, terms: readonly QueryTerm[], limit: number, after?: SearchHit): SearchHit[] {
+  const statement = db.prepare(`
+    SELECT id >> ${sequenceBits} AS created_ms, create_revision, code, total
+    FROM clicks INDEXED BY ranking CROSS JOIN links USING (code, create_revision)
+    WHERE (total, clicks.code) < (?, ?) ${" AND instr(terms || ' ', ?)".repeat(terms.length)}
+    ORDER BY total DESC, clicks.code DESC LIMIT ?`);
+  const patterns = terms.map(({ term, isPrefix }) => ` ${term}${isPrefix ? '' : ' '}`);
+  return statement
+    .all(after?.clicks ?? maxRowId, after?.code ?? '', ...patterns, limit)
+    .map((row) => ({ ...hitOf(row), clicks: Number(row['total']) }));
+}
+
+function firstHits(candidates: Iterable<SearchHit>, limit: number, after: SearchHit | undefined): SearchHit[] {
   const hits: SearchHit[] = [];
-  for (const hit of matches(db, terms, after?.createdAtMs)) {
+  for (const hit of candidates) {
     // Within a millisecond, row IDs differ between nodes. So the last millisecond is read completely, and sorted.
     if (hits.length >= limit && hit.createdAtMs !== hits.at(-1)?.createdAtMs) break;
     if (after === undefined || newestFirst(after, hit) < 0) hits.push(hit);
@@ -25,7 +54,12 @@ export function findHits(db: DatabaseSync, filter: LinkFilter, limit: number, af
   return hits.sort(newestFirst).slice(0, limit);
 }
 
-function* matches(db: DatabaseSync, terms: readonly QueryTerm[], untilMs: number | undefined): Generator<SearchHit> {
+function* matches(
+  db: DatabaseSync,
+  terms: readonly QueryTerm[],
+  untilMs: number | undefined,
+  condition = 'true',
+): Generator<SearchHit> {
   const common = terms.filter(({ term, isPrefix }) => isPrefix && estimateLinks(db, term) > commonPrefixLinks);
   const match = terms
     .filter((term) => !common.includes(term))
@@ -35,15 +69,17 @@ function* matches(db: DatabaseSync, terms: readonly QueryTerm[], untilMs: number
     match === '' ? ['links', 'id'] : ['postings(?) CROSS JOIN links ON id = postings.rowid', 'postings.rowid'];
   const statement = db.prepare(`
     SELECT id >> ${sequenceBits} AS created_ms, create_revision, code FROM ${source}
-    WHERE ${id} <= ? ${' AND instr(links.terms, ?)'.repeat(common.length)} ORDER BY ${id} DESC`);
+    WHERE ${id} <= ? AND ${condition} ${' AND instr(links.terms, ?)'.repeat(common.length)} ORDER BY ${id} DESC`);
   const values = [...(match === '' ? [] : [match]), lastRowId(untilMs), ...common.map(({ term }) => ` ${term}`)];
-  for (const row of statement.iterate(...values)) {
-    yield {
-      createdAtMs: Number(row['created_ms']),
-      createRevision: Number(row['create_revision']),
-      code: String(row['code']),
-    };
-  }
+  for (const row of statement.iterate(...values)) yield hitOf(row);
+}
+
+function hitOf(row: Record<string, SQLOutputValue>): SearchHit {
+  return {
+    createdAtMs: Number(row['created_ms']),
+    createRevision: Number(row['create_revision']),
+    code: String(row['code']),
+  };
 }
 
 function estimateLinks(db: DatabaseSync, prefix: string): number {

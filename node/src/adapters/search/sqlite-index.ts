@@ -7,13 +7,14 @@ import type { Link } from '../../core/statemachine/rows/link.ts';
 import type {
   CodeRange,
   IndexUpdate,
+  LinkClicks,
   LinkFilter,
   SearchHit,
   SearchIndex,
   ShardProgress,
   TagCount,
 } from '../../ports/search-index.ts';
-import { findHits } from './find-hits.ts';
+import { findHits, findHitsByClicks } from './find-hits.ts';
 import { schema, schemaVersion, sequenceBits, settings } from './schema.ts';
 import { linkTerms } from './terms.ts';
 
@@ -74,6 +75,7 @@ export class SqliteIndex implements SearchIndex {
     // FTS5 starts a new segment whenever a row ID is lower than the previous one.
     for (const row of outdated.sort((a, b) => Number(idOf(a) - idOf(b)))) this.#delete(row);
     for (const entry of added.sort((a, b) => a.link.createdAtMs - b.link.createdAtMs)) this.#insert(entry);
+    for (const code of removedCodes) this.#sql(deleteClicks).run(code);
     this.#evict();
     this.#sql('REPLACE INTO shards VALUES (?, ?, ?)').run(shard, progress.logIndex, progress.scanAfter ?? null);
   }
@@ -102,6 +104,30 @@ export class SqliteIndex implements SearchIndex {
     return this.#sql(`SELECT tag, sum(count) AS n FROM tags ${where} GROUP BY tag ORDER BY n DESC, tag LIMIT ?`)
       .all(...values, limit)
       .map((row) => ({ tag: String(row['tag']), count: Number(row['n']) }));
+  }
+
+  setClicks(totals: readonly LinkClicks[]): void {
+    if (!this.#db.isTransaction) this.#db.exec('BEGIN');
+    for (const { code, createRevision, clicks } of totals) this.#sql(upsertClicks).run(clicks, code, createRevision);
+  }
+
+  sumTagClicks(): void {
+    if (!this.#db.isTransaction) this.#db.exec('BEGIN');
+    this.#db.exec(sumTagClicks);
+  }
+
+  findByClicks(filter: LinkFilter, limit: number, after?: SearchHit): readonly SearchHit[] {
+    return findHitsByClicks(this.#db, filter, limit, after);
+  }
+
+  rankTags(creatorId: string | undefined, limit: number): readonly TagCount[] {
+    const [where, values] = creatorId === undefined ? ['', []] : ['WHERE creator = ?', [creatorId]];
+    const sql = `
+      SELECT tag, sum(count) AS n, total(total) AS clicks FROM tags LEFT JOIN tag_clicks USING (creator, tag) ${where}
+      GROUP BY tag ORDER BY clicks DESC, n DESC, tag LIMIT ?`;
+    return this.#sql(sql)
+      .all(...values, limit)
+      .map((row) => ({ tag: String(row['tag']), count: Number(row['n']), clicks: Number(row['clicks']) }));
   }
 
   close(): void {
@@ -151,6 +177,7 @@ export class SqliteIndex implements SearchIndex {
     if (this.linkCount <= this.#maxLinks) return;
     for (const row of this.#sql('SELECT * FROM links ORDER BY id LIMIT ?').all(this.linkCount - this.#maxLinks)) {
       this.#delete(row);
+      this.#sql(deleteClicks).run(codeOf(row));
       this.#evictedMs = createdMsOf(row);
     }
   }
@@ -172,6 +199,22 @@ const insertLink = `
     (SELECT coalesce(max(id) + 1, :createdAtMs << ${sequenceBits}) FROM links
      WHERE id >= :createdAtMs << ${sequenceBits} AND id < (:createdAtMs + 1) << ${sequenceBits}),
     ?, ?, ?, ?, ?, ?)`;
+
+const deleteClicks = 'DELETE FROM clicks WHERE code = ?';
+
+/** Writes nothing if the total is unchanged, which is the case for most links. */
+const upsertClicks = `
+  INSERT INTO clicks SELECT code, create_revision, ? FROM links WHERE code = ? AND create_revision = ?
+  ON CONFLICT DO UPDATE SET create_revision = excluded.create_revision, total = excluded.total
+  WHERE (create_revision, total) != (excluded.create_revision, excluded.total)`;
+
+/** Tags are joined with commas, which no tag contains, so replacing these in the quoted text yields a JSON array. */
+const sumTagClicks = `
+  DELETE FROM tag_clicks;
+  INSERT INTO tag_clicks
+  SELECT creator, tag.value, sum(total)
+  FROM clicks CROSS JOIN links USING (code, create_revision), json_each('[' || replace(json_quote(tags), ',', '","') || ']') AS tag
+  WHERE tags != '' GROUP BY creator, tag.value`;
 
 function isUnchanged(row: Row, { link, terms }: Entry): boolean {
   return (

@@ -48,6 +48,7 @@ const flags = {
       'credentials in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Defaults to the existing nodes’ object store, or ' +
       'DIR/objects.',
   },
+  demo: { kind: 'bool', default: false, help: 'Add sample links with 90 days of invented clicks.' },
   set: settingsFlag('Set an option on new nodes. Can be repeated.'),
 } as const;
 
@@ -65,7 +66,7 @@ export function devCommand(program: string): Command {
     ],
     args: [],
     flags,
-    run: async ({ flags: values, io }) => runNodes(await nodesToRun(values, io), program, io, values.resp),
+    run: async ({ flags: values, io }) => runNodes(await nodesToRun(values, io), program, io, values),
   });
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Searches links and counts tags (`shortlink link search`, `shortlink link tags`).
-import type { Link } from '@shortlink/client/api.gen.ts';
+import type { FoundLink } from '@shortlink/client/api.gen.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
@@ -18,7 +18,7 @@ const incompleteWarning =
 
 export const linkSearch = command({
   path: ['link', 'search'],
-  summary: 'Search or list all links, newest first',
+  summary: 'Search or list all links',
   args: [
     { name: 'word', repeated: true, help: 'a word or word prefix to find in the code, URL, title, tags or notes' },
   ],
@@ -32,17 +32,18 @@ export const linkSearch = command({
       default: 'any',
       help: 'Only disabled links, or only enabled ones.',
     },
+    sort: { kind: 'enum', values: ['newest', 'clicks'], default: 'newest', help: 'Order of the links.' },
     limit: { ...limitFlag, default: 50, help: 'Maximum number of links.' },
     cursor: { kind: 'string', help: 'Cursor from the previous page.' },
     all: { kind: 'bool', default: false, help: 'Fetch all matches, in pages of --limit.' },
     ...clientFlags,
   },
   run: async ({ flags, args, io }) => {
-    const { tag, url, limit, 'creator-id': creatorId } = flags;
+    const { tag, url, sort, limit, 'creator-id': creatorId } = flags;
     const disabled = flags.disabled === 'any' ? undefined : flags.disabled === 'true';
-    const query = { q: args.word.join(' '), tag, creatorId, url, disabled, limit };
+    const query = { q: args.word.join(' '), tag, creatorId, url, disabled, sort, limit };
     const client = clientOf(apiOf(flags));
-    const links: Link[] = [];
+    const links: FoundLink[] = [];
     let { cursor } = flags;
     let complete = true;
     do {
@@ -53,7 +54,9 @@ export const linkSearch = command({
       if (flags.all) showProgress(io, `${links.length} links`, 0, 0);
     } while (flags.all && cursor !== undefined);
     clearProgress(io);
-    printResult(io, flags.output, { links, nextCursor: cursor, complete }, () => resultText(links, cursor));
+    printResult(io, flags.output, { links, nextCursor: cursor, complete }, () =>
+      resultText(links, cursor, sort === 'clicks'),
+    );
     if (!complete) io.err(incompleteWarning);
   },
 });
@@ -75,10 +78,10 @@ export const linkTags = command({
   },
 });
 
-function resultText(links: readonly Link[], cursor: string | undefined): string {
-  const rows = links.map(({ code, createdAt, title, tags, url }) =>
-    cells(code, createdAt, title, tags?.join(','), url),
+function resultText(links: readonly FoundLink[], cursor: string | undefined, byClicks: boolean): string {
+  const rows = links.map(({ code, createdAt, clicks, title, tags, url }) =>
+    cells(code, byClicks ? clicks : createdAt, title, tags?.join(','), url),
   );
-  const table = renderTable(['code', 'created', 'title', 'tags', 'url'], rows);
+  const table = renderTable(['code', byClicks ? 'clicks' : 'created', 'title', 'tags', 'url'], rows);
   return cursor === undefined ? table : `${table}\nmore: --cursor ${cursor}`;
 }

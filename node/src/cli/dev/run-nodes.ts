@@ -9,6 +9,7 @@ import { renderTable } from '@shortlink/common/cli/table.ts';
 import { endWithLauncher } from '../node-process/end-with-launcher.ts';
 import { logTail, nodeArguments, startChild } from './child.ts';
 import type { Child } from './child.ts';
+import { addDemoData } from './demo.ts';
 import type { DevNode } from './folders.ts';
 import { connectable } from './layout.ts';
 import { withDevLive } from './live-address.ts';
@@ -24,8 +25,16 @@ const probeMs = 2000;
 const keepAliveMs = 60_000;
 const tailLines = 3;
 
+/** What to create in the cluster before `ready` is printed. */
+interface Extras {
+  /** A cache for Redis clients. */
+  readonly resp?: boolean;
+  /** Sample links and clicks. */
+  readonly demo?: boolean;
+}
+
 /** Runs each node as a process of `program` until a signal comes, and then stops them. @throws CliError */
-export async function runNodes(nodes: readonly DevNode[], program: string, io: Io, needsCache = false): Promise<void> {
+export async function runNodes(nodes: readonly DevNode[], program: string, io: Io, extras: Extras = {}): Promise<void> {
   const stop = stopSignal(io);
   endWithLauncher(io);
   const children: Child[] = [];
@@ -44,11 +53,17 @@ export async function runNodes(nodes: readonly DevNode[], program: string, io: I
         if (!stop.signal.aborted) io.err(deathNotice(child, end.reason, children));
       });
     }
-    const wasReady = await untilReady(children, stop.signal, io);
-    if (wasReady && needsCache) await createDevCache(nodes, stop.signal, io);
-    if (wasReady && !stop.signal.aborted) io.out('ready');
-    // The user may kill every node and start them again by hand, so the end of all nodes is no reason to stop.
-    if (wasReady) await stop.requested;
+    const writable = await firstWritable(children, stop.signal, io);
+    if (writable !== undefined) {
+      if (extras.resp === true) await createDevCache(nodes, stop.signal, io);
+      if (extras.demo === true)
+        await addDemoData(writable.config, io, stop.signal).catch((error: unknown) => {
+          if (!stop.signal.aborted) throw error;
+        });
+      if (!stop.signal.aborted) io.out('ready');
+      // The user may kill every node and start them again by hand, so the end of all nodes is no reason to stop.
+      await stop.requested;
+    }
   } finally {
     clearInterval(keepAlive);
     await stopChildren(children, stop.force);
@@ -85,10 +100,10 @@ function deathNotice({ node, logFile }: Child, reason: string, all: readonly Chi
 }
 
 /**
- * Waits until the running nodes accept writes, or one does and the others had time enough.
- * @returns false when a signal came first, or all nodes have ended
+ * Waits until the running nodes accept writes, or until one does and the others had time enough.
+ * @returns a node that does; undefined when a signal came first, or all nodes have ended
  */
-async function untilReady(children: readonly Child[], stop: AbortSignal, io: Io): Promise<boolean> {
+async function firstWritable(children: readonly Child[], stop: AbortSignal, io: Io): Promise<DevNode | undefined> {
   let firstReadyAtMs: number | undefined;
   while (!stop.aborted) {
     const alive = children.filter((child) => child.end() === undefined);
@@ -99,13 +114,13 @@ async function untilReady(children: readonly Child[], stop: AbortSignal, io: Io)
     const waitedEnough = firstReadyAtMs !== undefined && performance.now() - firstReadyAtMs > stragglerMs;
     if (ready > 0 && (ready === alive.length || waitedEnough)) {
       clearProgress(io);
-      return true;
+      return alive[states.indexOf(true)]?.node;
     }
     if (alive.length === 0) break;
     await sleep(pollMs, undefined, { signal: stop }).catch(() => undefined);
   }
   clearProgress(io);
-  return false;
+  return undefined;
 }
 
 /** Returns whether the node accepts writes. It may serve redirects earlier. */

@@ -62,6 +62,8 @@ export interface ClusterPolicy {
    * `initialize` has the same effect there.
    */
   readonly formedForLevel?: number | undefined;
+  /** The default of `clicks.enabled`. Undefined if the cluster was formed by a release that did not count clicks. */
+  readonly countsClicks?: boolean | undefined;
   /** Undefined unless the cluster was rebuilt. Part of the policy for the same reason: release 0.1 keeps it there. */
   readonly rebuilt?: Rebuilt | undefined;
 }

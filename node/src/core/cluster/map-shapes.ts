@@ -49,6 +49,7 @@ const isPolicy = hasFields<ClusterPolicy>({
   shardReplicas: isWithin(1, Number.MAX_SAFE_INTEGER),
   reuseDeadCodes: isFlag,
   formedForLevel: isOptional(isCount),
+  countsClicks: isOptional(isFlag),
   rebuilt: isOptional(hasFields<Rebuilt>({ origin: isText, count: isCount })),
 });
 

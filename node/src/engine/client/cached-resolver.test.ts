@@ -18,7 +18,7 @@ function linkOf(code: string): ReadResult {
 }
 
 function found(code: string): LinkResolution {
-  return { kind: 'found', url: `https://${code}/`, expiresAtMs: undefined };
+  return { kind: 'found', url: `https://${code}/`, expiresAtMs: undefined, createRevision: 1, creatorId: '' };
 }
 
 /** A shard whose reads are answered by `answer`. Each read waits until the test lets it continue. */

@@ -9,7 +9,7 @@ const shard = 1;
 const view = { slot: 3, timeMs: 1000, chunkSetVersion: 5 };
 
 function found(url: string, expiresAtMs?: number): LinkResolution {
-  return { kind: 'found', url, expiresAtMs };
+  return { kind: 'found', url, expiresAtMs, createRevision: 1, creatorId: 'ann' };
 }
 
 function cached(maxBytes = 1_000_000) {

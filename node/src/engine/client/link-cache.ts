@@ -33,7 +33,7 @@ export interface LinkCacheStats {
 }
 
 /** Measured memory of an entry without its characters: objects, string headers and a place in a map. */
-const entryBytes = 200;
+const entryBytes = 230;
 const absentBytes = 150;
 /** Share of the memory for codes that do not exist. Many requests for such codes evict only each other. */
 const absentShare = 1 / 16;
@@ -93,7 +93,8 @@ export class LinkCache {
 
   /** Caches the result of a complete read that began after `stamp` was taken. */
   keep(code: string, stamp: LinkStamp, { slot, resolution }: Pick<Entry, 'slot' | 'resolution'>): void {
-    const characters = code.length + (resolution.kind === 'found' ? resolution.url.length : 0);
+    const characters =
+      code.length + (resolution.kind === 'found' ? resolution.url.length + resolution.creatorId.length : 0);
     // After a spread, V8 would keep the other fields in a second object, and each hit would wait for its memory, too.
     this.#links.set(code, {
       place: stamp.place,

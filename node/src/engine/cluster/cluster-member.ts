@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
-import { firstLevel } from '@shortlink/common/levels.ts';
+import { firstLevel, recordLevel } from '@shortlink/common/levels.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { FormationGuard } from '../../ports/formation-guard.ts';
 import type { Peers } from '../../ports/peers.ts';
@@ -134,7 +134,8 @@ export class ClusterMember {
     if (this.#isInitializing || !isDue) return;
     this.#isInitializing = true;
     const formedForLevel = this.#supportedLevel > firstLevel ? this.#supportedLevel : undefined;
-    const policy = { ...record.policy, formedForLevel };
+    const countsClicks = this.#supportedLevel >= recordLevel ? true : undefined;
+    const policy = { ...record.policy, formedForLevel, countsClicks };
     await this.driver.propose({ type: 'initialize', record: { ...record, policy } });
     this.#isInitializing = false;
   }

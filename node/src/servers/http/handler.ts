@@ -24,7 +24,7 @@ export interface Context {
   readonly setHeader: (name: string, value: string) => void;
 }
 
-/** A response body that is already serialized. */
+/** A response body that is already serialized: JSON, unless the handler sets another content type. */
 export class JsonText {
   readonly text: string;
 

@@ -8,6 +8,7 @@ import type { MaintenanceService } from '../../services/admin/maintenance-servic
 import type { AdminService } from '../../services/admin/nodes.ts';
 import type { CacheService } from '../../services/caches/caches.ts';
 import type { ChangeService } from '../../services/changes/changes.ts';
+import type { ClickService } from '../../services/clicks/clicks.ts';
 import type { SeriesService } from '../../services/counters/series.ts';
 import type { KvService } from '../../services/kv/kv.ts';
 import type { LinksService } from '../../services/links/links.ts';
@@ -28,6 +29,7 @@ import { cacheHandlers } from './cache-handlers.ts';
 import { changeHandlers } from './change-handlers.ts';
 import { chunkHandlers } from './chunk-handlers.ts';
 import { chunkJobHandlers } from './chunk-job-handlers.ts';
+import { clickHandlers } from './click-handlers.ts';
 import { clusterHandlers } from './cluster-handlers.ts';
 import { JsonText } from './handler.ts';
 import type { Handlers } from './handler.ts';
@@ -47,6 +49,7 @@ export interface ApiServices extends StoredCredentials {
   readonly authenticator: Authenticator;
   readonly links: LinksService;
   readonly search: SearchService;
+  readonly clicks: ClickService;
   readonly kv: KvService;
   readonly caches: CacheService;
   readonly changes: ChangeService;
@@ -69,7 +72,8 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
   return {
     ...linkHandlers(services.links),
     ...linkHistoryHandlers(services.links),
-    ...searchHandlers(services.search),
+    ...searchHandlers(services.search, services.clicks),
+    ...clickHandlers(services.clicks),
     ...keyHandlers(services.kv),
     ...cacheHandlers(services.caches),
     ...changeHandlers(services.changes),

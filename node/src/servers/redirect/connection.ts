@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Answers the requests on one connection to the redirect port, and closes it when the client is idle or too slow.
 import type { Socket } from 'node:net';
+import type { LinkIdentity } from '../../core/statemachine/reads/resolution.ts';
 import { pastedCode } from '../../services/links/pasted-code.ts';
 import type { Resolution } from '../../services/links/redirect.ts';
 import { firstRequestGraceMs } from '../shared/late-clients.ts';
 import type { CodeBatcher } from './code-batcher.ts';
 import { RequestReader } from './request-reader.ts';
 import type { PageStatus, Responses } from './responses.ts';
+import type { RequestHead } from './visit-queue.ts';
 
 /** Results of requests, as the metrics name them. */
 export type RedirectResult = 'found' | 'stale' | 'notFound' | 'gone' | 'unavailable' | 'refused';
@@ -20,6 +22,9 @@ export interface ConnectionLimits {
   readonly writeTimeoutMs: number;
 }
 
+/** Called for each redirect that is sent. */
+export type OnVisit = (code: string, link: LinkIdentity, socket: Socket, head: RequestHead) => void;
+
 export interface ConnectionContext {
   readonly batcher: CodeBatcher;
   readonly responses: Responses;
@@ -27,6 +32,7 @@ export interface ConnectionContext {
   readonly monotonicMs: () => number;
   readonly isDraining: () => boolean;
   readonly count: (result: RedirectResult) => void;
+  readonly onVisit?: OnVisit | undefined;
   /** Called when the connection has answers to write at the end of this turn. */
   readonly dirty: (connection: Connection) => void;
 }
@@ -124,6 +130,7 @@ export class Connection {
         this.#pause();
         return;
       }
+      const { bytes, offset: start } = this.#reader;
       const head = this.#reader.next();
       if (head.kind === 'incomplete') break;
       if (head.kind === 'refused') {
@@ -135,23 +142,23 @@ export class Connection {
       const slot: Slot = { isHead: head.isHead, close, response: undefined };
       this.#slots.push(slot);
       if (close) this.#closing = true;
-      this.#lookUp(slot, head.code);
+      this.#lookUp(slot, head.code, { bytes, start, end: head.end });
     }
     if (this.#ended) this.#close();
     // The time limit of a head counts from its first byte: further bytes do not extend it, nor empty lines the idle time.
     if (requests > 0 || (!wasInHead && this.#reader.isInHead)) this.#sinceMs = monotonicMs();
   }
 
-  #lookUp(slot: Slot, code: string): void {
+  #lookUp(slot: Slot, code: string, head: RequestHead): void {
     const { batcher, count } = this.#context;
-    if (batcher.add(code, (resolution) => this.#answer(slot, code, resolution))) return;
+    if (batcher.add(code, (resolution) => this.#answer(slot, code, head, resolution))) return;
     count('unavailable');
     this.#fill(slot, 503);
   }
 
-  #answer(slot: Slot, code: string, resolution: Resolution): void {
+  #answer(slot: Slot, code: string, head: RequestHead, resolution: Resolution): void {
     if (this.#socket.destroyed) return;
-    const { count, responses } = this.#context;
+    const { count, onVisit, responses } = this.#context;
     if (resolution.kind === 'found' || resolution.kind === 'stale') {
       const response =
         resolution.kind === 'found'
@@ -159,6 +166,7 @@ export class Connection {
           : responses.staleRedirect(resolution.url, resolution.ageMs, slot.close);
       if (response !== undefined) {
         count(resolution.kind);
+        onVisit?.(code, resolution, this.#socket, head);
         slot.response = response;
         this.#markDirty();
         return;
@@ -166,7 +174,7 @@ export class Connection {
     }
     const repaired =
       resolution.kind === 'notFound' || resolution.kind === 'impossibleCode' ? pastedCode(code) : undefined;
-    if (repaired !== undefined) return this.#lookUp(slot, repaired);
+    if (repaired !== undefined) return this.#lookUp(slot, repaired, head);
     const kind = resolution.kind === 'gone' || resolution.kind === 'unavailable' ? resolution.kind : 'notFound';
     count(kind);
     this.#fill(slot, kind === 'notFound' ? 404 : kind === 'gone' ? 410 : 503);

@@ -11,10 +11,16 @@ import type { RedirectServerOptions } from './redirect-server.ts';
 const nowMs = Date.UTC(2030, 0, 1);
 const url = 'https://example.org/a?b=c#d';
 const known: Readonly<Record<string, Resolution>> = {
-  a: { kind: 'found', url, expiresAtMs: undefined },
-  soon: { kind: 'found', url, expiresAtMs: nowMs + 12_345 },
-  now: { kind: 'found', url, expiresAtMs: nowMs + 999 },
-  evil: { kind: 'found', url: 'https://example.org/\r\nSet-Cookie: a=b', expiresAtMs: undefined },
+  a: { kind: 'found', url, expiresAtMs: undefined, createRevision: 1, creatorId: 'ann' },
+  soon: { kind: 'found', url, expiresAtMs: nowMs + 12_345, createRevision: 1, creatorId: 'ann' },
+  now: { kind: 'found', url, expiresAtMs: nowMs + 999, createRevision: 1, creatorId: 'ann' },
+  evil: {
+    kind: 'found',
+    url: 'https://example.org/\r\nSet-Cookie: a=b',
+    expiresAtMs: undefined,
+    createRevision: 1,
+    creatorId: 'ann',
+  },
   dead: { kind: 'gone' },
   down: { kind: 'unavailable' },
   impossible: { kind: 'impossibleCode' },

@@ -10,7 +10,7 @@ import { untilNoneConnects } from '../shared/late-clients.ts';
 import { boundAddress, listen } from '../shared/listen.ts';
 import { CodeBatcher } from './code-batcher.ts';
 import { Connection } from './connection.ts';
-import type { ConnectionLimits, RedirectResult } from './connection.ts';
+import type { ConnectionLimits, OnVisit, RedirectResult } from './connection.ts';
 import { Responses } from './responses.ts';
 import type { RedirectStatus } from './responses.ts';
 
@@ -25,6 +25,7 @@ export interface RedirectServerOptions {
   readonly sharesAddress?: boolean | undefined;
   /** Called with unexpected errors of the resolver; the codes were answered with 503. */
   readonly onError: (error: unknown) => void;
+  readonly onVisit?: OnVisit | undefined;
   readonly limits?: Partial<ConnectionLimits> | undefined;
 }
 
@@ -80,6 +81,7 @@ export class RedirectServer {
       monotonicMs: () => clock.monotonicMs(),
       isDraining: () => this.#draining,
       count: (result: RedirectResult) => void this.#counts[result]++,
+      onVisit: options.onVisit,
       dirty: (connection: Connection) => this.#markDirty(connection),
     };
     // Half-open connections are allowed, so that a client that has closed its sending side still gets answers.

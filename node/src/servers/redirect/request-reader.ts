@@ -17,6 +17,15 @@ export class RequestReader {
     this.#offset = 0;
   }
 
+  /** The received bytes. The next request starts at `offset`. */
+  get bytes(): Buffer {
+    return this.#bytes;
+  }
+
+  get offset(): number {
+    return this.#offset;
+  }
+
   /** Whether there are bytes that were not returned as a request yet. */
   get hasPartial(): boolean {
     return this.#offset < this.#bytes.length;

@@ -13,6 +13,7 @@ import { newAdminService } from '../../services/admin/nodes.ts';
 import { SalvageJobs } from '../../services/admin/salvage-jobs.ts';
 import { memoryCaches } from '../../services/caches/testing/memory-caches.ts';
 import { newChangeService } from '../../services/changes/changes.ts';
+import { ClickService } from '../../services/clicks/clicks.ts';
 import { CountBuffer } from '../../services/counters/count-buffer.ts';
 import { SeriesReader } from '../../services/counters/series-reader.ts';
 import { newSeriesService } from '../../services/counters/series.ts';
@@ -91,6 +92,7 @@ export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkMain
   const counts = new CountBuffer({ ...followed, metrics: noMetrics });
   const seriesReader = new SeriesReader(dependencies, counts);
   const topics = new Topics(dependencies, streams);
+  const links = newLinksService(dependencies, linkPolicy);
   const stored = { apiKeys: new ApiKeys(dependencies), sessions: new Sessions(dependencies) };
   return {
     ...stored,
@@ -104,7 +106,8 @@ export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkMain
     maintenance: newMaintenanceService(jobs),
     backups: noBackups,
     salvage: new SalvageJobs(async () => Promise.reject(new Error('this node has no volume'))),
-    links: newLinksService(dependencies, linkPolicy),
+    links,
+    clicks: new ClickService({ ...dependencies, links, counts, seriesReader }, 'true'),
     search: memorySearch(dependencies),
     kv: newKvService(dependencies),
     caches: memoryCaches().service,

@@ -27,6 +27,8 @@ beforeEach(async () => {
   shards.calls.length = 0;
 });
 
+const identity = { createRevision: expect.any(Number), creatorId: 'anonymous' };
+
 const kindsOf = async (codes: readonly string[]) => {
   const resolutions = await newRedirectService(shards, policy).resolve(codes);
   return (await Promise.all(resolutions.map(async (one) => one))).map(({ kind }) => kind);
@@ -52,7 +54,7 @@ test('each code of a turn has its resolution, for one read per shard', async () 
 
 test('the expiry comes with the URL, and ends the link', async () => {
   const service = newRedirectService(shards, policy);
-  expect(await service.resolve(['z'])).toEqual([{ kind: 'found', url, expiresAtMs: shards.nowMs + 5000 }]);
+  expect(await service.resolve(['z'])).toEqual([{ kind: 'found', url, expiresAtMs: shards.nowMs + 5000, ...identity }]);
   shards.nowMs += 5000;
   expect(await kindsOf(['z'])).toEqual(['gone']);
 });
@@ -84,7 +86,7 @@ test('what takes longer comes later, and is unavailable where it cannot be looke
 });
 
 test('a link that this thread knows is followed at once', () => {
-  const found = { kind: 'found', url, expiresAtMs: undefined } as const;
+  const found = { kind: 'found', url, expiresAtMs: undefined, createRevision: 1, creatorId: 'ann' } as const;
   const known = { find: (shard: number, code: string) => (shard === 1 && code === 'a' ? found : undefined) };
   const service = newRedirectService(shards, policy, known);
   expect(service.now?.('a')).toBe(found);
@@ -128,7 +130,7 @@ function outage(fault: Shards['resolve'] | undefined) {
 }
 
 describe('without quorum', () => {
-  const stale = { kind: 'stale', url, ageMs: 1200 };
+  const stale = { kind: 'stale', url, ageMs: 1200, ...identity };
   const unavailable = { kind: 'unavailable' };
   const never = new Promise<never>(() => {});
   const reject = async () => {

@@ -6,7 +6,7 @@ import { leaseLevel } from '@shortlink/common/levels.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { isLinkCode } from '../../core/statemachine/codes/link-code.ts';
-import type { LinkResolution } from '../../core/statemachine/reads/resolution.ts';
+import type { LinkIdentity, LinkResolution } from '../../core/statemachine/reads/resolution.ts';
 import type { Consistency, ReadOptions, Shards } from '../../ports/shards.ts';
 import { shardOfCode } from '../shared/find-shard.ts';
 import type { StaleLinks } from './stale-links.ts';
@@ -17,7 +17,7 @@ export type Resolution =
   /** No link can have this code, which takes neither a shard nor a lease to know. Visitors get the answer of `notFound`. */
   | { readonly kind: 'impossibleCode' }
   /** The shard cannot answer; this is where the link led `ageMs` ago. */
-  | { readonly kind: 'stale'; readonly url: string; readonly ageMs: number }
+  | ({ readonly kind: 'stale'; readonly url: string; readonly ageMs: number } & LinkIdentity)
   /** The shard cannot answer now, so nothing is known of the code. */
   | { readonly kind: 'unavailable' };
 
@@ -146,7 +146,8 @@ async function resolveStale(
   return resolutions?.map(async (resolution): Promise<Resolution> => {
     const link = await resolution;
     // The link may have been created or restored since, so 404 or 410 could be wrong.
-    return link.kind === 'found' ? { kind: 'stale', url: link.url, ageMs } : unavailable;
+    if (link.kind !== 'found') return unavailable;
+    return { kind: 'stale', url: link.url, ageMs, createRevision: link.createRevision, creatorId: link.creatorId };
   });
 }
 

@@ -19,6 +19,7 @@ export interface IndexRequest {
   /** `tags` uses only the creator of the filter. */
   readonly type: 'links' | 'tags';
   readonly filter: LinkFilter;
+  readonly byClicks?: boolean | undefined;
   readonly after?: SearchHit | undefined;
   readonly limit: number;
 }
@@ -33,6 +34,7 @@ export const isHit: Shape<SearchHit> = hasFields<SearchHit>({
   createdAtMs: isCount,
   createRevision: isCount,
   code: isText,
+  clicks: isOptional(isCount),
 });
 
 export const isIndexRequest: Shape<IndexRequest> = hasFields<IndexRequest>({
@@ -44,13 +46,14 @@ export const isIndexRequest: Shape<IndexRequest> = hasFields<IndexRequest>({
     url: isOptional(isText),
     disabled: isOptional(isFlag),
   }),
+  byClicks: isOptional(isFlag),
   after: isOptional(isHit),
   limit: isWithin(1, limits.listMaxLinks + 1),
 });
 
 export const isIndexResponse: Shape<IndexResponse> = hasFields<IndexResponse>({
   hits: isListOf(isHit),
-  tags: isListOf(hasFields<TagCount>({ tag: isText, count: isCount })),
+  tags: isListOf(hasFields<TagCount>({ tag: isText, count: isCount, clicks: isOptional(isCount) })),
   complete: isFlag,
 });
 

@@ -4,6 +4,7 @@ import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { CancelTimer, Clock, Timers } from '../../ports/clock.ts';
 import type { SearchEndpoint, SearchIndex, SearchStorage } from '../../ports/search-index.ts';
 import type { Shards } from '../../ports/shards.ts';
+import { ClickRanking } from './click-ranking.ts';
 import { FeedRunner } from './feed-runner.ts';
 import { decodeIndexMessage, encodeIndexMessage, isIndexRequest } from './index-messages.ts';
 import type { IndexRequest, IndexResponse } from './index-messages.ts';
@@ -30,6 +31,7 @@ const commitIntervalMs = 5000;
 export class Indexer {
   readonly #dependencies: IndexerDependencies;
   #open: OpenIndex | undefined;
+  #ranking: ClickRanking | undefined;
   #cancelCommit: CancelTimer | undefined;
   #isStopped = false;
 
@@ -60,23 +62,32 @@ export class Indexer {
     this.#close();
   }
 
-  async #attempt({ type, filter, limit, after }: IndexRequest, waitMs: number): Promise<IndexResponse | undefined> {
+  async #attempt(request: IndexRequest, waitMs: number): Promise<IndexResponse | undefined> {
     const map = this.#dependencies.shards.map();
     if (map === undefined || this.#isStopped) return undefined;
     try {
       this.#open ??= this.#start(map);
       const { index, runners } = this.#open;
       const caughtUp = await Promise.all(runners.map(async (runner) => runner.catchUp(waitMs)));
+      // Only links that are already in the index get their clicks.
+      if (request.byClicks === true && this.#isOpen(index)) caughtUp.push(await this.#rank(index, waitMs / 2));
       if (!this.#isOpen(index)) return undefined;
-      return {
-        hits: type === 'links' ? index.find(filter, limit, after) : [],
-        tags: type === 'tags' ? index.countTags(filter.creatorId, limit) : [],
-        complete: caughtUp.every(Boolean) && !index.isTruncated,
-      };
+      return { ...resultsOf(index, request), complete: caughtUp.every(Boolean) && !index.isTruncated };
     } catch (error) {
       this.#discard(error);
       return undefined;
     }
+  }
+
+  async #rank(index: SearchIndex, waitMs: number): Promise<boolean> {
+    const { storage, ...dependencies } = this.#dependencies;
+    this.#ranking ??= new ClickRanking({
+      ...dependencies,
+      index,
+      hasSpace: () => storage.hasSpace(),
+      onFailure: (error) => this.#discard(error),
+    });
+    return this.#ranking.refresh(waitMs);
   }
 
   #isOpen(index: SearchIndex): boolean {
@@ -118,8 +129,18 @@ export class Indexer {
 
   #close(): void {
     this.#cancelCommit?.();
+    this.#ranking?.stop();
+    this.#ranking = undefined;
     for (const runner of this.#open?.runners ?? []) runner.stop();
     this.#open?.index.close();
     this.#open = undefined;
   }
+}
+
+function resultsOf(
+  index: SearchIndex,
+  { type, filter, byClicks = false, limit, after }: IndexRequest,
+): Omit<IndexResponse, 'complete'> {
+  if (type === 'links') return { hits: index[byClicks ? 'findByClicks' : 'find'](filter, limit, after), tags: [] };
+  return { hits: [], tags: index[byClicks ? 'rankTags' : 'countTags'](filter.creatorId, limit) };
 }

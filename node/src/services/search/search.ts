@@ -17,6 +17,8 @@ import type { IndexRouter } from './index-router.ts';
 import { linksPerRead, readLinks } from './read-links.ts';
 
 export interface SearchQuery extends LinkFilter {
+  /** Sorts by all-time clicks, and returns them. */
+  readonly byClicks?: boolean | undefined;
   readonly limit: number;
   readonly cursor?: string | undefined;
 }
@@ -26,8 +28,10 @@ export interface SearchOptions extends CallOptions {
   readonly ifCreator?: string | undefined;
 }
 
+export type FoundLink = Link & Pick<SearchHit, 'clicks'>;
+
 export interface SearchPage {
-  readonly links: readonly Link[];
+  readonly links: readonly FoundLink[];
   readonly nextCursor: string | undefined;
   /** False if the index is being built, is behind a shard, or has reached its size limit. */
   readonly complete: boolean;
@@ -41,7 +45,7 @@ export interface TagPage {
 /** Failures are ServiceErrors. */
 export interface SearchService {
   links(query: SearchQuery, options: SearchOptions): Promise<SearchPage>;
-  tags(query: Pick<SearchQuery, 'creatorId' | 'limit'>, options: SearchOptions): Promise<TagPage>;
+  tags(query: Pick<SearchQuery, 'creatorId' | 'byClicks' | 'limit'>, options: SearchOptions): Promise<TagPage>;
 }
 
 /** `router` is undefined if search is disabled. */
@@ -56,17 +60,20 @@ export function newSearchService(dependencies: ServiceDependencies, router: Inde
     return router({ ...request, filter: { ...request.filter, creatorId } }, options);
   };
   return {
-    links: async ({ limit, cursor, tags, ...fields }, options) => {
+    links: async ({ limit, cursor, tags, byClicks = false, ...fields }, options) => {
       const left = timeLeft(dependencies.clock, options);
       const filter = { ...fields, tags: tags?.map(normalizeTag) };
-      const after = cursor === undefined ? undefined : hitOfCursor(cursor);
-      const { hits, complete } = await queryIndex({ type: 'links', filter, after, limit: limit + 1 }, options);
+      const after = cursor === undefined ? undefined : hitOfCursor(cursor, byClicks);
+      const { hits, complete } = await queryIndex(
+        { type: 'links', filter, byClicks, after, limit: limit + 1 },
+        options,
+      );
       const { links, last } = await readHits(dependencies.shards, hits.slice(0, limit), left);
       const hasMore = last !== undefined && last !== hits.at(-1);
       return { links, nextCursor: hasMore ? toBase64Url(encodeIndexMessage(last)) : undefined, complete };
     },
-    tags: async ({ creatorId, limit }, options) => {
-      const { tags, complete } = await queryIndex({ type: 'tags', filter: { creatorId }, limit }, options);
+    tags: async ({ creatorId, byClicks, limit }, options) => {
+      const { tags, complete } = await queryIndex({ type: 'tags', filter: { creatorId }, byClicks, limit }, options);
       return { tags, complete };
     },
   };
@@ -77,8 +84,8 @@ async function readHits(
   shards: Shards,
   hits: readonly SearchHit[],
   options: () => SearchOptions,
-): Promise<{ readonly links: readonly Link[]; readonly last: SearchHit | undefined }> {
-  const links: Link[] = [];
+): Promise<{ readonly links: readonly FoundLink[]; readonly last: SearchHit | undefined }> {
+  const links: FoundLink[] = [];
   let bytes = 0;
   for (let i = 0; i < hits.length; i += linksPerRead) {
     const { ifCreator, timeoutMs } = options();
@@ -88,7 +95,7 @@ async function readHits(
     for (const hit of batch) {
       const link = current.get(hit.code);
       if (link?.createRevision !== hit.createRevision || (ifCreator ?? link.creatorId) !== link.creatorId) continue;
-      links.push(link);
+      links.push(hit.clicks === undefined ? link : { ...link, clicks: hit.clicks });
       bytes += answerBytes(link);
       if (bytes >= pageMaxBytes) return { links, last: hit };
     }
@@ -97,9 +104,11 @@ async function readHits(
 }
 
 /** A cursor is the last hit of a page, so it reveals nothing about other links and is valid on every node. */
-function hitOfCursor(cursor: string): SearchHit {
+function hitOfCursor(cursor: string, byClicks: boolean): SearchHit {
   const bytes = fromBase64Url(cursor);
   const hit = bytes && decodeIndexMessage(bytes, isHit);
-  if (hit !== undefined) return hit;
-  throw new ServiceError('invalid', 'cursor must be the nextCursor of a previous search', { field: 'cursor' });
+  if (hit !== undefined && (hit.clicks !== undefined) === byClicks) return hit;
+  throw new ServiceError('invalid', 'cursor must be the nextCursor of a previous search with the same sort order', {
+    field: 'cursor',
+  });
 }

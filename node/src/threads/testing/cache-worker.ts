@@ -18,7 +18,13 @@ function fillLinkCache(maxBytes: number): void {
   const cache = new LinkCache(new LinkVersions(), maxBytes);
   const url = 'https://example.org/';
   for (let i = 0, filled = 0; filled < 2 * maxBytes; i++) {
-    const resolution = { kind: 'found', url: `${url}${i}`, expiresAtMs: undefined } as const;
+    const resolution = {
+      kind: 'found',
+      url: `${url}${i}`,
+      expiresAtMs: undefined,
+      createRevision: 1,
+      creatorId: 'ann',
+    } as const;
     cache.keep(`code${i}`, cache.stamp(1, `code${i}`), { slot: 1, resolution });
     filled += 200 + url.length;
   }

@@ -16,7 +16,13 @@ const link: Link = {
 };
 
 it('visitors see where a link leads and until when, and no difference between a disabled link and none', () => {
-  expect(resolutionOf({ kind: 'link', link })).toEqual({ kind: 'found', url: link.url, expiresAtMs: 1000 });
+  expect(resolutionOf({ kind: 'link', link })).toEqual({
+    kind: 'found',
+    url: link.url,
+    expiresAtMs: 1000,
+    createRevision: link.createRevision,
+    creatorId: link.creatorId,
+  });
   expect(resolutionOf({ kind: 'link', link: { ...link, disabled: true } })).toEqual({ kind: 'notFound' });
   expect(resolutionOf({ kind: 'notFound' })).toEqual({ kind: 'notFound' });
   expect(resolutionOf({ kind: 'gone', reason: 'deleted' })).toEqual({ kind: 'gone' });

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+// Operations on click statistics.
+import { z } from 'zod';
+import { operation } from '../operation.ts';
+import { read } from '../permissions.ts';
+import { boundedArray, natural, positive, timestamp } from '../schemas.ts';
+import { parseTimestamp } from '../timestamp.ts';
+
+const importMaxEntries = 1000;
+
+/** A date, or a time on it. Handlers receive milliseconds since the Unix epoch. */
+const timeMs = z.string().transform((text, context) => {
+  const trimmed = text.trim();
+  // An unencoded + before the offset arrives as a space.
+  const ms = parseTimestamp(trimmed.length === 10 ? `${trimmed}T00:00:00Z` : trimmed.replace(/ (?=\d\d:\d\d$)/, '+'));
+  if (ms === undefined || ms < 0)
+    context.addIssue('must be a date such as 2030-01-31 or an RFC 3339 timestamp, in 1970 or later');
+  return ms ?? z.NEVER;
+});
+
+const interval = z.enum(['hour', 'day']);
+const shares = z.array(z.object({ name: z.string(), clicks: positive }).meta({ id: 'ClickShare' }));
+
+const clickStats = z
+  .object({
+    total: natural.describe('All-time clicks, without bots and link previews.'),
+    bots: natural.describe('All-time visits by crawlers and monitors, and HEAD requests.'),
+    previews: natural.describe('All-time link previews and browser prefetches.'),
+    period: z
+      .object({
+        from: timestamp,
+        to: timestamp.describe('Exclusive.'),
+        interval,
+        clicks: natural,
+        bots: natural,
+        previews: natural,
+      })
+      .meta({ id: 'ClickPeriod' }),
+    series: z
+      .array(z.object({ start: timestamp, clicks: natural }).meta({ id: 'ClickPoint' }))
+      .describe('Clicks in each interval of the period.'),
+    countries: shares.describe('Clicks in the period by ISO 3166-1 code, or unknown.'),
+    devices: shares.describe('Clicks in the period by desktop, mobile, tablet, tv or unknown.'),
+    browsers: shares.describe('Clicks in the period by browser name, or unknown.'),
+    referrers: shares.describe('Clicks in the period by referrer host, direct or other.'),
+    counting: z.boolean().describe('Whether this node counts clicks; see the clicks.enabled option.'),
+    partial: z.boolean().describe('True if the shard has no quorum, so that recent clicks may be missing.'),
+  })
+  .meta({ id: 'ClickStats' });
+
+const importedVisits = z
+  .strictObject({
+    at: timeMs.describe('A date or an RFC 3339 timestamp.'),
+    count: positive.max(1e9).default(1),
+    userAgent: z.string().max(8192).default(''),
+    referrer: z.string().max(8192).default('').describe('The URL of the referring page.'),
+    country: z
+      .string()
+      .regex(/^[A-Za-z]{2}$/, 'must be a two-letter ISO 3166-1 code, such as DE')
+      .optional(),
+  })
+  .meta({ id: 'ImportedVisits' });
+
+export const clickOperations = {
+  getClicks: operation({
+    method: 'GET',
+    path: '/api/v1/clicks',
+    tag: 'links',
+    summary: 'Get click statistics',
+    description:
+      'Returns the statistics of one link, of one creator, or of all links that the caller may read. The period consists of whole UTC days.',
+    parameters: {
+      code: z.string().optional().describe('The code of a link.'),
+      creatorId: z.string().optional().describe('The creator, instead of a code.'),
+      from: timeMs.optional().describe('First day, such as 2030-01-31. Defaults to a period of 30 days, or 2 by hour.'),
+      to: timeMs.optional().describe('Last day, inclusive. Defaults to today.'),
+      interval: interval.default('day').describe('The period may have up to 1,100 days, or 92 by hour.'),
+      format: z
+        .enum(['json', 'csv'])
+        .optional()
+        .describe('Defaults to csv if the Accept header starts with text/csv. The typed client supports only json.'),
+    },
+    response: {
+      status: 200,
+      description: 'The statistics.',
+      schema: clickStats,
+      csv: 'The same statistics, in the columns dimension, name and count.',
+    },
+    errors: ['notFound', 'gone', 'preconditionFailed'],
+    access: 'api',
+    permissions: ({ code, creatorId }) => {
+      if (code !== undefined) return [read('code', code)];
+      return [creatorId === undefined ? read('links', 'all') : read('creatorId', creatorId)];
+    },
+  }),
+  importClicks: operation({
+    method: 'POST',
+    path: '/api/v1/clicks:import',
+    tag: 'links',
+    summary: 'Add past visits to a link',
+    description: 'Visits are classified and buffered like live ones. Repeating a request counts them again.',
+    body: z
+      .strictObject({ code: z.string(), visits: boundedArray(importedVisits, importMaxEntries) })
+      .meta({ id: 'ClickImport' }),
+    response: {
+      status: 200,
+      description: 'The visits are buffered.',
+      schema: z
+        .object({
+          accepted: natural.describe('Number of leading entries that fit in the buffer. Send the rest again.'),
+        })
+        .meta({ id: 'ClickImportResult' }),
+    },
+    errors: ['notFound', 'gone', 'preconditionFailed'],
+    access: 'admin',
+  }),
+};

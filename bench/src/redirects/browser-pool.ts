@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+// Follows links over keep-alive connections with the headers that browsers send through a proxy.
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import type { Socket } from 'node:net';
+import { defined } from '@shortlink/common/assert.ts';
+import { seededRandom } from '@shortlink/common/seeded-random.ts';
+import { userAgents } from '@shortlink/common/testing/user-agents.ts';
+
+interface Connection {
+  readonly socket: Socket;
+  readonly waiting: PromiseWithResolvers<void>[];
+}
+
+const agents = [userAgents.chrome, userAgents.android, userAgents.iPhone, userAgents.iPad, userAgents.firefox];
+const referrerHosts = 200;
+const random = seededRandom(1);
+const below = (bound: number): number => Math.floor(random() * bound);
+const fieldSets = Array.from({ length: 4096 }, () =>
+  [
+    'Host: go.example.com',
+    `User-Agent: ${agents[below(agents.length)]}`,
+    'Accept: text/html,application/xhtml+xml,application/xml;q=0.9,image/avif,image/webp,*/*;q=0.8',
+    'Accept-Encoding: gzip, deflate, br, zstd',
+    'Accept-Language: en-US,en;q=0.9',
+    'Sec-Fetch-Dest: document',
+    'Sec-Fetch-Mode: navigate',
+    'Sec-Fetch-Site: cross-site',
+    `Referer: https://site-${below(below(referrerHosts))}.example/`,
+    `X-Forwarded-For: 198.51.100.${below(256)}`,
+  ].join('\r\n'),
+);
+
+export class BrowserPool implements Disposable {
+  /** Successful redirects so far. */
+  redirects = 0;
+  readonly #connections: readonly Connection[];
+  #sent = 0;
+
+  private constructor(sockets: readonly Socket[]) {
+    this.#connections = sockets.map((socket) => this.#follow(socket));
+  }
+
+  static async open(url: string, connections: number): Promise<BrowserPool> {
+    const { hostname: host, port } = new URL(url);
+    const sockets = Array.from({ length: connections }, () => connect({ host, port: Number(port), noDelay: true }));
+    await Promise.all(sockets.map(async (socket) => once(socket, 'connect')));
+    return new BrowserPool(sockets);
+  }
+
+  /** Uses the connection `number` modulo the pool size, and pipelines if it is busy. Rejects unless it is redirected. */
+  async visit(code: string, number: number): Promise<void> {
+    const { socket, waiting } = defined(this.#connections[number % this.#connections.length], 'a connection');
+    if (socket.destroyed) throw new Error('the connection is closed');
+    const response = Promise.withResolvers<void>();
+    waiting.push(response);
+    socket.write(`GET /${code} HTTP/1.1\r\n${fieldSets[this.#sent++ % fieldSets.length]}\r\n\r\n`, 'latin1');
+    return response.promise;
+  }
+
+  [Symbol.dispose](): void {
+    for (const { socket } of this.#connections) socket.destroy();
+  }
+
+  #follow(socket: Socket): Connection {
+    const waiting: Connection['waiting'] = [];
+    let rest = '';
+    socket.setEncoding('latin1');
+    socket.on('data', (text: string) => {
+      // The body of an error page ends up in front of the next head.
+      const heads = (rest + text).split('\r\n\r\n');
+      rest = heads.pop() ?? '';
+      for (const head of heads) {
+        if (head.includes('HTTP/1.1 302 ')) {
+          this.redirects++;
+          waiting.shift()?.resolve();
+        } else waiting.shift()?.reject(new Error('not redirected'));
+      }
+    });
+    socket.on('error', () => socket.destroy());
+    socket.on('close', () => {
+      for (const response of waiting.splice(0)) response.reject(new Error('the connection was closed'));
+    });
+    return { socket, waiting };
+  }
+}

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+// Measures how long the statistics of a popular link take to load.
+import { userAgents } from '@shortlink/common/testing/user-agents.ts';
+import type { TestNode } from '../../../e2e/harness/test-node.ts';
+import { eventually } from '../../../e2e/harness/wait.ts';
+import { sendJson } from './http-api.ts';
+
+export const historyDays = 730;
+export const breakdownSize = 50;
+const dayMs = 86_400_000;
+const daysPerRequest = 20;
+const agents = [userAgents.chrome, userAgents.android, userAgents.iPad, userAgents.firefox];
+
+/** Gives a link clicks in every hour, from many countries and referrers, and returns the duration of each of its reads. */
+export async function timeHistoryReads(node: TestNode, code: string, reads: number): Promise<readonly number[]> {
+  const firstMs = (Math.floor(Date.now() / dayMs) - historyDays) * dayMs;
+  const visits = Array.from({ length: historyDays * breakdownSize }, (_, i) => {
+    const [day, n] = [Math.floor(i / breakdownSize), i % breakdownSize];
+    return {
+      at: new Date(firstMs + day * dayMs + (n % 24) * 3_600_000).toISOString(),
+      count: 1 + n,
+      userAgent: agents[n % agents.length],
+      country: String.fromCharCode(65 + (n % 26), 65 + Math.floor(n / 26)),
+      referrer: `https://site-${(n + day) % 200}.example/`,
+    };
+  });
+  for (let i = 0; i < visits.length; i += daysPerRequest * breakdownSize) {
+    const body = { code, visits: visits.slice(i, i + daysPerRequest * breakdownSize) };
+    if (!(await sendJson(node, 'POST', 'clicks:import', body))) throw new Error('the import of clicks failed');
+  }
+  const from = new Date(firstMs).toISOString();
+  const expected = visits.reduce((sum, { count }) => sum + count, 0);
+  await eventually('the import to be committed', async () => (await clicksSince(node, { code, from })) === expected);
+  const durationsMs = [];
+  while (durationsMs.length < reads) {
+    const startMs = performance.now();
+    await clicksSince(node, { code, from });
+    durationsMs.push(performance.now() - startMs);
+  }
+  return durationsMs;
+}
+
+/** Returns the clicks in a period, of one link or of all. */
+export async function clicksSince(node: TestNode, query: { code?: string; from?: string }): Promise<number> {
+  const response = await fetch(`${node.api}/api/v1/clicks?${new URLSearchParams(query).toString()}`);
+  if (!response.ok) throw new Error(`reading clicks failed: ${await response.text()}`);
+  return ((await response.json()) as { period: { clicks: number } }).period.clicks;
+}

@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: Apache-2.0
+// Measures the cost of click counting. Two followers of one cluster serve the same links, and only one of them counts.
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { defined } from '@shortlink/common/assert.ts';
+import { countryFile } from '@shortlink/common/testing/country-file.ts';
+import { metric } from '../../../e2e/harness/metric.ts';
+import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
+import type { TestNode } from '../../../e2e/harness/test-node.ts';
+import { eventually } from '../../../e2e/harness/wait.ts';
+import { runClosedLoop } from '../load/closed-loop.ts';
+import { cpuSeconds, threadCpuSeconds } from '../load/cpu-time.ts';
+import { runOpenLoop } from '../load/open-loop.ts';
+import { zipfRanks } from '../load/zipf.ts';
+import { residentBytesOf } from '../machine/memory.ts';
+import type { Processes } from '../machine/processes.ts';
+import { BrowserPool } from '../redirects/browser-pool.ts';
+import { interleave, median } from '../report/rounds.ts';
+import { renderTable } from '../report/text.ts';
+import { breakdownSize, clicksSince, historyDays, timeHistoryReads } from '../shortlink/click-history.ts';
+import { rolesOf } from '../shortlink/leadership.ts';
+import { seedLinks } from '../shortlink/seed-links.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
+import type { BenchPlan } from './plan.ts';
+
+interface ClicksPlan extends BenchPlan {
+  readonly links: number;
+}
+
+interface Round {
+  readonly redirects: number;
+  readonly perSecond: number;
+  /** CPU time per redirect: of the redirect thread, of the clicks thread, and of all three nodes. */
+  readonly servingUs: number;
+  readonly countingUs: number;
+  readonly clusterUs: number;
+  readonly failed: number;
+  readonly dropped: number;
+  readonly residentMib: number;
+}
+
+interface Comparison {
+  readonly load: string;
+  readonly off: readonly Round[];
+  readonly on: readonly Round[];
+}
+
+export interface ClicksReport {
+  readonly comparisons: readonly Comparison[];
+  readonly historyReadsMs: readonly number[];
+  readonly text: string;
+}
+
+type Load = (pool: BrowserPool, measureMs: number) => Promise<{ readonly failures: ReadonlyMap<string, number> }>;
+
+const seed = 32;
+const perSecond = 4000;
+const cachedLinks = 100;
+/** Threads report their metrics once a second. */
+const metricsMs = 1200;
+
+export async function benchClicks(plan: ClicksPlan, processes: Processes): Promise<ClicksReport> {
+  const { cluster, on, off } = await startNodes(plan, processes);
+  plan.progress(`creating ${plan.links + 1} links`);
+  const [history = '', ...codes] = (await seedLinks(on, plan.links + 1, seed)).map(({ code }) => code);
+  const nextRank = zipfRanks(codes.length, seed);
+  let sent = 0;
+  const loads: Record<string, Load> = {
+    [`Zipf over ${plan.links.toLocaleString('en-US')} links`]: async (pool, measureMs) =>
+      runOpenLoop(async (i) => pool.visit(codes[nextRank()] ?? '', i), { perSecond, warmUpMs: 0, measureMs }),
+    [`${cachedLinks} cached links, saturated`]: async (pool, measureMs) =>
+      runClosedLoop(async (i) => pool.visit(codes[sent++ % cachedLinks] ?? '', i), {
+        clients: plan.connections,
+        warmUpMs: 0,
+        measureMs,
+      }),
+  };
+  const comparisons: Comparison[] = [];
+  let expected = 0;
+  for (const [name, load] of Object.entries(loads)) {
+    plan.progress(name);
+    const run = async (node: TestNode, ms: number): Promise<Round> => {
+      const round = await measureRound(
+        { cluster, node, isCounting: node === on, connections: plan.connections },
+        load,
+        ms,
+      );
+      if (node === on) expected += round.redirects - round.dropped;
+      return round;
+    };
+    for (const node of [off, on]) await run(node, Math.max(1000, plan.firstWarmUpMs));
+    const rounds = await interleave(
+      [off, on].map((node) => async () => run(node, plan.measureMs)),
+      plan.rounds,
+    );
+    comparisons.push({ load: name, off: rounds[0] ?? [], on: rounds[1] ?? [] });
+  }
+  const stored = await clicksSince(on, {});
+  const historyReadsMs = await timeHistoryReads(on, history, 100);
+  const text = [
+    renderTable(columns, comparisons.flatMap(rowsOf)),
+    `${stored.toLocaleString('en-US')} clicks are stored, of ${expected.toLocaleString('en-US')} that were redirected and not dropped`,
+    `${historyDays} days of one link, each with ${breakdownSize} countries and referrers: median ${median(historyReadsMs).toFixed(1)} ms, fastest ${Math.min(...historyReadsMs).toFixed(1)} ms`,
+  ].join('\n\n');
+  return { comparisons, historyReadsMs, text };
+}
+
+async function startNodes(plan: ClicksPlan, processes: Processes) {
+  const file = join(plan.folder, 'countries.mmdb');
+  writeFileSync(file, countryFile({ '198.51.100.0/25': 'US', '198.51.100.128/26': 'DE', '198.51.100.192/26': 'JP' }));
+  const cluster = await startCluster(processes, {
+    folder: join(plan.folder, 'shortlink'),
+    nodes: 3,
+    basePort: plan.basePort,
+    settings: ['redirect.threads=1', `redirect.countryFile=${file}`, 'redirect.trustedProxies=127.0.0.1'],
+  });
+  const { followers } = await rolesOf(cluster);
+  const [on, off] = [defined(followers[0], 'a follower'), defined(followers[1], 'a second follower')];
+  await eventually('the feature level of clicks', async () =>
+    clicksSince(on, {}).then(
+      () => true,
+      () => false,
+    ),
+  );
+  await off.terminate();
+  off.start({ SHORTLINK_CLICKS_ENABLED: 'false' });
+  await cluster.ready();
+  return { cluster, on, off };
+}
+
+interface Target {
+  readonly cluster: TestCluster;
+  readonly node: TestNode;
+  readonly isCounting: boolean;
+  readonly connections: number;
+}
+
+/** The CPU time includes committing the last counts of the round. */
+async function measureRound(
+  { cluster, node, isCounting, connections }: Target,
+  load: Load,
+  ms: number,
+): Promise<Round> {
+  const committed = async (): Promise<number> => metric(node, 'shortlink_node_counts_committed_total');
+  const dropped = async (): Promise<number> =>
+    (await metric(node, 'shortlink_node_visits_dropped_total')) +
+    (await metric(node, 'shortlink_node_counts_dropped_total'));
+  const cpu = (): readonly number[] => {
+    const threads = threadCpuSeconds(node.pid());
+    return [threads.get('redirect') ?? 0, threads.get('clicks') ?? 0, cpuSeconds(cluster.pids()) ?? 0];
+  };
+  using pool = await BrowserPool.open(node.redirect, connections);
+  const before = { committed: await committed(), dropped: await dropped(), cpu: cpu(), ms: performance.now() };
+  const { failures } = await load(pool, ms);
+  const seconds = (performance.now() - before.ms) / 1000;
+  const residentMib = residentBytesOf(node.pid()) / 2 ** 20;
+  const { redirects } = pool;
+  const settled = async (): Promise<number> =>
+    (await committed()) - before.committed + (await dropped()) - before.dropped;
+  await eventually(
+    'the counts to be committed',
+    async () => {
+      await sleep(metricsMs);
+      return !isCounting || (await settled()) >= redirects;
+    },
+    120_000,
+  );
+  const [servingUs = 0, countingUs = 0, clusterUs = 0] = cpu().map(
+    (now, i) => ((now - (before.cpu[i] ?? 0)) * 1e6) / redirects,
+  );
+  const failed = [...failures.values()].reduce((sum, count) => sum + count, 0);
+  const usage = { servingUs, countingUs, clusterUs, residentMib };
+  return { redirects, perSecond: redirects / seconds, ...usage, failed, dropped: (await dropped()) - before.dropped };
+}
+
+const columns = [
+  'load',
+  'counting',
+  'redirects/s',
+  'serving µs',
+  'ratio',
+  'clicks thread µs',
+  'cluster µs',
+  'failed',
+  'dropped',
+  'MiB by round',
+];
+
+function rowsOf({ load, off, on }: Comparison): readonly string[][] {
+  return Object.entries({ off, on }).map(([counting, rounds]) => {
+    const values = (figure: keyof Round): number[] => rounds.map((round) => round[figure]);
+    const sum = (figure: keyof Round): string => String(values(figure).reduce((total, value) => total + value, 0));
+    // Neighboring rounds ran under the most similar conditions.
+    const ratios = rounds.map(({ servingUs }, i) => servingUs / (off[i]?.servingUs ?? servingUs));
+    return [
+      load,
+      counting,
+      Math.round(median(values('perSecond'))).toLocaleString('en-US'),
+      median(values('servingUs')).toFixed(1),
+      median(ratios).toFixed(2),
+      median(values('countingUs')).toFixed(1),
+      median(values('clusterUs')).toFixed(0),
+      sum('failed'),
+      sum('dropped'),
+      values('residentMib').map(Math.round).join(' '),
+    ];
+  });
+}

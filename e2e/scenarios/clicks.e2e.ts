@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { request } from 'node:http';
+import type { RequestOptions } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { connect } from '@shortlink/client';
+import { countryFile } from '@shortlink/common/testing/country-file.ts';
+import { userAgents } from '@shortlink/common/testing/user-agents.ts';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { cli } from '../harness/command-line.ts';
+import { metric } from '../harness/metric.ts';
+import { TestCluster } from '../harness/test-cluster.ts';
+import type { TestNode } from '../harness/test-node.ts';
+import { eventually } from '../harness/wait.ts';
+
+// The tests run in order on one cluster, which trusts 127.0.0.1 as a proxy.
+let cluster: TestCluster;
+const apiOf = (index: number) => connect({ nodes: [cluster.node(index).api] }).api;
+const visitorAddress = '198.51.100.77';
+
+beforeAll(async () => {
+  const data = mkdtempSync(join(tmpdir(), 'shortlink-clicks-'));
+  const file = join(data, 'countries.mmdb');
+  writeFileSync(file, countryFile({ '198.51.100.0/24': 'DE', '203.0.113.0/24': 'JP' }));
+  const set = [`redirect.countryFile=${file}`, 'redirect.trustedProxies=127.0.0.1', 'links.reuseDeadCodes=true'];
+  cluster = await TestCluster.start({ nodes: 3, shards: 2, data, set });
+  for (const index of [0, 1, 2]) await eventually('counting', async () => (await apiOf(index).getClicks()).counting);
+});
+afterAll(async () => cluster[Symbol.asyncDispose]());
+
+async function create(code: string): Promise<void> {
+  await apiOf(0).createLink({ body: { code, url: 'https://example.com/', tags: ['test'] } });
+}
+
+async function visit(node: TestNode, code: string, options: RequestOptions = {}): Promise<number | undefined> {
+  return new Promise((resolve, reject) => {
+    request(`${node.redirect}/${code}`, options, (response) => resolve(response.resume().statusCode))
+      .on('error', reject)
+      .end();
+  });
+}
+
+async function expectTotal(code: string, total: number, index = 0): Promise<void> {
+  await expect.poll(async () => (await apiOf(index).getClicks({ code })).total, { timeout: 30_000 }).toBe(total);
+}
+
+test('a new cluster counts and classifies the visits of all nodes, and stores no address', async () => {
+  await create('team/wiki');
+  const headers = {
+    'user-agent': userAgents.iPhone,
+    referer: 'https://www.news.example/private',
+    'x-forwarded-for': `203.0.113.1, ${visitorAddress}`,
+  };
+  await visit(cluster.node(0), 'team/wiki', { headers: { 'user-agent': userAgents.googlebot } });
+  await visit(cluster.node(1), 'team/wiki', { headers: { 'user-agent': userAgents.slack } });
+  await visit(cluster.node(1), 'team/wiki', { headers, method: 'HEAD' });
+  expect(await visit(cluster.node(2), 'missing', { headers })).toBe(404);
+  await Promise.all(cluster.nodes.map(async (node) => visit(node, 'team/wiki', { headers })));
+  await visit(cluster.node(2), 'team/wiki/?utm_source=x', { headers: { 'user-agent': userAgents.firefox } });
+  await expectTotal('team/wiki', 4);
+  expect(await apiOf(1).getClicks({ code: 'team/wiki' })).toMatchObject({
+    bots: 2,
+    previews: 1,
+    countries: [
+      { name: 'DE', clicks: 3 },
+      { name: 'unknown', clicks: 1 },
+    ],
+    devices: [
+      { name: 'mobile', clicks: 3 },
+      { name: 'desktop', clicks: 1 },
+    ],
+    referrers: [
+      { name: 'news.example', clicks: 3 },
+      { name: 'direct', clicks: 1 },
+    ],
+  });
+  expect(await cli(cluster, 'link', 'stats', 'team/wiki')).toMatchObject({
+    exitCode: 0,
+    out: expect.stringMatching(/^Safari +3 +#+$/m),
+  });
+
+  const files = readdirSync(cluster.node(0).folder, { recursive: true, withFileTypes: true }).filter((entry) =>
+    entry.isFile(),
+  );
+  const stored = Buffer.concat(files.map((file) => readFileSync(join(file.parentPath, file.name))));
+  expect(['news.example', visitorAddress, '/private', 'iPhone OS'].filter((text) => stored.includes(text))).toEqual([
+    'news.example',
+  ]);
+});
+
+test('a reused code starts at zero', async () => {
+  await apiOf(0).deleteLink({ code: 'team/wiki' });
+  await create('team/wiki');
+  await visit(cluster.node(1), 'team/wiki');
+  await expectTotal('team/wiki', 1);
+});
+
+test('a graceful shutdown commits the last visits, and a crash loses none that were committed', async () => {
+  await create('restart');
+  const node = cluster.node(2);
+  await Promise.all(Array.from({ length: 20 }, async () => visit(node, 'restart')));
+  await node.terminate();
+  await expectTotal('restart', 20);
+  await cluster.node(0).kill();
+  node.start({ SHORTLINK_CLICKS_ENABLED: 'false' });
+  cluster.node(0).start({ SHORTLINK_CLICKS_QUEUE_BYTES: '64KiB' });
+  await cluster.ready();
+  await expectTotal('restart', 20);
+});
+
+test('a node with counting off redirects without counting', async () => {
+  expect(await visit(cluster.node(2), 'restart')).toBe(302);
+  await visit(cluster.node(1), 'restart');
+  await cluster.node(2).terminate();
+  await cluster.node(2).startUntilReady();
+  await expectTotal('restart', 21);
+});
+
+test('a full queue drops counts and reports them, while every redirect succeeds', async () => {
+  await create('flood');
+  const node = cluster.node(0);
+  const headers = { cookie: 'x'.repeat(7000) };
+  const statuses = await Promise.all(Array.from({ length: 300 }, async () => visit(node, 'flood', { headers })));
+  expect(new Set(statuses)).toEqual(new Set([302]));
+  const dropped = async (): Promise<number> => metric(node, 'shortlink_node_visits_dropped_total');
+  await eventually(
+    'every visit to be counted or dropped',
+    async () => (await apiOf(0).getClicks({ code: 'flood' })).total + (await dropped()) === 300,
+  );
+  expect(await dropped()).toBeGreaterThan(0);
+});
+
+test('visits without a quorum are counted exactly once after it returns', async () => {
+  await create('outage');
+  const survivor = cluster.node(1);
+  await visit(survivor, 'outage');
+  await expectTotal('outage', 1, 1);
+  await Promise.all([cluster.node(0).kill(), cluster.node(2).kill()]);
+  expect(await Promise.all([1, 2, 3].map(async () => visit(survivor, 'outage')))).toEqual([302, 302, 302]);
+  expect(await apiOf(1).getClicks({ code: 'outage' })).toMatchObject({ total: 1, partial: true });
+  for (const index of [0, 2]) cluster.node(index).start();
+  await cluster.ready();
+  await expectTotal('outage', 4);
+});
+
+test('links are ranked by clicks that have moved to the object store', async () => {
+  expect(await cli(cluster, 'shard', 'upload', '--all', '--wait')).toMatchObject({ exitCode: 0 });
+  const ranking = async () =>
+    (await apiOf(2).searchLinks({ sort: 'clicks' })).links
+      .filter(({ code }) => code !== 'flood')
+      .map(({ code, clicks }) => `${code} ${clicks}`);
+  await expect.poll(ranking, { timeout: 30_000 }).toEqual(['restart 21', 'outage 4', 'team/wiki 1']);
+  await visit(cluster.node(0), 'restart');
+  await expectTotal('restart', 22);
+});

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+import { Reader } from 'mmdb-lib';
+import type { CountryResponse } from 'mmdb-lib';
+
+/** MaxMind and DB-IP use `country.iso_code`; ip-location-db and IPinfo Lite use `country_code`. */
+interface CountryRecord extends CountryResponse {
+  readonly country_code?: unknown;
+}
+
+const cachedValuesMax = 10_000;
+
+/** Looks up countries in a MaxMind DB file (https://maxmind.github.io/MaxMind-DB/). */
+export class CountryDatabase {
+  readonly #reader: Reader<CountryRecord>;
+  readonly #decoded = new Map<string | number, unknown>();
+
+  /** @throws Error if the bytes are not an MMDB file */
+  constructor(bytes: Buffer) {
+    try {
+      this.#reader = new Reader(bytes, { cache: this.#decoded });
+    } catch (cause) {
+      throw new Error('not an MMDB file; if it is a .gz or .tar.gz archive, unpack it first', { cause });
+    }
+  }
+
+  /** `address` must be a valid IP address. */
+  countryOf(address: string): string | undefined {
+    // The reader would look up the first 32 bits as an IPv4 address.
+    if (this.#reader.metadata.ipVersion === 4 && address.includes(':')) return undefined;
+    if (this.#decoded.size > cachedValuesMax) this.#decoded.clear();
+    try {
+      const record = this.#reader.get(address);
+      const code = record?.country?.iso_code ?? record?.country_code;
+      return typeof code === 'string' && /^[A-Z]{2}$/.test(code) ? code : undefined;
+    } catch {
+      // Opening a file checks only its metadata, so a lookup can still find damage.
+      return undefined;
+    }
+  }
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { countryFile } from '@shortlink/common/testing/country-file.ts';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { CountryDatabase } from './country-database.ts';
+import { FileGeolocator } from './file-geolocator.ts';
+import { TrustedProxies } from './trusted-proxies.ts';
+
+test.each([
+  ['an untrusted peer', '192.0.2.1', '198.51.100.1', '192.0.2.1'],
+  ['a trusted peer', '10.0.0.1', '198.51.100.1', '198.51.100.1'],
+  ['a trusted peer without the header', '10.0.0.1', '', '10.0.0.1'],
+  ['an entry that the client made up', '10.0.0.1', '203.0.113.9, 198.51.100.1', '198.51.100.1'],
+  ['two proxies', '::1', ',198.51.100.1 ,\t10.9.9.9', '198.51.100.1'],
+  ['a dual-stack listener', '::ffff:10.0.0.1', '::ffff:198.51.100.1', '198.51.100.1'],
+  ['a port', 'fd00::1', '198.51.100.1:4711', '198.51.100.1'],
+  ['an IPv6 address with a port', '10.0.0.1', '[2001:db8::1]:4711', '2001:db8::1'],
+  ['an entry that is not an address', '10.0.0.1', '198.51.100.1, unknown', undefined],
+  ['a closed connection', '', '198.51.100.1', undefined],
+])('finds the client address with %s', (_, peer, forwardedFor, client) => {
+  expect(new TrustedProxies(['10.0.0.0/8', '::1', 'fd00::/8']).clientAddress(peer, forwardedFor)).toBe(client);
+});
+
+test('ignores X-Forwarded-For unless proxies are configured', () => {
+  expect(new TrustedProxies([]).clientAddress('127.0.0.1', '198.51.100.1')).toBe('127.0.0.1');
+});
+
+test('reads both record layouts, and returns nothing but country codes', () => {
+  const database = new CountryDatabase(
+    countryFile({ '32.1.0.0/16': 'DE', '198.51.100.0/24': { country_code: 'JP' }, '203.0.113.0/24': '=1+1' }),
+  );
+  // 2001:: starts with the same bits as 32.1.0.0.
+  const addresses = ['32.1.2.3', '198.51.100.7', '203.0.113.1', '10.0.0.1', '2001:db8::1'];
+  expect(addresses.map((address) => database.countryOf(address))).toEqual([
+    'DE',
+    'JP',
+    undefined,
+    undefined,
+    undefined,
+  ]);
+});
+
+test('reports a missing or damaged file, loads it when it appears, and keeps the last valid version', () => {
+  vi.useFakeTimers();
+  const folder = mkdtempSync(join(tmpdir(), 'shortlink-countries-'));
+  const path = join(folder, 'countries.mmdb');
+  const troubles: string[] = [];
+  const geolocator = new FileGeolocator({ countryFile: path, trustedProxies: [] }, (error) =>
+    troubles.push(String(error)),
+  );
+  onTestFinished(() => {
+    geolocator.stop();
+    vi.useRealTimers();
+    rmSync(folder, { recursive: true });
+  });
+  const countryAfter = (contents: Buffer | string) => {
+    writeFileSync(path, contents);
+    vi.advanceTimersByTime(1000);
+    return geolocator.countryOf('192.0.2.1', '');
+  };
+  expect(geolocator.countryOf('192.0.2.1', '')).toBeUndefined();
+  expect(countryAfter(countryFile({ '192.0.2.0/24': 'DE' }))).toBe('DE');
+  expect(countryAfter('half a download')).toBe('DE');
+  expect(countryAfter(countryFile({ '192.0.0.0/16': 'FR' }))).toBe('FR');
+  expect(troubles).toEqual([expect.stringContaining('does not exist'), expect.stringContaining('not an MMDB file')]);
+});

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Geolocator } from '../../ports/geolocator.ts';
+import { WatchedFiles } from '../system/watched-files.ts';
+import { CountryDatabase } from './country-database.ts';
+import { TrustedProxies } from './trusted-proxies.ts';
+
+export interface GeolocatorOptions {
+  /** Path of an MMDB file; empty for none. */
+  readonly countryFile: string;
+  readonly trustedProxies: readonly string[];
+}
+
+/**
+ * Finds countries in an MMDB file, which is reloaded when it changes. A missing or damaged file is reported and is never
+ * fatal, because redirects must not depend on it. The last valid version stays in use.
+ */
+export class FileGeolocator implements Geolocator {
+  readonly #proxies: TrustedProxies;
+  readonly #watched: WatchedFiles<void> | undefined;
+  #database: CountryDatabase | undefined;
+
+  constructor({ countryFile, trustedProxies }: GeolocatorOptions, onTrouble: (error: unknown) => void) {
+    this.#proxies = new TrustedProxies(trustedProxies);
+    if (countryFile === '') return;
+    const load = ([bytes]: readonly (Buffer | undefined)[]): void => {
+      try {
+        if (bytes === undefined) onTrouble(new Error('the file does not exist'));
+        else this.#database = new CountryDatabase(bytes);
+      } catch (error) {
+        onTrouble(error);
+      }
+    };
+    try {
+      this.#watched = new WatchedFiles([countryFile], load, { onTrouble });
+    } catch (error) {
+      onTrouble(error);
+    }
+  }
+
+  countryOf(peerAddress: string, forwardedFor: string): string | undefined {
+    if (this.#database === undefined) return undefined;
+    const address = this.#proxies.clientAddress(peerAddress, forwardedFor);
+    return address && this.#database.countryOf(address);
+  }
+
+  stop(): void {
+    this.#watched?.stop();
+  }
+}

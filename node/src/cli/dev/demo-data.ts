@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+// Invents the links and visits of `shortlink dev --demo`.
+import type { ImportedVisits, NewLink } from '@shortlink/client/api.gen.ts';
+import { defined } from '@shortlink/common/assert.ts';
+import { dayMs, hourMs } from '../../services/clicks/click-series.ts';
+
+export interface DemoLink {
+  readonly link: NewLink & { readonly code: string };
+  /** Visits on an ordinary weekday. */
+  readonly perDay: number;
+  /** The link was announced this many days ago, which caused a peak. */
+  readonly peakDaysAgo: number;
+}
+
+/** The console recognizes sample data by this tag. */
+export const demoTag = 'sample-data';
+const historyDays = 90;
+
+export const demoLinks: readonly DemoLink[] = (
+  [
+    ['launch', 'Product launch', 'marketing', 42, 9],
+    ['docs', 'Documentation', 'product', 30, 47],
+    ['newsletter', 'Monthly newsletter', 'marketing', 16, 3],
+    ['pricing', 'Pricing', 'product', 12, 21],
+    ['jobs', 'Open positions', 'hiring', 7, 16],
+    ['meetup', 'Community meetup', 'events', 4, 26],
+  ] as const
+).map(([name, title, tag, perDay, peakDaysAgo]) => ({
+  link: {
+    code: `demo-${name}`,
+    url: `https://example.com/${name}`,
+    creatorId: 'demo',
+    title: `Sample: ${title}`,
+    tags: [demoTag, tag],
+    notes: 'Created by shortlink dev --demo. Its past clicks are invented.',
+  },
+  perDay,
+  peakDaysAgo,
+}));
+
+type Weighted<T> = readonly (readonly [T, number])[];
+
+const webKit = 'AppleWebKit/605.1.15 (KHTML, like Gecko) Version/18.0';
+const blink = 'AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0';
+const userAgents: Weighted<string> = [
+  [`Mozilla/5.0 (Windows NT 10.0; Win64; x64) ${blink} Safari/537.36`, 28],
+  [`Mozilla/5.0 (iPhone; CPU iPhone OS 18_0 like Mac OS X) ${webKit} Mobile/15E148 Safari/604.1`, 22],
+  [`Mozilla/5.0 (Linux; Android 10; K) ${blink} Mobile Safari/537.36`, 18],
+  ['Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0', 9],
+  [`Mozilla/5.0 (Windows NT 10.0; Win64; x64) ${blink} Safari/537.36 Edg/140.0.0.0`, 6],
+  [`Mozilla/5.0 (iPad; CPU OS 18_0 like Mac OS X) ${webKit} Mobile/15E148 Safari/604.1`, 5],
+  ['Mozilla/5.0 (compatible; Googlebot/2.1)', 8],
+  ['Slackbot-LinkExpanding 1.0', 4],
+];
+const countries: Weighted<string> = Object.entries({
+  US: 30,
+  DE: 16,
+  IN: 13,
+  GB: 10,
+  BR: 8,
+  JP: 7,
+  FR: 6,
+  NG: 4,
+  CA: 4,
+});
+const referrers: Weighted<string> = [
+  ['', 34],
+  ...Object.entries({ social: 24, search: 18, news: 12, mail: 8, blog: 4 }).map(
+    ([site, weight]) => [`https://${site}.example/`, weight] as const,
+  ),
+];
+/** Traffic peaks in the afternoon. */
+const hours: Weighted<number> = Array.from({ length: 24 }, (_, hour) => [
+  hour,
+  1.3 + Math.cos(((hour - 15) * Math.PI) / 12),
+]);
+
+export function demoVisits(
+  { perDay, peakDaysAgo }: DemoLink,
+  nowMs: number,
+  random: () => number,
+): readonly ImportedVisits[] {
+  const pick = <T>(choices: Weighted<T>): T => {
+    let rest = random() * choices.reduce((sum, [, weight]) => sum + weight, 0);
+    return defined(choices.find(([, weight]) => (rest -= weight) <= 0) ?? choices[0], 'a choice')[0];
+  };
+  const visits: ImportedVisits[] = [];
+  for (let daysAgo = historyDays - 1; daysAgo >= 0; daysAgo--) {
+    const startMs = (Math.floor(nowMs / dayMs) - daysAgo) * dayMs;
+    const weekday = new Date(startMs).getUTCDay() % 6 === 0 ? 0.55 : 1;
+    const peak = daysAgo > peakDaysAgo ? 0 : 3 * 0.6 ** (peakDaysAgo - daysAgo);
+    for (let left = perDay * (weekday + peak) * (0.8 + 0.4 * random()); left >= 1; left--) {
+      const atMs = startMs + pick(hours) * hourMs;
+      if (atMs > nowMs) continue;
+      const at = new Date(atMs).toISOString();
+      visits.push({ at, userAgent: pick(userAgents), country: pick(countries), referrer: pick(referrers) });
+    }
+  }
+  return visits;
+}

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+// Fills a development cluster with sample links and clicks through its HTTP API.
+import { readFileSync } from 'node:fs';
+import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import type { Io } from '@shortlink/common/cli/io.ts';
+import { seededRandom } from '@shortlink/common/seeded-random.ts';
+import type { Config } from '../../config/options.ts';
+import { clientOf } from '../client/api-client.ts';
+import { demoLinks, demoTag, demoVisits } from './demo-data.ts';
+import { connectable } from './layout.ts';
+
+const timeoutMs = 30_000;
+const entriesPerRequest = 1000;
+
+/** Links that exist or were deleted keep their state, so a second run adds nothing. @throws CliError */
+export async function addDemoData({ api, auth }: Config, io: Io, signal: AbortSignal): Promise<void> {
+  const origin = `http://${connectable(api.address)}`;
+  const token = auth.adminTokenFile === '' ? undefined : readFileSync(auth.adminTokenFile, 'utf8').trim();
+  const client = clientOf({ endpoints: [origin], token, timeoutMs, signal });
+  const random = seededRandom(1);
+  for (const demo of demoLinks) {
+    try {
+      await client.createLink({ body: demo.link });
+    } catch (error) {
+      if (error instanceof CliError && isConflict(error)) continue;
+      throw error;
+    }
+    const visits = demoVisits(demo, Date.now(), random);
+    for (let i = 0; i < visits.length; i += entriesPerRequest)
+      await client.importClicks({ body: { code: demo.link.code, visits: visits.slice(i, i + entriesPerRequest) } });
+  }
+  io.out(`sample data (links tagged ${demoTag}, with invented clicks): ${origin}/console/#/overview`);
+}
+
+function isConflict({ cause }: CliError): boolean {
+  return typeof cause === 'object' && cause !== null && 'status' in cause && cause.status === 409;
+}

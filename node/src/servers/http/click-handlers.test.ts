@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Api } from '@shortlink/client';
+import { userAgents } from '@shortlink/common/testing/user-agents.ts';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { clickCsv } from '../../services/clicks/click-csv.ts';
+import { overviewSeries } from '../../services/clicks/click-series.ts';
+import { adminToken, apiToken, pageToken, startApi } from '../testing/api-fixture.ts';
+import type { ApiFixture } from '../testing/api-fixture.ts';
+
+let api: ApiFixture;
+beforeEach(async () => {
+  api = await startApi();
+  api.shards.level = 4;
+  api.shards.nowMs = Date.parse('2030-03-10T12:00:00Z');
+  await create('hello', 'ann', ['a', 'b"\\']);
+});
+afterEach(async () => api.server.close());
+
+async function create(code: string, creatorId: string, tags: readonly string[] = []): Promise<void> {
+  api.shards.nowMs++;
+  const { status } = await api.ask('POST', '/api/v1/links', {
+    body: { code, creatorId, tags, url: 'https://example.com/' },
+  });
+  expect(status).toBe(201);
+}
+
+async function add(code: string, ...visits: readonly Partial<Api.ImportedVisits>[]): Promise<void> {
+  const body = { code, visits: visits.map((visit) => ({ at: '2030-03-10T07:30:00Z', ...visit })) };
+  expect((await api.ask('POST', '/api/v1/clicks:import', { body, token: adminToken })).body).toEqual({
+    accepted: visits.length,
+  });
+  api.counts.beginShutdown();
+  await expect.poll(() => api.counts.pendingOf(overviewSeries(undefined)), { interval: 5 }).toEqual([]);
+}
+
+async function get<T = Api.ClickStats>(path: string, token = apiToken): Promise<T> {
+  return (await api.ask('GET', `/api/v1/${path}`, { token })).body as T;
+}
+
+test('returns all-time totals, and the series and breakdowns of a period', async () => {
+  await add(
+    'hello',
+    { count: 3, userAgent: userAgents.iPhone, country: 'de', referrer: 'https://news.example/a' },
+    { at: '2030-03-09T23:59:59Z' },
+    { at: '2029-01-01', count: 10 },
+    { count: 5, userAgent: userAgents.googlebot, country: 'US' },
+    { userAgent: userAgents.slack },
+  );
+  const { series, ...stats } = await get('clicks?code=hello');
+  const shares = (name: string, rest: string) => [
+    { name, clicks: 3 },
+    { name: rest, clicks: 1 },
+  ];
+  expect(stats).toMatchObject({
+    total: 14,
+    bots: 5,
+    previews: 1,
+    period: { from: '2030-02-09T00:00:00.000Z', to: '2030-03-11T00:00:00.000Z', clicks: 4, bots: 5, previews: 1 },
+    countries: shares('DE', 'unknown'),
+    devices: shares('mobile', 'unknown'),
+    browsers: shares('Safari', 'unknown'),
+    referrers: shares('news.example', 'direct'),
+  });
+  expect(series.map(({ clicks }) => clicks)).toEqual([...Array.from({ length: 28 }, () => 0), 1, 3]);
+  expect((await get('clicks?code=hello&interval=hour')).series.filter(({ clicks }) => clicks > 0)).toEqual([
+    { start: '2030-03-09T23:00:00.000Z', clicks: 1 },
+    { start: '2030-03-10T07:00:00.000Z', clicks: 3 },
+  ]);
+  expect((await get('clicks?code=hello&from=2029-01-01&to=2029-01-02T01:00:00+02:00')).series).toEqual([
+    { start: '2029-01-01T00:00:00.000Z', clicks: 10 },
+  ]);
+});
+
+test('keeps 50 referrers per day and returns 100, without losing a click', async () => {
+  const visits = Array.from({ length: 300 }, (_, i) => ({
+    at: `2030-03-0${1 + (i % 3)}`,
+    referrer: `https://h${i}.example/`,
+  }));
+  await add('hello', ...visits);
+  const day = await get('clicks?code=hello&from=2030-03-01&to=2030-03-01');
+  expect([day.referrers.length, day.referrers[0]]).toEqual([51, { name: 'other', clicks: 50 }]);
+  const month = await get('clicks?code=hello');
+  expect([month.referrers.length, month.referrers[0]]).toEqual([101, { name: 'other', clicks: 200 }]);
+});
+
+test.each([
+  ['&format=csv', '*/*'],
+  ['', 'text/csv'],
+])('returns CSV for the query "%s" and Accept: %s', async (query, accept) => {
+  await add('hello', { referrer: '=HYPERLINK("https://example.com")' });
+  const response = await fetch(`${api.origin}/api/v1/clicks?code=hello&from=2030-03-10${query}`, {
+    headers: { accept, authorization: `Bearer ${apiToken}` },
+  });
+  expect(response.headers.get('content-type')).toBe('text/csv; charset=utf-8');
+  expect((await response.text()).replaceAll('\r\n', ' ')).toBe(
+    'dimension,name,count total,clicks,1 total,bots,0 total,previews,0 period,clicks,1 period,bots,0 period,previews,0 ' +
+      'day,2030-03-10,1 country,unknown,1 device,unknown,1 browser,unknown,1 referrer,other,1 ',
+  );
+});
+
+test('a CSV cell is never a formula', async () => {
+  const csv = clickCsv({ ...(await get('clicks')), referrers: [{ name: '=A1,"x"', clicks: 1 }] });
+  expect(csv).toContain(`\r\nreferrer,"'=A1,""x""",1\r\n`);
+});
+
+test.each([
+  ['code=missing', 404, ''],
+  ['code=', 404, ''],
+  ['code=hello&creatorId=ann', 422, 'not both'],
+  ['from=10.03.2030', 422, 'must be a date such as'],
+  ['from=2030-02-30', 422, 'must be a date such as'],
+  ['from=2030-03-11', 422, 'must not be after today'],
+  ['from=2020-01-01', 422, 'maximum by day is 1100'],
+  ['from=2029-01-01&interval=hour', 422, 'maximum by hour is 92'],
+  ['creatorId=%00', 422, 'control character'],
+])('rejects %s', async (query, status, detail) => {
+  expect(await get(`clicks?${query}`)).toMatchObject({ status, detail: expect.stringContaining(detail) });
+});
+
+test('names the feature level that statistics need', async () => {
+  api.shards.level = 3;
+  expect(await get('clicks?code=hello')).toMatchObject({ status: 412, detail: expect.stringContaining('level 4') });
+});
+
+test('callers see only the clicks of links that they may read, and only administrators import', async () => {
+  await create('other', 'bob', ['b']);
+  await add('hello', { count: 2 });
+  await add('other', { count: 7 });
+  const key = await api.ask('POST', '/api/v1/api-keys', {
+    token: adminToken,
+    body: { name: 'ann', role: 'member', creatorId: 'ann' },
+  });
+  const { token: member } = key.body as { token: string };
+  const outcomes = async (token: string) =>
+    Promise.all(
+      ['code=hello', 'code=other', 'creatorId=ann', 'creatorId=bob', ''].map(async (query) => {
+        const { total, status } = await get<{ total?: number; status?: number }>(`clicks?${query}`, token);
+        return total ?? status;
+      }),
+    );
+  expect(await outcomes(apiToken)).toEqual([2, 7, 2, 7, 9]);
+  expect(await outcomes(member)).toEqual([2, 404, 2, 403, 2]);
+  expect(await outcomes(pageToken)).toEqual([2, 403, 2, 403, 403]);
+  expect((await get<Api.TagList>('tags?sort=clicks', member)).tags.map(({ clicks }) => clicks)).toEqual([2, 2]);
+  expect((await api.ask('POST', '/api/v1/clicks:import', { body: { code: 'hello', visits: [] } })).status).toBe(403);
+});
+
+test('search pages through clicked links in order, then through the rest, and ranks tags', async () => {
+  for (const code of ['zero', 'top', 'tie', 'none', 'gone']) await create(code, 'bob', ['a', 'ab']);
+  for (const [code, count] of Object.entries({ hello: 2, tie: 2, top: 9, gone: 50 })) await add(code, { count });
+  await get('links:search?sort=clicks');
+  await api.ask('DELETE', '/api/v1/links/gone');
+  const all = async (query: string, cursor = ''): Promise<string[]> => {
+    const page = await get<Api.SearchPage>(`links:search?${query}&cursor=${cursor}`);
+    const rest = page.nextCursor === undefined ? [] : await all(query, page.nextCursor);
+    return [...page.links.map(({ code, clicks }) => `${code} ${clicks}`), ...rest];
+  };
+  for (const limit of [1, 2, 3, 9])
+    expect(await all(`sort=clicks&limit=${limit}`)).toEqual(['top 9', 'tie 2', 'hello 2', 'none 0', 'zero 0']);
+  expect(await all('sort=clicks&q=t&tag=ab')).toEqual(['top 9', 'tie 2']);
+  expect(await all('sort=clicks&creatorId=bo')).toEqual([]);
+  expect(await all('includeClicks=true')).toEqual(['none 0', 'tie 2', 'top 9', 'zero 0', 'hello 2']);
+  expect((await get<Api.TagList>('tags?sort=clicks')).tags).toEqual([
+    { tag: 'a', count: 5, clicks: 13 },
+    { tag: 'ab', count: 4, clicks: 11 },
+    { tag: 'b"\\', count: 1, clicks: 2 },
+  ]);
+});

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { newVisitMemory, VisitQueue } from './visit-queue.ts';
+import type { Visit } from './visit-queue.ts';
+
+const queueBytes = 64 * 1024;
+const small: Visit = { code: 'a', createRevision: 1, creatorId: 'ann', peerAddress: '', head: 'GET' };
+
+function ends() {
+  const memory = newVisitMemory(queueBytes);
+  const [writer, reader] = [new VisitQueue(memory), new VisitQueue(memory)];
+  const add = ({ code, peerAddress, head, ...link }: Visit, start = 0): boolean => {
+    const bytes = Buffer.from('-'.repeat(start) + head, 'latin1');
+    return writer.add(code, link, peerAddress, { bytes, start, end: bytes.length });
+  };
+  return { add, reader };
+}
+
+test('returns accepted visits intact and in order, and always accepts one when it is empty', () => {
+  const visit = fc.record({
+    code: fc.constantFrom('a', 'c'.repeat(255)),
+    createRevision: fc.maxSafeNat(),
+    creatorId: fc.constantFrom('ann', 'Zoë', '東'.repeat(42)),
+    peerAddress: fc.constantFrom('', '2001:db8::1'),
+    head: fc.integer({ min: 0, max: 16 * 1024 }).map((length) => String.fromCharCode(length % 256).repeat(length)),
+  });
+  fc.assert(
+    fc.property(fc.array(fc.option(visit, { freq: 2, nil: undefined }), { size: 'large' }), (steps) => {
+      const { add, reader } = ends();
+      const queued: Visit[] = [];
+      for (const [i, step] of steps.entries()) {
+        if (step === undefined) expect(reader.take()).toEqual(queued.shift());
+        else if (add(step, i % 2)) queued.push(step);
+        else expect(queued).not.toEqual([]);
+      }
+    }),
+  );
+});
+
+test('rejects visits while it is full, and accepts them again after a read', () => {
+  const { add, reader } = ends();
+  const visit = { ...small, head: 'x'.repeat(1000) };
+  const accepted = Array.from({ length: 100 }, () => add(visit)).filter(Boolean).length;
+  expect(accepted).toBeLessThan(queueBytes / 1000);
+  reader.take();
+  expect(add(visit)).toBe(true);
+});
+
+test('wakes the reader when a visit arrives', async () => {
+  const { add, reader } = ends();
+  const waiting = reader.whenReadable().then(() => reader.take());
+  await Promise.resolve();
+  add(small);
+  expect(await waiting).toEqual(small);
+});

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+// Carries visits from a redirect thread to the clicks thread through a ring buffer in shared memory. The redirect thread
+// only copies bytes: it never parses a header, allocates or waits. If the ring is full, the visit is not counted.
+import type { LinkIdentity } from '../../core/statemachine/reads/resolution.ts';
+
+/** Where the head of a request is in the bytes that its connection received. */
+export interface RequestHead {
+  readonly bytes: Buffer;
+  readonly start: number;
+  readonly end: number;
+}
+
+export interface Visit extends LinkIdentity {
+  readonly code: string;
+  readonly peerAddress: string;
+  /** The request head, decoded as Latin-1. */
+  readonly head: string;
+}
+
+/** Indexes of the control words. The reader's position has its own cache line. */
+const writeAt = 0;
+const readerIsWaiting = 1;
+const readAt = 16;
+const controlBytes = 128;
+
+/**
+ * A record is the create revision (f64), the lengths of its four texts (u16 each), and the texts: code, creator, peer
+ * address and head. Records never wrap: the ring has space for one more after its end, and the next one starts at 0.
+ */
+const recordHeaderBytes = 16;
+const recordMaxBytes = 20 * 1024;
+
+export function newVisitMemory(bytes: number): SharedArrayBuffer {
+  return new SharedArrayBuffer(controlBytes + bytes + recordMaxBytes);
+}
+
+/** One thread may call `add`, and one other thread the remaining methods. */
+export class VisitQueue {
+  readonly #control: Int32Array;
+  readonly #bytes: Buffer;
+  readonly #view: DataView;
+  readonly #capacity: number;
+
+  constructor(memory: SharedArrayBuffer) {
+    this.#control = new Int32Array(memory, 0, controlBytes / Int32Array.BYTES_PER_ELEMENT);
+    this.#bytes = Buffer.from(memory, controlBytes);
+    this.#view = new DataView(memory, controlBytes);
+    this.#capacity = this.#bytes.length - recordMaxBytes;
+  }
+
+  /** Returns false if the queue is full. */
+  add(code: string, link: LinkIdentity, peerAddress: string, head: RequestHead): boolean {
+    const control = this.#control;
+    const start = Atomics.load(control, writeAt);
+    const unread = Atomics.load(control, readAt);
+    // Equal positions mean an empty queue, so the writer must stay behind the reader, also when it wraps.
+    const limit = unread > start ? unread : unread === 0 ? this.#capacity : Infinity;
+    if (start + recordMaxBytes >= limit) return false;
+
+    const view = this.#view;
+    view.setFloat64(start, link.createRevision, true);
+    let at = this.#writeText(code, start + recordHeaderBytes, start + 8);
+    at = this.#writeText(link.creatorId, at, start + 10);
+    at = this.#writeText(peerAddress, at, start + 12);
+    view.setUint16(start + 14, head.end - head.start, true);
+    const isWhole = head.start === 0 && head.end === head.bytes.length;
+    this.#bytes.set(isWhole ? head.bytes : head.bytes.subarray(head.start, head.end), at);
+    at += head.end - head.start;
+
+    Atomics.store(control, writeAt, at >= this.#capacity ? 0 : at);
+    if (Atomics.load(control, readerIsWaiting) === 1) {
+      Atomics.store(control, readerIsWaiting, 0);
+      Atomics.notify(control, readerIsWaiting);
+    }
+    return true;
+  }
+
+  /** Removes and returns the oldest visit. */
+  take(): Visit | undefined {
+    const start = Atomics.load(this.#control, readAt);
+    if (start === Atomics.load(this.#control, writeAt)) return undefined;
+    let at = start + recordHeaderBytes;
+    const text = (lengthAt: number, encoding: 'utf8' | 'latin1'): string =>
+      this.#bytes.toString(encoding, at, (at += this.#view.getUint16(start + lengthAt, true)));
+    const visit = {
+      createRevision: this.#view.getFloat64(start, true),
+      code: text(8, 'utf8'),
+      creatorId: text(10, 'utf8'),
+      peerAddress: text(12, 'utf8'),
+      head: text(14, 'latin1'),
+    };
+    Atomics.store(this.#control, readAt, at >= this.#capacity ? 0 : at);
+    return visit;
+  }
+
+  /** Resolves when the queue is not empty. */
+  async whenReadable(): Promise<void> {
+    const control = this.#control;
+    Atomics.store(control, readerIsWaiting, 1);
+    if (Atomics.load(control, readAt) === Atomics.load(control, writeAt))
+      await Atomics.waitAsync(control, readerIsWaiting, 1).value;
+  }
+
+  /** Returns the position after the text. For short ASCII texts, a loop is faster than a call into Node.js. */
+  #writeText(text: string, at: number, lengthAt: number): number {
+    let length = 0;
+    for (let unit = 0; length < text.length && (unit = text.charCodeAt(length)) < 0x80; length++)
+      this.#bytes[at + length] = unit;
+    if (length < text.length) length = this.#bytes.write(text, at);
+    this.#view.setUint16(lengthAt, length, true);
+    return at + length;
+  }
+}

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+// Turns the day buckets of a click series into the statistics of a period.
+import { ServiceError } from '@shortlink/common/errors.ts';
+import type { Sums } from '../../core/statemachine/rows/series-row.ts';
+import { dayMs, hourMs, kindSums, sumPrefixes } from './click-series.ts';
+
+export type Interval = 'hour' | 'day';
+
+export interface PeriodQuery {
+  /** The period starts with the UTC day of this time. */
+  readonly fromMs?: number | undefined;
+  /** The period ends with the UTC day of this time. */
+  readonly toMs?: number | undefined;
+  readonly interval: Interval;
+}
+
+/** Whole UTC days. `toMs` is exclusive. */
+export interface Period extends Required<PeriodQuery> {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+export interface KindCounts {
+  readonly clicks: number;
+  readonly bots: number;
+  readonly previews: number;
+}
+
+export interface Share {
+  readonly name: string;
+  readonly clicks: number;
+}
+
+export interface PeriodStats extends KindCounts {
+  /** One point per interval, including those without clicks. */
+  readonly series: readonly { readonly startMs: number; readonly clicks: number }[];
+  readonly countries: readonly Share[];
+  readonly devices: readonly Share[];
+  readonly browsers: readonly Share[];
+  readonly referrers: readonly Share[];
+}
+
+const periodDays = { hour: { usual: 2, max: 92 }, day: { usual: 30, max: 1100 } } as const;
+/** Each day has its own set of referrers, so a long period can have thousands. */
+const referrersMax = 100;
+
+/** @throws ServiceError invalid */
+export function periodOf({ fromMs, toMs, interval }: PeriodQuery, nowMs: number): Period {
+  const { usual, max } = periodDays[interval];
+  const end = startOfDay(toMs ?? nowMs) + dayMs;
+  const start = fromMs === undefined ? Math.max(0, end - usual * dayMs) : startOfDay(fromMs);
+  const days = (end - start) / dayMs;
+  if (days < 1)
+    throw new ServiceError('invalid', `from must not be after ${toMs === undefined ? 'today' : 'to'}`, {
+      field: 'from',
+    });
+  if (days > max) {
+    const message = `the period has ${days} days, but the maximum by ${interval} is ${max}; request it in parts`;
+    throw new ServiceError('invalid', message, { field: 'from' });
+  }
+  return { fromMs: start, toMs: end, interval };
+}
+
+export function kindCounts(sums: Sums): KindCounts {
+  const count = (kind: keyof typeof kindSums): number => sums.get(kindSums[kind]) ?? 0;
+  return { clicks: count('person'), bots: count('bot'), previews: count('preview') };
+}
+
+export function periodStats(
+  { fromMs, toMs, interval }: Period,
+  days: readonly { readonly startMs: number; readonly sums: Sums }[],
+): PeriodStats {
+  const all = new Map<string, number>();
+  for (const { sums } of days) for (const [name, count] of sums) all.set(name, (all.get(name) ?? 0) + count);
+  const counts = kindCounts(all);
+
+  const byDay = new Map(days.map(({ startMs, sums }) => [startMs, sums]));
+  const stepMs = interval === 'hour' ? hourMs : dayMs;
+  const series = Array.from({ length: (toMs - fromMs) / stepMs }, (_, i) => {
+    const startMs = fromMs + i * stepMs;
+    const name = interval === 'hour' ? `${sumPrefixes.hour}${i % 24}` : kindSums.person;
+    return { startMs, clicks: byDay.get(startOfDay(startMs))?.get(name) ?? 0 };
+  });
+
+  const known = (prefix: string): Share[] =>
+    [...all]
+      .filter(([name]) => name.startsWith(prefix))
+      .map(([name, clicks]) => ({ name: name.slice(prefix.length), clicks }));
+  const referrers = known(sumPrefixes.referrer);
+  const topHosts = ranked(referrers.filter(({ name }) => name !== 'other')).slice(0, referrersMax);
+  return {
+    ...counts,
+    series,
+    countries: withRemainder(known(sumPrefixes.country), 'unknown', counts.clicks),
+    devices: withRemainder(known(sumPrefixes.device), 'unknown', counts.clicks),
+    browsers: withRemainder(known(sumPrefixes.browser), 'unknown', counts.clicks),
+    referrers: withRemainder(withRemainder(topHosts, 'other', sumOf(referrers)), 'direct', counts.clicks),
+  };
+}
+
+/** Adds the share that makes the list sum up to `total`. */
+function withRemainder(shares: readonly Share[], name: string, total: number): readonly Share[] {
+  const named = shares.filter((share) => share.name !== name);
+  const clicks = total - sumOf(named);
+  return ranked(clicks > 0 ? [...named, { name, clicks }] : named);
+}
+
+function ranked(shares: readonly Share[]): readonly Share[] {
+  return shares.toSorted((a, b) => b.clicks - a.clicks || (a.name < b.name ? -1 : 1));
+}
+
+function sumOf(shares: readonly Share[]): number {
+  return shares.reduce((sum, { clicks }) => sum + clicks, 0);
+}
+
+function startOfDay(timeMs: number): number {
+  return Math.floor(timeMs / dayMs) * dayMs;
+}

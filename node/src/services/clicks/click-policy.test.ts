@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
+import { expect, test } from 'vitest';
+import { FakeShards } from '../testing/fake-shards.ts';
+import { countsClicks } from './click-policy.ts';
+
+test.each([
+  { setting: 'auto', level: 4, policy: true, counts: true },
+  { setting: 'auto', level: 4, policy: undefined, counts: false },
+  { setting: 'true', level: 4, policy: undefined, counts: true },
+  { setting: 'false', level: 4, policy: true, counts: false },
+  { setting: 'true', level: 3, policy: true, counts: false },
+] as const)(
+  'clicks.enabled=$setting at level $level with the policy $policy: $counts',
+  ({ setting, level, policy, counts }) => {
+    const map = defined(new FakeShards([]).map(), 'the map');
+    expect(countsClicks(setting, { ...map, level, policy: { ...map.policy, countsClicks: policy } })).toBe(counts);
+  },
+);

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+// Defines how clicks are stored. Each link, each creator and the cluster have an internal series with one bucket per UTC
+// day, whose named sums hold the hours and the breakdowns. Breakdowns are independent of each other, so the size of a
+// bucket is the sum of their cardinalities rather than the product.
+import type { LinkIdentity } from '../../core/statemachine/reads/resolution.ts';
+import { internalSeries, internalSeriesParts } from '../../core/statemachine/rows/series-row.ts';
+import type { CountBuffer } from '../counters/count-buffer.ts';
+import type { SeriesShape } from '../counters/pending-series.ts';
+import type { Visitor } from '../visitors/visitors.ts';
+
+export const hourMs = 3_600_000;
+export const dayMs = 24 * hourMs;
+
+/** The names of sums are stored data, and are short because every bucket repeats them. */
+export const kindSums = { person: 'n', bot: 'bots', preview: 'previews' } as const;
+export const sumPrefixes = { hour: 'h:', country: 'c:', device: 'd:', browser: 'b:', referrer: 'r:' } as const;
+/** Distinct referrer hosts in one bucket. The store adds further ones to `other`. */
+export const referrersPerDay = 50;
+
+const shape: SeriesShape = { resolutions: ['day'], caps: [{ prefix: sumPrefixes.referrer, max: referrersPerDay }] };
+
+export interface CountedLink extends LinkIdentity {
+  readonly code: string;
+}
+
+/** The create revision keeps a reused code from inheriting clicks. */
+export function linkSeries({ code, createRevision }: CountedLink): string {
+  return internalSeries(code, `c${createRevision}`);
+}
+
+/** Returns undefined for any series but that of a link. */
+export function linkOfSeries(series: string): Omit<CountedLink, 'creatorId'> | undefined {
+  const parts = internalSeriesParts(series);
+  if (parts === undefined || !/^c\d+$/.test(parts.qualifier)) return undefined;
+  return { code: parts.routingKey, createRevision: Number(parts.qualifier.slice(1)) };
+}
+
+/** Returns the series that counts the links of one creator, or all links. */
+export function overviewSeries(creatorId: string | undefined): string {
+  return creatorId === undefined ? internalSeries('clicks', 'all') : internalSeries(creatorId, 'creator');
+}
+
+/** Visits by the same kind of visitor at the same time. */
+export interface Visits {
+  readonly visitor: Visitor;
+  readonly atMs: number;
+  readonly count: number;
+}
+
+/** Returns false if the buffer dropped the visits. */
+export function countVisits(buffer: Pick<CountBuffer, 'add'>, link: CountedLink, visits: Visits): boolean {
+  const { atMs, count } = visits;
+  const sums = sumNames(visits).map((name) => [name, count] as const);
+  const totals = sums.slice(0, 1);
+  if (!buffer.add({ series: linkSeries(link), shape, atMs, sums, totals, count })) return false;
+  for (const creatorId of [link.creatorId, undefined])
+    buffer.add({ series: overviewSeries(creatorId), shape, atMs, sums, totals, count: 0 });
+  return true;
+}
+
+/** The first name is that of the visitor's kind. Unknown values have no sum: they are the remainder of a breakdown. */
+function sumNames({ visitor, atMs }: Visits): readonly string[] {
+  const names: string[] = [kindSums[visitor.kind]];
+  if (visitor.kind !== 'person') return names;
+  names.push(`${sumPrefixes.hour}${Math.floor((atMs % dayMs) / hourMs)}`);
+  for (const dimension of ['country', 'device', 'browser'] as const)
+    if (visitor[dimension] !== undefined) names.push(`${sumPrefixes[dimension]}${visitor[dimension]}`);
+  if (visitor.hasReferrer) names.push(`${sumPrefixes.referrer}${visitor.referrerHost ?? 'other'}`);
+  return names;
+}

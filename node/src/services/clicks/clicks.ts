@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads click statistics for the APIs, and imports visits that were not served by this cluster.
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { recordLevel } from '@shortlink/common/levels.ts';
+import type { Link } from '../../core/statemachine/rows/link.ts';
+import type { CallOptions } from '../../ports/shards.ts';
+import type { CountBuffer } from '../counters/count-buffer.ts';
+import type { SeriesReader } from '../counters/series-reader.ts';
+import { checkCreatorId } from '../links/link-fields.ts';
+import type { LinksService } from '../links/links.ts';
+import type { ServiceDependencies } from '../shared/dependencies.ts';
+import { requireLevel } from '../shared/require-level.ts';
+import { timeLeft } from '../shared/time-left.ts';
+import { kindCounts, periodOf, periodStats } from './click-period.ts';
+import type { KindCounts, Period, PeriodQuery, PeriodStats } from './click-period.ts';
+import { countsClicks } from './click-policy.ts';
+import type { ClickSetting } from './click-policy.ts';
+import { countVisits, linkSeries, overviewSeries } from './click-series.ts';
+import type { CountedLink, Visits } from './click-series.ts';
+
+export interface ClickQuery extends PeriodQuery {
+  /** One link, or else the links of `creatorId`, or else all links. */
+  readonly code?: string | undefined;
+  readonly creatorId?: string | undefined;
+}
+
+export interface ClickOptions extends CallOptions {
+  /** Set if the caller may see only the links of this creator. */
+  readonly ifCreator?: string | undefined;
+}
+
+export interface ClickStats {
+  readonly allTime: KindCounts;
+  readonly period: Period & PeriodStats;
+  /** Whether this node counts its redirects. */
+  readonly counting: boolean;
+  /** True if a shard had no quorum, so that recent clicks may be missing. */
+  readonly partial: boolean;
+}
+
+export interface ClickDependencies extends Pick<ServiceDependencies, 'shards' | 'clock'> {
+  readonly links: Pick<LinksService, 'get'>;
+  readonly counts: Pick<CountBuffer, 'add'>;
+  readonly seriesReader: Pick<SeriesReader, 'read' | 'totals'>;
+}
+
+const requirement = { level: recordLevel, feature: 'click statistics' };
+
+/** Failures are ServiceErrors. */
+export class ClickService {
+  readonly #dependencies: ClickDependencies;
+  readonly #setting: ClickSetting;
+
+  constructor(dependencies: ClickDependencies, setting: ClickSetting) {
+    this.#dependencies = dependencies;
+    this.#setting = setting;
+  }
+
+  async stats(query: ClickQuery, options: ClickOptions): Promise<ClickStats> {
+    const { shards, clock, seriesReader } = this.#dependencies;
+    const left = timeLeft(clock, options);
+    const period = periodOf(query, clock.nowMs());
+    await requireLevel(this.#dependencies, requirement, options);
+    const series = await this.#seriesOf(query, left);
+    const range = { resolution: 'day', fromMs: period.fromMs, toMs: period.toMs } as const;
+    const { totals, buckets, partial } = await seriesReader.read(series, range, { timeoutMs: left().timeoutMs });
+    return {
+      allTime: kindCounts(totals),
+      period: { ...period, ...periodStats(period, buckets) },
+      counting: countsClicks(this.#setting, shards.map()),
+      partial: partial !== undefined,
+    };
+  }
+
+  /** Returns the all-time clicks of each link. The caller must be allowed to see these links. */
+  async totals(links: readonly CountedLink[], { timeoutMs }: CallOptions): Promise<readonly number[]> {
+    const options = { timeoutMs, consistency: 'linearizable' } as const;
+    const totals = await this.#dependencies.seriesReader.totals(links.map(linkSeries), options);
+    return totals.map((sums) => kindCounts(sums).clicks);
+  }
+
+  /** Adds visits to this node's buffer. Returns how many of the entries it accepted, starting with the first. */
+  async import(code: string, visits: readonly Visits[], options: CallOptions): Promise<number> {
+    const { clock, links, counts } = this.#dependencies;
+    const future = visits.findIndex(({ atMs }) => atMs > clock.nowMs());
+    if (future !== -1)
+      throw new ServiceError('invalid', 'a visit must not be in the future', { field: `visits[${future}].at` });
+    await requireLevel(this.#dependencies, requirement, options);
+    const link = await links.get(code, { timeoutMs: options.timeoutMs, consistency: 'linearizable' });
+    const dropped = visits.findIndex((entry) => !countVisits(counts, link, entry));
+    return dropped === -1 ? visits.length : dropped;
+  }
+
+  async #seriesOf({ code, creatorId }: ClickQuery, left: () => ClickOptions): Promise<string> {
+    if (code !== undefined && creatorId !== undefined)
+      throw new ServiceError('invalid', 'specify either code or creatorId, not both', { field: 'creatorId' });
+    if (code !== undefined) return linkSeries(await this.#link(code, left));
+    const { ifCreator } = left();
+    if (creatorId === undefined) return overviewSeries(ifCreator);
+    checkCreatorId(creatorId);
+    return overviewSeries(creatorId);
+  }
+
+  /** Statistics stay readable without a quorum, so the link lookup falls back to this node's data. */
+  async #link(code: string, left: () => ClickOptions): Promise<Link> {
+    const { links } = this.#dependencies;
+    try {
+      return await links.get(code, { ...left(), timeoutMs: left().timeoutMs / 3, consistency: 'linearizable' });
+    } catch (error) {
+      if (!isUnavailable(error)) throw error;
+      return links.get(code, { ...left(), consistency: 'stale' }).catch(() => {
+        // This node's data may lack a link that exists.
+        throw error;
+      });
+    }
+  }
+}
+
+function isUnavailable(error: unknown): error is ServiceError {
+  return error instanceof ServiceError && (error.kind === 'unavailable' || error.kind === 'timeout');
+}

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+// Copies the click totals of all links into the search index, so that it can sort by them. A scan runs only when a query
+// needs the ranking, and the pause after it grows with its duration, which bounds its share of the CPU.
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { decodeSeriesHead } from '../../core/statemachine/rows/series-row.ts';
+import type { Clock, Timers } from '../../ports/clock.ts';
+import type { SearchIndex } from '../../ports/search-index.ts';
+import type { Shards } from '../../ports/shards.ts';
+import { kindCounts } from '../clicks/click-period.ts';
+import { linkOfSeries } from '../clicks/click-series.ts';
+import { listRecords } from '../records/records.ts';
+
+export interface RankingDependencies {
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly shards: Shards;
+  readonly index: SearchIndex;
+  readonly hasSpace: () => boolean;
+  /** The index failed. */
+  readonly onFailure: (error: unknown) => void;
+}
+
+const pauseFactor = 10;
+const limit = 1000;
+const readOptions = { consistency: 'linearizable', timeoutMs: 10_000 } as const;
+
+export class ClickRanking {
+  readonly #dependencies: RankingDependencies;
+  #scan: Promise<void> | undefined;
+  #nextScanMs = -Infinity;
+  #isComplete = false;
+  #isStopped = false;
+
+  constructor(dependencies: RankingDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  /** Starts a scan if one is due, and waits up to `waitMs` for it. Returns whether the last scan covered all links. */
+  async refresh(waitMs: number): Promise<boolean> {
+    const { clock, timers } = this.#dependencies;
+    if (this.#scan !== undefined && this.#isComplete) return true;
+    if (this.#scan === undefined && clock.monotonicMs() >= this.#nextScanMs)
+      this.#scan = this.#run().finally(() => (this.#scan = undefined));
+    const { promise: timeout, resolve } = Promise.withResolvers<void>();
+    const cancel = timers.after(waitMs, resolve);
+    await Promise.race([this.#scan, timeout]);
+    cancel();
+    return this.#isComplete;
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  async #run(): Promise<void> {
+    const { clock, onFailure } = this.#dependencies;
+    const startMs = clock.monotonicMs();
+    try {
+      this.#isComplete = await this.#copyTotals();
+      this.#nextScanMs = clock.monotonicMs() + pauseFactor * (clock.monotonicMs() - startMs);
+    } catch (error) {
+      this.#isComplete = false;
+      if (!(error instanceof ServiceError) && !this.#isStopped) onFailure(error);
+    }
+  }
+
+  async #copyTotals(): Promise<boolean> {
+    const { index, hasSpace } = this.#dependencies;
+    let after: string | undefined;
+    do {
+      const heads = await listRecords(this.#dependencies, 'seriesHead', { after, limit }, readOptions);
+      if (this.#isStopped || !hasSpace()) return false;
+      index.setClicks(
+        heads.flatMap(({ id, value }) => {
+          const [link, { clicks }] = [linkOfSeries(id), kindCounts(decodeSeriesHead(value).totals)];
+          return link === undefined || clicks === 0 ? [] : [{ ...link, clicks }];
+        }),
+      );
+      after = heads[limit - 1]?.id;
+    } while (after !== undefined);
+    index.sumTagClicks();
+    return true;
+  }
+}

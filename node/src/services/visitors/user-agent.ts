@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+// Classifies a User-Agent header. Every result comes from a fixed set, whatever the client sends.
+import Bowser from 'bowser';
+import { isbot } from 'isbot';
+
+export type Device = 'desktop' | 'mobile' | 'tablet' | 'tv';
+
+export interface UserAgent {
+  /** `preview`: a chat or social application that fetches the link to render a card. */
+  readonly kind: 'person' | 'bot' | 'preview';
+  readonly device?: Device | undefined;
+  readonly browser?: string | undefined;
+}
+
+/** Real user agents identify themselves well before this length, and the parsers' cost grows with it. */
+export const userAgentMaxLength = 320;
+
+/** Applications that share a name with their in-app browser are matched by the form that only their fetcher uses. */
+const previewFetchers =
+  /facebookexternalhit|facebot|twitterbot|slackbot|slack-imgproxy|discordbot|telegrambot|linkedinbot|pinterestbot|redditbot|skypeuripreview|microsoftpreview|bingpreview|snap url preview|mattermost-bot|embedly|iframely|vkshare|cardyb|mastodon\/|^whatsapp\/|^synapse/i;
+
+/** isbot counts these as bots, but they only do what their user asks, as in `curl -L SHORT_URL | sh`. */
+const httpClients =
+  /^(?:curl|wget|httpie|node|node-fetch|undici|axios|python-requests|python-urllib|python-httpx|go-http-client)(?:\/\S*)?(?: \([\w-]*\))?$|powershell\//i;
+
+/** For an unknown browser, Bowser returns part of the header as its name. */
+const browsers: ReadonlySet<string> = new Set(
+  Object.keys(Bowser.BROWSER_MAP).map((id) => Bowser.BROWSER_MAP[id] ?? id),
+);
+const devices: readonly Device[] = ['desktop', 'mobile', 'tablet', 'tv'];
+
+export function classifyUserAgent(header: string): UserAgent {
+  const text = header.slice(0, userAgentMaxLength);
+  if (text === '') return { kind: 'person' };
+  if (previewFetchers.test(text)) return { kind: 'preview' };
+  if (httpClients.test(text)) return { kind: 'person', browser: 'HTTP client' };
+  if (isbot(text)) return { kind: 'bot' };
+  const parser = Bowser.getParser(text, true);
+  const [browser, platform] = [parser.getBrowserName(), parser.getPlatformType()];
+  return {
+    kind: 'person',
+    device: devices.find((device) => device === platform),
+    browser: browsers.has(browser) ? browser : undefined,
+  };
+}

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+// Describes the visitor behind a request: person, bot or link preview, device, browser, country and referrer. It needs
+// only the request head and the peer address, so any thread can use it. The result never contains an address.
+import type { Geolocator } from '../../ports/geolocator.ts';
+import { referrerHost } from './referrer.ts';
+import { classifyUserAgent, userAgentMaxLength } from './user-agent.ts';
+import type { UserAgent } from './user-agent.ts';
+
+export interface Visitor extends UserAgent {
+  /** ISO 3166-1 alpha-2. */
+  readonly country?: string | undefined;
+  readonly hasReferrer: boolean;
+  /** Undefined if there is no referrer, or if it has no usable host name. */
+  readonly referrerHost?: string | undefined;
+}
+
+const cachedAgentsMax = 4096;
+const usedFields = /\r\n(user-agent|referer|x-forwarded-for|sec-purpose|purpose):([^\r]*)/gi;
+
+export class VisitorClassifier {
+  readonly #geolocator: Geolocator;
+  readonly #agents = new Map<string, UserAgent>();
+
+  constructor(geolocator: Geolocator) {
+    this.#geolocator = geolocator;
+  }
+
+  /** `head` is a well-formed HTTP/1.x request head, decoded as Latin-1. */
+  classify(head: string, peerAddress: string): Visitor {
+    const { userAgent, referrer, forwardedFor, isPrefetch } = fieldsOf(head);
+    const { kind, device, browser } = this.#agentOf(userAgent);
+    const isHead = head.trimStart().startsWith('HEAD ');
+    const host = referrerHost(referrer);
+    return {
+      // A person cannot follow a link with HEAD, and may never open a page that the browser prefetches.
+      kind: kind !== 'person' ? kind : isHead ? 'bot' : isPrefetch ? 'preview' : kind,
+      device,
+      browser,
+      country: this.#geolocator.countryOf(peerAddress, forwardedFor),
+      hasReferrer: referrer !== '',
+      referrerHost: host && detached(host),
+    };
+  }
+
+  #agentOf(header: string): UserAgent {
+    const text = header.slice(0, userAgentMaxLength);
+    let agent = this.#agents.get(text);
+    if (agent === undefined) {
+      if (this.#agents.size >= cachedAgentsMax) this.#agents.clear();
+      agent = classifyUserAgent(text);
+      this.#agents.set(detached(text), agent);
+    }
+    return agent;
+  }
+}
+
+/** Copies a substring. V8 would otherwise keep the whole request head, with its cookies and addresses, in memory. */
+function detached(text: string): string {
+  return ` ${text}`.slice(1);
+}
+
+function fieldsOf(head: string) {
+  const fields = { userAgent: '', referrer: '', forwardedFor: '', isPrefetch: false };
+  for (const [, field = '', value = ''] of head.matchAll(usedFields)) {
+    const name = field.toLowerCase();
+    if (name === 'user-agent') fields.userAgent = value.trim();
+    else if (name === 'referer') fields.referrer = value.trim();
+    else if (name === 'x-forwarded-for') fields.forwardedFor += `,${value}`;
+    else fields.isPrefetch ||= value.includes('prefetch');
+  }
+  return fields;
+}

@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { MetricTable } from '@shortlink/common/metric-table.ts';
+
+/** Metrics of click analytics. */
+export const clickMetrics = {
+  shortlink_node_visits_total: {
+    type: 'counter',
+    labels: { result: ['person', 'bot', 'preview'] },
+    help: 'Redirects that were classified for click analytics, by kind of visitor.',
+  },
+  shortlink_node_visits_dropped_total: {
+    type: 'counter',
+    help: 'Redirects that were served but not counted, because clicks.queueBytes was exhausted.',
+  },
+} as const satisfies MetricTable;
