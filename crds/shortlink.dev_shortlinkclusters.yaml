@@ -106,6 +106,17 @@ spec:
                 - rule: "!has(self.bootstrap) || !has(self.bootstrap.fromObjectStore) || self.bootstrap.fromObjectStore.mode != 'Adopt' || !has(self.bootstrap.fromObjectStore.url) || !has(self.objectStore) || self.bootstrap.fromObjectStore.url == self.objectStore.url"
                   fieldPath: .bootstrap.fromObjectStore.url
                   message: must equal objectStore.url when mode is Adopt, which uses the chunks in place
+                - rule: '!has(self.backup) || has(self.objectStore)'
+                  message: backup requires objectStore, from which backups are copied
+                - rule: '!has(self.backup) || !has(self.backup.url) || !has(self.objectStore) || has(self.backup.endpoint) || self.backup.url != self.objectStore.url'
+                  fieldPath: .backup.url
+                  message: must differ from objectStore.url; use a second bucket
+                - rule: '!has(self.backup) || !has(self.backup.window) || !has(self.chunks.eraseWithin) || duration(self.chunks.eraseWithin) >= duration(self.chunks.sealAfter) + duration(self.chunks.sealAfter) + duration(self.chunks.gcMinAge) + duration(self.chunks.gcMinAge) + duration(self.backup.window) + duration(self.backup.window)'
+                  fieldPath: .backup.window
+                  message: is too long; chunks.eraseWithin must be at least twice the sum of chunks.sealAfter, chunks.gcMinAge and backup.window
+                - rule: '!has(self.bootstrap) || !has(self.bootstrap.fromObjectStore) || !has(self.bootstrap.fromObjectStore.copy) || !self.bootstrap.fromObjectStore.copy || has(self.bootstrap.fromObjectStore.backup) || !has(self.objectStore) || (has(self.bootstrap.fromObjectStore.url) && self.bootstrap.fromObjectStore.url != self.objectStore.url)'
+                  fieldPath: .bootstrap.fromObjectStore.copy
+                  message: requires a url that differs from objectStore.url, because a copy writes nothing to its source
               properties:
                 replicas:
                   type: integer
@@ -216,6 +227,83 @@ spec:
                           description: Name of the Secret.
                           minLength: 1
                           maxLength: 253
+                backup:
+                  type: object
+                  description: >-
+                    Point-in-time restore, and backups to a second bucket. Requires `objectStore` and feature level 4.
+                  properties:
+                    window:
+                      type: string
+                      description: >-
+                        How far back the cluster can be restored. 0s disables point-in-time restore. Defaults to 168h,
+                        or to as much as `chunks.eraseWithin` allows if that is less.
+                      maxLength: 20
+                      pattern: ^([0-9]+(ms|s|m|h))+$
+                      x-kubernetes-validations:
+                        - rule: duration(self) <= duration('8760h')
+                          message: must be at most 8760h
+                    url:
+                      type: string
+                      description: Bucket and prefix for backups, as `s3://BUCKET/PREFIX`. If unset, no backups are made.
+                      maxLength: 264
+                      pattern: ^s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$
+                    endpoint:
+                      type: string
+                      description: Address of the S3 server with the backup bucket. Defaults to `objectStore.endpoint`.
+                      maxLength: 300
+                      pattern: ^https?://([A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?|\[[0-9a-fA-F:]+\])(:[0-9]{1,5})?/?$
+                    region:
+                      type: string
+                      description: Region of the backup bucket. Defaults to `objectStore.region`.
+                      maxLength: 63
+                      pattern: ^[a-z0-9-]+$
+                    pathStyle:
+                      type: string
+                      description: Whether to use path-style URLs for the backup bucket. Auto follows `objectStore.pathStyle`.
+                      enum: [Auto, Always, Never]
+                      default: Auto
+                    credentialsSecretRef:
+                      type: object
+                      description: >-
+                        Secret with the credentials for the backup bucket. It has the same keys as
+                        `objectStore.credentialsSecretRef`, which is the default.
+                      required: [name]
+                      properties:
+                        name:
+                          type: string
+                          description: Name of the Secret.
+                          minLength: 1
+                          maxLength: 253
+                    interval:
+                      type: string
+                      description: >-
+                        Interval between scheduled backups. With 0s, backups are made only on request.
+                      default: 24h
+                      maxLength: 20
+                      pattern: ^([0-9]+(ms|s|m|h))+$
+                      x-kubernetes-validations:
+                        - rule: duration(self) <= duration('8760h')
+                          message: must be at most 8760h
+                    keep:
+                      type: string
+                      description: >-
+                        How long a backup is kept. The newest one is always kept. Deleted data remains in backups for this long.
+                      default: 720h
+                      maxLength: 20
+                      pattern: ^([0-9]+(ms|s|m|h))+$
+                      x-kubernetes-validations:
+                        - rule: duration(self) >= duration('1s') && duration(self) <= duration('87600h')
+                          message: must be between 1s and 87600h
+                    verifyInterval:
+                      type: string
+                      description: >-
+                        Interval between verifications of the newest backup. With 0s, backups are verified only on request.
+                      default: 168h
+                      maxLength: 20
+                      pattern: ^([0-9]+(ms|s|m|h))+$
+                      x-kubernetes-validations:
+                        - rule: duration(self) <= duration('8760h')
+                          message: must be at most 8760h
                 bootstrap:
                   type: object
                   description: Source of the cluster's initial data. If unset, the cluster starts empty. Immutable.
@@ -227,15 +315,39 @@ spec:
                       type: object
                       description: >-
                         Restores the data of a source cluster from its object store. If the source cluster is still
-                        running, it permanently stops uploading and deleting objects.
+                        running, it permanently stops uploading and deleting objects, unless `copy` is true.
+                      x-kubernetes-validations:
+                        - rule: '!has(self.at) || !has(self.backup)'
+                          message: at and backup are mutually exclusive
+                        - rule: "self.mode != 'Adopt' || !(has(self.at) || has(self.backup) || (has(self.copy) && self.copy))"
+                          message: mode Adopt cannot be combined with at, backup or copy
+                        - rule: '!has(self.backup) || has(self.url)'
+                          message: backup requires url, the bucket that holds the backup
                       properties:
                         url:
                           type: string
                           description: >-
                             The source cluster's `objectStore.url`. Defaults to this cluster's URL. The endpoint, region
-                            and credentials are taken from `objectStore`.
+                            and credentials are taken from `objectStore`. With `backup`, it is the source cluster's
+                            `backup.url` instead, and they are taken from `spec.backup` where that sets them.
                           maxLength: 264
                           pattern: ^s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$
+                        at:
+                          type: string
+                          format: date-time
+                          description: >-
+                            Restores the data as of this time, which must be within the source cluster's `backup.window`.
+                            Defaults to the latest state.
+                        backup:
+                          type: string
+                          description: Restores the backup with this name from `url`, or the newest one for `latest`.
+                          maxLength: 63
+                          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
+                        copy:
+                          type: boolean
+                          description: >-
+                            If true, the source cluster is left untouched and can keep running. This cluster then needs
+                            an `objectStore.url` of its own.
                         clusterID:
                           type: string
                           description: >-
@@ -1501,7 +1613,7 @@ spec:
                   description: The generation of the specification that this status describes.
                 conditions:
                   type: array
-                  description: 'The state of the cluster. Each condition has a reason. The types are: Ready, Progressing, Degraded, Scaling, Upgrading, UploadsHealthy, RingBalanced, StorageResizing, CertificatesValid, ZonesKnown, PodsSpread, SizeAdvised, Monitored, Paused, Suspended.'
+                  description: 'The state of the cluster. Each condition has a reason. The types are: Ready, Progressing, Degraded, Scaling, Upgrading, UploadsHealthy, BackupsCurrent, RingBalanced, StorageResizing, CertificatesValid, ZonesKnown, PodsSpread, SizeAdvised, Monitored, Paused, Suspended.'
                   maxItems: 32
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]
@@ -1678,6 +1790,26 @@ spec:
                       type: integer
                       format: int32
                       description: Number of chunks with fewer copies on nodes than `spec.chunks.redundancy`.
+                backup:
+                  type: object
+                  description: What the cluster can be restored from. The last known values are kept while it is down.
+                  properties:
+                    earliest:
+                      type: string
+                      format: date-time
+                      description: The earliest time that `bootstrap.fromObjectStore.at` accepts, rounded up to the minute.
+                    last:
+                      type: string
+                      format: date-time
+                      description: When the newest backup started. It has every write that was acknowledged before then.
+                    lastName:
+                      type: string
+                      description: Name of the newest backup.
+                      maxLength: 63
+                    verifiedAt:
+                      type: string
+                      format: date-time
+                      description: When a backup was last verified. `BackupsCurrent` reports any damage.
                 upload:
                   type: object
                   description: The last upload that the operator requested, and the next scheduled upload.

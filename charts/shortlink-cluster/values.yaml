@@ -10,7 +10,7 @@ annotations: {}
 # Keep the ShortLinkCluster running after `helm uninstall`.
 keep: false
 
-# ShortLinkCluster spec, passed through unchanged. Every field is supported.
+# ShortLinkCluster spec, passed through unchanged. Every field is supported, including `objectStore`, `backup` and `bootstrap`.
 spec:
   replicas: 3
   storage:

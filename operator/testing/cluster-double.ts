@@ -3,6 +3,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { fenceAnnotation, nodeContainer } from '../src/desired/names.ts';
 import type { NodeReport, ClusterApi, ClusterOrder, UploadReport } from '../src/ports/cluster-api.ts';
 import { ClusterError } from '../src/ports/cluster-api.ts';
+import type { BackupReport } from '../src/ports/recovery-api.ts';
 import { claims } from '../src/reconcile/kube/watched.ts';
 import { ClusterModel, usualLevel } from './cluster-model.ts';
 import type { Pod } from './kinds/workloads.ts';
@@ -18,6 +19,13 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
   readonly oldImages = new Map<string, number>();
   /** The version that nodes report unless they run release 0.1. */
   version = '0.2.0';
+  backupReport: BackupReport = {
+    earliestMs: undefined,
+    last: undefined,
+    verifiedAtMs: undefined,
+    problem: undefined,
+    jobs: [],
+  };
   /** Orders that the nodes refuse. */
   refuses: (order: ClusterOrder) => boolean = () => false;
   /** Ids of nodes by the uid of the claim that holds their data. */
@@ -125,6 +133,11 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
       leaders: model.shards.flatMap(({ id, leader }) => (leader === undefined ? [] : [{ shard: id, nodeId: leader }])),
       ring: isMember && hasMeta ? this.#ring() : undefined,
     };
+  }
+
+  async backups(address: string): Promise<BackupReport> {
+    this.#at(address);
+    return this.backupReport;
   }
 
   #map(): NonNullable<NodeReport['map']> {

@@ -2,6 +2,9 @@
 // Declares what the salvage commands and a surviving node exchange. The wire format is `Salvage` in admin.proto.
 import type { NodeId, ShardId } from '../ids.ts';
 
+/** Part of what a node that has left Raft reports. Operators match it, so it must not change. */
+export const salvagedNotice = 'this cluster was salvaged';
+
 /** A bucket for a cluster that has none. Empty values mean the same as in the options `objectStore.*`. */
 export interface SalvageBucket {
   readonly url: string;

@@ -25,7 +25,7 @@ export const salvageMutants: readonly Mutant[] = [
     breaks: 'durability',
     source: [
       {
-        file: 'engine/cold/salvage/read-salvage.ts',
+        file: 'engine/cold/rebuild/read-salvage.ts',
         from: "import { compareLogs } from '@shortlink/common/salvage/messages.ts';",
         to: 'const compareLogs = (a, b) => a.index - b.index;',
       },

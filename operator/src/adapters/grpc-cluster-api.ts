@@ -2,24 +2,34 @@
 import { create } from '@bufbuild/protobuf';
 import { Client, Metadata, status } from '@grpc/grpc-js';
 import type { ChannelCredentials, ChannelOptions, ServiceError } from '@grpc/grpc-js';
+import { defined } from '@shortlink/common/assert.ts';
+import type { SalvageProgress, SalvageRequest } from '@shortlink/common/salvage/messages.ts';
 import {
   AdminService,
   CancelRemoveNodeRequestSchema,
+  CreateBackupRequestSchema,
+  DeleteBackupRequestSchema,
+  GetBackupStatusRequestSchema,
   GetChunksRequestSchema,
   GetStatusRequestSchema,
   HastenNodeRequestSchema,
   HoldNodeRequestSchema,
+  ListBackupsRequestSchema,
   RaiseLevelRequestSchema,
   ReleaseNodeRequestSchema,
   RemoveNodeRequestSchema,
   TakeOperatorEpochRequestSchema,
   TransferLeadershipRequestSchema,
+  VerifyBackupRequestSchema,
 } from '@shortlink/proto/admin.ts';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import type { ServiceClient } from '@shortlink/proto/grpc-service.ts';
+import { callSalvage } from '@shortlink/proto/salvage.ts';
 import type { NodeReport, ClusterApi, ClusterOrder, UploadReport } from '../ports/cluster-api.ts';
 import { ClusterError, TokenRejectedError } from '../ports/cluster-api.ts';
+import type { BackupJob, BackupJobKind, BackupList, BackupReport, RecoveryApi } from '../ports/recovery-api.ts';
 import { nodeReport, uploadReport } from './admin-messages.ts';
+import { backupJob, backupList, backupReport } from './backup-messages.ts';
 import { UploadOrder } from './upload-order.ts';
 
 const callTimeoutMs = 5_000;
@@ -66,7 +76,7 @@ type FindRoute = (address: string, signal: AbortSignal) => Promise<Route>;
  * Sends questions and orders to the nodes of one cluster, over the gRPC of their admin service. It keeps a connection
  * for each address that was used recently.
  */
-export class GrpcClusterApi implements ClusterApi {
+export class GrpcClusterApi implements ClusterApi, RecoveryApi {
   readonly #clients = new Map<string, Connection>();
   readonly #token: (signal: AbortSignal) => Promise<string>;
   readonly #routeTo: FindRoute;
@@ -89,6 +99,33 @@ export class GrpcClusterApi implements ClusterApi {
       const { shards } = await admin.getChunks(create(GetChunksRequestSchema, { pageSize: 0 }), options);
       return shards.map(uploadReport);
     });
+  }
+
+  async backups(address: string, signal: AbortSignal): Promise<BackupReport> {
+    return this.#call(address, signal, async (admin, options) =>
+      backupReport(await admin.getBackupStatus(create(GetBackupStatusRequestSchema), options)),
+    );
+  }
+
+  async listBackups(address: string, signal: AbortSignal): Promise<BackupList> {
+    return this.#call(address, signal, async (admin, options) =>
+      backupList(await admin.listBackups(create(ListBackupsRequestSchema), options)),
+    );
+  }
+
+  async queueBackupJob(address: string, kind: BackupJobKind, name: string, signal: AbortSignal): Promise<BackupJob> {
+    return this.#call(address, signal, async (admin, options) => {
+      const calls = {
+        create: async () => admin.createBackup(create(CreateBackupRequestSchema, { name }), options),
+        verify: async () => admin.verifyBackup(create(VerifyBackupRequestSchema, { name }), options),
+        delete: async () => admin.deleteBackup(create(DeleteBackupRequestSchema, { name }), options),
+      };
+      return backupJob(defined((await calls[kind]()).job, 'job in the response'));
+    });
+  }
+
+  async salvage(address: string, request: SalvageRequest, signal: AbortSignal): Promise<SalvageProgress> {
+    return this.#call(address, signal, async (admin, options) => callSalvage(admin, request, options));
   }
 
   async takeEpoch(address: string, signal: AbortSignal): Promise<number> {
@@ -198,6 +235,10 @@ function clusterError(error: unknown, address: string): unknown {
   if (!isServiceError(error)) return error;
   if (error.code === status.UNAUTHENTICATED)
     return new TokenRejectedError(`${address}: ${error.details}`, false, { cause: error });
+  if (error.code === status.UNIMPLEMENTED)
+    return new ClusterError(`${address}: the node’s release lacks this call; update spec.image`, true, {
+      cause: error,
+    });
   const isRefusal = error.code === status.FAILED_PRECONDITION || error.code === status.INVALID_ARGUMENT;
   return new ClusterError(`${address}: ${error.details}`, isRefusal, { cause: error });
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Program } from '@shortlink/common/cli/program-description.ts';
+import { backupCommands } from './commands/backup.ts';
 import { consoleCommand } from './commands/console.ts';
 import { promoteCommand, transferCommand } from './commands/leaders.ts';
 import { logsCommand } from './commands/logs.ts';
@@ -8,6 +9,7 @@ import { planCommand } from './commands/plan.ts';
 import { reportCommand } from './commands/report.ts';
 import { restartCommand } from './commands/restart.ts';
 import { ringCommand } from './commands/ring.ts';
+import { salvageCommand } from './commands/salvage.ts';
 import { statusCommand } from './commands/status.ts';
 import { uploadCommand } from './commands/upload.ts';
 import { version } from './output/version.ts';
@@ -24,6 +26,8 @@ export function pluginProgram(connect: Connect): Program {
       consoleCommand(connect),
       planCommand(connect),
       uploadCommand(connect),
+      ...backupCommands(connect),
+      salvageCommand(connect),
       ...nodeListCommands(connect),
       restartCommand(connect),
       ringCommand(connect),

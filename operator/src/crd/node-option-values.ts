@@ -44,7 +44,7 @@ function schemaAt(path: string): Schema {
 function inNodeTerms(option: string, value: unknown): NodeOptionValue | undefined {
   if (value === undefined) return undefined;
   if (typeof value !== 'string') return value as NodeOptionValue;
-  if (option === 'objectStore.pathStyle') return pathStyles[value];
+  if (option.endsWith('.pathStyle')) return pathStyles[value];
   if (/(?:Bytes|bytesPerSecond)$/.test(option)) return quantityBytes(value);
   return option.endsWith('Ms') ? durationMs(value) : value;
 }

@@ -117,8 +117,8 @@ describe('the fixtures', () => {
     const absent = schemas.filter(
       ({ path }) => path.startsWith('spec.') && !refused.some((one) => path.startsWith(one)) && !isSet(full, path),
     );
-    // The rules allow a cluster only one source of certificates.
-    const exclusive = /^spec\.tls\.secretRef/;
+    // The rules allow a cluster only one source of certificates, and only one of data.
+    const exclusive = /^spec\.(tls\.secretRef|bootstrap\.fromObjectStore\.backup)/;
     expect(absent.map(({ path }) => path).filter((path) => !exclusive.test(path))).toEqual([]);
   });
 });

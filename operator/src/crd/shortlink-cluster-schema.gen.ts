@@ -147,6 +147,71 @@ export const shortLinkClusterSchema: Schema = {
             }
           }
         },
+        "backup": {
+          "type": "object",
+          "properties": {
+            "window": {
+              "type": "string",
+              "pattern": "^([0-9]+(ms|s|m|h))+$",
+              "maxLength": 20
+            },
+            "url": {
+              "type": "string",
+              "pattern": "^s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$",
+              "maxLength": 264
+            },
+            "endpoint": {
+              "type": "string",
+              "pattern": "^https?://([A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?|\\[[0-9a-fA-F:]+\\])(:[0-9]{1,5})?/?$",
+              "maxLength": 300
+            },
+            "region": {
+              "type": "string",
+              "pattern": "^[a-z0-9-]+$",
+              "maxLength": 63
+            },
+            "pathStyle": {
+              "type": "string",
+              "default": "Auto",
+              "enum": [
+                "Auto",
+                "Always",
+                "Never"
+              ]
+            },
+            "credentialsSecretRef": {
+              "type": "object",
+              "required": [
+                "name"
+              ],
+              "properties": {
+                "name": {
+                  "type": "string",
+                  "minLength": 1,
+                  "maxLength": 253
+                }
+              }
+            },
+            "interval": {
+              "type": "string",
+              "default": "24h",
+              "pattern": "^([0-9]+(ms|s|m|h))+$",
+              "maxLength": 20
+            },
+            "keep": {
+              "type": "string",
+              "default": "720h",
+              "pattern": "^([0-9]+(ms|s|m|h))+$",
+              "maxLength": 20
+            },
+            "verifyInterval": {
+              "type": "string",
+              "default": "168h",
+              "pattern": "^([0-9]+(ms|s|m|h))+$",
+              "maxLength": 20
+            }
+          }
+        },
         "bootstrap": {
           "type": "object",
           "properties": {
@@ -157,6 +222,18 @@ export const shortLinkClusterSchema: Schema = {
                   "type": "string",
                   "pattern": "^s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$",
                   "maxLength": 264
+                },
+                "at": {
+                  "type": "string",
+                  "format": "date-time"
+                },
+                "backup": {
+                  "type": "string",
+                  "pattern": "^[A-Za-z0-9][A-Za-z0-9._-]*$",
+                  "maxLength": 63
+                },
+                "copy": {
+                  "type": "boolean"
                 },
                 "clusterID": {
                   "type": "string",
@@ -1581,6 +1658,27 @@ export const shortLinkClusterSchema: Schema = {
             "underReplicated": {
               "type": "integer",
               "format": "int32"
+            }
+          }
+        },
+        "backup": {
+          "type": "object",
+          "properties": {
+            "earliest": {
+              "type": "string",
+              "format": "date-time"
+            },
+            "last": {
+              "type": "string",
+              "format": "date-time"
+            },
+            "lastName": {
+              "type": "string",
+              "maxLength": 63
+            },
+            "verifiedAt": {
+              "type": "string",
+              "format": "date-time"
             }
           }
         },

@@ -36,6 +36,8 @@ export interface ShortLinkClusterSpec {
   readonly storage: StorageSpec;
   /** Object store for cold data. If unset, all data stays on the volumes. It can be added later, but not removed. */
   readonly objectStore?: ObjectStoreSpec;
+  /** Point-in-time restore, and backups to a second bucket. Requires `objectStore` and feature level 4. */
+  readonly backup?: BackupSpec;
   /** Source of the cluster's initial data. If unset, the cluster starts empty. Immutable. */
   readonly bootstrap?: BootstrapSpec;
   /** How data is partitioned and replicated. Immutable. */
@@ -155,25 +157,75 @@ export interface ObjectStoreCredentialsSecretRefSpec {
   readonly name: string;
 }
 
+/** Point-in-time restore, and backups to a second bucket. Requires `objectStore` and feature level 4. */
+export interface BackupSpec {
+  /**
+   * How far back the cluster can be restored. 0s disables point-in-time restore. Defaults to 168h, or to as much as
+   * `chunks.eraseWithin` allows if that is less.
+   */
+  readonly window?: string;
+  /** Bucket and prefix for backups, as `s3://BUCKET/PREFIX`. If unset, no backups are made. */
+  readonly url?: string;
+  /** Address of the S3 server with the backup bucket. Defaults to `objectStore.endpoint`. */
+  readonly endpoint?: string;
+  /** Region of the backup bucket. Defaults to `objectStore.region`. */
+  readonly region?: string;
+  /** Whether to use path-style URLs for the backup bucket. Auto follows `objectStore.pathStyle`. */
+  readonly pathStyle: 'Auto' | 'Always' | 'Never';
+  /**
+   * Secret with the credentials for the backup bucket. It has the same keys as `objectStore.credentialsSecretRef`,
+   * which is the default.
+   */
+  readonly credentialsSecretRef?: BackupCredentialsSecretRefSpec;
+  /** Interval between scheduled backups. With 0s, backups are made only on request. */
+  readonly interval: string;
+  /** How long a backup is kept. The newest one is always kept. Deleted data remains in backups for this long. */
+  readonly keep: string;
+  /** Interval between verifications of the newest backup. With 0s, backups are verified only on request. */
+  readonly verifyInterval: string;
+}
+
+/**
+ * Secret with the credentials for the backup bucket. It has the same keys as `objectStore.credentialsSecretRef`, which
+ * is the default.
+ */
+export interface BackupCredentialsSecretRefSpec {
+  /** Name of the Secret. */
+  readonly name: string;
+}
+
 /** Source of the cluster's initial data. If unset, the cluster starts empty. Immutable. */
 export interface BootstrapSpec {
   /**
    * Restores the data of a source cluster from its object store. If the source cluster is still running, it permanently
-   * stops uploading and deleting objects.
+   * stops uploading and deleting objects, unless `copy` is true.
    */
   readonly fromObjectStore?: BootstrapFromObjectStoreSpec;
 }
 
 /**
  * Restores the data of a source cluster from its object store. If the source cluster is still running, it permanently
- * stops uploading and deleting objects.
+ * stops uploading and deleting objects, unless `copy` is true.
  */
 export interface BootstrapFromObjectStoreSpec {
   /**
    * The source cluster's `objectStore.url`. Defaults to this cluster's URL. The endpoint, region and credentials are
-   * taken from `objectStore`.
+   * taken from `objectStore`. With `backup`, it is the source cluster's `backup.url` instead, and they are taken from
+   * `spec.backup` where that sets them.
    */
   readonly url?: string;
+  /**
+   * Restores the data as of this time, which must be within the source cluster's `backup.window`. Defaults to the
+   * latest state.
+   */
+  readonly at?: string;
+  /** Restores the backup with this name from `url`, or the newest one for `latest`. */
+  readonly backup?: string;
+  /**
+   * If true, the source cluster is left untouched and can keep running. This cluster then needs an `objectStore.url` of
+   * its own.
+   */
+  readonly copy?: boolean;
   /** ID of the source cluster. Required only if the object store holds several clusters. */
   readonly clusterID?: string;
   /**
@@ -775,8 +827,8 @@ export interface ShortLinkClusterStatus {
   readonly observedGeneration?: number;
   /**
    * The state of the cluster. Each condition has a reason. The types are: Ready, Progressing, Degraded, Scaling,
-   * Upgrading, UploadsHealthy, RingBalanced, StorageResizing, CertificatesValid, ZonesKnown, PodsSpread, SizeAdvised,
-   * Monitored, Paused, Suspended.
+   * Upgrading, UploadsHealthy, BackupsCurrent, RingBalanced, StorageResizing, CertificatesValid, ZonesKnown,
+   * PodsSpread, SizeAdvised, Monitored, Paused, Suspended.
    */
   readonly conditions?: readonly ConditionsItemStatus[];
   /** ID assigned when the cluster formed. */
@@ -815,6 +867,8 @@ export interface ShortLinkClusterStatus {
   readonly ring?: RingStatus;
   /** Counts of chunks (immutable data files in the object store). */
   readonly chunks?: ChunksStatus;
+  /** What the cluster can be restored from. The last known values are kept while it is down. */
+  readonly backup?: BackupStatus;
   /** The last upload that the operator requested, and the next scheduled upload. */
   readonly upload?: UploadStatus;
   /** Progress of the operator's current plan. */
@@ -892,6 +946,18 @@ export interface ChunksStatus {
   readonly total?: number;
   /** Number of chunks with fewer copies on nodes than `spec.chunks.redundancy`. */
   readonly underReplicated?: number;
+}
+
+/** What the cluster can be restored from. The last known values are kept while it is down. */
+export interface BackupStatus {
+  /** The earliest time that `bootstrap.fromObjectStore.at` accepts, rounded up to the minute. */
+  readonly earliest?: string;
+  /** When the newest backup started. It has every write that was acknowledged before then. */
+  readonly last?: string;
+  /** Name of the newest backup. */
+  readonly lastName?: string;
+  /** When a backup was last verified. `BackupsCurrent` reports any damage. */
+  readonly verifiedAt?: string;
 }
 
 /** The last upload that the operator requested, and the next scheduled upload. */

@@ -5,6 +5,7 @@ import { readCluster } from '../crd/read-cluster.ts';
 import { readFixture } from '../crd/testing/rule-cases.ts';
 import { clusterInputOf } from './cluster-input-of.ts';
 import type { ClusterInput } from './cluster-input.ts';
+import { podTemplate } from './pod-template.ts';
 import { minimalCluster, withPod } from './testing/inputs.ts';
 
 const root = dirname(dirname(dirname(import.meta.dirname)));
@@ -70,6 +71,24 @@ it('a bucket that is taken over is that of the object', () => {
   const input = inputOf(minimal({ bootstrap: { fromObjectStore: { mode: 'Adopt', clusterID: 'ab-1' } } }));
   expect(input.rebuild).toEqual({ clusterId: 'ab-1', adopt: true, skipDamaged: false, again: false });
   expect(inputOf(minimal()).rebuild).toBeUndefined();
+});
+
+it('the init container restores a backup with the options and credentials of spec.backup', () => {
+  const backup = { url: 's3://backups/links', pathStyle: 'Never', credentialsSecretRef: { name: 'keys' } };
+  const fromObjectStore = { url: backup.url, backup: 'latest', copy: true };
+  const { spec } = podTemplate(inputOf(minimal({ backup, bootstrap: { fromObjectStore } })), { formed: false });
+  expect(spec['initContainers']).toMatchObject([
+    {
+      args: expect.arrayContaining(['--from=s3://backups/links', '--backup=latest', '--copy']) as unknown,
+      env: expect.arrayContaining([
+        { name: 'SHORTLINK_BACKUP_PATH_STYLE', value: 'false' },
+        { name: 'SHORTLINK_BACKUP_CREDENTIALS_FILE', value: '/etc/shortlink/backup' },
+      ]) as unknown,
+      volumeMounts: expect.arrayContaining([
+        { name: 'backup', mountPath: '/etc/shortlink/backup', readOnly: true },
+      ]) as unknown,
+    },
+  ]);
 });
 
 it('a default that is written out changes nothing', () => {

@@ -49,6 +49,7 @@ function podInputOf(cluster: ShortLinkCluster, image: string): PodInput {
     lameDuckMs: readDuration(shutdown.lameDuck),
     stopTimeoutMs: readDuration(shutdown.timeout),
     credentialsSecret: objectStore?.credentialsSecretRef?.name,
+    backupSecret: spec.backup?.credentialsSecretRef?.name,
     tlsSecret: tlsSecretOf(cluster),
     requiresTls: requiresApiTls(cluster, image) ? true : undefined,
     servesWithoutQuorum: spec.redirect.serveWithoutQuorum === true ? true : undefined,
@@ -65,8 +66,8 @@ function podInputOf(cluster: ShortLinkCluster, image: string): PodInput {
 function rebuildOf(bootstrap: ShortLinkCluster['spec']['bootstrap']): RebuildInput | undefined {
   const from = bootstrap?.fromObjectStore;
   if (from === undefined) return undefined;
-  const { url, clusterID: clusterId, mode, skipDamaged, again } = from;
-  return { url, clusterId, adopt: mode === 'Adopt', skipDamaged, again };
+  const { url, clusterID: clusterId, at, backup, copy, mode, skipDamaged, again } = from;
+  return { url, clusterId, at, backup, copy, adopt: mode === 'Adopt', skipDamaged, again };
 }
 
 function tlsSecretOf({ metadata, spec: { tls } }: ShortLinkCluster): string | undefined {

@@ -45,6 +45,8 @@ export interface PodInput {
    * content restarts nothing: nodes read the mounted file again.
    */
   readonly credentialsSecret?: string | undefined;
+  /** The same for the backup bucket, if its credentials differ. */
+  readonly backupSecret?: string | undefined;
   /** Secret with ca.crt, tls.crt and tls.key; undefined when traffic between nodes is not encrypted. */
   readonly tlsSecret?: string | undefined;
   /** True when only the ports for TLS serve the APIs; otherwise undefined. */
@@ -84,6 +86,11 @@ export interface RebuildInput {
   /** Undefined for the object store of this cluster. */
   readonly url?: string | undefined;
   readonly clusterId?: string | undefined;
+  /** RFC 3339; undefined for the latest state. */
+  readonly at?: string | undefined;
+  readonly backup?: string | undefined;
+  /** Whether the source cluster is left untouched. */
+  readonly copy?: boolean | undefined;
   /** Whether the chunks are used where they are, instead of being copied. */
   readonly adopt: boolean;
   readonly skipDamaged: boolean;

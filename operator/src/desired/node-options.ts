@@ -39,10 +39,11 @@ interface Variable {
 }
 
 /** Returns the environment variables of a pod for the options that release 0.1 lacks. */
-export function newerVariables({ options }: PodInput): readonly Variable[] {
-  return variablesOf(
-    Object.fromEntries(Object.entries(options).filter(([name]) => optionReleases[name] !== undefined)),
-  );
+export function newerVariables({ options, backupSecret }: PodInput): readonly Variable[] {
+  return variablesOf({
+    ...Object.fromEntries(Object.entries(options).filter(([name]) => optionReleases[name] !== undefined)),
+    ...(backupSecret === undefined ? {} : { 'backup.credentialsFile': paths.backup }),
+  });
 }
 
 export function variablesOf(options: Readonly<Record<string, OptionValue>>): readonly Variable[] {

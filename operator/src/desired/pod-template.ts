@@ -216,16 +216,19 @@ function identityFlags(cluster: ClusterInput): readonly string[] {
 }
 
 /**
- * An init container that rebuilds the volume of the first pod from the object store. On the other pods, and once the
- * cluster has formed, it has nothing to do.
+ * An init container that rebuilds the volume of the first pod from the object store. On every pod, it first sets
+ * aside the data of a salvaged cluster. Once the cluster has formed, it has nothing to do.
  */
 function rebuildSpec(cluster: ClusterInput): Fields {
   const { pod, rebuild } = cluster;
   if (rebuild === undefined) return {};
-  const { url, clusterId, adopt, skipDamaged, again } = rebuild;
+  const { url, clusterId, at, backup, copy, adopt, skipDamaged, again } = rebuild;
   const flags = [
     ...(url === undefined ? [] : [`--from=${url}`]),
     ...(clusterId === undefined ? [] : [`--cluster=${clusterId}`]),
+    ...(at === undefined ? [] : [`--at=${at}`]),
+    ...(backup === undefined ? [] : [`--backup=${backup}`]),
+    ...(copy === true ? ['--copy'] : []),
     ...(adopt ? ['--adopt'] : []),
     ...(skipDamaged ? ['--skip-damaged'] : []),
     ...(again ? ['--again'] : []),

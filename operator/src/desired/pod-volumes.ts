@@ -13,6 +13,7 @@ export const paths = {
   pod: `${etcFolder}/pod`,
   tokens: `${etcFolder}/tokens`,
   objectStore: `${etcFolder}/object-store`,
+  backup: `${etcFolder}/backup`,
   tls: `${etcFolder}/tls`,
   countries: `${etcFolder}/countries`,
   tmp: '/tmp',
@@ -42,6 +43,8 @@ export function mounted({ name, pod }: ClusterInput): Mounted {
   ];
   if (pod.credentialsSecret !== undefined)
     files.push({ name: 'object-store', path: paths.objectStore, source: secret(pod.credentialsSecret) });
+  if (pod.backupSecret !== undefined)
+    files.push({ name: 'backup', path: paths.backup, source: secret(pod.backupSecret) });
   if (pod.tlsSecret !== undefined) files.push({ name: 'tls', path: paths.tls, source: secret(pod.tlsSecret) });
   if (pod.countryVolume !== undefined)
     files.push({ name: 'countries', path: paths.countries, source: { ...pod.countryVolume, name: 'countries' } });

@@ -202,6 +202,8 @@ export interface QuorumLoss {
   readonly lostVolumes: readonly string[];
   /** Claims of all other members. They may hold the only copy of recent writes. */
   readonly volumesToKeep: readonly string[];
+  /** Set once a node has left Raft for a salvage, after which the quorum cannot return. */
+  readonly isSalvaged?: true;
 }
 
 export interface Observed {

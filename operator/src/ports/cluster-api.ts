@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { BackupReport } from './recovery-api.ts';
 
 /** The report of one node about itself and the cluster. */
 export interface NodeReport {
@@ -121,6 +122,7 @@ export interface ClusterApi {
   /** `address`: host:port of a node's gRPC listener. */
   report(address: string, signal: AbortSignal): Promise<NodeReport>;
   uploads(address: string, signal: AbortSignal): Promise<readonly UploadReport[]>;
+  backups(address: string, signal: AbortSignal): Promise<BackupReport>;
   /** Puts the caller in charge of the cluster. @returns the epoch for its orders. */
   takeEpoch(address: string, signal: AbortSignal): Promise<number>;
   order(address: string, order: ClusterOrder, epoch: number, signal: AbortSignal): Promise<void>;

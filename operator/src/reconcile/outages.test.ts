@@ -44,7 +44,7 @@ describe('the status in an outage', () => {
     const { suffer } = await running();
     const { status, conditions } = await suffer(leaderless, empty, empty);
     const message =
-      'Quorum is lost for the meta group, shard 1, shard 2, shard 3. Lost or empty volumes: data-links-1, data-links-2. Keep these volumes, which hold the remaining data: data-links-0. See docs/operations/node-failure.md#quorum-loss.';
+      'Quorum is lost for the meta group, shard 1, shard 2, shard 3. Lost or empty volumes: data-links-1, data-links-2. Keep these volumes, which hold the remaining data: data-links-0. If the missing nodes cannot be recovered, run "kubectl shortlink salvage --lost links-1,links-2 --dry-run". See docs/operations/node-failure.md#quorum-loss.';
     expect(conditions).toMatchObject({
       Ready: { status: 'False', reason: 'QuorumLost', message },
       Degraded: { status: 'True', reason: 'QuorumLost', message },
@@ -53,6 +53,13 @@ describe('the status in an outage', () => {
     expect(status?.nodes?.map(({ state }) => state)).toEqual(['UNKNOWN', 'UNKNOWN', 'UNKNOWN']);
     expect([status?.shards, status?.ring, status?.chunks]).toEqual([undefined, undefined, undefined]);
     expect((await suffer()).conditions).toMatchObject({ Ready: { status: 'True' }, Degraded: { status: 'False' } });
+  });
+
+  it('names the next step after a salvage', async () => {
+    const { suffer } = await running();
+    const salvaged: Fault = (report) => ({ ...leaderless(report), waitingFor: 'nothing: this cluster was salvaged' });
+    const { conditions } = await suffer(empty, empty, salvaged);
+    expect(conditions['Degraded']?.message).toContain('re-create it with bootstrap.fromObjectStore');
   });
 
   it('distinguishes unavailable pods, lost volumes, an unreachable cluster and a rejected token', async () => {

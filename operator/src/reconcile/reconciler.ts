@@ -7,7 +7,7 @@ import { shortLinkClusterSchema } from '../crd/shortlink-cluster-schema.gen.ts';
 import type { ShortLinkCluster, ShortLinkClusterStatus } from '../crd/shortlink-cluster.gen.ts';
 import { resources } from '../desired/resources.ts';
 import type { Plan, Step } from '../plan/step.ts';
-import type { ClusterApi, UploadReport } from '../ports/cluster-api.ts';
+import type { ClusterApi } from '../ports/cluster-api.ts';
 import { ClusterError } from '../ports/cluster-api.ts';
 import { KubeError } from '../ports/kube-api.ts';
 import type { Logger } from '../ports/logger.ts';
@@ -143,7 +143,10 @@ export class Reconciler {
       await this.#options.podRetries.after(cached.statefulSet, observed.refusedPods, signal);
       await setTestImage(applier, { key: context.key, pod: cached.testPod, nodes: cached.pods }, signal);
     }
-    const uploads = await this.#uploads(cluster, clusterApi, view.address, signal);
+    const [uploads, backups] = await Promise.all([
+      askAboutStore(cluster, view, async (address) => clusterApi.uploads(address, signal)),
+      askAboutStore(cluster, view, async (address) => clusterApi.backups(address, signal)),
+    ]);
     const ordered = done.step?.action.kind === 'upload' ? due : undefined;
     const status = statusOf({
       cluster,
@@ -154,6 +157,7 @@ export class Reconciler {
       image,
       upload: uploadStatus(cluster, { ordered, shards: uploads, nowMs }),
       uploads,
+      backups,
       podMonitorProblem: caches.absence(resources.podMonitor),
     });
     await this.#writeStatus(cluster, status, signal);
@@ -221,23 +225,6 @@ export class Reconciler {
     }
   }
 
-  /** Undefined when no node answers, or when the cluster has no object store. */
-  async #uploads(
-    { spec }: ShortLinkCluster,
-    clusterApi: ClusterApi,
-    address: string | undefined,
-    signal: AbortSignal,
-  ): Promise<readonly UploadReport[] | undefined> {
-    if (spec.objectStore === undefined || address === undefined) return undefined;
-    try {
-      return await clusterApi.uploads(address, signal);
-    } catch (error) {
-      // A KubeError is possible, too: the admin token is read from its Secret.
-      if (error instanceof ClusterError || error instanceof KubeError) return undefined;
-      throw error;
-    }
-  }
-
   /**
    * Runs a read that every plan depends on. When it fails, no step will fail and report it, so the failure is written
    * into the status here.
@@ -263,6 +250,22 @@ export class Reconciler {
     // The status of `cluster` has fields that were filled in during this round, and are not stored yet.
     const observed = cached !== undefined && cached.metadata.uid === metadata.uid ? cached : cluster;
     await applier.applyStatus(keyText(key), clusters, { object, observed }, signal);
+  }
+}
+
+/** Returns undefined if no node responds, or if the cluster has no object store. */
+async function askAboutStore<T>(
+  { spec }: ShortLinkCluster,
+  { address }: ClusterView,
+  ask: (address: string) => Promise<T>,
+): Promise<T | undefined> {
+  if (spec.objectStore === undefined || address === undefined) return undefined;
+  try {
+    return await ask(address);
+  } catch (error) {
+    // A KubeError is possible, too: the admin token is read from its Secret.
+    if (error instanceof ClusterError || error instanceof KubeError) return undefined;
+    throw error;
   }
 }
 

@@ -3,11 +3,14 @@ import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import type { Io } from '@shortlink/common/cli/io.ts';
 import { checkObjectStoreUrl } from '@shortlink/common/object-store-url.ts';
 import { options } from '../../config/options.ts';
 import type { Config } from '../../config/options.ts';
+import type { RebuildRequest } from '../../offline/cluster-rebuild.ts';
 import { StoreFailedError } from '../../ports/kv-engine.ts';
 import { configFlag, readNodeFlags } from '../node-process/node-config.ts';
+import { objectStoreProblem } from '../object-store/object-store-flags.ts';
 import { rebuildChoice, rebuildFlags } from '../object-store/rebuild-flags.ts';
 import { outcomeText, printProblems, runRebuild, shardTable, warnOfRollback } from '../object-store/run-rebuild.ts';
 
@@ -36,7 +39,7 @@ export const clusterRebuildVolumeCommand: Command = {
     'Like cluster rebuild, but for one configured node: restores data.dir as a single-node cluster that other ' +
       'nodes can join. It is safe to run before every start, because it does nothing if the volume already belongs ' +
       'to a cluster or the node is not the only entry in cluster.initialNodes. A volume that never joined a cluster ' +
-      'is replaced.',
+      'is replaced. On any node, the data of a salvaged cluster is first moved to the directory salvaged-CLUSTER.',
   ],
   args: [],
   flags: { ...ownFlags, ...options },
@@ -49,6 +52,7 @@ export const clusterRebuildVolumeCommand: Command = {
     if (flags.adopt && from !== objectStore.url)
       throw new CliError('usage', '--adopt uses the chunks in place, so objectStore.url must match --from');
     const choice = rebuildChoice(flags, from, config);
+    await setAsideSalvaged(data.dir, choice.from, io);
     const reason = await whyNot(config);
     if (reason !== undefined) {
       io.out(`nothing to do: ${reason}`);
@@ -81,6 +85,15 @@ export const clusterRebuildVolumeCommand: Command = {
     io.out(`${outcomeText(report, flags.copy)} on the volume of ${config.node.name}\n\n${shardTable(report)}`);
   },
 };
+
+/** @throws CliError */
+async function setAsideSalvaged(dataDir: string, from: RebuildRequest['from'], io: Io): Promise<void> {
+  const { setAsideSalvagedData } = await import('../../offline/salvaged-volume.ts');
+  const folder = await setAsideSalvagedData(dataDir, from).catch((error: unknown) => {
+    throw objectStoreProblem(error);
+  });
+  if (folder !== undefined) io.out(`the data of the salvaged cluster was moved to ${folder}`);
+}
 
 /** Replaces the volume in `dataDir`, if there is one. */
 function moveVolume(work: string, dataDir: string): void {

@@ -7,13 +7,14 @@
 // and rejects all clients: together with other returning nodes, it could otherwise form a quorum and accept writes.
 import { assert } from '@shortlink/common/assert.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
+import { salvagedNotice } from '@shortlink/common/salvage/messages.ts';
 import type { ShardCopy } from '@shortlink/common/salvage/messages.ts';
+import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { decodeJson, encodeJson } from '../../core/cluster/map-codec.ts';
 import { decodeEntry } from '../../core/statemachine/entry-codec.ts';
 import type { SalvageState } from '../../ports/admin.ts';
 import type { KvEngine } from '../../ports/kv-engine.ts';
 import type { Peers } from '../../ports/peers.ts';
-import type { Volume } from '../cluster/volume.ts';
 import type { EngineObserver } from '../contract/engine-observer.ts';
 import { departureKey } from '../storage/engine-keys.ts';
 import type { Host } from './host.ts';
@@ -23,7 +24,7 @@ import type { Replicas } from './replicas.ts';
 
 export interface DepartureOptions {
   readonly kv: KvEngine;
-  readonly volume: Volume;
+  readonly volume: { readonly nodeId: NodeId; readonly map: ClusterMap | undefined };
   readonly replicas: Replicas;
   readonly host: Pick<Host, 'betweenTurns'>;
   readonly outbox: Outbox;
@@ -37,8 +38,8 @@ interface DepartureRecord {
 
 /** Why a node that has left Raft rejects requests. */
 export const departureTexts = {
-  survivor: 'this cluster was salvaged and serves only stale reads; use the cluster that is rebuilt from it',
-  lost: 'this cluster was salvaged without this node, which serves no requests; shut it down',
+  survivor: `${salvagedNotice} and serves only stale reads; use the cluster that is rebuilt from it`,
+  lost: `${salvagedNotice} without this node, which serves no requests; shut it down`,
 } as const;
 
 const applyBatchBytes = 4 * 1024 * 1024;

@@ -3,13 +3,14 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import type { ClusterState } from '../../plan/observed.ts';
 import type { ClusterApi } from '../../ports/cluster-api.ts';
+import type { RecoveryApi } from '../../ports/recovery-api.ts';
 import { viewCluster } from '../../reconcile/observe/view-cluster.ts';
 import type { Session } from '../session/session.ts';
 import { podsOf } from './pods-of.ts';
 
 /** The state of a cluster as its nodes report it now, and a way to send orders. */
 export interface Answer {
-  readonly clusterApi: ClusterApi;
+  readonly clusterApi: ClusterApi & RecoveryApi;
   /** Address of a node that reaches the leader of the meta group. */
   readonly address: string;
   readonly state: ClusterState;

@@ -88,6 +88,7 @@ beforeAll(async () => {
   rig.clusterApi = {
     report: async (address, signal) => ({ ...(await clusterApi.report(address, signal)), waitingFor: note }),
     uploads: async (...args) => clusterApi.uploads(...args),
+    backups: async (...args) => clusterApi.backups(...args),
     takeEpoch: async (...args) => clusterApi.takeEpoch(...args),
     order: async (...args) => clusterApi.order(...args),
   };

@@ -50,6 +50,8 @@ function summaryOf(view: StatusView): Record<string, string | undefined> {
     chunks: chunks === null ? undefined : `${chunks.total ?? 0}, ${chunks.underReplicated ?? 0} under-replicated`,
     level: levelText(view),
     uploads: uploadText(view),
+    'restorable from': view.backup?.earliest,
+    'last backup': backupText(view),
     certificates: view.certificates ?? undefined,
     step: plan === null ? 'nothing to do' : (plan.step ?? ''),
     because: plan?.reason,
@@ -76,6 +78,11 @@ function ringText({ epoch, balanced, held }: NonNullable<StatusView['ring']>): s
 function levelText({ level }: StatusView): string | undefined {
   if (level === null) return undefined;
   return [String(level.current ?? 0), ...(level.message === undefined ? [] : [level.message])].join('. ');
+}
+
+function backupText({ backup }: StatusView): string | undefined {
+  if (backup?.last === undefined) return undefined;
+  return `${backup.lastName ?? ''} at ${backup.last}; last verification: ${backup.verifiedAt ?? 'none'}`;
 }
 
 function uploadText({ upload }: StatusView): string | undefined {

@@ -40,6 +40,7 @@ export function statusView(cluster: ShortLinkCluster, pods: readonly PodObject[]
     ring: status.ring ?? null,
     chunks: status.chunks ?? null,
     upload: status.upload ?? null,
+    backup: status.backup ?? null,
     level: status.level ?? null,
     plan: status.plan ?? null,
     // The message of the condition tells when they expire.

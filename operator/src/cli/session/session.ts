@@ -8,6 +8,7 @@ import type { Digest } from '../../ports/digest.ts';
 import type { KubeApi } from '../../ports/kube-api.ts';
 import type { Pki } from '../../ports/pki.ts';
 import type { PodAccess } from '../../ports/pod-access.ts';
+import type { RecoveryApi } from '../../ports/recovery-api.ts';
 import type { PodObject } from '../../reconcile/kube/kube-views.ts';
 import { cliErrorOf } from './failures.ts';
 
@@ -29,7 +30,11 @@ export interface Session {
   readonly digest: Digest;
   readonly pki: Pki;
   /** Connects to the nodes of a cluster through the API server, until `signal` is aborted. */
-  readonly clusterApiOf: (cluster: ShortLinkCluster, pods: readonly PodObject[], signal: AbortSignal) => ClusterApi;
+  readonly clusterApiOf: (
+    cluster: ShortLinkCluster,
+    pods: readonly PodObject[],
+    signal: AbortSignal,
+  ) => ClusterApi & RecoveryApi;
   readonly close: () => void;
 }
 

@@ -9,6 +9,7 @@ import { systemClock } from '../../adapters/system-clock.ts';
 import type { ClusterApi } from '../../ports/cluster-api.ts';
 import type { KubeApi } from '../../ports/kube-api.ts';
 import type { PodAccess } from '../../ports/pod-access.ts';
+import type { RecoveryApi } from '../../ports/recovery-api.ts';
 import type { Scene } from '../../reconcile/testing/scene.ts';
 import { pluginProgram } from '../program.ts';
 import type { KubeTarget } from '../session/session.ts';
@@ -33,6 +34,8 @@ export class FakePodAccess implements PodAccess {
   }
 }
 
+const unexpected = async (): Promise<never> => Promise.reject(new Error('the test did not expect this call'));
+
 /** Runs the plugin against the Kubernetes of a scene. */
 export class PluginRig {
   readonly pods = new FakePodAccess();
@@ -41,6 +44,8 @@ export class PluginRig {
   readerLines = Infinity;
   kube: KubeApi;
   clusterApi: ClusterApi;
+  /** The calls that only the plugin makes; a test sets those that it expects. */
+  recovery: RecoveryApi = { listBackups: unexpected, queueBackupJob: unexpected, salvage: unexpected };
   readonly #scene: Scene;
 
   constructor(scene: Scene) {
@@ -67,7 +72,14 @@ export class PluginRig {
         random: new SeededRandom(3),
         digest: sha256,
         pki: nodePki,
-        clusterApiOf: () => this.clusterApi,
+        clusterApiOf: () => ({
+          ...this.recovery,
+          report: async (...args) => this.clusterApi.report(...args),
+          uploads: async (...args) => this.clusterApi.uploads(...args),
+          backups: async (...args) => this.clusterApi.backups(...args),
+          takeEpoch: async (...args) => this.clusterApi.takeEpoch(...args),
+          order: async (...args) => this.clusterApi.order(...args),
+        }),
         close: () => {},
       };
     });

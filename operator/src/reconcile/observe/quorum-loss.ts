@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Diagnoses a loss of quorum. The cluster cannot report one itself, because liveness comes from the leader of the meta
 // group. So the voters in the newest cluster map that any node remembers are compared with the nodes that respond.
+import { salvagedNotice } from '@shortlink/common/salvage/messages.ts';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import { claimName } from '../../desired/names.ts';
 import { ordinalOf } from '../../plan/nodes-of-pods.ts';
@@ -19,14 +20,17 @@ export function findQuorumLoss(
   const [map] = view.answers
     .flatMap(({ report }) => (report.map?.clusterId === clusterId ? (report.map ?? []) : []))
     .toSorted((a, b) => b.epoch - a.epoch);
-  const shards = map?.shards.filter((shard) => lacksQuorum(shard, view)).map(({ id }) => id) ?? [];
+  const isSalvaged = view.answers.some(
+    ({ report }) => report.map?.clusterId === clusterId && report.waitingFor.includes(salvagedNotice),
+  );
+  const shards = map?.shards.filter((shard) => isSalvaged || lacksQuorum(shard, view)).map(({ id }) => id) ?? [];
   if (map !== undefined && shards.length === 0) return undefined;
 
   const members = map?.nodes ?? status.nodes?.map(({ id, pod = '' }) => ({ id, name: pod })) ?? [];
   const damage = assessMembers(metadata.name, members, view, claims);
   // Without a map, silent nodes may be healthy and merely unreachable for the operator.
   if (map === undefined && damage.lostVolumes.length < Math.max(1, damage.volumesToKeep.length)) return undefined;
-  return { shards, ...damage };
+  return { shards, ...damage, ...(isSalvaged && { isSalvaged }) };
 }
 
 /** A volume counts as lost only with proof, because users may delete it. */

@@ -176,6 +176,26 @@ export const conditionTable = {
       ),
     },
   },
+  BackupsCurrent: {
+    meaning: 'The newest backup is recent, and no damage was found. Present only if `spec.backup.url` is set.',
+    reasons: {
+      Current: on('Backups and verifications are on schedule.', ''),
+      NoBackupYet: unknown('The first backup is not complete yet.', 'Wait, or run `kubectl shortlink backup create`.'),
+      NoAnswer: unknown('No node reports the state of backups.', 'See `Ready`.'),
+      BackupOverdue: off(
+        'A scheduled backup has not completed.',
+        'Run `kubectl shortlink backup create --wait`, which shows the error.',
+      ),
+      VerificationOverdue: off(
+        'A scheduled verification has not completed.',
+        'Run `kubectl shortlink backup verify --wait`, which shows the error.',
+      ),
+      BackupDamaged: off(
+        'A verification found missing or corrupt objects, which the message names.',
+        'See [verify backups](../operations/backup.md#verify-backups).',
+      ),
+    },
+  },
   RingBalanced: {
     meaning: 'All chunk copies are on their assigned nodes.',
     reasons: {

@@ -9,10 +9,12 @@ import { actionName } from '../../plan/step.ts';
 import type { Plan, Progress } from '../../plan/step.ts';
 import { counted } from '../../plan/texts.ts';
 import type { UploadReport } from '../../ports/cluster-api.ts';
+import type { BackupReport } from '../../ports/recovery-api.ts';
 import { isTrue } from '../kube/kube-views.ts';
 import { timeText } from '../kube/time-text.ts';
 import { uploadSchedule } from '../uploads/upload-schedule.ts';
 import { isPending } from '../uploads/uploads.ts';
+import { backupVerdicts } from './backup-status.ts';
 import { certificatesVerdict } from './certificates-verdict.ts';
 import type { ConditionType, ReasonOf } from './condition-table.ts';
 import { quorumLossText, sharedMachineText } from './outage-text.ts';
@@ -38,6 +40,8 @@ export interface Situation {
   readonly failure: string | undefined;
   /** What each shard still has to upload; undefined when no node reports it. */
   readonly uploads: readonly UploadReport[] | undefined;
+  /** Undefined when no node reports it. */
+  readonly backups?: BackupReport | undefined;
   /** Why a PodMonitor cannot be created, in words; undefined when it can. */
   readonly podMonitorProblem?: string | undefined;
 }
@@ -80,6 +84,7 @@ function verdicts(situation: Situation): Verdict[] {
     during(situation, 'Upgrading', { busy: 'Upgrading', idle: 'PodsAsWanted' }),
     during(situation, 'StorageResizing', { busy: 'Resizing', idle: 'VolumesAsWanted' }),
     uploads(situation),
+    ...backupVerdicts(cluster, situation.backups),
     ring(situation),
     certificatesVerdict(observed, situation.tls),
     zones(observed),

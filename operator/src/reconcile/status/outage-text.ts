@@ -1,13 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 // Describes lost quorum, and the machines whose failure would cause it.
+import { claimTemplateName } from '../../desired/pod-volumes.ts';
 import { shardName } from '../../plan/disruption-check.ts';
 import type { Observed, PodState, QuorumLoss } from '../../plan/observed.ts';
 
 const maxNamedShards = 5;
 
+const salvagedText =
+  'The cluster was salvaged and accepts no more writes. Once kubectl shortlink salvage has succeeded, delete the ' +
+  'ShortLinkCluster, keep its volumes, and re-create it with bootstrap.fromObjectStore. ' +
+  'See docs/operations/backup.md#salvage-on-kubernetes.';
+
 /** Names the affected shards, the lost volumes, the volumes to keep, and the next step. */
 export function quorumLossText(loss: QuorumLoss, { pods, refusedPods }: Observed): string {
   const { shards, unavailablePods, lostVolumes, volumesToKeep } = loss;
+  if (loss.isSalvaged === true) return salvagedText;
   const withCause = (name: string): string => {
     const cause = refusedPods?.get(name) ?? pods.find((pod) => pod.name === name)?.problem;
     return cause === undefined ? name : `${name} (${cause})`;
@@ -17,6 +24,7 @@ export function quorumLossText(loss: QuorumLoss, { pods, refusedPods }: Observed
     ...listed('Lost or empty volumes', lostVolumes),
     ...listed('Keep these volumes, which hold the remaining data', volumesToKeep),
     ...listed('Bring back these unavailable pods', unavailablePods.map(withCause)),
+    ...salvageAdvice(loss),
     'See docs/operations/node-failure.md#quorum-loss.',
   ].join(' ');
 }
@@ -34,6 +42,16 @@ export function sharedMachineText(machine: string, pods: readonly PodState[], { 
   const effect =
     atRisk.length === 0 ? 'every shard keeps quorum' : `quorum is lost for ${shardList(atRisk.map(({ id }) => id))}`;
   return `${shared}; if it fails, ${effect}.`;
+}
+
+function salvageAdvice({ shards, lostVolumes, unavailablePods }: QuorumLoss): readonly string[] {
+  // Without a cluster map, no survivor is running.
+  if (shards.length === 0) return [];
+  const lost = [...lostVolumes.map((claim) => claim.slice(`${claimTemplateName}-`.length)), ...unavailablePods];
+  if (lost.length === 0) return [];
+  return [
+    `If the missing nodes cannot be recovered, run "kubectl shortlink salvage --lost ${lost.toSorted().join(',')} --dry-run".`,
+  ];
 }
 
 function shardList(ids: readonly number[]): string {

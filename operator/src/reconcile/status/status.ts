@@ -9,6 +9,7 @@ import type {
 import { selectorText } from '../../desired/names.ts';
 import type { ClusterNode, ClusterState, Observed } from '../../plan/observed.ts';
 import { timeText } from '../kube/time-text.ts';
+import { backupStatus } from './backup-status.ts';
 import { conditionsOf } from './conditions.ts';
 import type { Situation } from './conditions.ts';
 import { stepText } from './event-text.ts';
@@ -28,6 +29,7 @@ export function statusOf(input: StatusInput): ShortLinkClusterStatus {
   const { cluster, observed, image, upload } = input;
   const { metadata, status: before } = cluster;
   const { pods, clusterState } = observed;
+  const backup = backupStatus(cluster, input.backups);
   const fenced = pods.filter(({ isFenced }) => isFenced).map(({ name }) => name);
   const seen = clusterState === undefined ? unknownStatus(before, fenced) : clusterStatus(clusterState, fenced);
   return {
@@ -42,6 +44,7 @@ export function statusOf(input: StatusInput): ShortLinkClusterStatus {
     ...seen,
     ...levelStatus(input),
     ...(upload === undefined ? {} : { upload }),
+    ...(backup === undefined ? {} : { backup }),
     ...planOf(input),
   };
 }

@@ -122,6 +122,7 @@ function crashable(nodes: ClusterDouble, points: CrashPoints): ClusterApi {
   return {
     report: (address) => nodes.report(address),
     uploads: (address) => nodes.uploads(address),
+    backups: (address) => nodes.backups(address),
     takeEpoch: (address) => points.around('takeEpoch', () => nodes.takeEpoch(address)),
     order: (address, order, epoch) => points.around(order.kind, () => nodes.order(address, order, epoch)),
   };

@@ -8,13 +8,13 @@ import { mintClusterId } from '../../cluster/cluster-ids.ts';
 import { documentOrDamage } from '../backup/damage.ts';
 import { putDocument } from '../backup/documents.ts';
 import { clustersIn, hasManifest, hasUploads } from '../backup/find-clusters.ts';
-import { withSalvaged } from '../salvage/read-salvage.ts';
 import { chooseCluster, supersedeCluster } from './choose-source.ts';
 import type { NewNode } from './new-volumes.ts';
 import { readAtTime } from './read-at-time.ts';
 import { readBackup, readNewestRevision } from './read-backup.ts';
 import type { StoredCluster } from './read-backup.ts';
 import { findBackup, highestRebuildCount, readNamedBackup } from './read-named-backup.ts';
+import { withSalvaged } from './read-salvage.ts';
 import { RebuildError } from './rebuild-context.ts';
 import type { RebuildContext } from './rebuild-context.ts';
 

@@ -70,9 +70,10 @@ export async function getSalvageDocument<K extends SalvageDocument['kind']>(
   const bytes = await getDocumentBytes(store, name);
   if (bytes === undefined) return undefined;
   try {
-    const found = decodeChecked(bytes, name, (input) => store.codec.sha256Of(input)) as Record<string, unknown> | null;
-    if (found?.['kind'] === kind && found['version'] === documentVersion && found['clusterId'] === store.clusterId)
-      return found as unknown as Extract<SalvageDocument, { readonly kind: K }>;
+    const found = decodeChecked(bytes, name, (input) => store.codec.sha256Of(input));
+    const head = (found ?? {}) as Readonly<Record<string, unknown>>;
+    if (head['kind'] === kind && head['version'] === documentVersion && head['clusterId'] === store.clusterId)
+      return found as Extract<SalvageDocument, { readonly kind: K }>;
     return new DecodeError(`${name} is not a ${kind} document of version ${documentVersion} for this cluster`);
   } catch (error) {
     if (error instanceof DecodeError) return error;

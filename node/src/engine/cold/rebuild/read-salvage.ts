@@ -2,8 +2,6 @@
 // Lets a rebuild choose, for each shard, between the survivors of a salvage and the cluster's own backup.
 import { compareLogs } from '@shortlink/common/salvage/messages.ts';
 import { listObjects } from '../backup/documents.ts';
-import type { StoredCluster, StoredShard } from '../rebuild/read-backup.ts';
-import type { RebuildContext } from '../rebuild/rebuild-context.ts';
 import {
   damageOfReplica,
   getSalvageDocument,
@@ -11,8 +9,10 @@ import {
   salvagePrefix,
   survivorFile,
   survivorPrefix,
-} from './salvage-documents.ts';
-import type { SalvagedReplica, SalvageMark, SalvageStore } from './salvage-documents.ts';
+} from '../salvage/salvage-documents.ts';
+import type { SalvagedReplica, SalvageMark, SalvageStore } from '../salvage/salvage-documents.ts';
+import type { StoredCluster, StoredShard } from './read-backup.ts';
+import type { RebuildContext } from './rebuild-context.ts';
 
 const advice = 'run shortlink cluster salvage again';
 
@@ -38,6 +38,15 @@ export async function withSalvaged(context: RebuildContext, backup: StoredCluste
     problems: [...backup.problems.filter((problem) => !isResolved(problem)), ...gaps],
     lostManifests: [...backup.lostManifests, ...gaps],
   };
+}
+
+/** Returns whether every survivor has written its data. @throws ObjectStoreError */
+export async function isSalvageComplete(store: SalvageStore): Promise<boolean> {
+  const mark = await getSalvageDocument(store, 'salvage', markName(store.clusterId));
+  if (mark === undefined || mark instanceof Error) return false;
+  const gaps: string[] = [];
+  await readReplicas(store, mark.survivors, gaps);
+  return gaps.length === 0;
 }
 
 async function readReplicas(

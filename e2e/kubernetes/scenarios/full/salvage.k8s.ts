@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect } from 'vitest';
+import { parse } from 'yaml';
+import { asTarget } from '../../contract/provider.ts';
+import { Load } from '../../world/load.ts';
+import { Manual } from '../../world/manual.ts';
+import { kinds } from '../../world/objects.ts';
+import { scenario } from '../../world/scenario.ts';
+import { baseSpec, condition } from '../../world/tested-cluster.ts';
+import type { Fields, TestedCluster } from '../../world/tested-cluster.ts';
+import type { World } from '../../world/world.ts';
+
+const steps = 'Salvage on Kubernetes';
+const limitMs = 240_000;
+
+scenario(
+  'the manual’s steps salvage the last pod without a bucket, and then the first pod with one',
+  { limitMs: 1_500_000, needs: ['kubectl', 'objectStore'] },
+  async (world) => {
+    const { namespace, provider, objects } = world;
+    const { store, spec: bucket } = await world.objectStoreSpec();
+    const cluster = await world.cluster();
+    using manual = new Manual(world, 'operations/backup.md');
+    manual.values
+      .set('s3://bucket/prefix', String(bucket['url']))
+      .set('eu-central-1', `${store.region} --endpoint ${store.endpoint}`)
+      .set('secret bucket', `secret ${(bucket['credentialsSecretRef'] as { name: string }).name}`);
+    const service = await world.expose(cluster);
+    let spec: Fields = baseSpec;
+
+    for (const { survivor, block } of [
+      { survivor: 2, block: 1 },
+      { survivor: 0, block: 0 },
+    ]) {
+      const oldId = (await cluster.read())?.status?.clusterID ?? '';
+      const claim = { namespace, name: `data-links-${survivor}` };
+      const claimUid = (await objects.get(kinds.claims, claim))?.metadata.uid;
+      await using load = await Load.start(asTarget(service, await cluster.token()));
+      await load.goesOn();
+      await load.stop();
+      const lost = await loseAllBut(world, cluster, survivor);
+
+      manual.values.set('links-1,links-2', lost);
+      const printed = (await manual.run(steps, block)).at(-1) ?? '';
+      expect(printed).toMatch(new RegExp(`^1 +links-${survivor} .* later writes$`, 'm'));
+      await untilDegraded(cluster, 'The cluster was salvaged');
+      spec = { ...spec, ...(parse(printed.split('these fields in spec:')[1] ?? '') as Fields) };
+      const head = { apiVersion: 'shortlink.dev/v1alpha1', kind: 'ShortLinkCluster', metadata: { name: 'links' } };
+      manual.save('links.yaml', { ...head, spec });
+      await world.timed(`re-creation after links-${survivor} survived`, async () => manual.run(steps, 2));
+      await cluster.untilWhole(limitMs);
+
+      expect((await cluster.read())?.status?.clusterID).not.toBe(oldId);
+      expect((await objects.get(kinds.claims, claim))?.metadata.uid).toBe(claimUid);
+      const exec = ['-n', namespace, 'exec', `links-${survivor}`, '-c', 'node', '--'];
+      expect(await provider.kubectl(...exec, 'ls', `/data/salvaged-${oldId}`)).toContain('store');
+      expect(await load.verdict()).toEqual([]);
+    }
+  },
+);
+
+/** Returns the lost pods as the status names them in the salvage command. */
+async function loseAllBut({ objects, namespace }: World, cluster: TestedCluster, survivor: number): Promise<string> {
+  const ordinals = [0, 1, 2].filter((ordinal) => ordinal !== survivor);
+  for (const ordinal of ordinals) await objects.delete(kinds.claims, { namespace, name: `data-links-${ordinal}` });
+  await Promise.all(ordinals.map(async (ordinal) => cluster.deletePod(ordinal)));
+  const lost = ordinals.map((ordinal) => `links-${ordinal}`).join(',');
+  await untilDegraded(cluster, `Lost or empty volumes: data-${lost.replace(',', ', data-')}.`);
+  await untilDegraded(cluster, `kubectl shortlink salvage --lost ${lost} --dry-run`);
+  return lost;
+}
+
+async function untilDegraded(cluster: TestedCluster, text: string): Promise<void> {
+  await cluster.until(text, (seen) => condition(seen, 'Degraded')?.message.includes(text) === true, limitMs);
+}

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { defined } from '@shortlink/common/assert.ts';
+import { parse, stringify } from 'yaml';
+import { root } from '../../harness/program.ts';
+import type { Fields } from './tested-cluster.ts';
+import type { World } from './world.ts';
+
+/** Follows a page of the manual: runs its commands as they are written, in the namespace of a scenario. */
+export class Manual implements Disposable {
+  /** The example values of the page, and what a reader would type instead. */
+  readonly values = new Map<string, string>();
+  readonly #world: World;
+  readonly #text: string;
+  readonly #folder = mkdtempSync(join(tmpdir(), 'shortlink-manual-'));
+
+  constructor(world: World, page: string) {
+    this.#world = world;
+    this.#text = readFileSync(join(root, 'docs', page), 'utf8');
+  }
+
+  /** Parses the first YAML block under a heading. */
+  yaml(heading: string): Fields & { readonly spec: Fields } {
+    return parse(this.#block(heading, 'yaml', 0)) as Fields & { readonly spec: Fields };
+  }
+
+  /** Saves a file that later commands name. */
+  save(name: string, object: Fields): void {
+    writeFileSync(join(this.#folder, name), stringify(object));
+    this.values.set(name, join(this.#folder, name));
+  }
+
+  /** Runs a shell block under a heading, and returns the output of each command. */
+  async run(heading: string, block = 0): Promise<string[]> {
+    const outputs: string[] = [];
+    for (const line of this.#block(heading, 'sh', block).trim().split('\n')) {
+      const [program, ...words] = line.split(' ').map((word) => word.replace(/^'(.*)'$/, '$1'));
+      if (program !== 'kubectl') throw new Error(`not a kubectl command: ${line}`);
+      outputs.push(await this.#world.provider.kubectl(...words, '-n', this.#world.namespace));
+    }
+    return outputs;
+  }
+
+  [Symbol.dispose](): void {
+    rmSync(this.#folder, { recursive: true, force: true });
+  }
+
+  #block(heading: string, language: string, index: number): string {
+    const section = defined(this.#text.split(`# ${heading}\n`)[1], heading).split(/^#+ /m)[0] ?? '';
+    const blocks = [...section.matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\``, 'gms'))];
+    let text = defined(blocks[index]?.[1], `${language} block ${index} of "${heading}"`);
+    for (const [example, value] of this.values) text = text.replaceAll(example, value);
+    return text;
+  }
+}

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+import { checkBackupName } from '@shortlink/common/backup-name.ts';
+import { command } from '@shortlink/common/cli/command.ts';
+import type { Command } from '@shortlink/common/cli/command.ts';
+import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import { clearProgress } from '@shortlink/common/cli/io.ts';
+import type { Io } from '@shortlink/common/cli/io.ts';
+import { renderTable } from '@shortlink/common/cli/table.ts';
+import { sizeText } from '../../plan/texts.ts';
+import { sleep } from '../../ports/abort.ts';
+import { ClusterError } from '../../ports/cluster-api.ts';
+import type { BackupJob, BackupJobKind } from '../../ports/recovery-api.ts';
+import { timeText } from '../../reconcile/kube/time-text.ts';
+import { askCluster } from '../cluster/ask-cluster.ts';
+import type { Answer } from '../cluster/ask-cluster.ts';
+import { findCluster } from '../cluster/find-cluster.ts';
+import { printResult } from '../output/print.ts';
+import { clusterFlag, kubeFlags, outputFlags } from '../session/flags.ts';
+import { withSession } from '../session/session.ts';
+import type { Connect, Session } from '../session/session.ts';
+
+const pollMs = 1000;
+const flags = { ...clusterFlag, ...kubeFlags, ...outputFlags } as const;
+
+const jobTexts = {
+  create: {
+    summary: 'Back up the cluster to spec.backup.url',
+    name: 'name of the backup; defaults to the current time',
+    details: 'The backup includes every write that was acknowledged before it started.',
+    done: 'is complete',
+  },
+  verify: {
+    summary: 'Read every row of a backup, as a restore would',
+    name: 'name of the backup; defaults to the newest one',
+    details: 'With --wait, the command fails and names the object if one is missing or corrupt.',
+    done: 'is intact',
+  },
+  delete: {
+    summary: 'Delete a backup',
+    name: 'name of the backup',
+    details: 'Objects that other backups need are kept. The newest backup cannot be deleted.',
+    done: 'was deleted',
+  },
+} as const;
+
+export function backupCommands(connect: Connect): readonly Command[] {
+  const job = (kind: BackupJobKind): Command => jobCommand(connect, kind);
+  return [job('create'), listCommand(connect), job('verify'), job('delete')];
+}
+
+function jobCommand(connect: Connect, kind: BackupJobKind): Command {
+  const texts = jobTexts[kind];
+  return command({
+    path: ['backup', kind],
+    summary: texts.summary,
+    details: [`${texts.details} The nodes run the job, and continue it if the command is interrupted.`],
+    args: [{ name: 'name', help: texts.name, ...(kind === 'delete' ? {} : { optional: true }) }],
+    flags: {
+      wait: { kind: 'bool', default: false, help: 'Wait until the job is complete.' },
+      ...flags,
+      timeout: { ...kubeFlags.timeout, default: 3_600_000 },
+    },
+    run: async ({ flags: values, args: { name }, io }) => {
+      const problem = name === undefined ? undefined : checkBackupName(name);
+      if (problem !== undefined) throw new CliError('usage', `${JSON.stringify(name)} is ${problem}`);
+      const job = await withSession(connect, values, async (session, signal) => {
+        const reach = async (): Promise<Answer> => reachCluster(session, values.cluster, signal);
+        const node = await reach();
+        const queued = await node.clusterApi.queueBackupJob(node.address, kind, name ?? '', signal);
+        return values.wait ? waitForJob(queued, { session, node, reach, io }, signal) : queued;
+      }).finally(() => clearProgress(io));
+      printResult(io, values.output, job, () =>
+        values.wait ? `backup ${job.backupName} ${texts.done}` : `the job for backup ${job.backupName} was queued`,
+      );
+    },
+  });
+}
+
+function listCommand(connect: Connect): Command {
+  return command({
+    path: ['backup', 'list'],
+    summary: 'List the backups in spec.backup.url',
+    args: [],
+    flags,
+    run: async ({ flags: values, io }) => {
+      const list = await withSession(connect, values, async (session, signal) => {
+        const { clusterApi, address } = await reachCluster(session, values.cluster, signal);
+        return clusterApi.listBackups(address, signal);
+      });
+      for (const { name, problem } of list.unreadable) io.err(`cannot read ${name}: ${problem}`);
+      const rows = list.backups.map((one) => [one.name, timeText(one.startedAtMs), sizeText(one.bytes), one.clusterId]);
+      printResult(io, values.output, list, () => renderTable(['name', 'time', 'size', 'cluster'], rows));
+    },
+  });
+}
+
+async function reachCluster(session: Session, name: string | undefined, signal: AbortSignal): Promise<Answer> {
+  const cluster = await findCluster(session, name, signal);
+  if (cluster.spec.backup?.url === undefined)
+    throw new CliError('conflict', `${cluster.metadata.name} has no backup bucket: set spec.backup.url first`);
+  return askCluster(session, cluster, signal);
+}
+
+interface Waiting {
+  readonly session: Session;
+  readonly node: Answer;
+  /** Finds another node, since pods may be replaced during a long job. */
+  readonly reach: () => Promise<Answer>;
+  readonly io: Io;
+}
+
+async function waitForJob({ id, backupName }: BackupJob, waiting: Waiting, signal: AbortSignal): Promise<BackupJob> {
+  for (let { node } = waiting; ; await sleep(waiting.session.clock, pollMs, signal)) {
+    const report = await node.clusterApi.backups(node.address, signal).catch((error: unknown) => {
+      if (!(error instanceof ClusterError) || error.isRefusal) throw error;
+    });
+    if (report === undefined) {
+      node = await waiting.reach();
+      continue;
+    }
+    const job = report.jobs.find((one) => one.id === id);
+    if (job === undefined) throw new CliError('failed', `the job for backup ${backupName} is no longer listed`);
+    if (job.state === 'failed') throw new CliError('failed', job.message);
+    if (job.state === 'done') return job;
+    waiting.io.rewrite?.(`${job.state}: ${sizeText(job.bytesDone)} of ${sizeText(job.bytes)}`);
+  }
+}

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { SalvageRequest } from '@shortlink/common/salvage/messages.ts';
+import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { resources } from '../../desired/resources.ts';
+import { ClusterError } from '../../ports/cluster-api.ts';
+import { Scene } from '../../reconcile/testing/scene.ts';
+import { PluginRig } from '../testing/plugin-rig.ts';
+
+const never = new AbortController().signal;
+const withBackups = { objectStore: { url: 's3://bucket/links' }, backup: { url: 's3://backups/links' } };
+
+async function running(spec: Parameters<Scene['want']>[0] = {}) {
+  const scene = new Scene();
+  scene.nodes.version = '0.3.0';
+  await scene.want(spec);
+  await scene.settle();
+  return { scene, rig: new PluginRig(scene) };
+}
+
+describe('kubectl shortlink backup', () => {
+  it('waits for the job, and reports its failure', async () => {
+    const { scene, rig } = await running(withBackups);
+    const job = { id: 7, backupName: 'nightly', state: 'queued', bytes: 0, bytesDone: 0, message: '' };
+    rig.recovery.queueBackupJob = async (_address, kind, name) => {
+      const end = kind === 'create' ? { state: 'done' } : { state: 'failed', message: `${name}: a.chunk is corrupt` };
+      scene.nodes.backupReport = { ...scene.nodes.backupReport, jobs: [{ ...job, ...end }] };
+      return job;
+    };
+    expect(await rig.run('backup create --wait')).toMatchObject({ exitCode: 0, out: 'backup nightly is complete' });
+    expect((await rig.run('backup verify nightly --wait')).err).toContain('nightly: a.chunk is corrupt');
+    expect((await rig.run('backup delete ../x')).err).toContain('is not a backup name');
+  });
+
+  it('says which field is missing', async () => {
+    const { rig } = await running();
+    expect((await rig.run('backup list')).err).toContain('set spec.backup.url first');
+  });
+});
+
+describe('the status of backups', () => {
+  it('follows the nodes, and keeps the times while they do not respond', async () => {
+    const { scene, rig } = await running(withBackups);
+    const after = async (change: Partial<typeof scene.nodes.backupReport>) => {
+      scene.nodes.backupReport = { ...scene.nodes.backupReport, ...change };
+      const { status } = await scene.settle();
+      return { backup: status?.backup, ...status?.conditions?.find(({ type }) => type === 'BackupsCurrent') };
+    };
+    expect(await after({})).toMatchObject({ backup: undefined, status: 'Unknown', reason: 'NoBackupYet' });
+    const last = { name: 'nightly', clusterId: 'cluster', startedAtMs: 120_000, bytes: 1 };
+    const backup = { earliest: '1970-01-01T00:01:00Z', last: '1970-01-01T00:02:00Z', lastName: 'nightly' };
+    expect(await after({ earliestMs: 1, last })).toMatchObject({ backup, status: 'True' });
+    expect((await rig.run('status')).out).toContain('nightly at 1970-01-01T00:02:00Z');
+    const problem = { reason: 'BackupDamaged', message: 'a.chunk is corrupt' };
+    expect(await after({ problem })).toMatchObject({ status: 'False', ...problem });
+    scene.nodes.backups = async () => Promise.reject(new ClusterError('connection refused', false));
+    expect(await after({})).toMatchObject({ backup, status: 'Unknown', reason: 'NoAnswer' });
+  });
+});
+
+describe('kubectl shortlink salvage', () => {
+  /** Only links-2 has its data. */
+  async function afterLoss(spec: Parameters<Scene['want']>[0] = {}) {
+    const { scene, rig } = await running(spec);
+    const report = scene.nodes.report.bind(scene.nodes);
+    scene.nodes.report = async (address) => {
+      const real = { ...(await report(address)), leaders: [], ring: undefined };
+      return real.name === 'links-2' ? real : { ...real, nodeId: 'new', map: undefined, replicas: [] };
+    };
+    const calls: (SalvageRequest & { readonly pod: string })[] = [];
+    rig.recovery.salvage = async (address, request) => {
+      calls.push({ ...request, pod: (await report(address)).name });
+      const replicas = [{ shard: 1, term: 2, index: 3, timeMs: 4 }];
+      return {
+        rowsWritten: 1,
+        result: { url: 's3://b', isLocal: false, replicas, divergedShards: [], checkpoints: [] },
+      };
+    };
+    return { scene, rig, calls };
+  }
+
+  it('sends a supplied bucket to the survivor, and prints the fields of the new cluster', async () => {
+    const { scene, rig, calls } = await afterLoss();
+    const data = { AWS_ACCESS_KEY_ID: btoa('id'), AWS_SECRET_ACCESS_KEY: btoa('hidden\n') };
+    const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 's3', namespace: 'default' }, data };
+    await scene.kubectl.create(resources.secret, secret, never);
+    expect((await rig.run('salvage --lost links-0,links-1')).err).toContain('supply a bucket with --to');
+    const { out } = await rig.run('salvage --lost links-0 1 --to s3://new/links --credentials-secret s3');
+    const bucket = { url: 's3://new/links', accessKeyId: 'id', secretAccessKey: 'hidden' };
+    expect(calls).toMatchObject([true, false].map((dryRun) => ({ pod: 'links-2', dryRun, bucket })));
+    expect(out).not.toContain('hidden');
+    expect(parse(out.split('in spec:')[1] ?? '')).toEqual({
+      objectStore: { url: 's3://new/links', credentialsSecretRef: { name: 's3' } },
+      bootstrap: { fromObjectStore: { clusterID: 'cluster' } },
+    });
+  });
+
+  it('starts nothing if a lost pod is not named, or if deleting the cluster would delete the survivor', async () => {
+    const { scene, rig, calls } = await afterLoss(withBackups);
+    expect((await rig.run('salvage --lost links-0')).err).toMatch(/links-1 .* add it to --lost/s);
+    await scene.want({ deletionPolicy: 'DeleteVolumes' });
+    expect((await rig.run('salvage --lost links-0,links-1')).err).toContain('set spec.deletionPolicy to Retain');
+    expect(calls.filter(({ dryRun }) => !dryRun)).toEqual([]);
+  });
+});

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+import { toHex } from '@shortlink/common/bytes.ts';
+import { command } from '@shortlink/common/cli/command.ts';
+import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import { clearProgress } from '@shortlink/common/cli/io.ts';
+import { metaShardId } from '@shortlink/common/ids.ts';
+import type { RawValues } from '@shortlink/common/options.ts';
+import { runSalvage } from '@shortlink/common/salvage/run-salvage.ts';
+import type { KnownCluster, Member, SalvageOptions } from '@shortlink/common/salvage/run-salvage.ts';
+import {
+  bucketOf,
+  lostNodesOf,
+  moreLostArgument,
+  salvageFlags,
+  salvageText,
+} from '@shortlink/common/salvage/salvage-command.ts';
+import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
+import { resources } from '../../desired/resources.ts';
+import { sleep } from '../../ports/abort.ts';
+import { ClusterError } from '../../ports/cluster-api.ts';
+import { secretText } from '../../reconcile/certificates/secret-states.ts';
+import { askNodes } from '../../reconcile/observe/ask-nodes.ts';
+import { findCluster } from '../cluster/find-cluster.ts';
+import { clusterOfNode, podNamed } from '../cluster/node-names.ts';
+import { podsOf } from '../cluster/pods-of.ts';
+import { printResult } from '../output/print.ts';
+import { clusterFlag, kubeFlags, outputFlags } from '../session/flags.ts';
+import { withSession } from '../session/session.ts';
+import type { Connect, Session } from '../session/session.ts';
+
+const pollMs = 500;
+const credentialKeys = ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY', 'AWS_SESSION_TOKEN'];
+const pathStyles = { auto: undefined, true: 'Always', false: 'Never' } as const;
+
+const flags = {
+  ...salvageFlags,
+  'credentials-secret': {
+    kind: 'string',
+    unit: 'NAME',
+    help: 'Secret with the credentials for --to, in the format of spec.objectStore.credentialsSecretRef.',
+  },
+  ...clusterFlag,
+  ...kubeFlags,
+  timeout: { ...kubeFlags.timeout, default: 3_600_000 },
+  ...outputFlags,
+} as const;
+
+type Flags = RawValues<typeof flags>;
+
+export const salvageCommand = (connect: Connect) =>
+  command({
+    path: ['salvage'],
+    summary: 'Save the data of the surviving pods after most volumes are permanently lost',
+    details: [
+      'Each surviving node leaves Raft permanently, applies its whole log, and writes its data to ' +
+        'spec.objectStore, or to --to if the cluster has none. The command then prints how to re-create the ' +
+        'cluster from that data. It deletes nothing.',
+      'It changes nothing if a lost node is still connected, the survivors have a quorum, or a survivor cannot ' +
+        'write to the bucket. If it is interrupted, run it again.',
+    ],
+    args: [moreLostArgument],
+    flags,
+    run: async ({ flags: values, args, io }) => {
+      const lost = lostNodesOf(values, args.node);
+      const { cluster, report } = await withSession(connect, values, async (session, signal) => {
+        const name = values.cluster ?? (await clusterOfNode(session, lost[0] ?? '', signal));
+        const found = await findCluster(session, name, signal);
+        assertSalvageable(found, values);
+        const { known, call } = await reachSurvivors(session, found, signal);
+        const salvaged = await runSalvage(known, {
+          lost: lost.map((node) => (known.nodes.some(({ id }) => id === node) ? node : podNamed(found, node))),
+          dryRun: values['dry-run'],
+          bucket: bucketOf(values, await readCredentials(session, values['credentials-secret'], signal)),
+          newId: () => toHex(session.random.bytes(16)),
+          call,
+          pause: async () => sleep(session.clock, pollMs, signal),
+          onProgress: (text) => io.rewrite?.(text),
+        });
+        return { cluster: found, report: salvaged };
+      }).finally(() => clearProgress(io));
+      printResult(io, values.output, report, () => salvageText(report, nextStep(cluster, report.clusterId, values)));
+    },
+  });
+
+function assertSalvageable({ metadata: { name }, spec }: ShortLinkCluster, { to }: Flags): void {
+  if (spec.objectStore === undefined && to === undefined) {
+    throw new CliError(
+      'usage',
+      `${name} has no object store; supply a bucket with --to, --endpoint, --region and --credentials-secret`,
+    );
+  }
+  if (spec.deletionPolicy === 'DeleteVolumes') {
+    throw new CliError(
+      'conflict',
+      `re-creating ${name} would delete the surviving volumes; set spec.deletionPolicy to Retain first`,
+    );
+  }
+}
+
+/** Pods whose volume was lost also respond, but as new nodes without a cluster map. */
+async function reachSurvivors(
+  session: Session,
+  cluster: ShortLinkCluster,
+  signal: AbortSignal,
+): Promise<{ readonly known: KnownCluster<Member>; readonly call: SalvageOptions<Member>['call'] }> {
+  const pods = await podsOf(session, cluster, signal);
+  if (pods === undefined) throw new CliError('failed', 'you do not have permission to list pods');
+  const api = session.clusterApiOf(cluster, pods, signal);
+  const { answers } = await askNodes(api, pods, signal);
+  const [map] = answers
+    .flatMap(({ report }) => (report.map?.clusterId === cluster.status?.clusterID ? (report.map ?? []) : []))
+    .toSorted((a, b) => b.epoch - a.epoch);
+  if (map === undefined) {
+    const what = `${answers.length} of ${pods.length} pods responded, and none has data of ${cluster.metadata.name}`;
+    throw new CliError('unavailable', `${what}; start a surviving pod, or restore the cluster from its bucket`);
+  }
+  return {
+    known: { ...map, shards: map.shards.filter(({ id }) => id !== metaShardId) },
+    call: async ({ id }, request) => {
+      const address = answers.find(({ report }) => report.nodeId === id)?.address;
+      if (address === undefined) throw new CliError('unavailable', 'no running pod has its data');
+      return api.salvage(address, request, signal).catch((cause: unknown) => {
+        if (!(cause instanceof ClusterError)) throw cause;
+        throw new CliError(cause.isRefusal ? 'conflict' : 'unavailable', cause.message, { cause });
+      });
+    },
+  };
+}
+
+async function readCredentials(
+  { kube, namespace }: Session,
+  name: string | undefined,
+  signal: AbortSignal,
+): Promise<Readonly<Record<string, string>>> {
+  if (name === undefined) return {};
+  const secret = await kube.get(resources.secret, { namespace, name }, signal);
+  if (secret === undefined) throw new CliError('notFound', `namespace ${namespace} has no Secret ${name}`);
+  const missing = credentialKeys.slice(0, 2).find((key) => secretText(secret, key) === '');
+  if (missing !== undefined) throw new CliError('usage', `Secret ${name} has no key ${missing}`);
+  return Object.fromEntries(credentialKeys.map((key) => [key, secretText(secret, key)]));
+}
+
+function nextStep({ metadata: { name }, spec }: ShortLinkCluster, clusterID: string, values: Flags): string {
+  const { to: url, endpoint, region, 'credentials-secret': secret } = values;
+  const credentialsSecretRef = secret === undefined ? undefined : { name: secret };
+  const objectStore = { url, endpoint, region, pathStyle: pathStyles[values['path-style']], credentialsSecretRef };
+  const fields = {
+    ...(spec.objectStore === undefined && { objectStore }),
+    bootstrap: { fromObjectStore: { clusterID } },
+  };
+  return [
+    `Run kubectl delete slc/${name}, which keeps the volumes. Then apply its manifest again with these fields in spec:`,
+    ...Object.entries(fields).map(([field, value]) => `  ${field}: ${JSON.stringify(value)}`),
+  ].join('\n');
+}

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { SalvageProgress, SalvageRequest } from '@shortlink/common/salvage/messages.ts';
+
+export interface BackupReport {
+  /** The earliest time that the cluster can be restored to; undefined without a retention window. */
+  readonly earliestMs: number | undefined;
+  readonly last: Backup | undefined;
+  readonly verifiedAtMs: number | undefined;
+  /** Undefined while backups are current. */
+  readonly problem: { readonly reason: string; readonly message: string } | undefined;
+  /** Pending and recent jobs. */
+  readonly jobs: readonly BackupJob[];
+}
+
+export interface Backup {
+  readonly name: string;
+  readonly clusterId: string;
+  /** The backup has every write that was acknowledged before this time. */
+  readonly startedAtMs: number;
+  readonly bytes: number;
+}
+
+export interface BackupList {
+  /** Newest first. */
+  readonly backups: readonly Backup[];
+  readonly unreadable: readonly { readonly name: string; readonly problem: string }[];
+}
+
+export type BackupJobKind = 'create' | 'verify' | 'delete';
+
+export interface BackupJob {
+  readonly id: number;
+  readonly backupName: string;
+  /** queued, running, done or failed. */
+  readonly state: string;
+  readonly bytes: number;
+  readonly bytesDone: number;
+  /** Why the job failed. */
+  readonly message: string;
+}
+
+/** The calls that only the kubectl plugin makes. They fail as those of `ClusterApi` do. */
+export interface RecoveryApi {
+  listBackups(address: string, signal: AbortSignal): Promise<BackupList>;
+  /** An empty name selects the default: a name from the time, or the newest backup. */
+  queueBackupJob(address: string, kind: BackupJobKind, name: string, signal: AbortSignal): Promise<BackupJob>;
+  salvage(address: string, request: SalvageRequest, signal: AbortSignal): Promise<SalvageProgress>;
+}
