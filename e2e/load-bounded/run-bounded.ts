@@ -55,6 +55,8 @@ function settingsOf(flags: BoundedFlags, store: TestStore, proxy: TcpProxy): str
     `chunks.sealAfterBytes=${flags['seal-bytes']}`,
     `chunks.mergeTargetBytes=${flags['seal-bytes'] * 4}`,
     `chunks.maxCandidates=${maxCandidates}`,
+    // Following every link must not add rows to the measured data.
+    'clicks.enabled=false',
     // Short times, so that garbage collection, checkpoints and deduplication happen several times in the run.
     'chunks.gcMinAgeMs=30000',
     'backup.windowMs=0',

@@ -25,7 +25,6 @@ beforeAll(async () => {
   writeFileSync(file, countryFile({ '198.51.100.0/24': 'DE', '203.0.113.0/24': 'JP' }));
   const set = [`redirect.countryFile=${file}`, 'redirect.trustedProxies=127.0.0.1', 'links.reuseDeadCodes=true'];
   cluster = await TestCluster.start({ nodes: 3, shards: 2, data, set });
-  for (const index of [0, 1, 2]) await eventually('counting', async () => (await apiOf(index).getClicks()).counting);
 });
 afterAll(async () => cluster[Symbol.asyncDispose]());
 

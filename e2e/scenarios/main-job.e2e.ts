@@ -20,8 +20,15 @@ it('three nodes create and redirect links, survive the loss of the leader, and s
         expect(await visit(node, code)).toEqual({ status: 302, location: `https://example.com/${code}` });
   };
 
+  const expectClicks = async (total: number): Promise<void> =>
+    eventually(`${total} clicks`, async () => {
+      const response = await fetch(`${cluster.node(0).api}/api/v1/clicks`);
+      return ((await response.json()) as { total?: number }).total === total;
+    });
+
   await create('before');
   await expectRedirects();
+  await expectClicks(3);
 
   const leader = await cluster.leader();
   await leader.kill();
@@ -29,6 +36,7 @@ it('three nodes create and redirect links, survive the loss of the leader, and s
   await expectRedirects(cluster.nodes.filter((node) => node !== leader));
   leader.start();
   await cluster.ready();
+  await expectClicks(7);
 
   // No node has this link in its cache, so its redirects must come from the chunk.
   await create('uncached');

@@ -9,6 +9,9 @@ import { eventually } from '../harness/wait.ts';
 import { Workload } from '../harness/workload.ts';
 
 const settings = [
+  // Counted visits would add rows to the chunks that these tests inspect.
+  'clicks.enabled=false',
+
   'chunks.sealAfterBytes=30000',
   'chunks.mergeTargetBytes=65536',
   'chunks.gcMinAgeMs=2000',

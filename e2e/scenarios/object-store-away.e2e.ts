@@ -8,7 +8,13 @@ import { TestCluster } from '../harness/test-cluster.ts';
 import { eventually } from '../harness/wait.ts';
 
 const maxHotBytes = 60_000;
-const settings = ['chunks.sealAfterBytes=4096', `chunks.maxHotBytes=${maxHotBytes}`, 'request.timeoutMs=1000'];
+const settings = [
+  // Counted visits would add rows to the chunks that these tests inspect.
+  'clicks.enabled=false',
+  'chunks.sealAfterBytes=4096',
+  `chunks.maxHotBytes=${maxHotBytes}`,
+  'request.timeoutMs=1000',
+];
 /** Far more links than the limit allows. */
 const linksMax = 20_000;
 

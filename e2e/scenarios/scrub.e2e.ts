@@ -9,7 +9,13 @@ import { chunkObjectsOf } from '../harness/object-stores.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
 import { eventually } from '../harness/wait.ts';
 
-const settings = ['chunks.sealAfterBytes=30000', 'chunks.gcMinAgeMs=3600000', 'chunks.orphanMinAgeMs=3600000'];
+const settings = [
+  // Counted visits would add rows to the chunks that these tests inspect.
+  'clicks.enabled=false',
+  'chunks.sealAfterBytes=30000',
+  'chunks.gcMinAgeMs=3600000',
+  'chunks.orphanMinAgeMs=3600000',
+];
 const links = 900;
 
 async function readAll(cluster: TestCluster): Promise<void> {

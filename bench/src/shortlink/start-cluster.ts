@@ -11,12 +11,17 @@ interface ClusterPlan extends Launch {
   readonly settings: readonly string[];
 }
 
-/** Starts a cluster that stops together with the other processes of a workload. */
+/** Starts a cluster that stops together with the other processes of a workload. It counts no clicks unless `settings` says so. */
 export async function startCluster(
   processes: Processes,
   { folder, settings, ...plan }: ClusterPlan,
 ): Promise<TestCluster> {
-  const cluster = await TestCluster.start({ ...plan, data: folder, set: settings, isDetached: true });
+  const cluster = await TestCluster.start({
+    ...plan,
+    data: folder,
+    set: ['clicks.enabled=false', ...settings],
+    isDetached: true,
+  });
   processes.add(async () => cluster.stop());
   return cluster;
 }

@@ -37,6 +37,8 @@ interface Round {
   readonly clusterUs: number;
   readonly failed: number;
   readonly dropped: number;
+  /** Redirects that the statistics lack after the round. */
+  readonly missing: number;
   readonly residentMib: number;
 }
 
@@ -61,59 +63,75 @@ const cachedLinks = 100;
 const metricsMs = 1200;
 
 export async function benchClicks(plan: ClicksPlan, processes: Processes): Promise<ClicksReport> {
-  const { cluster, on, off } = await startNodes(plan, processes);
-  plan.progress(`creating ${plan.links + 1} links`);
-  const [history = '', ...codes] = (await seedLinks(on, plan.links + 1, seed)).map(({ code }) => code);
-  const nextRank = zipfRanks(codes.length, seed);
+  const nodes = await startNodes(plan, processes);
+  const seeded = async (count: number): Promise<string[]> =>
+    (await seedLinks(nodes.on, count, seed)).map(({ code }) => code);
+  const [history = '', ...cached] = await seeded(1 + cachedLinks);
+  const historyReadsMs = await timeHistoryReads(nodes.on, history, 100);
+  const historyText = `${historyDays} days of one link, each with ${breakdownSize} countries and referrers: median ${median(historyReadsMs).toFixed(1)} ms, fastest ${Math.min(...historyReadsMs).toFixed(1)} ms`;
+  plan.progress(historyText);
+
   let sent = 0;
-  const loads: Record<string, Load> = {
-    [`Zipf over ${plan.links.toLocaleString('en-US')} links`]: async (pool, measureMs) =>
+  const saturated = await compare(plan, nodes, `${cachedLinks} cached links, saturated`, async (pool, measureMs) => {
+    const loop = { clients: plan.connections, warmUpMs: 0, measureMs };
+    return runClosedLoop(async (i) => pool.visit(cached[sent++ % cachedLinks] ?? '', i), loop);
+  });
+
+  plan.progress(`creating ${plan.links} links`);
+  const codes = await seeded(plan.links);
+  const nextRank = zipfRanks(codes.length, seed);
+  const zipf = await compare(
+    plan,
+    nodes,
+    `Zipf over ${plan.links.toLocaleString('en-US')} links`,
+    async (pool, measureMs) =>
       runOpenLoop(async (i) => pool.visit(codes[nextRank()] ?? '', i), { perSecond, warmUpMs: 0, measureMs }),
-    [`${cachedLinks} cached links, saturated`]: async (pool, measureMs) =>
-      runClosedLoop(async (i) => pool.visit(codes[sent++ % cachedLinks] ?? '', i), {
-        clients: plan.connections,
-        warmUpMs: 0,
-        measureMs,
-      }),
+  );
+  const comparisons = [saturated, zipf];
+  return {
+    comparisons,
+    historyReadsMs,
+    text: `${renderTable(columns, comparisons.flatMap(rowsOf))}\n\n${historyText}`,
   };
-  const comparisons: Comparison[] = [];
-  let expected = 0;
-  for (const [name, load] of Object.entries(loads)) {
-    plan.progress(name);
-    const run = async (node: TestNode, ms: number): Promise<Round> => {
-      const round = await measureRound(
-        { cluster, node, isCounting: node === on, connections: plan.connections },
-        load,
-        ms,
-      );
-      if (node === on) expected += round.redirects - round.dropped;
-      return round;
-    };
-    for (const node of [off, on]) await run(node, Math.max(1000, plan.firstWarmUpMs));
-    const rounds = await interleave(
-      [off, on].map((node) => async () => run(node, plan.measureMs)),
-      plan.rounds,
-    );
-    comparisons.push({ load: name, off: rounds[0] ?? [], on: rounds[1] ?? [] });
-  }
-  const stored = await clicksSince(on, {});
-  const historyReadsMs = await timeHistoryReads(on, history, 100);
-  const text = [
-    renderTable(columns, comparisons.flatMap(rowsOf)),
-    `${stored.toLocaleString('en-US')} clicks are stored, of ${expected.toLocaleString('en-US')} that were redirected and not dropped`,
-    `${historyDays} days of one link, each with ${breakdownSize} countries and referrers: median ${median(historyReadsMs).toFixed(1)} ms, fastest ${Math.min(...historyReadsMs).toFixed(1)} ms`,
-  ].join('\n\n');
-  return { comparisons, historyReadsMs, text };
 }
 
-async function startNodes(plan: ClicksPlan, processes: Processes) {
+async function compare(plan: ClicksPlan, { cluster, on, off }: Nodes, name: string, load: Load): Promise<Comparison> {
+  const run = async (node: TestNode, ms: number): Promise<Round> => {
+    const round = await measureRound(
+      { cluster, node, isCounting: node === on, connections: plan.connections },
+      load,
+      ms,
+    );
+    plan.progress(`${name}, counting ${node === on ? 'on' : 'off'}: ${JSON.stringify(round)}`);
+    return round;
+  };
+  for (const node of [off, on]) await run(node, Math.max(1000, plan.firstWarmUpMs));
+  const rounds = await interleave(
+    [off, on].map((node) => async () => run(node, plan.measureMs)),
+    plan.rounds,
+  );
+  return { load: name, off: rounds[0] ?? [], on: rounds[1] ?? [] };
+}
+
+interface Nodes {
+  readonly cluster: TestCluster;
+  readonly on: TestNode;
+  readonly off: TestNode;
+}
+
+async function startNodes(plan: ClicksPlan, processes: Processes): Promise<Nodes> {
   const file = join(plan.folder, 'countries.mmdb');
   writeFileSync(file, countryFile({ '198.51.100.0/25': 'US', '198.51.100.128/26': 'DE', '198.51.100.192/26': 'JP' }));
   const cluster = await startCluster(processes, {
     folder: join(plan.folder, 'shortlink'),
     nodes: 3,
     basePort: plan.basePort,
-    settings: ['redirect.threads=1', `redirect.countryFile=${file}`, 'redirect.trustedProxies=127.0.0.1'],
+    settings: [
+      'clicks.enabled=true',
+      'redirect.threads=1',
+      `redirect.countryFile=${file}`,
+      'redirect.trustedProxies=127.0.0.1',
+    ],
   });
   const { followers } = await rolesOf(cluster);
   const [on, off] = [defined(followers[0], 'a follower'), defined(followers[1], 'a second follower')];
@@ -150,6 +168,7 @@ async function measureRound(
     const threads = threadCpuSeconds(node.pid());
     return [threads.get('redirect') ?? 0, threads.get('clicks') ?? 0, cpuSeconds(cluster.pids()) ?? 0];
   };
+  const storedBefore = await clicksSince(node, {});
   using pool = await BrowserPool.open(node.redirect, connections);
   const before = { committed: await committed(), dropped: await dropped(), cpu: cpu(), ms: performance.now() };
   const { failures } = await load(pool, ms);
@@ -170,7 +189,8 @@ async function measureRound(
     (now, i) => ((now - (before.cpu[i] ?? 0)) * 1e6) / redirects,
   );
   const failed = [...failures.values()].reduce((sum, count) => sum + count, 0);
-  const usage = { servingUs, countingUs, clusterUs, residentMib };
+  const missing = isCounting ? redirects - ((await clicksSince(node, {})) - storedBefore) : 0;
+  const usage = { missing, servingUs, countingUs, clusterUs, residentMib };
   return { redirects, perSecond: redirects / seconds, ...usage, failed, dropped: (await dropped()) - before.dropped };
 }
 
@@ -184,6 +204,7 @@ const columns = [
   'cluster µs',
   'failed',
   'dropped',
+  'missing',
   'MiB by round',
 ];
 
@@ -203,6 +224,7 @@ function rowsOf({ load, off, on }: Comparison): readonly string[][] {
       median(values('clusterUs')).toFixed(0),
       sum('failed'),
       sum('dropped'),
+      sum('missing'),
       values('residentMib').map(Math.round).join(' '),
     ];
   });

@@ -16,7 +16,7 @@ import { noColdTier } from '../ports/cold-tier.ts';
 import type { OnVisit } from '../servers/redirect/connection.ts';
 import { RedirectServer } from '../servers/redirect/redirect-server.ts';
 import { VisitQueue } from '../servers/redirect/visit-queue.ts';
-import { countsClicks } from '../services/clicks/click-policy.ts';
+import { queuesVisits } from '../services/clicks/click-policy.ts';
 import { newRedirectService } from '../services/links/redirect.ts';
 import { StaleLinks } from '../services/links/stale-links.ts';
 import type { MetricsSink } from '../telemetry/sink.ts';
@@ -43,7 +43,7 @@ function captureVisits(engine: RemoteEngine): OnVisit {
   const queue = new VisitQueue(root.data.visits);
   const needsAddress = config.redirect.countryFile !== '';
   let isCounting = false;
-  engine.onMap((map) => (isCounting = countsClicks(config.clicks.enabled, map)));
+  engine.onMap((map) => (isCounting = queuesVisits(config.clicks.enabled, map)));
   return (code, link, socket, head) => {
     if (isCounting && !queue.add(code, link, needsAddress ? (socket.remoteAddress ?? '') : '', head))
       metrics.add('shortlink_node_visits_dropped_total', 1);

@@ -70,8 +70,7 @@ export function periodStats(
   { fromMs, toMs, interval }: Period,
   days: readonly { readonly startMs: number; readonly sums: Sums }[],
 ): PeriodStats {
-  const all = new Map<string, number>();
-  for (const { sums } of days) for (const [name, count] of sums) all.set(name, (all.get(name) ?? 0) + count);
+  const all = addedUp(days.map(({ sums }) => sums));
   const counts = kindCounts(all);
 
   const byDay = new Map(days.map(({ startMs, sums }) => [startMs, sums]));
@@ -96,6 +95,19 @@ export function periodStats(
     browsers: withRemainder(known(sumPrefixes.browser), 'unknown', counts.clicks),
     referrers: withRemainder(withRemainder(topHosts, 'other', sumOf(referrers)), 'direct', counts.clicks),
   };
+}
+
+/** A long period has 100,000 sums, so each costs only one lookup. */
+function addedUp(days: readonly Sums[]): Sums {
+  const totals = new Map<string, { count: number }>();
+  for (const sums of days) {
+    for (const [name, count] of sums) {
+      const total = totals.get(name);
+      if (total === undefined) totals.set(name, { count });
+      else total.count += count;
+    }
+  }
+  return new Map([...totals].map(([name, { count }]) => [name, count]));
 }
 
 /** Adds the share that makes the list sum up to `total`. */

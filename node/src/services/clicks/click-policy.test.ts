@@ -2,7 +2,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { expect, test } from 'vitest';
 import { FakeShards } from '../testing/fake-shards.ts';
-import { countsClicks } from './click-policy.ts';
+import { countsClicks, queuesVisits } from './click-policy.ts';
 
 test.each([
   { setting: 'auto', level: 4, policy: true, counts: true },
@@ -17,3 +17,11 @@ test.each([
     expect(countsClicks(setting, { ...map, level, policy: { ...map.policy, countsClicks: policy } })).toBe(counts);
   },
 );
+
+test('below the feature level, only a new cluster queues visits', () => {
+  const upgraded = { ...defined(new FakeShards([]).map(), 'the map'), level: 3 };
+  const formed = { ...upgraded, policy: { ...upgraded.policy, countsClicks: true } };
+  expect(queuesVisits('auto', formed)).toBe(true);
+  expect(queuesVisits('false', formed)).toBe(false);
+  expect(queuesVisits('true', upgraded)).toBe(false);
+});
