@@ -752,6 +752,42 @@ spec:
                       x-kubernetes-validations:
                         - rule: quantity(self).compareTo(quantity('64Ki')) >= 0 && quantity(self).compareTo(quantity('1Gi')) <= 0
                           message: must be between 64Ki and 1Gi
+                caches:
+                  type: array
+                  description: >-
+                    In-memory caches. If this field is set, the operator deletes caches that it does not list. One pod may
+                    have to hold all of them, so add their sizes to its memory. Requires feature level 4.
+                  maxItems: 64
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys: [name]
+                  x-kubernetes-validations:
+                    - rule: self.all(a, !has(a.database) || self.exists_one(b, has(b.database) && b.database == a.database))
+                      message: each database number can be used only once
+                  items:
+                    type: object
+                    description: A cache.
+                    required: [name]
+                    properties:
+                      name:
+                        type: string
+                        description: Name of the cache.
+                        maxLength: 63
+                        pattern: ^[a-z]([a-z0-9-]{0,61}[a-z0-9])?$
+                      size:
+                        type: string
+                        description: Memory limit. The least recently used keys are evicted to stay within it.
+                        default: 64Mi
+                        maxLength: 20
+                        pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$
+                        x-kubernetes-validations:
+                          - rule: quantity(self).compareTo(quantity('1Mi')) >= 0 && quantity(self).compareTo(quantity('1Gi')) <= 0
+                            message: must be between 1Mi and 1Gi
+                      database:
+                        type: integer
+                        format: int32
+                        description: Number by which Redis clients select the cache. They start with database 0.
+                        minimum: 0
+                        maximum: 255
                 redirect:
                   type: object
                   description: Redirect server settings.
@@ -1350,13 +1386,13 @@ spec:
                         - rule: self.type != 'LoadBalancer' || oldSelf.type != 'LoadBalancer' || (has(self.loadBalancerClass) == has(oldSelf.loadBalancerClass) && (!has(self.loadBalancerClass) || self.loadBalancerClass == oldSelf.loadBalancerClass))
                           fieldPath: .loadBalancerClass
                           message: cannot be changed while the type is LoadBalancer
-                      properties: &serviceProperties
-                        type:
+                      properties:
+                        type: &serviceType
                           type: string
                           description: Type of the Service.
                           enum: [ClusterIP, NodePort, LoadBalancer]
                           default: ClusterIP
-                        labels:
+                        labels: &serviceLabels
                           type: object
                           description: Additional Service labels.
                           maxProperties: 32
@@ -1364,7 +1400,7 @@ spec:
                             type: string
                             description: Value of the label.
                             maxLength: 63
-                        annotations:
+                        annotations: &serviceAnnotations
                           type: object
                           description: Annotations of the Service, for load balancers and DNS.
                           maxProperties: 64
@@ -1372,12 +1408,12 @@ spec:
                             type: string
                             description: Value of the annotation.
                             maxLength: 65536
-                        loadBalancerClass:
+                        loadBalancerClass: &serviceLoadBalancerClass
                           type: string
                           description: Class of the load balancer.
                           minLength: 1
                           maxLength: 317
-                        loadBalancerSourceRanges:
+                        loadBalancerSourceRanges: &serviceLoadBalancerSourceRanges
                           type: array
                           description: Client CIDR ranges that the load balancer accepts.
                           maxItems: 64
@@ -1387,13 +1423,13 @@ spec:
                             description: A CIDR range, such as 10.0.0.0/8.
                             maxLength: 43
                             pattern: ^[0-9a-fA-F.:]+/[0-9]{1,3}$
-                        externalTrafficPolicy:
+                        externalTrafficPolicy: &serviceExternalTrafficPolicy
                           type: string
                           description: >-
                             Whether external traffic can be forwarded to another machine. Local preserves client IP
                             addresses.
                           enum: [Cluster, Local]
-                        ipFamilyPolicy:
+                        ipFamilyPolicy: &serviceIpFamilyPolicy
                           type: string
                           description: >-
                             Whether the Service is single-stack or dual-stack. Defaults to single-stack with the
@@ -1406,7 +1442,19 @@ spec:
                         The corresponding TLS ports are 443, 8086 and 8087.
                       default: { type: ClusterIP }
                       x-kubernetes-validations: *serviceRules
-                      properties: *serviceProperties
+                      properties:
+                        type: *serviceType
+                        labels: *serviceLabels
+                        annotations: *serviceAnnotations
+                        loadBalancerClass: *serviceLoadBalancerClass
+                        loadBalancerSourceRanges: *serviceLoadBalancerSourceRanges
+                        externalTrafficPolicy: *serviceExternalTrafficPolicy
+                        ipFamilyPolicy: *serviceIpFamilyPolicy
+                        resp:
+                          type: boolean
+                          description: >-
+                            Whether nodes serve Redis clients, on port 6379 and with TLS on port 6380. Changing it restarts
+                            the pods. Requires release 0.3 on the nodes.
                     publishLivePort:
                       type: boolean
                       description: Whether the Service `NAME-api` has the plain-text port 8084 for watches and streams. If unset, the port is published, but never added to an existing NodePort or LoadBalancer Service.

@@ -147,6 +147,7 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
       epoch: mapEpoch,
       ringEpoch: mapEpoch,
       shardReplicas,
+      caches: [...this.model.caches.values()],
       nodes: nodes.map(({ id, name, isDraining, liveness }) => {
         return { id, name, zone: 'zone-a', isDraining, isOut: liveness === 'out' };
       }),
@@ -186,6 +187,8 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
     if (epoch !== this.model.operatorEpoch) throw new ClusterError('another operator is in charge', true);
     if (this.refuses(order)) throw new ClusterError(`${order.kind} is refused`, true);
     if (order.kind === 'upload') this.model.uploads++;
+    else if (order.kind === 'putCache') this.model.putCache(order);
+    else if (order.kind === 'deleteCache') this.model.caches.delete(order.name);
     else if (order.kind === 'raiseLevel') this.model.level.current = order.level;
     else if (order.kind === 'transferLeadership')
       defined(this.model.shards[order.shard], 'shard').leader = order.toNodeId;

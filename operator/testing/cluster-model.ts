@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert, defined } from '@shortlink/common/assert.ts';
+import type { CacheDefinition } from '../src/ports/cluster-api.ts';
 import { LevelModel } from './level-model.ts';
 
 export interface ModelNode {
@@ -30,6 +31,7 @@ export class ClusterModel {
   readonly shards: ModelShard[] = [];
   readonly forgotten = new Set<string>();
   readonly level = new LevelModel();
+  readonly caches = new Map<string, CacheDefinition>();
   mapEpoch = 0;
   operatorEpoch = 0;
   uploads = 0;
@@ -40,6 +42,12 @@ export class ClusterModel {
       this.nodes.find((node) => node.id === id),
       `node ${id}`,
     );
+  }
+
+  putCache({ name, sizeBytes, database }: CacheDefinition): void {
+    const isTaken = [...this.caches.values()].some((one) => one.name !== name && one.database === database);
+    assert(database === undefined || !isTaken, `database ${database} is free`);
+    this.caches.set(name, { name, sizeBytes, database });
   }
 
   /** Adds a node. An existing node of the same name has lost its volume, and is drained. */

@@ -90,6 +90,10 @@ spec:
       mode: Copy
       skipDamaged: true
       url: s3://bucket/old
+  caches:
+    - database: 0
+      name: sessions
+      size: 128Mi
   chunks:
     bandwidth: 64Mi
     blockCacheSize: 128Mi
@@ -267,6 +271,7 @@ spec:
       loadBalancerSourceRanges:
         - 10.0.0.0/8
         - fd00::/8
+      resp: true
       type: LoadBalancer
     publishLivePort: false
     redirect:

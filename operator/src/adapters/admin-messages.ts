@@ -45,7 +45,16 @@ export function nodeReport({
   };
 }
 
-function mapReport({ clusterId, epoch, ringEpoch, shardReplicas, nodes, meta, shards }: ClusterMap): ClusterMapReport {
+function mapReport({
+  clusterId,
+  epoch,
+  ringEpoch,
+  shardReplicas,
+  nodes,
+  meta,
+  shards,
+  caches,
+}: ClusterMap): ClusterMapReport {
   const isDraining = (state: NodeState): boolean => state === NodeState.DRAINING;
   return {
     clusterId,
@@ -54,6 +63,7 @@ function mapReport({ clusterId, epoch, ringEpoch, shardReplicas, nodes, meta, sh
     shardReplicas,
     nodes: nodes.map(({ id, name, zone, state, isOut }) => ({ id, name, zone, isOut, isDraining: isDraining(state) })),
     shards: [mapShard(0, meta), ...shards.map(({ id, replicas }) => mapShard(id, replicas))],
+    caches: caches.map(({ name, sizeBytes, database }) => ({ name, sizeBytes: Number(sizeBytes), database })),
   };
 }
 

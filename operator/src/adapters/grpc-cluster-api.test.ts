@@ -15,6 +15,7 @@ import {
   TakeOperatorEpochResponseSchema,
   UploadResponseSchema,
 } from '@shortlink/proto/admin.ts';
+import { CacheAdminService } from '@shortlink/proto/caches.ts';
 import { addService } from '@shortlink/proto/grpc-service.ts';
 import type { ServiceHandlers } from '@shortlink/proto/grpc-service.ts';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -109,11 +110,13 @@ beforeEach(async () => {
   calls.length = 0;
   answers = usualAnswers;
   server = new Server();
-  const handlers = AdminService.methods.map(({ localName, output }) => [
-    localName,
-    handler(localName, () => answers[localName] ?? create(output)),
-  ]);
-  addService(server, AdminService, Object.fromEntries(handlers) as ServiceHandlers<typeof AdminService>);
+  for (const service of [AdminService, CacheAdminService]) {
+    const handlers = service.methods.map(({ localName, output }) => [
+      localName,
+      handler(localName, () => answers[localName] ?? create(output)),
+    ]);
+    addService(server, service, Object.fromEntries(handlers) as ServiceHandlers<typeof service>);
+  }
   const port = await new Promise<number>((resolve, reject) => {
     server.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (error, bound) => {
       if (error === null) resolve(bound);
@@ -154,6 +157,7 @@ describe('the admin service as the operator calls it', () => {
         epoch: 7,
         ringEpoch: 0,
         shardReplicas: 3,
+        caches: [],
         nodes: [{ id: 'aaaaaaaaaaaaaaaa', name: 'links-0', zone: 'z1', isDraining: true, isOut: false }],
         shards: [
           { id: 0, replicas: [{ nodeId: 'aaaaaaaaaaaaaaaa', isLearner: false }] },
@@ -212,6 +216,15 @@ describe('the admin service as the operator calls it', () => {
     const ordered = clusterApi.order(address, { kind: 'upload' }, 8, signal);
     await expect(ordered).rejects.toMatchObject({ name: 'ClusterError', isRefusal: false });
     await expect(ordered).rejects.toThrow('shard 1: no leader');
+  });
+
+  it('creates and deletes caches', async () => {
+    await clusterApi.order(address, { kind: 'putCache', name: 'a', sizeBytes: 5, database: 0 }, 8, signal);
+    await clusterApi.order(address, { kind: 'deleteCache', name: 'b' }, 8, signal);
+    expect(calls).toMatchObject([
+      { name: 'putCache', request: { name: 'a', sizeBytes: 5n, database: 0 } },
+      { name: 'deleteCache', request: { name: 'b' } },
+    ]);
   });
 
   it('takes an epoch, and sends it with each order that needs one', async () => {

@@ -22,6 +22,7 @@ import {
   TransferLeadershipRequestSchema,
   VerifyBackupRequestSchema,
 } from '@shortlink/proto/admin.ts';
+import { CacheAdminService, DeleteCacheRequestSchema, PutCacheRequestSchema } from '@shortlink/proto/caches.ts';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import type { ServiceClient } from '@shortlink/proto/grpc-service.ts';
 import { callSalvage } from '@shortlink/proto/salvage.ts';
@@ -46,7 +47,7 @@ const channelOptions: ChannelOptions = {
  */
 const deadConnection: ReadonlySet<status> = new Set([status.DEADLINE_EXCEEDED, status.UNAVAILABLE]);
 
-type Admin = ServiceClient<typeof AdminService>;
+type Admin = ServiceClient<typeof AdminService> & ServiceClient<typeof CacheAdminService>;
 interface CallOptions {
   readonly metadata: Metadata;
   readonly deadline: number;
@@ -175,7 +176,7 @@ export class GrpcClusterApi implements ClusterApi, RecoveryApi {
     }
     const { target, credentials, options, denial } = await this.#routeTo(address, signal);
     const client = new Client(target, credentials, { ...channelOptions, ...options });
-    const admin = serviceClient(AdminService, client);
+    const admin = { ...serviceClient(AdminService, client), ...serviceClient(CacheAdminService, client) };
     this.#disconnect(address);
     this.#clients.set(address, { client, admin, denial });
     this.#closeOldest();
@@ -226,6 +227,13 @@ async function send(
       const request = { shardId: order.shard, toNodeId: order.toNodeId };
       return admin.transferLeadership(create(TransferLeadershipRequestSchema, request), options);
     }
+    case 'putCache': {
+      const { name, sizeBytes, database } = order;
+      const request = { name, sizeBytes: BigInt(sizeBytes), ...(database === undefined ? {} : { database }) };
+      return admin.putCache(create(PutCacheRequestSchema, request), options);
+    }
+    case 'deleteCache':
+      return admin.deleteCache(create(DeleteCacheRequestSchema, { name: order.name }), options);
     case 'raiseLevel':
       return admin.raiseLevel(create(RaiseLevelRequestSchema, { level: order.level }), options);
   }

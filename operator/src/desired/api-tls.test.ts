@@ -4,8 +4,10 @@ import { describe, expect, it } from 'vitest';
 import { readCluster } from '../crd/read-cluster.ts';
 import type { ShortLinkCluster, ShortLinkClusterStatus } from '../crd/shortlink-cluster.gen.ts';
 import { readFixture } from '../crd/testing/rule-cases.ts';
+import { containerPorts, portOptions } from './api-tls.ts';
 import { clusterInputOf } from './cluster-input-of.ts';
 import type { ClusterInput } from './cluster-input.ts';
+import { networkPolicy } from './network-policy.ts';
 import { podHash } from './pod-hash.ts';
 import { apiService } from './services.ts';
 
@@ -77,5 +79,20 @@ describe('the Service of the APIs', () => {
     expect(portsOf({}, 'LoadBalancer')).toEqual([80, 8082, 8084]);
     expect(portsOf({ api: 'Required' }, 'LoadBalancer')).toEqual([443, 8086, 8087, 80, 8082, 8084]);
     expect(portsOf({ mode: 'Disabled' }, 'ClusterIP')).toEqual([80, 8082, 8084]);
+  });
+});
+
+describe('spec.services.api.resp', () => {
+  const image = 'shortlink/node:0.3.0';
+
+  it.each([
+    [false, {}, []],
+    [true, {}, [6379, 6380]],
+    [true, { mode: 'Disabled' }, [6379]],
+    [true, { api: 'Required' }, [6380]],
+  ])('%s with the TLS settings %j opens the ports %j', (resp, tls, expected) => {
+    const input = inputOf(image, tls, undefined, { services: { api: { resp } } });
+    for (const part of [containerPorts(input), portOptions(input), apiService(input), networkPolicy(input)])
+      expect([6379, 6380].filter((port) => JSON.stringify(part).includes(String(port)))).toEqual(expected);
   });
 });

@@ -2,7 +2,7 @@
 // Decides which pods serve the APIs over TLS at ports of their own, and with which options (docs/adr/0035).
 import type { ShortLinkCluster } from '../crd/shortlink-cluster.gen.ts';
 import type { ClusterInput } from './cluster-input.ts';
-import { livePort, podHost, ports, tlsPorts } from './names.ts';
+import { livePort, podHost, ports, respPorts, tlsPorts } from './names.ts';
 import { paths } from './pod-volumes.ts';
 
 /** Nodes of release 0.1 support this feature level at most. */
@@ -38,12 +38,27 @@ export function hasLivePort({ status }: Pick<ShortLinkCluster, 'status'>, image:
 }
 
 /** Returns the ports of the container that runs the node. Services, operator and plugin find a pod's ports by them. */
-export function containerPorts({ hasLive, offersTls, pod }: ClusterInput): Readonly<Record<string, number>> {
+export function containerPorts(cluster: ClusterInput): Readonly<Record<string, number>> {
+  const { hasLive, offersTls, pod } = cluster;
   const plain = hasLive ? { ...ports, live: livePort } : ports;
-  if (!offersTls) return plain;
-  if (pod.requiresTls !== true) return { ...plain, ...tlsPorts };
+  const resp = enabledRespPorts(cluster);
+  if (!offersTls) return { ...plain, ...resp };
+  if (pod.requiresTls !== true) return { ...plain, ...tlsPorts, ...resp };
   const { redirect, peer, ops } = ports;
-  return { redirect, peer, ops, ...tlsPorts };
+  return { redirect, peer, ops, ...tlsPorts, ...resp };
+}
+
+/** Returns the ports at which new pods serve Redis clients. */
+export function enabledRespPorts({ offersTls, pod }: ClusterInput): Readonly<Record<string, number>> {
+  const isEnabled = (name: string): boolean => (name === 'resp' ? pod.requiresTls !== true : offersTls);
+  return Object.fromEntries(Object.entries(respPorts).filter(([name]) => pod.servesResp === true && isEnabled(name)));
+}
+
+function respOptions(cluster: ClusterInput): Readonly<Record<string, string>> {
+  const entries = Object.entries(enabledRespPorts(cluster));
+  return Object.fromEntries(
+    entries.map(([name, port]) => [name === 'resp' ? 'resp.address' : 'resp.tlsAddress', `0.0.0.0:${port}`]),
+  );
 }
 
 /**
@@ -53,10 +68,11 @@ export function containerPorts({ hasLive, offersTls, pod }: ClusterInput): Reado
 export function portOptions(cluster: ClusterInput): Readonly<Record<string, string>> {
   const { hasLive, offersTls, pod } = cluster;
   const live = hasLive && pod.requiresTls !== true ? { 'live.address': `0.0.0.0:${livePort}` } : {};
-  if (!offersTls) return live;
+  if (!offersTls) return { ...live, ...respOptions(cluster) };
   const host = podHost(cluster, '$(POD_NAME)');
   return {
     ...live,
+    ...respOptions(cluster),
     'api.tlsAddress': `0.0.0.0:${tlsPorts['tls-api']}`,
     'grpc.tlsAddress': `0.0.0.0:${tlsPorts['tls-grpc']}`,
     'live.tlsAddress': `0.0.0.0:${tlsPorts['tls-live']}`,

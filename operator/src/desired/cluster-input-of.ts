@@ -53,6 +53,7 @@ function podInputOf(cluster: ShortLinkCluster, image: string): PodInput {
     tlsSecret: tlsSecretOf(cluster),
     requiresTls: requiresApiTls(cluster, image) ? true : undefined,
     servesWithoutQuorum: spec.redirect.serveWithoutQuorum === true ? true : undefined,
+    servesResp: spec.services.api.resp === true ? true : undefined,
     tokensSecret: apiTokens.secretRef?.name ?? objectNames(metadata.name).adminToken,
     resources: { ...spec.resources },
     ...scheduling,

@@ -55,6 +55,8 @@ export interface PodInput {
   readonly servesWithoutQuorum?: true | undefined;
   /** Source of the volume with the MMDB file; undefined without one. */
   readonly countryVolume?: Fields | undefined;
+  /** True when pods serve Redis clients; otherwise undefined. */
+  readonly servesResp?: true | undefined;
   /** Secret with the key `token` and, optionally, `tokens`. */
   readonly tokensSecret: string;
   /** `spec.resources`, whose default is in the CRD. */

@@ -57,6 +57,8 @@ export const ports = { redirect: 8080, api: 8081, grpc: 8082, peer: 8083, ops: 9
 export const tlsPorts = { 'tls-api': 8085, 'tls-grpc': 8086, 'tls-live': 8087 } as const;
 /** Port of watches and streams, which release 0.1 does not have. */
 export const livePort = 8084;
+/** Ports for Redis clients, which exist only if the spec asks for them. */
+export const respPorts = { resp: 6379, 'tls-resp': 6380 } as const;
 
 /** Returns the names of the objects of a cluster. Users and tests rely on them, so they never change. */
 export function objectNames(name: string) {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { KubeObject } from '../ports/kube-api.ts';
+import { enabledRespPorts } from './api-tls.ts';
 import type { ClusterInput, Fields } from './cluster-input.ts';
 import { head } from './metadata.ts';
 import { livePort, objectNames, ports, selector, tlsPorts } from './names.ts';
@@ -23,7 +24,16 @@ export function networkPolicy(cluster: ClusterInput): NetworkPolicy {
       podSelector: own,
       policyTypes: ['Ingress'],
       ingress: [
-        { ports: [ports.redirect, ports.api, ports.grpc, livePort, ...overTls].map(tcp) },
+        {
+          ports: [
+            ports.redirect,
+            ports.api,
+            ports.grpc,
+            livePort,
+            ...overTls,
+            ...Object.values(enabledRespPorts(cluster)),
+          ].map(tcp),
+        },
         { ports: [tcp(ports.peer)], from: [{ podSelector: own }] },
         { ports: [tcp(ports.ops)], from: [{ namespaceSelector: {} }] },
       ],

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds the Services of a cluster for redirects, for the APIs, and for the nodes among themselves.
 import type { KubeObject } from '../ports/kube-api.ts';
+import { enabledRespPorts } from './api-tls.ts';
 import type { ClusterInput, Facts, Fields, ServiceInput } from './cluster-input.ts';
 import { head } from './metadata.ts';
 import { livePort, objectNames, ports, selector, tlsPorts } from './names.ts';
@@ -47,11 +48,20 @@ export function apiService(
   const http = { ...servicePort('http', 80), targetPort: 'api' };
   const grpc = { ...servicePort('grpc', ports.grpc), appProtocol: 'kubernetes.io/h2c' };
   const https = { ...servicePort('https', 443), targetPort: 'tls-api', appProtocol: 'https' };
-  const tls = [https, servicePort('tls-grpc', tlsPorts['tls-grpc']), servicePort('tls-live', tlsPorts['tls-live'])];
+  const resp = (portName: string): readonly Fields[] => {
+    const port = enabledRespPorts(cluster)[portName];
+    return port === undefined ? [] : [servicePort(portName, port)];
+  };
+  const tls = [
+    https,
+    servicePort('tls-grpc', tlsPorts['tls-grpc']),
+    servicePort('tls-live', tlsPorts['tls-live']),
+    ...resp('tls-resp'),
+  ];
   const { api, publishLivePort } = cluster.services;
   // An operator upgrade must not open a plain-text port on a Service that is reachable from outside.
   const hasLive = publishLivePort ?? (api.type === 'ClusterIP' || !apiLacksLivePort);
-  const plain = [http, grpc, ...(hasLive ? [servicePort('live', livePort)] : [])];
+  const plain = [http, grpc, ...(hasLive ? [servicePort('live', livePort)] : []), ...resp('resp')];
   const { tlsSecret, requiresTls = false } = cluster.pod;
   // Some load balancers judge the health of a pod by the first port.
   if (requiresTls) return clientService(cluster, name, api, [...tls, ...plain]);

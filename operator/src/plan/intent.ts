@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { CacheDefinition } from '../ports/cluster-api.ts';
 
 /** How certificates for the traffic between nodes are made. */
 export interface TlsIntent {
@@ -43,6 +44,8 @@ export interface Intent {
   readonly newerFields: readonly NewerField[];
   /** The feature level up to which the cluster is raised; undefined when the operator chooses it. */
   readonly level: number | undefined;
+  /** Undefined if the operator does not manage caches. */
+  readonly caches?: readonly CacheDefinition[] | undefined;
   readonly isPaused: boolean;
   readonly isSuspended: boolean;
   /** Why all shards are to be uploaded now: an annotation asks for it, or the schedule. Undefined when they are not. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { podName } from '../desired/names.ts';
 import { planNodeRecords, planPodAnnotations } from './annotations.ts';
+import { planCaches } from './caches.ts';
 import { planCertificates } from './certificate-renewal.ts';
 import { planDrainedNodes } from './drained-nodes.ts';
 import type { Intent } from './intent.ts';
@@ -39,6 +40,7 @@ const undisturbing: readonly (readonly [Progress | undefined, Planner])[] = [
   ['Scaling', planLeftoverVolumes],
   [undefined, planUploads],
   [undefined, planLevel],
+  [undefined, planCaches],
   [undefined, refuseNewerFields],
   [undefined, refuseFewerFounders],
 ];

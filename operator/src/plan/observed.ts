@@ -2,7 +2,7 @@
 // The observed state of a cluster, from which the operator plans. It is plain data, so that a plan can be printed,
 // tested and repeated.
 
-import type { LevelReport } from '../ports/cluster-api.ts';
+import type { CacheDefinition, LevelReport } from '../ports/cluster-api.ts';
 
 /** Identifies one version of an object, so that a delete cannot hit a newer object of the same name. */
 export interface ObjectVersion {
@@ -137,6 +137,7 @@ export interface ClusterState {
   readonly shardReplicas: number;
   readonly nodes: readonly ClusterNode[];
   readonly shards: readonly ClusterShard[];
+  readonly caches?: readonly CacheDefinition[] | undefined;
   /** Why the ring moves no data at present; empty when it does. */
   readonly brake: string;
   readonly chunks: { readonly total: number; readonly underReplicated: number; readonly moving: number };

@@ -41,6 +41,10 @@ export function preconditionOf(action: Action): string {
       return 'the node has an up-to-date voting replica of the shard';
     case 'raiseLevel':
       return 'every node that is not OUT supports the level';
+    case 'putCache':
+      return 'no other cache has its database number';
+    case 'deleteCache':
+      return 'the cache exists';
     case 'upload':
       return 'the cluster has an object store';
     default:

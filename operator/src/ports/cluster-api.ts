@@ -28,6 +28,13 @@ export interface ClusterMapReport {
   readonly nodes: readonly MapNode[];
   /** Shard 0 is the meta group. */
   readonly shards: readonly MapShard[];
+  readonly caches?: readonly CacheDefinition[] | undefined;
+}
+
+export interface CacheDefinition {
+  readonly name: string;
+  readonly sizeBytes: number;
+  readonly database: number | undefined;
 }
 
 export interface MapNode {
@@ -101,8 +108,8 @@ export interface UploadReport {
 }
 
 /**
- * Orders to the cluster. It obeys them only under the newest epoch, except for the last three, which do no harm when they
- * arrive late.
+ * Orders to the cluster. It obeys them only under the newest epoch, except for those from `transferLeadership` on, which
+ * need none.
  */
 export type ClusterOrder =
   | { readonly kind: 'holdNode'; readonly nodeId: string; readonly durationMs: number }
@@ -112,6 +119,8 @@ export type ClusterOrder =
   | { readonly kind: 'cancelRemoveNode'; readonly nodeId: string }
   | { readonly kind: 'transferLeadership'; readonly shard: number; readonly toNodeId: string }
   | { readonly kind: 'raiseLevel'; readonly level: number }
+  | ({ readonly kind: 'putCache' } & CacheDefinition)
+  | { readonly kind: 'deleteCache'; readonly name: string }
   | { readonly kind: 'upload' };
 
 /**

@@ -21,6 +21,11 @@ export function intentOf(
     drainedPods: spec.drainedNodes,
     newerFields: newerFields(cluster),
     level: spec.level === 'Auto' ? undefined : Number(spec.level),
+    caches: spec.caches?.map(({ name, size, database }) => ({
+      name,
+      database,
+      sizeBytes: defined(quantityBytes(size), 'the size of a cache, which was checked with the object'),
+    })),
     isPaused: spec.paused,
     isSuspended: spec.suspend,
     fencedPods: spec.fencedNodes,
@@ -38,6 +43,7 @@ function newerFields(cluster: ShortLinkCluster): NewerField[] {
   const { tls, redirect } = cluster.spec;
   return [
     ...ofOptions,
+    ...(cluster.spec.services.api.resp === true ? [{ field: 'spec.services.api.resp', release: '0.3' }] : []),
     ...(tls.api === 'Required' ? [{ field: 'spec.tls.api', release: '0.2' }] : []),
     ...(redirect.serveWithoutQuorum === true ? [{ field: 'spec.redirect.serveWithoutQuorum', release: '0.3' }] : []),
   ];

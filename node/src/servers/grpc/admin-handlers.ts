@@ -21,8 +21,10 @@ import type { ClusterMap, ReplicaInfo } from '../../core/cluster/cluster-map.ts'
 import type { NodeStatus, ReplicaStatus } from '../../ports/admin.ts';
 import type { RingReport } from '../../ports/ring-report.ts';
 import type { AdminService } from '../../services/admin/nodes.ts';
+import { cacheStatuses } from '../../services/caches/caches.ts';
 import { version } from '../../telemetry/version.ts';
 import type { BackupCalls } from './backup-handlers.ts';
+import { cacheMessage } from './cache-handlers.ts';
 import type { GrpcContext } from './call-context.ts';
 import type { RawHandlers } from './raw-service.ts';
 import { ringMessage } from './ring-message.ts';
@@ -96,7 +98,8 @@ function statusMessage({ nodeId, name, waitingFor, map, replicas, leaders }: Nod
   });
 }
 
-function mapMessage({ clusterId, epoch, ringEpoch, policy, nodes, meta, shards }: ClusterMap) {
+function mapMessage(map: ClusterMap) {
+  const { clusterId, epoch, ringEpoch, policy, nodes, meta, shards } = map;
   return create(ClusterMapSchema, {
     clusterId,
     epoch: BigInt(epoch),
@@ -116,6 +119,7 @@ function mapMessage({ clusterId, epoch, ringEpoch, policy, nodes, meta, shards }
       grpcAddress: addresses.grpc,
     })),
     meta: meta.map(replicaMessage),
+    caches: cacheStatuses(map).map(cacheMessage),
     shards: shards.map(({ id, start, end, replicas }) => {
       return { id, start, ...(end === undefined ? {} : { end }), replicas: replicas.map(replicaMessage) };
     }),

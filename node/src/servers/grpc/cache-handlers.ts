@@ -67,7 +67,7 @@ function entryMessage({ key, value, ttlMs }: CacheItem): Entry {
   return create(EntrySchema, ttlMs === undefined ? entry : { ...entry, ttlMs: BigInt(ttlMs) });
 }
 
-function cacheMessage({ sizeBytes, epoch, database, ...names }: CacheStatus): Cache {
+export function cacheMessage({ sizeBytes, epoch, database, ...names }: CacheStatus): Cache {
   const cache = { ...names, sizeBytes: BigInt(sizeBytes), epoch: BigInt(epoch) };
   return create(CacheSchema, database === undefined ? cache : { ...cache, database });
 }

@@ -65,8 +65,7 @@ export class CacheService {
   }
 
   async list(options: CallOptions): Promise<readonly CacheStatus[]> {
-    const map = await this.#readMap(options);
-    return (map.caches ?? []).map((cache) => statusOf(map, cache));
+    return cacheStatuses(await this.#readMap(options));
   }
 
   /** Creates a cache, or changes its size and database. */
@@ -171,6 +170,10 @@ export class CacheService {
     if (response.type === 'unavailable') throw new ServiceError('unavailable', response.message);
     return response;
   }
+}
+
+export function cacheStatuses(map: ClusterMap): readonly CacheStatus[] {
+  return (map.caches ?? []).map((cache) => statusOf(map, cache));
 }
 
 function statusOf({ nodes }: ClusterMap, { name, sizeBytes, database, owner, epoch }: CacheInfo): CacheStatus {

@@ -47,6 +47,8 @@ export function celJudge(schema: DescribedSchema): Judge {
 function brokenRules(schema: DescribedSchema, value: unknown, old: unknown): string[] {
   const own = (schema['x-kubernetes-validations'] ?? []).filter((rule) => !holds(rule, schema, value, old));
   const messages = own.map(({ message }) => message);
+  if (Array.isArray(value))
+    return [...messages, ...value.flatMap((item) => brokenRules(schema.items ?? {}, item, undefined))];
   if (!isFields(value)) return messages;
   const before: Fields = isFields(old) ? old : {};
   const fields = Object.entries(schema.properties ?? {}).filter(([name]) => value[name] !== undefined);

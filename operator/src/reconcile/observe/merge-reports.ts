@@ -24,6 +24,7 @@ export function mergeReports(
     mapEpoch: map.epoch,
     clusterId: map.clusterId,
     shardReplicas: map.shardReplicas,
+    caches: map.caches,
     nodes: map.nodes.map((node) => {
       const version = reports.find(({ nodeId }) => nodeId === node.id)?.version;
       return clusterNode(node, version === '' ? undefined : version, ring);

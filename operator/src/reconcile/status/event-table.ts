@@ -92,6 +92,14 @@ export const eventTable: Readonly<Record<Action['kind'], { readonly meaning: str
       'The [feature level](../operations/upgrade.md#feature-levels) was raised according to `spec.level`. Older releases can no longer join.',
     failed: 'A node that does not support the level has just joined or returned.',
   },
+  putCache: {
+    meaning: 'A [cache](../caches.md) was created or changed according to `spec.caches`.',
+    failed: 'The meta group has no leader, or another cache has just taken the database number. The step is retried.',
+  },
+  deleteCache: {
+    meaning: 'A cache that `spec.caches` does not list was deleted with its contents.',
+    failed: 'The meta group has no leader, or the cache has already been deleted.',
+  },
   upload: {
     meaning: 'The schedule or the upload annotation triggered an upload of all shards.',
     failed:

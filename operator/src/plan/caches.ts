@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+import { cacheLevel } from '@shortlink/common/levels.ts';
+import type { CacheDefinition } from '../ports/cluster-api.ts';
+import type { Intent } from './intent.ts';
+import type { Observed } from './observed.ts';
+import type { Part, Step } from './step.ts';
+
+/** Makes the caches of the cluster match `spec.caches`, if that is set. */
+export function planCaches({ clusterState }: Observed, { caches: wanted }: Intent): Part {
+  if (clusterState === undefined || wanted === undefined) return { steps: [] };
+  if (wanted.length > 0 && (clusterState.level?.current ?? 0) < cacheLevel)
+    return { steps: [], waitingFor: `feature level ${cacheLevel}, which spec.caches requires` };
+  const { caches: existing = [] } = clusterState;
+  // A database number must be free before another cache can take it.
+  const releases = existing.flatMap((cache): readonly Step[] => {
+    const { name, database } = cache;
+    if (!wanted.some((one) => one.name === name))
+      return [{ action: { kind: 'deleteCache', name }, reason: 'spec.caches does not list it' }];
+    const heir = wanted.find((one) => database !== undefined && one.database === database && one.name !== name);
+    return heir === undefined ? [] : [put({ ...cache, database: undefined }, `cache ${heir.name} takes its database`)];
+  });
+  const changes = wanted
+    .filter((cache) => !existing.some((one) => isSame(one, cache)))
+    .map((cache) => put(cache, 'it is missing or does not match spec.caches'));
+  return { steps: [...releases, ...changes] };
+}
+
+function put({ name, sizeBytes, database }: CacheDefinition, reason: string): Step {
+  return { action: { kind: 'putCache', name, sizeBytes, database }, reason };
+}
+
+function isSame(a: CacheDefinition, b: CacheDefinition): boolean {
+  return a.name === b.name && a.sizeBytes === b.sizeBytes && a.database === b.database;
+}

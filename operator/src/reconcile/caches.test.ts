@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+import { cacheLevel } from '@shortlink/common/levels.ts';
+import { describe, expect, it } from 'vitest';
+import { Scene } from './testing/scene.ts';
+
+const image = 'shortlink/node:0.3.0';
+const mib = 2 ** 20;
+
+describe('spec.caches', () => {
+  it('creates, changes and deletes caches, and leaves them alone when it is unset', async () => {
+    const scene = new Scene();
+    const { model } = scene.nodes;
+    scene.nodes.oldImages.set(image, cacheLevel);
+    const cachesAfter = async (caches: readonly object[] | undefined) => {
+      await scene.want({ image, caches });
+      await scene.settle();
+      return [...model.caches.values()].map(({ name, sizeBytes, database }) => [name, sizeBytes / mib, database]);
+    };
+    await cachesAfter([{ name: 'a', database: 0 }, { name: 'b', database: 1 }, { name: 'c' }]);
+    expect(model.caches.size).toBe(3);
+    const swapped = [
+      ['a', 64, 1],
+      ['b', 2, 0],
+    ];
+    expect(
+      await cachesAfter([
+        { name: 'a', database: 1 },
+        { name: 'b', database: 0, size: '2Mi' },
+      ]),
+    ).toEqual(swapped);
+    expect(await cachesAfter(undefined)).toEqual(swapped);
+    expect(await cachesAfter([])).toEqual([]);
+  });
+});
