@@ -3,12 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { matchesGlob } from '@shortlink/common/glob.ts';
-import {
-  decodeCacheRequest,
-  decodeCacheResponse,
-  encodeCacheRequest,
-  encodeCacheResponse,
-} from '../../node/src/adapters/peers/cache-codec.ts';
+import { cacheCodec } from '../../node/src/adapters/peers/cache-codec.ts';
 import type { CacheRequest, CacheResponse } from '../../node/src/ports/cache-peers.ts';
 import { encodeReply } from '../../node/src/servers/resp/reply.ts';
 import { ProtocolError, RequestReader } from '../../node/src/servers/resp/request-reader.ts';
@@ -78,6 +73,14 @@ export const targets: readonly Target[] = [
     parse: parseCommands,
   },
   textTarget('glob pattern', ['h?l*o', '[^a-c]\\*[\\]]*'], (pattern) => matchesGlob(pattern, 'hello')),
-  codecTarget('cache request', { values: requests, encode: encodeCacheRequest, decode: decodeCacheRequest }),
-  codecTarget('cache response', { values: responses, encode: encodeCacheResponse, decode: decodeCacheResponse }),
+  codecTarget('cache request', {
+    values: requests,
+    encode: cacheCodec.encodeRequest,
+    decode: cacheCodec.decodeRequest,
+  }),
+  codecTarget('cache response', {
+    values: responses,
+    encode: cacheCodec.encodeResponse,
+    decode: cacheCodec.decodeResponse,
+  }),
 ];

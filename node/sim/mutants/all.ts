@@ -2,6 +2,7 @@
 import type { Mutant } from '../run/mutant.ts';
 import { answerMutants } from './answers.ts';
 import { backupMutants } from './backups.ts';
+import { cacheMutants } from './caches.ts';
 import { collectorMutants } from './collectors.ts';
 import { counterMutants } from './counters.ts';
 import { electionMutants } from './elections.ts';
@@ -27,6 +28,7 @@ export const mutants: readonly Mutant[] = [
   ...fenceMutants,
   ...exportMutants,
   ...leaseMutants,
+  ...cacheMutants,
   ...collectorMutants,
   ...readMutants,
   ...watchMutants,

@@ -95,6 +95,8 @@ export class SimProcess implements Endpoint, ProcessParts {
   /** Resolves when the process dies, which breaks the connections of its clients. */
   readonly death: Promise<void>;
   pausedUntilUs = 0;
+  /** Set if the process has a cache thread. */
+  handOverCaches: (() => Promise<void>) | undefined;
   readonly #options: ProcessOptions;
   readonly #disk: FakeDisk;
   #isAlive = true;
@@ -232,6 +234,7 @@ export class SimProcess implements Endpoint, ProcessParts {
   /** Transfers leaderships and closes RocksDB, like a process that is asked to stop. */
   async shutDown(): Promise<void> {
     this.#options.world.note('shut down', this.name);
+    if (this.handOverCaches !== undefined) await this.handOverCaches();
     this.#chunks?.stop();
     await this.engine.drain(20);
     await this.engine.stop();

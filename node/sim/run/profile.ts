@@ -70,6 +70,8 @@ export interface Profile {
   readonly hasStreams: boolean;
   /** True if there are readers who are content with stale answers. Their ages rely on clocks that do not jump. */
   readonly hasStaleReaders: boolean;
+  /** True if there is a cache with clients. */
+  readonly hasCacheUsers: boolean;
   /** Short times in some runs, so that nodes are marked OUT and return. */
   readonly ring: RingSettings;
   /** Clients that watch links and keys. */
@@ -141,6 +143,7 @@ export function profileOf(random: SimRandom): Profile {
     hasCounters: false,
     hasStreams,
     hasStaleReaders: random.split('stale readers').chance(0.5),
+    hasCacheUsers: random.split('cache users').chance(0.25),
     ring: random.pick([usualRing, hastyRing, hastyRing]),
     // Many upgrades end too late for streams, which need a new level.
     isUpgraded: random.split('upgrade').chance(hasStreams ? 0.15 : 0.5),

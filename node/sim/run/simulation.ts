@@ -13,6 +13,7 @@ import { World } from '../world/world.ts';
 import type { WorldOptions } from '../world/world.ts';
 import { acceptEverything } from './acceptance.ts';
 import { AckWriter } from './ack-writer.ts';
+import { CacheUsers } from './cache-users.ts';
 import { Cluster } from './cluster.ts';
 import type { ClusterOptions } from './cluster.ts';
 import { CounterUsers } from './counter-users.ts';
@@ -145,7 +146,15 @@ function drawProfile(options: SimulationOptions, world: World): Profile {
   const calm =
     options.mutation === undefined
       ? drawn
-      : { ...drawn, watchers: 0, hasKeyWriters: false, hasCounters: false, hasStaleReaders: false, hasStreams: false };
+      : {
+          ...drawn,
+          watchers: 0,
+          hasKeyWriters: false,
+          hasStaleReaders: false,
+          hasCacheUsers: false,
+          hasCounters: false,
+          hasStreams: false,
+        };
   return options.mutation?.profile?.(calm) ?? calm;
 }
 
@@ -200,6 +209,7 @@ function usersOf(
       hasHistory: () => recordsHistory(cluster),
     }),
     new ExpiringLinks({ cluster, violations, isWanted: profile.hasExpiringLinks }),
+    new CacheUsers({ ...connections, newestMap, isWanted: profile.hasCacheUsers }),
     new KeyWriters({ ...connections, firstProcess: firstWriter, thinkMs, isWanted: profile.hasKeyWriters }),
     new AckWriter({ ...connections, newestMap, isWanted: profile.hasStaleReaders }),
     new StaleReaders({ ...connections, isWanted: profile.hasStaleReaders && areClocksRight }),

@@ -55,3 +55,11 @@ export interface CachePeers {
   /** Sends the request at most once, and resolves by the deadline. */
   call(node: NodeId, request: CacheRequest, timeoutMs: number): Promise<CacheResponse>;
 }
+
+/** The decoders throw DecodeError. */
+export interface CacheCodec {
+  readonly encodeRequest: (request: CacheRequest) => Uint8Array;
+  readonly decodeRequest: (bytes: Uint8Array) => CacheRequest;
+  readonly encodeResponse: (response: CacheResponse) => Uint8Array;
+  readonly decodeResponse: (bytes: Uint8Array) => CacheResponse;
+}

@@ -2,7 +2,7 @@
 // Runs the thread that holds this node's caches and serves Redis clients.
 import { assert } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { channelCachePeers, serveCachePeers } from '../adapters/peers/channel-cache-peers.ts';
+import { cacheCodec } from '../adapters/peers/cache-codec.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { SystemRandom } from '../adapters/system/system-random.ts';
 import { systemTimers } from '../adapters/system/system-timers.ts';
@@ -13,6 +13,7 @@ import type { RespCaches } from '../servers/resp/resp-command.ts';
 import { RespServer } from '../servers/resp/resp-server.ts';
 import { CacheDirectory } from '../services/caches/cache-directory.ts';
 import { CacheNode } from '../services/caches/cache-node.ts';
+import { channelCachePeers, serveCachePeers } from '../services/caches/channel-peers.ts';
 import { cacheGauges } from './cache-gauges.ts';
 import type { CacheOrder, CacheReport, CacheThreadData } from './cache-messages.ts';
 import { openClientAccess } from './client-access.ts';
@@ -36,7 +37,7 @@ function startCaches(): CacheNode {
   const node = new CacheNode({
     nodeId,
     directory,
-    peers: channelCachePeers(channel),
+    peers: channelCachePeers(channel, cacheCodec),
     clock: systemClock,
     timers: systemTimers,
     random: new SystemRandom(),
@@ -51,7 +52,7 @@ function startCaches(): CacheNode {
   directory.onMap(({ caches }) => {
     if (isListening || caches === undefined) return;
     isListening = true;
-    serveCachePeers(channel, async (request) => node.handle(request));
+    serveCachePeers(channel, cacheCodec, async (request) => node.handle(request));
   });
   services.onMap((map) => directory.learn(map));
   return node;

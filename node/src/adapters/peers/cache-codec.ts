@@ -2,7 +2,7 @@
 // Encodes the requests and responses between cache threads (docs/spec/caches.md#wire-format).
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
-import type { ByteString, CacheReply, CacheRequest, CacheResponse } from '../../ports/cache-peers.ts';
+import type { ByteString, CacheCodec, CacheReply, CacheRequest, CacheResponse } from '../../ports/cache-peers.ts';
 
 const version = 1;
 const requestTypes = ['execute', 'begin', 'entries', 'commit'] as const;
@@ -10,7 +10,9 @@ const responseTypes = ['done', 'rejected', 'unknown'] as const;
 const replyTypes = ['null', 'string', 'integer', 'status', 'error', 'list'] as const;
 const maxDepth = 4;
 
-export function encodeCacheRequest(request: CacheRequest): Uint8Array {
+export const cacheCodec: CacheCodec = { encodeRequest, decodeRequest, encodeResponse, decodeResponse };
+
+function encodeRequest(request: CacheRequest): Uint8Array {
   const writer = new ByteWriter().uint8(version).uint8(requestTypes.indexOf(request.type)).text(request.cache);
   if (request.type !== 'execute') writer.text(request.claim);
   if (request.type === 'execute') {
@@ -26,8 +28,7 @@ export function encodeCacheRequest(request: CacheRequest): Uint8Array {
   return writer.finish();
 }
 
-/** @throws DecodeError */
-export function decodeCacheRequest(bytes: Uint8Array): CacheRequest {
+function decodeRequest(bytes: Uint8Array): CacheRequest {
   return decode(bytes, (reader): CacheRequest => {
     const type = readType(reader, requestTypes);
     const cache = reader.text();
@@ -46,15 +47,14 @@ export function decodeCacheRequest(bytes: Uint8Array): CacheRequest {
   });
 }
 
-export function encodeCacheResponse(response: CacheResponse): Uint8Array {
+function encodeResponse(response: CacheResponse): Uint8Array {
   const writer = new ByteWriter().uint8(version).uint8(responseTypes.indexOf(response.type));
   if (response.type === 'rejected') writer.text(response.reason);
   if (response.type === 'done') writeReplies(writer, response.replies);
   return writer.finish();
 }
 
-/** @throws DecodeError */
-export function decodeCacheResponse(bytes: Uint8Array): CacheResponse {
+function decodeResponse(bytes: Uint8Array): CacheResponse {
   return decode(bytes, (reader): CacheResponse => {
     const type = readType(reader, responseTypes);
     if (type === 'done') return { type, replies: readList(reader, () => readReply(reader, 1)) };

@@ -2,15 +2,14 @@
 // Carries the requests between cache threads over a node channel.
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import type { CachePeers, CacheRequest, CacheResponse } from '../../ports/cache-peers.ts';
+import type { CacheCodec, CachePeers, CacheRequest, CacheResponse } from '../../ports/cache-peers.ts';
 import type { NodeChannel } from '../../ports/node-channel.ts';
-import { decodeCacheRequest, decodeCacheResponse, encodeCacheRequest, encodeCacheResponse } from './cache-codec.ts';
 
-export function channelCachePeers(channel: NodeChannel): CachePeers {
+export function channelCachePeers(channel: NodeChannel, codec: CacheCodec): CachePeers {
   return {
     call: async (node, request, timeoutMs) => {
       try {
-        return decodeCacheResponse(await channel.request(node, encodeCacheRequest(request), timeoutMs));
+        return codec.decodeResponse(await channel.request(node, codec.encodeRequest(request), timeoutMs));
       } catch (error) {
         if (error instanceof ServiceError && error.kind !== 'timeout')
           return { type: 'rejected', reason: error.message };
@@ -22,10 +21,14 @@ export function channelCachePeers(channel: NodeChannel): CachePeers {
 }
 
 /** Starts the channel. */
-export function serveCachePeers(channel: NodeChannel, handle: (request: CacheRequest) => Promise<CacheResponse>): void {
+export function serveCachePeers(
+  channel: NodeChannel,
+  codec: CacheCodec,
+  handle: (request: CacheRequest) => Promise<CacheResponse>,
+): void {
   const respondTo = async (payload: Uint8Array): Promise<CacheResponse> => {
     try {
-      return await handle(decodeCacheRequest(payload));
+      return await handle(codec.decodeRequest(payload));
     } catch (error) {
       if (error instanceof DecodeError) return { type: 'rejected', reason: error.message };
       throw error;
@@ -36,6 +39,6 @@ export function serveCachePeers(channel: NodeChannel, handle: (request: CacheReq
     onDown() {},
     onDrain() {},
     onMessage() {},
-    onRequest: (_from, payload, respond) => void respondTo(payload).then((one) => respond(encodeCacheResponse(one))),
+    onRequest: (_from, payload, respond) => void respondTo(payload).then((one) => respond(codec.encodeResponse(one))),
   });
 }

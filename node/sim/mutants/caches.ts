@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+// Breaks the rules of caches (docs/spec/caches.md), each of which the simulator must notice.
+import type { Mutation, Mutant } from '../run/mutant.ts';
+import type { FaultName } from '../run/profile.ts';
+
+const host = 'services/caches/cache-host.ts';
+
+function withFaults(...faults: readonly FaultName[]): Mutation {
+  const light = { clients: 1, thinkMs: 5000, chunks: undefined, chunkFaults: [], faultsFromStart: false };
+  return { profile: (profile) => ({ ...profile, ...light, faults, hasCacheUsers: true, isUpgraded: false }) };
+}
+
+export const cacheMutants: readonly Mutant[] = [
+  {
+    name: 'a cache handover restarts TTLs',
+    knownFrom: 'invariant CA-I1: a TTL continues at the next owner',
+    breaks: 'cached values',
+    source: [
+      {
+        file: 'services/caches/handover.ts',
+        from: 'Math.min(expiresAtMs - startMs, Number.MAX_SAFE_INTEGER)',
+        // The TTL that the simulated clients set.
+        to: '3000',
+      },
+    ],
+    mutation: withFaults('graceful restart'),
+  },
+  {
+    name: 'a cache is served without a lease',
+    knownFrom: 'invariant CA-I1: a partitioned owner does not learn that it was replaced',
+    breaks: 'cached values',
+    source: [{ file: host, from: 'if (ageMs >= leaseMs) return undefined;', to: '' }],
+    mutation: withFaults('isolate', 'split'),
+  },
+  {
+    name: 'a cache command is repeated after an unknown outcome',
+    knownFrom: 'invariant CA-I2: an increment would count twice',
+    breaks: 'cached increments',
+    orBreaks: ['cached values'],
+    source: [{ file: 'services/caches/cache-node.ts', from: "if (response.type === 'unknown')", to: 'if (false)' }],
+    mutation: withFaults('break streams', 'lossy link'),
+  },
+];
