@@ -8,6 +8,7 @@ import type { Invocation } from './options.ts';
 import { ratioOf, typicalRound } from './report/comparison.ts';
 import type { Comparison } from './report/comparison.ts';
 import { renderComparisons } from './report/text.ts';
+import { benchCaches } from './workloads/caches.ts';
 import { benchChunk } from './workloads/chunk.ts';
 import { benchClicks } from './workloads/clicks.ts';
 import { benchCold } from './workloads/cold.ts';
@@ -88,6 +89,8 @@ async function reportOf(
       return benchCold({ ...plan, packages, links: flags.links }, processes);
     case 'seal':
       return benchSeal({ ...plan, settings: flags.set }, processes);
+    case 'caches':
+      return benchCaches(plan, processes);
     case 'failover':
       return benchFailover(plan, processes);
     case 'stopped-follower':

@@ -4,11 +4,11 @@ import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { defined } from '@shortlink/common/assert.ts';
 
-const offsets = [0, 100, 200, 300, 400, 500];
+const offsets = [0, 100, 200, 300, 400, 500, 600];
 const firstBase = 21_000;
 // All ports stay below 32,768, where Linux begins to use ports for outgoing connections.
-const bases = 19;
-const stepPorts = 600;
+const bases = 16;
+const stepPorts = 700;
 
 let given = 0;
 

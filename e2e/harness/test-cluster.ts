@@ -68,6 +68,7 @@ export class TestCluster implements AsyncDisposable {
     if (options.shards !== undefined) args.push('--shards', String(options.shards));
     if (options.demo === true) args.push('--demo');
     if (options.replicas !== undefined) args.push('--replicas', String(options.replicas));
+    if (options.hasResp === true) args.push('--resp');
     for (const setting of options.set ?? []) args.push('--set', setting);
     const cluster = new TestCluster({ ...options, data, basePort });
     cluster.#spawnDev(args);

@@ -14,6 +14,8 @@ export interface Launch {
   readonly env?: Readonly<Record<string, string>> | undefined;
   /** Gives restarted nodes their own session, as `shortlink dev` does. Linux divides the CPU between sessions first. */
   readonly isDetached?: boolean;
+  /** Serves Redis clients, as with `shortlink dev --resp`. */
+  readonly hasResp?: boolean;
 }
 
 /** One node of a cluster under test: its folder, its addresses, and its process, which the pid file names. */
@@ -28,6 +30,7 @@ export class TestNode {
   readonly peerPort: number;
   readonly ops: string;
   readonly live: string;
+  readonly respPort: number;
   /** The executable that `start` runs. */
   program: string;
   readonly #launch: Launch;
@@ -47,6 +50,7 @@ export class TestNode {
     this.peerPort = basePort + 300 + index;
     this.ops = `http://${at(400)}`;
     this.live = `http://${at(500)}`;
+    this.respPort = basePort + 600 + index;
   }
 
   get log(): string {
@@ -91,7 +95,8 @@ export class TestNode {
   /** Starts the node again as a user would: from its folder. `env` is added to the environment. */
   start(env: Readonly<Record<string, string>> = {}): void {
     const log = openSync(join(this.folder, 'log'), 'a');
-    this.#started = spawn(this.program, ['node', '--config', this.configFile], {
+    const resp = this.#launch.hasResp === true ? ['--resp.address', `127.0.0.1:${this.respPort}`] : [];
+    this.#started = spawn(this.program, ['node', '--config', this.configFile, ...resp], {
       stdio: ['ignore', log, log],
       env: { ...process.env, ...this.#launch.env, ...env },
       detached: this.#launch.isDetached ?? false,

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
+import { connect } from '../../client/src/index.ts';
+import { RespClient } from '../../node/src/servers/resp/testing/resp-client.ts';
+import type { TestCluster } from './test-cluster.ts';
+import type { TestNode } from './test-node.ts';
+import { eventually } from './wait.ts';
+
+export interface CacheRoles {
+  readonly owner: TestNode;
+  /** A running node that forwards to the owner. */
+  readonly other: TestNode;
+  readonly epoch: number;
+}
+
+/** Waits until every running node serves database 0, and finds its owner. */
+export async function cacheRoles({ nodes }: TestCluster): Promise<CacheRoles> {
+  const running = nodes.filter((node) => node.isRunning());
+  for (const node of running) {
+    using client = await RespClient.connect(node.respPort);
+    await eventually('the cache', async () => (await client.call('EXISTS probe')) === ':0', 60_000);
+  }
+  const { caches } = await connect({ nodes: running.map(({ api }) => api) }).api.listCaches();
+  const { ownerName, epoch } = defined(
+    caches.find(({ database }) => database === 0),
+    'database 0',
+  );
+  const owner = defined(
+    running.find(({ name }) => name === ownerName),
+    'the owner',
+  );
+  return { owner, other: running.find((node) => node !== owner) ?? owner, epoch };
+}

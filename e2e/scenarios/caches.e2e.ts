@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+import { execFile } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { connect as connectTls } from 'node:tls';
+import { promisify } from 'node:util';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { connect } from '../../client/src/index.ts';
+import { RespClient } from '../../node/src/servers/resp/testing/resp-client.ts';
+import { cacheRoles } from '../harness/cache-owner.ts';
+import { cli } from '../harness/command-line.ts';
+import { metric } from '../harness/metric.ts';
+import { freePort } from '../harness/ports.ts';
+import { root } from '../harness/program.ts';
+import { TestCluster } from '../harness/test-cluster.ts';
+import { eventually, staysTrueFor } from '../harness/wait.ts';
+
+const timeout = 300_000;
+const run = promisify(execFile);
+
+describe('a cache in a cluster of three nodes', { timeout }, () => {
+  let cluster: TestCluster;
+  beforeAll(async () => {
+    cluster = await TestCluster.start({ nodes: 3, shards: 1, hasResp: true });
+    await cacheRoles(cluster);
+  }, timeout);
+  afterAll(async () => cluster[Symbol.asyncDispose](), timeout);
+
+  it('works as its manual shows', async () => {
+    const page = readFileSync(join(root, 'docs/caches.md'), 'utf8');
+    const [, commands = '', program = ''] = /```sh\n([^]*?)```[^]*?```js\n([^]*?)```/.exec(page) ?? [];
+    const outputs: string[] = [];
+    for (const [line] of commands.matchAll(/(?<=^npx shortlink )[^#\n]+/gm)) {
+      const { exitCode, out, err } = await cli(cluster, ...line.trim().split(' '));
+      expect([exitCode, err]).toEqual([0, '']);
+      outputs.push(out);
+    }
+    expect(outputs.slice(2)).toEqual(['ann', expect.stringMatching(/^session:42 +\d+s +ann$/m)]);
+    const source = program
+      .replace('@shortlink/client', join(root, 'client/src/index.ts'))
+      .replace('http://127.0.0.1:7500', cluster.node(1).api);
+    const { stdout } = await run(process.execPath, ['--input-type=module', '--eval', source]);
+    expect(stdout).toBe('bob\n1\nsession:42\nsession:43\n');
+    expect((await cli(cluster, 'cache', 'delete', 'sessions')).exitCode).toBe(0);
+    expect((await cli(cluster, 'get', 'session:42', '--cache', 'sessions')).err).toContain('cache sessions not found');
+  });
+
+  it('keeps values and TTLs through a rolling restart, and counts each increment once', async () => {
+    const { epoch } = await cacheRoles(cluster);
+    const cache = connect({ nodes: cluster.nodes.map(({ api }) => api), timeoutMs: 60_000 }).cache('default');
+    await cache.set('lasting', 'value', { ttlMs: 600_000 });
+    let { ttlMs: lastTtlMs = 0 } = (await cache.get('lasting')) ?? {};
+    let count = 0;
+    for (const node of cluster.nodes) {
+      using client = await RespClient.connect(cluster.node((node.index + 1) % 3).respPort);
+      const state = { isRestarted: false };
+      const restart = node
+        .terminate()
+        .then(async () => node.startUntilReady())
+        .finally(() => (state.isRestarted = true));
+      while (!state.isRestarted) {
+        const reply = await client.call('INCR count');
+        if (!String(reply).startsWith('-TRYAGAIN')) expect(reply).toBe(`:${++count}`);
+      }
+      await restart;
+      const { value, ttlMs = Infinity } = (await cache.get('lasting')) ?? {};
+      expect([value, ttlMs < lastTtlMs]).toEqual(['value', true]);
+      lastTtlMs = ttlMs;
+    }
+    expect((await cacheRoles(cluster)).epoch).toBe(epoch);
+  });
+
+  it('is not served by a paused owner that resumes after it was replaced', async () => {
+    const { owner, other } = await cacheRoles(cluster);
+    using atOwner = await RespClient.connect(owner.respPort);
+    using elsewhere = await RespClient.connect(other.respPort);
+    expect(await atOwner.call('SET session secret')).toBe('+OK');
+    owner.signal('SIGSTOP');
+    await eventually('a new owner', async () => (await elsewhere.call('DEL session')) === ':0', 60_000);
+    const reply = atOwner.call('GET session');
+    owner.signal('SIGCONT');
+    expect(await reply).not.toBe('secret');
+  });
+
+  it('is empty and has a new epoch after its owner is killed', async () => {
+    const { owner, other, epoch } = await cacheRoles(cluster);
+    using client = await RespClient.connect(other.respPort);
+    expect(await client.call('SET a 1')).toBe('+OK');
+    await owner.kill();
+    expect((await cacheRoles(cluster)).epoch).toBeGreaterThan(epoch);
+    expect(await client.pipeline(['DBSIZE', 'INCR a'])).toEqual([':0', ':1']);
+  });
+});
+
+it('a node starts its cache thread only for the first cache', { timeout }, async () => {
+  await using cluster = await TestCluster.start({ nodes: 1, replicas: 1, shards: 1 });
+  const shortlink = connect({ nodes: [cluster.node(0).api], timeoutMs: 60_000 });
+  const heapBytes = async (): Promise<number> => metric(cluster.node(0), 'shortlink_node_heap_bytes{thread="cache"}');
+  await expect(shortlink.cache('c').get('a')).rejects.toThrow('cache c not found');
+  await staysTrueFor(2000, 'there is no cache thread', async () => (await heapBytes()) === 0);
+  await expect(RespClient.connect(cluster.node(0).respPort)).rejects.toThrow('ECONNREFUSED');
+  await shortlink.api.putCache({ cache: 'c', body: {} });
+  expect(await shortlink.cache('c').increment('a')).toBe(1);
+  await eventually('the metrics of the cache thread', async () => (await heapBytes()) > 0);
+});
+
+it('a Redis client authenticates over TLS with an API key, until that is revoked', { timeout }, async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'shortlink-resp-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const [token, port] = ['an-admin-token-for-this-test-only', await freePort()];
+  const [tokenFile, certFile, keyFile] = [join(folder, 'token'), join(folder, 'cert'), join(folder, 'key')];
+  writeFileSync(tokenFile, token);
+  const subject = ['-subj', '/CN=localhost', '-addext', 'subjectAltName=IP:127.0.0.1'];
+  await run('openssl', [
+    'req',
+    '-x509',
+    '-newkey',
+    'rsa:2048',
+    '-nodes',
+    '-keyout',
+    keyFile,
+    '-out',
+    certFile,
+    ...subject,
+  ]);
+  const tls = [`resp.tlsAddress=127.0.0.1:${port}`, `tls.api.certFile=${certFile}`, `tls.api.keyFile=${keyFile}`];
+  await using cluster = await TestCluster.start({
+    nodes: 1,
+    replicas: 1,
+    shards: 1,
+    set: [...tls, `auth.adminTokenFile=${tokenFile}`],
+  });
+  const { api } = connect({ nodes: [cluster.node(0).api], token, timeoutMs: 60_000 });
+  await api.putCache({ cache: 'c', body: {} });
+  const key = await api.createApiKey({ body: { name: 'app', grants: ['read cache=c'] } });
+  const socket = connectTls({ host: '127.0.0.1', port, ca: readFileSync(certFile) });
+  await once(socket, 'secureConnect');
+  using client = new RespClient(socket);
+  expect(await client.pipeline(['PING', `AUTH ${key.token}`, 'SELECT c', 'GET a', 'SET a 1'])).toEqual([
+    '-NOAUTH Authentication required.',
+    '+OK',
+    '+OK',
+    null,
+    '-NOPERM the token lacks the grant "write cache=c"',
+  ]);
+  await api.revokeApiKey({ id: key.id });
+  await client.closed;
+});
