@@ -52,7 +52,7 @@ export const levels: Readonly<Record<number, { readonly release: string; readonl
   3: { release: '0.2', adds: 'streams; transactions; token names in the log' },
   4: {
     release: '0.3',
-    adds: 'link titles, tags, notes and history; API keys; counters and series; machines as failure domains',
+    adds: 'link titles, tags, notes and history; API keys; counters and series; caches; machines as failure domains',
   },
 };
 

@@ -143,7 +143,7 @@ export function profileOf(random: SimRandom): Profile {
     hasCounters: false,
     hasStreams,
     hasStaleReaders: random.split('stale readers').chance(0.5),
-    hasCacheUsers: random.split('cache users').chance(0.25),
+    hasCacheUsers: false,
     ring: random.pick([usualRing, hastyRing, hastyRing]),
     // Many upgrades end too late for streams, which need a new level.
     isUpgraded: random.split('upgrade').chance(hasStreams ? 0.15 : 0.5),

@@ -540,6 +540,39 @@ export const shortLinkClusterSchema: Schema = {
             }
           }
         },
+        "caches": {
+          "type": "array",
+          "maxItems": 64,
+          "items": {
+            "type": "object",
+            "required": [
+              "name"
+            ],
+            "properties": {
+              "name": {
+                "type": "string",
+                "pattern": "^[a-z]([a-z0-9-]{0,61}[a-z0-9])?$",
+                "maxLength": 63
+              },
+              "size": {
+                "type": "string",
+                "default": "64Mi",
+                "pattern": "^[0-9]+(Ki|Mi|Gi|Ti)?$",
+                "maxLength": 20
+              },
+              "database": {
+                "type": "integer",
+                "format": "int32",
+                "minimum": 0,
+                "maximum": 255
+              }
+            }
+          },
+          "x-kubernetes-list-type": "map",
+          "x-kubernetes-list-map-keys": [
+            "name"
+          ]
+        },
         "redirect": {
           "type": "object",
           "default": {},
@@ -1258,6 +1291,9 @@ export const shortLinkClusterSchema: Schema = {
                     "PreferDualStack",
                     "RequireDualStack"
                   ]
+                },
+                "resp": {
+                  "type": "boolean"
                 }
               }
             },

@@ -52,6 +52,11 @@ export interface ShortLinkClusterSpec {
   readonly search: SearchSpec;
   /** Click analytics. Requires release 0.3 on the nodes. */
   readonly clicks: ClicksSpec;
+  /**
+   * In-memory caches. If this field is set, the operator deletes caches that it does not list. One pod may have to hold
+   * all of them, so add their sizes to its memory. Requires feature level 4.
+   */
+  readonly caches?: readonly CachesItemSpec[];
   /** Redirect server settings. */
   readonly redirect: RedirectSpec;
   /** Per-node limits and timeouts. */
@@ -387,6 +392,16 @@ export interface ClicksSpec {
   readonly queueSize: string;
 }
 
+/** A cache. */
+export interface CachesItemSpec {
+  /** Name of the cache. */
+  readonly name: string;
+  /** Memory limit. The least recently used keys are evicted to stay within it. */
+  readonly size: string;
+  /** Number by which Redis clients select the cache. They start with database 0. */
+  readonly database?: number;
+}
+
 /** Redirect server settings. */
 export interface RedirectSpec {
   /**
@@ -720,6 +735,11 @@ export interface ServicesApiSpec {
    * IP family.
    */
   readonly ipFamilyPolicy?: 'SingleStack' | 'PreferDualStack' | 'RequireDualStack';
+  /**
+   * Whether nodes serve Redis clients, on port 6379 and with TLS on port 6380. Changing it restarts the pods. Requires
+   * release 0.3 on the nodes.
+   */
+  readonly resp?: boolean;
 }
 
 /** NetworkPolicy that restricts the peer ports to this cluster's nodes. */
