@@ -8,6 +8,7 @@ import type { Invocation } from './options.ts';
 import { ratioOf, typicalRound } from './report/comparison.ts';
 import type { Comparison } from './report/comparison.ts';
 import { renderComparisons } from './report/text.ts';
+import { benchBackup } from './workloads/backup.ts';
 import { benchCaches } from './workloads/caches.ts';
 import { benchChunk } from './workloads/chunk.ts';
 import { benchClicks } from './workloads/clicks.ts';
@@ -91,6 +92,8 @@ async function reportOf(
       return benchSeal({ ...plan, settings: flags.set }, processes);
     case 'caches':
       return benchCaches(plan, processes);
+    case 'backup':
+      return benchBackup({ ...plan, links: flags.links, settings: flags.set }, processes);
     case 'failover':
       return benchFailover(plan, processes);
     case 'stopped-follower':

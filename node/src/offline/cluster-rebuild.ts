@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import { cp, open, readdir } from 'node:fs/promises';
+import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ObjectStoreSettings } from '../adapters/object-store/open-object-store.ts';
 import { RocksKvEngine } from '../adapters/rocksdb/rocks-kv-engine.ts';
@@ -12,6 +14,7 @@ import type { RebuildOptions, RebuildReport } from '../engine/cold/rebuild/rebui
 import { RebuildError } from '../engine/cold/rebuild/rebuild-context.ts';
 import type { RebuildContext } from '../engine/cold/rebuild/rebuild-context.ts';
 import { readIdentity } from '../engine/storage/directory.ts';
+import type { KvEngine } from '../ports/kv-engine.ts';
 import type { ObjectStore } from '../ports/object-store.ts';
 import { checkObjectStore, verdictLine } from '../services/object-store-check/check-object-store.ts';
 import { engineConfig } from '../threads/engine-settings.ts';
@@ -19,7 +22,10 @@ import { openRetryingStore } from '../threads/open-retrying-store.ts';
 
 const checkTimeoutMs = 15_000;
 
-export interface RebuildRequest extends Omit<RebuildOptions, 'nodes' | 'openVolumes' | 'hasObjectStore'> {
+export interface RebuildRequest extends Omit<
+  RebuildOptions,
+  'nodes' | 'openVolumes' | 'prefillVolumes' | 'hasObjectStore'
+> {
   readonly from: ObjectStoreSettings;
   /** The new nodes, which share an object store. `dataDir` is an empty folder that becomes the data directory of the node. */
   readonly nodes: readonly { readonly config: Config; readonly dataDir: string }[];
@@ -55,6 +61,7 @@ export async function rebuildClusterAt(request: RebuildRequest): Promise<Rebuild
         const { name, zone, weight, addresses } = engineConfig(config);
         return { name, zone: zone ?? '', weight, addresses };
       }),
+      prefillVolumes: async (fill) => prefill(nodes, fill),
       openVolumes: async () => {
         for (const { dataDir } of nodes)
           volumes.push(await RocksKvEngine.open({ path: prepareDataDir(dataDir).store }));
@@ -65,6 +72,30 @@ export async function rebuildClusterAt(request: RebuildRequest): Promise<Rebuild
     for (const [i, volume] of volumes.entries()) await closeVolume(volume, nodes[i]?.dataDir ?? '');
     await from.close();
     if (to !== from) await to.close();
+  }
+}
+
+/** Fills the database of the first node, and copies its files to the others. */
+async function prefill<T>(nodes: RebuildRequest['nodes'], fill: (store: KvEngine) => Promise<T>): Promise<T> {
+  const [path = '', ...others] = nodes.map(({ dataDir }) => prepareDataDir(dataDir).store);
+  const store = await RocksKvEngine.open({ path });
+  let result: T;
+  try {
+    result = await fill(store);
+  } finally {
+    await store.close();
+  }
+  // Opening the database turns its log into tables, which each copy would otherwise do again.
+  await (await RocksKvEngine.open({ path })).close();
+  for (const other of others) await copyDurably(path, other);
+  return result;
+}
+
+async function copyDurably(from: string, to: string): Promise<void> {
+  await cp(from, to, { recursive: true });
+  for (const name of [...(await readdir(to)), '.', '..']) {
+    await using file = await open(join(to, name));
+    await file.sync();
   }
 }
 

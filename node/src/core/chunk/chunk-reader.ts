@@ -109,6 +109,17 @@ export class ChunkReader {
    * hook.
    */
   async *rows(range: ChunkRange = everything): AsyncGenerator<readonly ChunkRow[]> {
+    for await (const { block, bytes } of this.#storedBlocks(range))
+      yield within(this.#rowsOf(block, this.#decode(block, bytes)), range);
+  }
+
+  /** Compares every block with its checksum, without decoding it. */
+  async checkBlocks(): Promise<void> {
+    for await (const { block, bytes } of this.#storedBlocks(everything))
+      decoding(`block ${block}`, () => this.#checkCrc(block, bytes));
+  }
+
+  async *#storedBlocks(range: ChunkRange): AsyncGenerator<{ readonly block: number; readonly bytes: Uint8Array }> {
     const { first, end } = this.#blocksOf(range);
     for (let from = first; from < end;) {
       const to = this.#readAheadEnd(from, end);
@@ -117,8 +128,7 @@ export class ChunkReader {
       const bytes = await readExactly(this.#source, start, last.offset + last.storedBytes - start);
       for (let block = from; block < to; block++) {
         const { offset, storedBytes } = this.tail.index.entry(block);
-        const decoded = this.#decode(block, bytes.subarray(offset - start, offset - start + storedBytes));
-        yield within(this.#rowsOf(block, decoded), range);
+        yield { block, bytes: bytes.subarray(offset - start, offset - start + storedBytes) };
       }
       from = to;
     }
@@ -132,13 +142,18 @@ export class ChunkReader {
   }
 
   #decode(block: number, bytes: Uint8Array): Block {
-    const { crc, rowCount, rawBytes } = this.tail.index.entry(block);
+    const { rowCount, rawBytes } = this.tail.index.entry(block);
     return decoding(`block ${block}`, () => {
-      const actual = this.#codec.crc32(bytes);
-      if (actual !== crc) throw new DecodeError(`its checksum is ${actual} instead of ${crc}`);
+      this.#checkCrc(block, bytes);
       const namespace = this.tail.namespaceOf(block);
       return decodeBlock(bytes, { codec: this.#codec, model: this.tail.model, namespace, rowCount, rawBytes });
     });
+  }
+
+  #checkCrc(block: number, bytes: Uint8Array): void {
+    const { crc } = this.tail.index.entry(block);
+    const actual = this.#codec.crc32(bytes);
+    if (actual !== crc) throw new DecodeError(`its checksum is ${actual} instead of ${crc}`);
   }
 
   #getFrom(block: number, key: Uint8Array, decoded: Block): Uint8Array | undefined {

@@ -8,7 +8,7 @@ import { describeStateRow } from '../../../core/chunk/rows/describe-state-row.ts
 import type { ChunkObject } from '../../../core/lifecycle/types.ts';
 import { ObjectMissingError, isDamage, objectSource } from '../object-store/object-source.ts';
 import type { Pacing } from '../object-store/paced-source.ts';
-import { verifyObject } from '../object-store/verify-object.ts';
+import { checkObjectBytes, verifyObject } from '../object-store/verify-object.ts';
 import { getDocument } from './documents.ts';
 import type { BackupStore } from './documents.ts';
 
@@ -25,9 +25,26 @@ export async function damageOf(
   context: BackupStore & Pacing,
   { kind, object }: BackupObject,
 ): Promise<Error | undefined> {
+  const source = objectSource(context.objects, object.name, object.sizeBytes);
+  return damageIn(async () =>
+    verifyObject(context, object, source, kind === 'part' ? describeCheckpointRow : describeStateRow),
+  );
+}
+
+/**
+ * Checks the bytes of a chunk or part against their checksums. Undefined when it is undamaged.
+ * @throws ObjectStoreError
+ */
+export async function damageOfBytes(context: BackupStore & Pacing, object: ChunkObject): Promise<Error | undefined> {
+  return damageIn(async () =>
+    checkObjectBytes(context, object, objectSource(context.objects, object.name, object.sizeBytes)),
+  );
+}
+
+/** Returns the error of work that finds an object damaged or missing. */
+export async function damageIn(work: () => Promise<void>): Promise<Error | undefined> {
   try {
-    const source = objectSource(context.objects, object.name, object.sizeBytes);
-    await verifyObject(context, object, source, kind === 'part' ? describeCheckpointRow : describeStateRow);
+    await work();
     return undefined;
   } catch (error) {
     if (isDamage(error)) return error;

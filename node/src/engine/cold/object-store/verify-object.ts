@@ -27,13 +27,26 @@ export async function verifyObject(
   source: ChunkSource,
   describe: DescribeRow = describeStateRow,
 ): Promise<void> {
+  await verifyChunk(await openObject(context, object, source), { codec: context.codec, describe });
+}
+
+/**
+ * Checks every byte of a chunk against its checksums, and the chunk against its record. This is many times faster than
+ * `verifyObject`, and enough for a chunk whose rows were verified when it was made.
+ * @throws ChunkCorruptError
+ */
+export async function checkObjectBytes(context: ChunkReading, object: ChunkObject, source: ChunkSource): Promise<void> {
+  await (await openObject(context, object, source)).checkBlocks();
+}
+
+async function openObject(context: ChunkReading, object: ChunkObject, source: ChunkSource): Promise<ChunkReader> {
   const { codec } = context;
   const { name, sizeBytes: chunkBytes, tailBytes } = object;
   const paced = pacedSource(context, source);
   const tail = await openTail(paced, { codec, chunkBytes, tailBytes });
-  await verifyChunk(new ChunkReader({ tail, source: paced, codec }), { codec, describe });
   if (!isSameObject(objectOf(name, tail), object))
     throw new ChunkCorruptError(`${name} is a valid chunk but does not match its recorded metadata`);
+  return new ChunkReader({ tail, source: paced, codec });
 }
 
 /** Returns whether a chunk is undamaged, by the same checks. */

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ChunkObject } from '../../../core/lifecycle/types.ts';
-import type { BackupStore } from '../backup/documents.ts';
+import { damageIn, damageOfBytes } from '../backup/damage.ts';
 import { copyObject } from '../object-store/copy-object.ts';
-import { isDamage, objectSource } from '../object-store/object-source.ts';
 import type { Pacing } from '../object-store/paced-source.ts';
-import { verifyObject } from '../object-store/verify-object.ts';
 import { RebuildError } from './rebuild-context.ts';
 import type { RebuildContext } from './rebuild-context.ts';
 
@@ -18,7 +16,7 @@ export interface ChunkCopy {
 }
 
 /**
- * Copies the chunks of the old cluster for a rebuild, and checks every row of the copies. Copies of an earlier attempt
+ * Copies the chunks of the old cluster for a rebuild, and checks every byte of the copies. Copies of an earlier attempt
  * are only checked.
  * @returns the names of missing or damaged objects, with the reasons.
  */
@@ -47,30 +45,12 @@ export async function copyChunks(
 
 /** Returns what is wrong with the object. @throws RebuildError when only its copy is damaged, which is no reason to lose it */
 async function copyOne(context: RebuildContext & Pacing, { object, to }: ChunkCopy): Promise<string | undefined> {
-  const problem = await damageIn(async () => {
-    if (to !== object.name) await copyObject(context, object, to);
-    await verify(context, context.to, { ...object, name: to });
-  });
-  if (problem === undefined || to === object.name) return problem;
-  const ofSource = await damageIn(async () => verify(context, context.from, object));
-  if (ofSource !== undefined) return ofSource;
-  throw new RebuildError(`${object.name} is intact, but its copy is corrupt (${problem}): delete ${to} and try again`);
-}
-
-async function damageIn(work: () => Promise<void>): Promise<string | undefined> {
-  try {
-    await work();
-    return undefined;
-  } catch (error) {
-    if (isDamage(error)) return error.message;
-    throw error;
-  }
-}
-
-async function verify({ yieldThread, pace }: Pacing, store: BackupStore, object: ChunkObject): Promise<void> {
-  await verifyObject(
-    { codec: store.codec, yieldThread, pace },
-    object,
-    objectSource(store.objects, object.name, object.sizeBytes),
+  const copying = to === object.name ? undefined : await damageIn(async () => copyObject(context, object, to));
+  const problem = copying ?? (await damageOfBytes({ ...context, ...context.to }, { ...object, name: to }));
+  if (problem === undefined || to === object.name) return problem?.message;
+  const ofSource = await damageOfBytes({ ...context, ...context.from }, object);
+  if (ofSource !== undefined) return ofSource.message;
+  throw new RebuildError(
+    `${object.name} is intact, but its copy is corrupt (${problem.message}): delete ${to} and try again`,
   );
 }

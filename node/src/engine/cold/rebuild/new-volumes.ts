@@ -40,15 +40,12 @@ export class NewVolumes {
     this.nodes = nodes.map((node, i) => ({ ...node, id: defined(this.#volumes[i], 'volume of a node').volume.nodeId }));
   }
 
-  /** Creates a replica of the shard on each node that should have one. */
-  copiesOf(shard: ShardId, replicas: readonly ReplicaInfo[]): readonly NewCopy[] {
+  /** Creates a replica of the shard on each node that should have one. `staged`: the slot that already has its rows. */
+  copiesOf(shard: ShardId, replicas: readonly ReplicaInfo[], staged?: number): readonly NewCopy[] {
     return replicas.map(({ id: replicaId, nodeId }) => {
       const found = this.#volumes.find(({ volume }) => volume.nodeId === nodeId);
       const { store } = defined(found, `volume of node ${nodeId}`);
-      const batch = store.batch();
-      const slot = allocateSlot(store, shard, batch);
-      store.write(batch, { sync: false });
-      return { store, slot, replicaId };
+      return { store, slot: staged ?? newSlot(store, shard), replicaId };
     });
   }
 
@@ -68,6 +65,13 @@ export class NewVolumes {
   join(clusterId: ClusterId, map: ClusterMap): void {
     for (const { volume } of this.#volumes) volume.joinCluster(clusterId, map);
   }
+}
+
+export function newSlot(store: KvEngine, shard: ShardId): number {
+  const batch = store.batch();
+  const slot = allocateSlot(store, shard, batch);
+  store.write(batch, { sync: false });
+  return slot;
 }
 
 type Start = Parameters<typeof putInitialMetaRow>[0];

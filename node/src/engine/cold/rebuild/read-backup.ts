@@ -11,7 +11,7 @@ import {
 import type { BackupDocument, CheckpointManifest, ShardManifest } from '../../../core/backup/manifests.ts';
 import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { ClusterMap, ShardInfo } from '../../../core/cluster/cluster-map.ts';
-import { damageOfPart } from '../backup/damage.ts';
+import { damageOfBytes } from '../backup/damage.ts';
 import { getDocument, listSequence } from '../backup/documents.ts';
 import { DocumentSequence, writtenAtMsOf } from '../backup/restorable-range.ts';
 import { RebuildError } from './rebuild-context.ts';
@@ -22,7 +22,7 @@ export interface StoredShard {
   readonly info: ShardInfo;
   /** Undefined when no manifest was ever published, so that nothing of the shard was uploaded. */
   readonly manifest: ShardManifest | undefined;
-  /** The newest checkpoint of which every row was checked. Undefined when none can be used. */
+  /** The newest checkpoint of which every byte was checked. Undefined when none can be used. */
   readonly checkpoint: CheckpointManifest | undefined;
 }
 
@@ -156,7 +156,7 @@ class BackupReader {
     const { from, yieldThread } = this.#context;
     const context = { ...from, yieldThread, pace: async () => {} };
     for (const { object } of parts) {
-      const damage = await damageOfPart(context, object);
+      const damage = await damageOfBytes(context, object);
       if (damage === undefined) continue;
       this.problems.push(`checkpoint at ${index} of shard ${shard}: ${object.name}: ${damage.message}`);
       return false;

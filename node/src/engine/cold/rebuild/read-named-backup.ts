@@ -3,7 +3,7 @@
 import { latestBackup } from '@shortlink/common/backup-name.ts';
 import type { ClusterId } from '@shortlink/common/ids.ts';
 import type { BackupManifest } from '../../../core/backup/manifests.ts';
-import { damageOfPart } from '../backup/damage.ts';
+import { damageOfBytes } from '../backup/damage.ts';
 import { backupsIn, listBackups, readBackupManifest } from '../backup/jobs/catalog.ts';
 import { ObjectMissingError } from '../object-store/object-source.ts';
 import { rebuiltOf } from './count-rebuilds.ts';
@@ -51,7 +51,7 @@ async function newestName(
 }
 
 /**
- * Checks every row of the backup's checkpoints. Its chunks are checked when they are copied.
+ * Checks every byte of the backup's checkpoints. Its chunks are checked when they are copied.
  * @throws RebuildError when a checkpoint is damaged and `skipDamaged` is not set, and ObjectStoreError.
  */
 export async function readNamedBackup(
@@ -69,7 +69,7 @@ export async function readNamedBackup(
     if (shard === undefined) throw new RebuildError(`the backup lacks shard ${info.id}; choose another one`);
     const before = problems.length;
     for (const { object } of shard.checkpoint.parts) {
-      const damage = await damageOfPart(reading, object);
+      const damage = await damageOfBytes(reading, object);
       if (damage !== undefined) problems.push(`checkpoint of shard ${info.id}: ${object.name}: ${damage.message}`);
     }
     shards.push({

@@ -22,6 +22,7 @@ import { RebuildError } from './rebuild-context.ts';
 import type { RebuildContext } from './rebuild-context.ts';
 import { restoreShard } from './restore-shard.ts';
 import type { RestoredShard } from './restore-shard.ts';
+import { stageShards } from './stage-shards.ts';
 
 export interface RebuildOptions extends SourceOptions {
   /** The old cluster is gone for good, so the new one takes over its objects without copying them. */
@@ -30,6 +31,8 @@ export interface RebuildOptions extends SourceOptions {
   readonly policy: Partial<ClusterPolicy>;
   /** Opens an empty RocksDB for each node, in their order. The caller closes them. */
   readonly openVolumes: () => Promise<readonly KvEngine[]>;
+  /** If given, it may be called first. Every volume must then begin with what `fill` writes to an empty RocksDB. */
+  readonly prefillVolumes?: (<T>(fill: (store: KvEngine) => Promise<T>) => Promise<T>) | undefined;
 }
 
 export interface ShardReport {
@@ -74,6 +77,12 @@ export async function rebuildCluster(context: RebuildContext, options: RebuildOp
   const damaged = await bringChunks(context, backup, options, clusterId);
   const { rebuilt, problems } = await countRebuilds(context, backup.map, clusterId, rebuildsInBackups);
   const policy = { ...options.policy, rebuilt };
+  const target = { copyTo: options.adopt ? undefined : clusterId, damaged, usedRevision };
+  const { shardReplicas } = { ...backup.map.policy, ...policy };
+  const haveSameRows = options.nodes.length > 1 && options.nodes.length <= shardReplicas;
+  const staged = haveSameRows
+    ? await options.prefillVolumes?.(async (store) => stageShards(context, store, backup.shards, target))
+    : undefined;
   const volumes = new NewVolumes(await options.openVolumes(), options.nodes, context.random);
   const state = newState(backup, { clusterId, from, nodes: volumes.nodes, policy });
   const map = defined(state.map, 'map of a new cluster');
@@ -84,8 +93,10 @@ export async function rebuildCluster(context: RebuildContext, options: RebuildOp
       map.shards.find(({ id }) => id === shard.info.id),
       `shard ${shard.info.id} of the new cluster`,
     );
-    const target = { info, copyTo: options.adopt ? undefined : clusterId, damaged, usedRevision };
-    shards.push(reportOf(shard, damaged, await restoreShard(context, volumes, shard, target)));
+    const ready = staged?.get(info.id);
+    if (ready !== undefined)
+      volumes.foundShard(info.id, volumes.copiesOf(info.id, info.replicas, ready.slot), ready.state);
+    shards.push(reportOf(shard, damaged, ready ?? (await restoreShard(context, volumes, shard, { ...target, info }))));
   }
   volumes.foundMeta(map.meta, state);
   const manifest = {

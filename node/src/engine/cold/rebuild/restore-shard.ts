@@ -33,6 +33,8 @@ export interface ShardTarget {
   readonly usedRevision: number;
 }
 
+export type ShardSink = Pick<NewVolumes, 'copiesOf' | 'foundShard'>;
+
 export interface RestoredShard {
   /** Links and keys of the checkpoint, including tombstones. */
   readonly hotRows: number;
@@ -45,7 +47,7 @@ export interface RestoredShard {
  */
 export async function restoreShard(
   context: RebuildContext,
-  volumes: NewVolumes,
+  volumes: ShardSink,
   shard: StoredShard,
   target: ShardTarget,
 ): Promise<RestoredShard> {

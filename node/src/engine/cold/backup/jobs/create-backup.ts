@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Makes a backup. It copies the chunks and checkpoint parts that the backup store lacks, reads every row of the copies,
+// Makes a backup. It copies the chunks and checkpoint parts that the backup store lacks, reads the copies back,
 // and stores the manifest last, so a backup either is complete or does not exist. Objects are immutable and keep their
 // names, so backups share them, and an interrupted attempt leaves only objects that the next one can use.
 import { asBackedUp, bytesOf, objectsOf, summaryOf } from '../../../../core/backup/backup-contents.ts';
@@ -9,8 +9,8 @@ import { documentVersion } from '../../../../core/backup/manifests.ts';
 import type { BackupManifest } from '../../../../core/backup/manifests.ts';
 import { clusterPrefix, nameInCluster } from '../../../../core/lifecycle/chunk-names.ts';
 import { copyObject } from '../../object-store/copy-object.ts';
-import { ObjectMissingError, isDamage } from '../../object-store/object-source.ts';
-import { damageOf } from '../damage.ts';
+import { ObjectMissingError } from '../../object-store/object-source.ts';
+import { damageIn, damageOfBytes } from '../damage.ts';
 import { listObjects, putDocument } from '../documents.ts';
 import { BackupError } from './backup-ports.ts';
 import type { JobRun } from './backup-ports.ts';
@@ -80,17 +80,11 @@ async function trustedNames({ target, save }: JobRun): Promise<ReadonlySet<strin
 /** Makes sure that the backup store has an intact copy. Replacing a damaged one also repairs the backups that share it. */
 async function storeCopy(run: JobRun, source: BackupObject, name: string): Promise<void> {
   const { context, target } = run;
-  const copyAndCheck = async (): Promise<Error | undefined> => {
-    try {
-      await copyObject({ ...target, from: context, to: target }, source.object, name);
-    } catch (error) {
-      if (isDamage(error)) return error;
-      throw error;
-    }
-    return damageOf(target, { ...source, object: { ...source.object, name } });
-  };
+  const copyAndCheck = async (): Promise<Error | undefined> =>
+    (await damageIn(async () => copyObject({ ...target, from: context, to: target }, source.object, name))) ??
+    damageOfBytes(target, { ...source.object, name });
   if ((await copyAndCheck()) === undefined) return;
-  const original = await damageOf({ ...target, objects: context.objects }, source);
+  const original = await damageOfBytes({ ...target, objects: context.objects }, source.object);
   if (original !== undefined) {
     const advice = source.kind === 'chunk' ? 'run shortlink chunk scrub --repair' : 'try again later';
     throw new BackupError(`cannot copy ${source.object.name} from the object store (${original.message}); ${advice}`);

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+// Measures a backup, its verification and a restore, and compares the restore with creating the same links.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { pathToFileURL } from 'node:url';
+import { connect } from '../../../client/src/index.ts';
+import type { Api } from '../../../client/src/index.ts';
+import { visitPatiently } from '../../../e2e/harness/links-api.ts';
+import { shortlink } from '../../../e2e/harness/program.ts';
+import { TestCluster } from '../../../e2e/harness/test-cluster.ts';
+import { cpuSeconds } from '../load/cpu-time.ts';
+import { describeMachine } from '../machine/machine.ts';
+import { memoryOf } from '../machine/memory.ts';
+import type { Processes } from '../machine/processes.ts';
+import { renderTable } from '../report/text.ts';
+import { seedLinks } from '../shortlink/seed-links.ts';
+import type { SeededLink } from '../shortlink/seed-links.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
+import { untilRetired } from '../shortlink/uploads.ts';
+import type { BenchPlan } from './plan.ts';
+
+export interface BackupPlan extends BenchPlan {
+  readonly links: number;
+  /** `option=value` for the nodes. Without objectStore.url and backup.url, both are directories. */
+  readonly settings: readonly string[];
+}
+
+interface Step {
+  readonly name: string;
+  readonly seconds: number;
+  readonly cpuSeconds: number;
+  /** The highest resident memory of one process. */
+  readonly peakBytes: number;
+}
+
+const seedStep = 50_000;
+const sampleMs = 200;
+
+export async function benchBackup(
+  plan: BackupPlan,
+  processes: Processes,
+): Promise<{ readonly steps: readonly Step[]; readonly text: string }> {
+  const { cpus, cpuModel, loadAverage } = describeMachine(plan.folder);
+  const given = new Map(plan.settings.map((one) => one.split(/=(.*)/, 2) as [string, string]));
+  const urlOf = (option: string): string => given.get(option) ?? pathToFileURL(join(plan.folder, option)).href;
+  const others = plan.settings.filter((one) => !/^(?:objectStore|backup)\.url=/.test(one));
+  const stores = ['objectStore.url', 'backup.url'].map((option) => `${option}=${urlOf(option)}`);
+  const settings = [...stores, ...others, 'backup.intervalMs=0', 'backup.verifyIntervalMs=0'];
+  const { basePort } = plan;
+  const cluster = await startCluster(processes, { folder: join(plan.folder, 'source'), nodes: 3, basePort, settings });
+  const { api } = connect({ nodes: cluster.nodes.map((node) => node.api), timeoutMs: 60_000 });
+  const steps: Step[] = [];
+  const step = async (name: string, pids: readonly number[], work: () => Promise<unknown>): Promise<void> => {
+    const measured = await measureStep(name, pids, work);
+    plan.note(`${name}: ${measured.seconds.toFixed(1)} s`);
+    steps.push(measured);
+  };
+  const sample: SeededLink[] = [];
+  await step('create the links', cluster.pids(), async () => {
+    for (let done = 0; done < plan.links; done += seedStep)
+      sample.push(...(await seedLinks(cluster.node(0), Math.min(seedStep, plan.links - done), done + 1)).slice(-10));
+  });
+  await step('upload the backlog', cluster.pids(), async () => untilRetired(cluster.node(0)));
+  await step('first backup', cluster.pids(), async () =>
+    finish(api, await api.createBackup({ body: { name: 'first' } })),
+  );
+  await step('second backup', cluster.pids(), async () =>
+    finish(api, await api.createBackup({ body: { name: 'second' } })),
+  );
+  await step('verification', cluster.pids(), async () => finish(api, await api.verifyBackup({ name: 'second' })));
+  const { last } = await api.getBackupStatus();
+  await cluster.kill();
+  const data = join(plan.folder, 'restored');
+  const set = [...others, `objectStore.url=${urlOf('objectStore.url')}-restored`].flatMap((one) => ['--set', one]);
+  const flags = ['--from', urlOf('backup.url'), '--backup', 'second', '--data', data, '--base-port', String(basePort)];
+  const child = spawn(shortlink, ['cluster', 'rebuild', ...flags, ...set], { stdio: ['ignore', 'ignore', 'inherit'] });
+  await step('restore', [child.pid ?? 0], async () => {
+    if ((await once(child, 'exit'))[0] !== 0) throw new Error('the restore failed');
+  });
+  await using restored = await TestCluster.open({ data, basePort, nodes: 3 });
+  for (const { code, url } of sample)
+    if ((await visitPatiently(restored.node(0), code)).location !== url) throw new Error(`${code} was not restored`);
+  const head = `${cpus} × ${cpuModel}, load average before ${loadAverage.toFixed(1)}; ${plan.links} links in ${last?.bytes} bytes, of which the second backup copied ${last?.copiedBytes}`;
+  return { steps, text: `${head}\n\n${render(steps)}` };
+}
+
+async function finish(api: Api.Methods, { id }: Api.BackupJob): Promise<void> {
+  for (;;) {
+    await sleep(sampleMs);
+    const job = (await api.getBackupStatus()).jobs.find((one) => one.id === id);
+    if (job?.state === 'done') return;
+    if (job === undefined || job.state === 'failed') throw new Error(`a backup job failed: ${job?.message}`);
+  }
+}
+
+/** Samples the processes while the work runs, because they may exit with it. */
+async function measureStep(name: string, pids: readonly number[], work: () => Promise<unknown>): Promise<Step> {
+  const [startMs, startCpu] = [performance.now(), cpuSeconds(pids) ?? 0];
+  let [cpu, peakBytes] = [startCpu, 0];
+  const look = (): void => {
+    cpu = cpuSeconds(pids) ?? cpu;
+    peakBytes = Math.max(peakBytes, ...pids.map((pid) => memoryOf(pid)?.residentBytes ?? 0));
+  };
+  const timer = setInterval(look, sampleMs);
+  await work().finally(() => clearInterval(timer));
+  look();
+  return { name, seconds: (performance.now() - startMs) / 1000, cpuSeconds: cpu - startCpu, peakBytes };
+}
+
+function render(steps: readonly Step[]): string {
+  const rows = steps.map((one) => [
+    one.name,
+    one.seconds.toFixed(1),
+    one.cpuSeconds.toFixed(1),
+    (one.peakBytes / 2 ** 20).toFixed(0),
+  ]);
+  const ratio = (of: 'seconds' | 'cpuSeconds'): string =>
+    ((steps[0]?.[of] ?? 0) / (steps.at(-1)?.[of] ?? 1)).toFixed(1);
+  return [
+    renderTable(['step', 'seconds', 'CPU seconds', 'peak MiB of a process'], rows),
+    `creating / restoring: ${ratio('seconds')} in time, ${ratio('cpuSeconds')} in CPU (target: at least 5)`,
+  ].join('\n\n');
+}

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+// Writes the rows of all shards once, to a database that is then copied for every node. Inserting rows is the largest
+// cost of a restore, and the nodes of a small cluster all have the same rows.
+import { defined } from '@shortlink/common/assert.ts';
+import type { ShardId } from '@shortlink/common/ids.ts';
+import type { ShardState } from '../../../core/statemachine/state/shard-state.ts';
+import type { KvEngine } from '../../../ports/kv-engine.ts';
+import { newSlot } from './new-volumes.ts';
+import type { StoredShard } from './read-backup.ts';
+import type { RebuildContext } from './rebuild-context.ts';
+import { restoreShard } from './restore-shard.ts';
+import type { RestoredShard, ShardSink, ShardTarget } from './restore-shard.ts';
+
+/** Rows that belong to no replica yet. */
+export interface StagedShard extends RestoredShard {
+  readonly slot: number;
+  readonly state: Partial<ShardState>;
+}
+
+/** @throws the errors of `restoreShard` */
+export async function stageShards(
+  context: RebuildContext,
+  store: KvEngine,
+  shards: readonly StoredShard[],
+  target: Omit<ShardTarget, 'info'>,
+): Promise<ReadonlyMap<ShardId, StagedShard>> {
+  const staged = new Map<ShardId, StagedShard>();
+  for (const shard of shards) {
+    const slot = newSlot(store, shard.info.id);
+    let state: Partial<ShardState> | undefined;
+    const sink: ShardSink = {
+      copiesOf: () => [{ store, slot, replicaId: 0 }],
+      foundShard: (_shard, _copies, known) => void (state = known),
+    };
+    const restored = await restoreShard(context, sink, shard, { ...target, info: shard.info });
+    staged.set(shard.info.id, { ...restored, slot, state: defined(state, 'state of a restored shard') });
+  }
+  return staged;
+}
