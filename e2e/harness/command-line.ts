@@ -17,7 +17,7 @@ export interface Addressed {
 export async function cli(cluster: Addressed, ...args: readonly string[]): Promise<Ran> {
   const env = { ...process.env, SHORTLINK_API: cluster.nodes.map((node) => node.api).join(',') };
   return new Promise((resolve) => {
-    execFile(shortlink, [...args], { env }, (error, out, err) => {
+    execFile(shortlink, [...args], { env, maxBuffer: 16 * 2 ** 20 }, (error, out, err) => {
       const exitCode = error === null ? 0 : Number(error.code);
       resolve({ exitCode, out: out.trimEnd(), err: err.trimEnd() });
     });

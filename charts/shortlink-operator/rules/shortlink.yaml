@@ -367,6 +367,15 @@ groups:
           summary: Recent writes to shard {{ $labels.shard }} of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} are not backed up.
           description: The latest checkpoint in the object store is {{ $value | humanizeDuration }} old. Later writes would be lost if all volumes were lost.
           runbook_url: RUNBOOKS/ShortLinkCheckpointOld.md
+      - alert: ShortLinkBackupsNotCurrent
+        expr: max by (namespace, shortlink_cluster, reason) (shortlink_node_backup_problem) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The backups of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} are not current ({{ $labels.reason }}).
+          description: A backup is damaged, or a scheduled backup or verification is overdue. shortlink backup status shows the cause.
+          runbook_url: RUNBOOKS/ShortLinkBackupsNotCurrent.md
       - alert: ShortLinkObjectStoreFailing
         expr: |-
           sum by (namespace, shortlink_cluster) (increase(shortlink_node_chunk_failures_total[15m])) > 5

@@ -6,6 +6,7 @@ import { useQuery } from '../state/use-query.ts';
 import { capitalize, formatBytes } from '../text/format.ts';
 import { Card, PageHeader, Table } from '../ui/layout.tsx';
 import { Loaded, Notice } from '../ui/states.tsx';
+import { Backups } from './backups.tsx';
 import { HashRing, nodeColor } from './hash-ring.tsx';
 import { nodeName, pendingWork } from './pending-work.ts';
 
@@ -51,6 +52,7 @@ export function ClusterPage({ user }: { readonly user: Api.Session }): VNode {
                 <Shards cluster={cluster} />
               </Card>
             </div>
+            {user.role === 'admin' && <Backups />}
           </>
         )}
       </Loaded>

@@ -85,6 +85,35 @@ tests:
       - eval_time: 90m
         alertname: ShortLinkCheckpointOld
         exp_alerts: []
+  - name: 'ShortLinkBackupsNotCurrent fires: a verification has found damage'
+    interval: 1m
+    input_series:
+      - series: 'shortlink_node_backup_problem{namespace="web", shortlink_cluster="links", pod="links-0", reason="BackupDamaged"}'
+        values: '0x10 1x90'
+      - series: 'shortlink_node_backup_problem{namespace="web", shortlink_cluster="links", pod="links-0", reason="BackupOverdue"}'
+        values: '0x100'
+    alert_rule_test:
+      - eval_time: 90m
+        alertname: ShortLinkBackupsNotCurrent
+        exp_alerts:
+          - exp_labels:
+              namespace: web
+              severity: warning
+              reason: BackupDamaged
+              shortlink_cluster: links
+            exp_annotations:
+              summary: 'The backups of web/links are not current (BackupDamaged).'
+              description: 'A backup is damaged, or a scheduled backup or verification is overdue. shortlink backup status shows the cause.'
+              runbook_url: 'RUNBOOKS/ShortLinkBackupsNotCurrent.md'
+  - name: 'ShortLinkBackupsNotCurrent is quiet: the first backup works on its second attempt'
+    interval: 1m
+    input_series:
+      - series: 'shortlink_node_backup_problem{namespace="web", shortlink_cluster="links", pod="links-0", reason="BackupOverdue"}'
+        values: '0x83 1x10'
+    alert_rule_test:
+      - eval_time: 90m
+        alertname: ShortLinkBackupsNotCurrent
+        exp_alerts: []
   - name: 'ShortLinkObjectStoreFailing fires: a failure a minute'
     interval: 1m
     input_series:

@@ -224,6 +224,15 @@ const cold: Row = {
       'shard {{shard}}',
     ]),
     lines('Garbage in the object store', 'bytes', [[`max(shortlink_node_chunk_garbage_bytes{${c}})`, 'garbage']]),
+    lines('Time since the last backup and verification', 's', [
+      [`time() - max(shortlink_node_backup_last_seconds{${c}} > 0)`, 'backup'],
+      [`time() - max(shortlink_node_backup_verified_seconds{${c}} > 0)`, 'verification'],
+    ]),
+    lines('Backup size', 'bytes', [[`max(shortlink_node_backup_bytes{${c}})`, 'newest backup']]),
+    lines('Backup problems', 'short', [
+      [`max by (reason) (shortlink_node_backup_problem{${c}})`, '{{reason}}'],
+      [`max(shortlink_node_backup_damaged_objects{${c}})`, 'damaged objects'],
+    ]),
     lines('Last scrub', 'short', [[`max by (result) (shortlink_node_chunk_scrub_objects{${c}})`, '{{result}}']]),
     lines('Time since the last scrub', 's', [[`time() - max(shortlink_node_chunk_scrub_seconds{${c}} > 0)`, 'scrub']]),
     lowest('Free disk space', 'percentunit', [

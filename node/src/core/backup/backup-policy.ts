@@ -67,7 +67,7 @@ export function backupProblem(state: BackupState, policy: BackupPolicy, nowMs: n
     const message = `the manifest of backup ${unreadable} is damaged, which stops pruning; delete that backup`;
     return { reason: 'BackupDamaged', message };
   }
-  if (last === undefined || !isOverdue(verification?.atMs ?? last.startedAtMs, policy.verifyIntervalMs))
-    return undefined;
+  const hasNeverVerified = verification === undefined && failure('verify') !== '';
+  if (!hasNeverVerified && !isOverdue(verification?.atMs ?? nowMs, policy.verifyIntervalMs)) return undefined;
   return { reason: 'VerificationOverdue', message: `no backup has been verified recently${failure('verify')}` };
 }

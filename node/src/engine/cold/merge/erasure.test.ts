@@ -15,6 +15,7 @@ import { keepAll } from '../../../core/statemachine/rows/stream-retention.ts';
 import { pageOf } from '../../../services/streams/stream-page.ts';
 import { create, engineAt, read, readOne, write } from '../../testing/engine-client.ts';
 import { checkpointed, idleFor, retire } from '../backup/testing/checkpoints.ts';
+import { clusterWithBackups } from '../backup/testing/keys.ts';
 import { ChunkCluster } from '../testing/chunk-cluster.ts';
 
 const minuteMs = 60_000;
@@ -201,6 +202,27 @@ it('a message that was deleted before its rows reached a chunk is gone from old 
   const after = await contents(chunks);
   expect(mentions(after, 'one-to-go')).toEqual([]);
   expect(mentions(after, 'one-to-stay')).toHaveLength(1);
+  expect(await textsOf(chunks, 'short')).toEqual(['one-to-stay']);
+});
+
+it('a deleted message stays for the retention window, and is gone from all objects by the deadline (ST-I6)', async () => {
+  // A deadline of eight hours, of which the seal takes ten minutes, the garbage an hour and the window two hours.
+  const restMs = 290 * minuteMs;
+  const window = { lengthMs: 120 * minuteMs, graceMs: 60 * minuteMs, sweepEveryMs: restMs / 20 };
+  const chunks = await clusterWithBackups({
+    nodes: 1,
+    collector: { minAgeMs: window.graceMs },
+    erasures: { rewriteAfterMs: restMs / 2, searchEveryMs: restMs / 5 },
+    work: { ...patient.work, window, checkpointAges: checkpointAgesWithin(restMs, window.graceMs) },
+  });
+  await append(chunks, 'short', 'one-to-go', 'one-to-stay');
+  await checkpointed(chunks);
+  await retire(chunks);
+  await change(chunks, 'short', { action: 'erase', number: 1, batch: 1 });
+  await idleFor(chunks, 2 * 60, 10);
+  expect(mentions(await contents(chunks), 'one-to-go')).toHaveLength(2);
+  await idleFor(chunks, 6 * 60, 10);
+  expect(mentions(await contents(chunks), 'one-to-go')).toEqual([]);
   expect(await textsOf(chunks, 'short')).toEqual(['one-to-stay']);
 });
 

@@ -146,11 +146,14 @@ export class BackupJobs {
   }
 
   async #perform(run: JobRun): Promise<void> {
-    const { kind } = run.job;
+    const { kind, backup } = run.job;
     if (kind === 'verify') return verifyBackup(run, this.#ports.observer);
     if (kind === 'create') await createBackup(run);
     if (kind === 'delete') await deleteBackup(run);
-    return pruneBackups(run, this.#ports.policy.keepMs);
+    return pruneBackups(run, this.#ports.policy.keepMs).catch((error: unknown) => {
+      if (kind !== 'create' || !(error instanceof ObjectStoreError)) throw error;
+      throw new BackupError(`backup ${backup} is complete, but older ones could not be pruned: ${error.message}`);
+    });
   }
 
   async #update(clusterId: ClusterId, change: (state: BackupState) => BackupState): Promise<BackupState> {

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+import { ShortlinkError } from '@shortlink/client';
+import type { Api } from '@shortlink/client';
+import type { ComponentChildren, VNode } from 'preact';
+import { api } from '../state/api.ts';
+import { useQuery } from '../state/use-query.ts';
+import { capitalize, formatBytes, formatTime, plural } from '../text/format.ts';
+import { Card, Table } from '../ui/layout.tsx';
+import { Notice } from '../ui/states.tsx';
+import { Time } from '../ui/time.tsx';
+
+interface Row {
+  readonly id: string;
+  readonly when: ComponentChildren;
+  readonly details: ComponentChildren;
+}
+
+/** Shows what the cluster can be restored from. Only admins may read it, and only nodes with an object store have it. */
+export function Backups(): VNode | null {
+  const { data: status, error } = useQuery('backups', async (options) =>
+    api.getBackupStatus({}, options).catch((cause: unknown) => {
+      if (cause instanceof ShortlinkError && cause.kind === 'preconditionFailed') return undefined;
+      throw cause;
+    }),
+  );
+  if (status === undefined && error === undefined) return null;
+  return (
+    <Card title="Backups">
+      {error !== undefined && <Notice tone="warn">Could not load the status of backups.</Notice>}
+      {status?.problem !== undefined && <Notice tone="warn">{capitalize(status.problem.message)}.</Notice>}
+      {status !== undefined && (
+        <Table
+          rows={rowsOf(status)}
+          columns={{
+            Item: ({ id }) => <strong>{id}</strong>,
+            Time: ({ when }) => when,
+            Details: ({ details }) => details,
+          }}
+        />
+      )}
+    </Card>
+  );
+}
+
+function rowsOf({ earliest, url, last, verification, jobs }: Api.BackupStatus): readonly Row[] {
+  const window: Row = {
+    id: 'Point-in-time restore',
+    when: earliest === undefined ? '–' : `From ${formatTime(earliest)}`,
+    details: earliest === undefined ? 'No retention window' : 'Any time since then',
+  };
+  if (url === undefined) return [window, { id: 'Last backup', when: '–', details: 'No backup store is configured' }];
+  const isIntact = verification?.damagedCount === 0;
+  const running = jobs.filter(({ state }) => state === 'running');
+  return [
+    window,
+    {
+      id: 'Last backup',
+      when: last === undefined ? 'Never' : <Time value={last.startedAt} />,
+      details: last === undefined ? url : `${last.name}, ${formatBytes(last.bytes)} in ${url}`,
+    },
+    {
+      id: 'Last verification',
+      when: verification === undefined ? 'Never' : <Time value={verification.at} />,
+      details: verification !== undefined && (
+        <>
+          {verification.backup}{' '}
+          <span class={`badge ${isIntact ? 'good' : 'bad'}`}>
+            {isIntact ? 'Intact' : plural(verification.damagedCount, 'damaged object')}
+          </span>
+        </>
+      ),
+    },
+    ...running.map(({ kind, backup, requestedAt, bytes, bytesDone }) => ({
+      id: 'In progress',
+      when: <Time value={requestedAt} />,
+      details: `${capitalize(kind)} ${backup}: ${formatBytes(bytesDone)} of ${formatBytes(bytes)} read`,
+    })),
+  ];
+}

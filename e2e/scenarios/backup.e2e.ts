@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+import { randomBytes } from 'node:crypto';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { connect } from '../../client/src/index.ts';
+import type { Api } from '../../client/src/index.ts';
+import { checkpointed } from '../harness/checkpointed.ts';
+import { cli } from '../harness/command-line.ts';
+import { visitPatiently } from '../harness/links-api.ts';
+import { metric } from '../harness/metric.ts';
+import { folderStore } from '../harness/object-stores.ts';
+import type { TestStore } from '../harness/object-stores.ts';
+import { freeBasePort } from '../harness/ports.ts';
+import { TestCluster } from '../harness/test-cluster.ts';
+import { eventually } from '../harness/wait.ts';
+
+const token = 'admin-test-token';
+const url = 'https://example.com/';
+let folder: string;
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'shortlink-backup-'));
+  writeFileSync(join(folder, 'token'), token);
+});
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+function apiOf(cluster: TestCluster, as = token): Api.Methods {
+  return connect({ nodes: cluster.nodes.map(({ api }) => api), token: as, timeoutMs: 60_000 }).api;
+}
+
+/** Runs a command that must succeed, and returns its output. */
+async function run(cluster: TestCluster, ...args: readonly string[]): Promise<string> {
+  const ran = await cli(cluster, ...args, '--token', token);
+  expect(ran, args.join(' ')).toMatchObject({ exitCode: 0 });
+  return ran.out;
+}
+
+async function rebuild(...args: readonly string[]) {
+  const place = { data: mkdtempSync(join(folder, 'restored-')), basePort: await freeBasePort(1), nodes: 1 };
+  const flags = ['--data', place.data, '--nodes', '1', '--base-port', String(place.basePort)];
+  const auth = ['--set', `auth.adminTokenFile=${folder}/token`];
+  return { place, ...(await cli({ nodes: [] }, 'cluster', 'rebuild', ...flags, ...auth, ...args)) };
+}
+
+function settings(store: TestStore): string[] {
+  return [`auth.adminTokenFile=${folder}/token`, `objectStore.url=${store.url}`];
+}
+
+/** Creates links until it is stopped. `codes` has the acknowledged ones. */
+function startLoad(api: Api.Methods): { readonly codes: string[]; readonly stop: () => Promise<void> } {
+  const codes: string[] = [];
+  const stopping = new AbortController();
+  const running = (async () => {
+    while (!stopping.signal.aborted && codes.length < 5000) codes.push((await api.createLink({ body: { url } })).code);
+  })();
+  return {
+    codes,
+    stop: async () => {
+      stopping.abort();
+      await running;
+    },
+  };
+}
+
+/** Writes every kind of data, the first half of it into chunks. */
+async function fill(cluster: TestCluster, film: string): Promise<Api.CreatedApiKey> {
+  const api = apiOf(cluster);
+  const add = async (views: number) => api.addToSeries({ series: 'pages', body: { sums: { views }, wait: true } });
+  const key = await api.createApiKey({ body: { name: 'ann', role: 'viewer' } });
+  await api.createLink({ body: { url, code: 'cold', title: 'Cold' } });
+  await add(3);
+  writeFileSync(film, randomBytes(3 * 2 ** 20).toString('base64'));
+  await run(cluster, 'stream', 'append', 'films', '--create', '--file', film);
+  await run(cluster, 'shard', 'upload', '--all', '--wait');
+  await run(cluster, 'set', 'greeting', 'hello');
+  await add(4);
+  return key;
+}
+
+it('a backup made under load survives kill -9, and restores every kind of data after all else is lost', async () => {
+  await using live = folderStore();
+  await using backups = folderStore();
+  // The rate limit makes the backup last long enough to be interrupted.
+  const set = [...settings(live), `backup.url=${backups.url}`, 'backup.intervalMs=0', 'backup.verifyIntervalMs=0'];
+  await using cluster = await TestCluster.start({ nodes: 3, shards: 2, set: [...set, 'chunks.bytesPerSecond=1MiB'] });
+  const api = apiOf(cluster);
+  const film = join(folder, 'film');
+  const key = await fill(cluster, film);
+  const load = startLoad(api);
+  await eventually('some load', async () => load.codes.length >= 20);
+  const acknowledged = [...load.codes];
+  const creating = run(cluster, 'backup', 'create', 'first', '--wait');
+  await eventually(
+    'the copy to start',
+    async () => (await api.getBackupStatus()).jobs.some(({ bytesDone }) => bytesDone > 0),
+    60_000,
+  );
+  await load.stop();
+  const { metaLeaderNodeId, nodes } = await api.getCluster();
+  const leader = cluster.node(Number(nodes.find(({ id }) => id === metaLeaderNodeId)?.name.replace('node', '')));
+  await leader.kill();
+  expect(await creating).toContain('backup first is complete');
+  const chunks = backups.names().filter((name) => name.includes('/chunks/'));
+  const second = JSON.parse(await run(cluster, 'backup', 'create', 'second', '--wait', '--output', 'json')) as {
+    backup: Api.Backup;
+  };
+  expect(second.backup.copiedBytes).toBeLessThan(2 ** 20);
+  expect(backups.names().filter((name) => name.includes('/chunks/'))).toEqual(chunks);
+  await api.revokeApiKey({ id: key.id });
+
+  const path = join(fileURLToPath(backups.url), chunks[0] ?? '');
+  const intact = readFileSync(path);
+  writeFileSync(
+    path,
+    intact.map((byte, i) => (i === 30 ? byte ^ 1 : byte)),
+  );
+  const verified = await cli(cluster, 'backup', 'verify', '--token', token);
+  expect(verified).toMatchObject({ exitCode: 1, out: expect.stringContaining(chunks[0] ?? '') });
+  const survivor = cluster.nodes.find((node) => node !== leader) ?? leader;
+  await eventually('the metric', async () => (await metric(survivor, 'shortlink_node_backup_problem')) === 1);
+  writeFileSync(path, intact);
+  await cluster.kill();
+  rmSync(fileURLToPath(live.url), { recursive: true });
+
+  const rebuilt = await rebuild('--from', backups.url, '--backup', 'first');
+  expect(rebuilt).toMatchObject({ exitCode: 0, err: expect.stringContaining('API keys that were revoked') });
+  await using restored = await TestCluster.open(rebuilt.place);
+  for (const code of ['cold', ...acknowledged]) expect((await visitPatiently(restored.node(0), code)).status).toBe(302);
+  expect(await run(restored, 'get', 'greeting')).toBe('hello');
+  expect((await apiOf(restored).getSeries({ series: 'pages' })).totals).toEqual({ views: 7 });
+  expect(await apiOf(restored, key.token).getLink({ code: 'cold' })).toMatchObject({ title: 'Cold' });
+  expect((await run(restored, 'stream', 'get', 'films', '1')) === readFileSync(film, 'utf8')).toBe(true);
+}, 240_000);
+
+it('a copy at an earlier time undoes a bad change, while the source keeps uploading', async () => {
+  await using live = folderStore();
+  await using drill = folderStore();
+  const fast = ['chunks.checkpointEveryMs=1000', 'chunks.gcMinAgeMs=1000'];
+  await using cluster = await TestCluster.start({ nodes: 1, set: [...settings(live), ...fast] });
+  const api = apiOf(cluster);
+  await api.createLink({ body: { url, code: 'good', title: 'Needs level 4' } });
+  await checkpointed(cluster);
+  const at = new Date().toISOString();
+  await api.deleteLink({ code: 'good' });
+  await api.createLink({ body: { url, code: 'later' } });
+  await run(cluster, 'shard', 'upload', '--all', '--wait');
+  await checkpointed(cluster);
+  const { earliest = '' } = await api.getBackupStatus();
+
+  const copy = ['--from', live.url, '--copy', '--set', `objectStore.url=${drill.url}`];
+  const early = await rebuild(...copy, '--at', '2020-01-01 00:00Z');
+  expect(early).toMatchObject({ exitCode: 1, err: expect.stringContaining(`choose a time from ${earliest} to`) });
+  const rebuilt = await rebuild(...copy, '--at', at);
+  expect(rebuilt).toMatchObject({ exitCode: 0, out: expect.stringMatching(/AS OF\n1 .*Z/i) });
+  await using restored = await TestCluster.open(rebuilt.place);
+  expect((await visitPatiently(restored.node(0), 'good')).status).toBe(302);
+  expect((await visitPatiently(restored.node(0), 'later')).status).toBe(404);
+  await api.createLink({ body: { url, code: 'after-the-copy' } });
+  await run(cluster, 'shard', 'upload', '--all', '--wait');
+  expect(live.names().filter((name) => name.includes('/chunks/'))).toHaveLength(2);
+}, 240_000);

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, it } from 'vitest';
+import { loadConfig } from '../../config/load.ts';
+import { rebuildChoice } from './rebuild-flags.ts';
+import { parseRestoreTime } from './restore-time.ts';
+
+type Flags = Parameters<typeof rebuildChoice>[0];
+
+function choose(flags: Partial<Flags>, from: string, ...options: readonly string[]) {
+  const argv = [
+    '--node.name=a',
+    '--data.dir=/d',
+    '--cluster.initialNodes=a=127.0.0.1:1',
+    '--objectStore.url=s3://live/a',
+  ];
+  const loaded = loadConfig({ argv: [...argv, ...options], env: {}, file: undefined });
+  if ('problems' in loaded) throw new Error(loaded.problems.map(({ message }) => message).join());
+  const none = { cluster: undefined, at: undefined, backup: undefined, copy: false, adopt: false, again: false };
+  return rebuildChoice({ ...none, 'skip-damaged': false, ...flags }, from, loaded.config);
+}
+
+it.each([
+  '2030-01-31T14:05:00Z',
+  '2030-01-31T14:05Z',
+  ' 2030-01-31t14:05:00.000z ',
+  '2030-01-31 14:05 UTC',
+  '2030-01-31 15:05:00+01:00',
+  '2030-01-31T08:35:00,000000000-0530',
+  '2030-01-31 16:05:00 +02',
+])('reads the time %j', (text) => {
+  expect(parseRestoreTime(text)).toBe(Date.UTC(2030, 0, 31, 14, 5));
+});
+
+it.each([
+  '2030-01-31T14:05:00',
+  '2030-01-31',
+  '2030-02-30T14:05Z',
+  '2030-01-31T24:00Z',
+  '2030-01-31T14:05+25',
+  'yesterday',
+  '',
+])('rejects the time %j', (text) => {
+  expect(parseRestoreTime(text)).toBeUndefined();
+});
+
+it.each<[Partial<Flags>, RegExp]>([
+  [{ at: '2030-01-31T14:05Z', backup: 'b' }, /--at cannot be combined with --backup/],
+  [{ adopt: true, at: '2030-01-31T14:05Z' }, /--adopt cannot be combined/],
+  [{ adopt: true, backup: 'b' }, /--adopt cannot be combined/],
+  [{ adopt: true, copy: true }, /--adopt cannot be combined/],
+  [{ copy: true }, /--copy requires an objectStore.url/],
+  [{ backup: 'b' }, /--backup requires an objectStore.url/],
+])('rejects %j with the new cluster’s own object store', (flags, message) => {
+  expect(() => choose(flags, 's3://live/a/')).toThrow(message);
+});
+
+it('reaches a backup with the backup options, which default to those of the object store', () => {
+  const options = ['--objectStore.endpoint=http://live', '--objectStore.region=r', '--backup.endpoint=http://far'];
+  expect(choose({ backup: 'b' }, 's3://live/a', ...options).from).toMatchObject({
+    endpoint: 'http://far',
+    region: 'r',
+  });
+  expect(() => choose({}, 's3://live/a', '--backup.url=s3://live/a/')).toThrow(/must differ from objectStore.url/);
+});

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+import { limits } from '@shortlink/common/limits.ts';
+import { expect, it } from 'vitest';
+import { encodeJson } from '../cluster/map-codec.ts';
+import { backupProblem, dueJob } from './backup-policy.ts';
+import {
+  damagedListedMax,
+  emptyBackupState,
+  messageMaxLength,
+  pendingJobsMax,
+  withJob,
+  withJobChanged,
+} from './backup-state.ts';
+import type { BackupState } from './backup-state.ts';
+
+const hourMs = 3_600_000;
+const policy = { intervalMs: 24 * hourMs, verifyIntervalMs: 168 * hourMs, keepMs: 720 * hourMs };
+const empty = emptyBackupState('c', 0);
+const last = { name: 'b', clusterId: 'c', startedAtMs: 0, shards: 1, objects: 1, bytes: 1, copiedBytes: 1 };
+const verification = { backup: 'b', atMs: 0, damagedCount: 0, damaged: [] };
+
+function withFailure(state: BackupState, atMs: number, message: string): BackupState {
+  const queued = withJob(state, { kind: 'create', backup: undefined }, atMs);
+  return withJobChanged(queued, queued.jobs.at(-1)?.id ?? 0, { state: 'failed', endedAtMs: atMs, message });
+}
+
+it('repeats a failed backup after a pause, and reports at once that none has ever worked', () => {
+  const state = withFailure(empty, 0, 'access denied');
+  expect(dueJob(state, policy, 60_000)).toBeUndefined();
+  expect(dueJob(state, policy, 300_000)).toMatchObject({ kind: 'create' });
+  expect(backupProblem(state, policy, 1)?.message).toBe(
+    'no backup has been made; the last attempt failed: access denied',
+  );
+});
+
+it('reports a backup or a verification that is late by half of its interval, unless it has no schedule', () => {
+  const state = { ...empty, last, verification };
+  expect(backupProblem(state, policy, 36 * hourMs)).toBeUndefined();
+  expect(backupProblem(state, policy, 37 * hourMs)?.reason).toBe('BackupOverdue');
+  expect(backupProblem(state, { ...policy, intervalMs: 0 }, 252 * hourMs)).toBeUndefined();
+  expect(backupProblem(state, { ...policy, intervalMs: 0 }, 253 * hourMs)?.reason).toBe('VerificationOverdue');
+  expect(backupProblem(state, { ...policy, intervalMs: 0, verifyIntervalMs: 0 }, 999 * hourMs)).toBeUndefined();
+});
+
+it('reports a verification that has never worked, although backups do', () => {
+  const queued = withJob({ ...empty, last }, { kind: 'verify', backup: 'b' }, 0);
+  expect(backupProblem(queued, policy, 1)).toBeUndefined();
+  const failed = withJobChanged(queued, 1, { state: 'failed', endedAtMs: 1, message: 'access denied' });
+  expect(backupProblem(failed, policy, 1)?.reason).toBe('VerificationOverdue');
+});
+
+it('verifies the first backup after damage was found, without waiting for the interval', () => {
+  const damaged = { ...verification, atMs: 10, damagedCount: 1, damaged: [{ name: 'x', problem: 'y' }] };
+  expect(dueJob({ ...empty, last, verification: damaged }, policy, hourMs)).toBeUndefined();
+  const state = { ...empty, last: { ...last, startedAtMs: 20 }, verification: damaged };
+  expect(dueJob(state, policy, hourMs)).toEqual({ kind: 'verify', backup: 'b' });
+});
+
+it('fits the largest state into a record', () => {
+  const nowMs = Date.UTC(2030, 0);
+  let state = empty;
+  for (let i = 0; i < 100; i++) state = withFailure(state, nowMs, '…'.repeat(messageMaxLength));
+  for (let i = 0; i < pendingJobsMax; i++) state = withJob(state, { kind: 'verify', backup: 'n'.repeat(63) }, nowMs);
+  const damaged = Array.from({ length: damagedListedMax }, () => ({ name: 'n'.repeat(140), problem: 'p'.repeat(300) }));
+  const wantedCheckpoints = Array.from({ length: 1280 }, (_, i) => [i, 2 ** 40] as const);
+  const largest = { ...state, last, wantedCheckpoints, verification: { ...verification, damaged } };
+  expect(encodeJson(largest).length).toBeLessThan(limits.recordValueMaxBytes);
+});
