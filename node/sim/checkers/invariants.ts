@@ -53,6 +53,7 @@ export const invariants = {
   // What is done with the object store
   scrub: 'a scrub finds each damaged copy, and repairs those that have a good one',
   rebuild: 'a cluster whose disks are all lost is made anew from the object store',
+  'complete backups': 'a backup is in the backup store only while all of its objects are',
   'formation guard': 'no new cluster is formed where the object store holds another one',
 } as const;
 

@@ -6,6 +6,8 @@ import { quietChunks } from './base/profiles.ts';
 
 /** Loses all machines at the end of the run. */
 const rebuilt: Mutation = { profile: quietChunks({ isRebuilt: true }) };
+/** Restores a backup after that. */
+const backedUp: Mutation = { profile: quietChunks({ isRebuilt: true, isBackedUp: true }) };
 const scrubbed: Mutation = { profile: quietChunks({ isScrubbed: true }) };
 
 export const backupMutants: readonly Mutant[] = [
@@ -91,6 +93,34 @@ export const backupMutants: readonly Mutant[] = [
       },
     ],
     mutation: rebuilt,
+  },
+  {
+    name: 'a backup stores its manifest before its objects',
+    knownFrom: 'invariant M-I10: a backup is complete or does not exist',
+    breaks: 'complete backups',
+    source: [
+      {
+        file: 'engine/cold/backup/jobs/create-backup.ts',
+        from: 'run.expect(copiedBytes + bytesOf(unchecked));',
+        to: 'await publish(run, manifest);',
+      },
+    ],
+    mutation: backedUp,
+  },
+  {
+    name: 'pruning deletes a chunk that another backup shares',
+    knownFrom: 'invariant M-I11: no object that a backup names is deleted',
+    breaks: 'complete backups',
+    source: [
+      {
+        file: 'engine/cold/backup/jobs/prune-backups.ts',
+        from: 'await deleteAll(run, [backupManifestName(job.backup)]);',
+        to:
+          'await deleteAll(run, [backupManifestName(job.backup), ' +
+          "...objectsOf(manifest.shards).filter(({ kind }) => kind === 'chunk').map(({ object }) => object.name)]);",
+      },
+    ],
+    mutation: backedUp,
   },
   {
     name: 'a guard knows only clusters whose ids begin with a digit',

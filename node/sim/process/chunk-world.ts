@@ -18,6 +18,8 @@ export interface ColdCaches {
 export interface ChunkWorld {
   readonly bucket: MemoryBucket;
   readonly faults: ObjectFaults;
+  /** Undefined without a backup store. */
+  readonly backups: Pick<ChunkWorld, 'bucket' | 'faults' | 'objectStore'> | undefined;
   readonly settings: ChunkWorkSettings;
   readonly caches: ColdCaches;
   /**

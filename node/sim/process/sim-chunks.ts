@@ -5,6 +5,8 @@ import type { FromColdTier, ToColdTier } from '../../src/engine/client/cold-chan
 import { EngineChunkPeers } from '../../src/engine/client/engine-chunk-peers.ts';
 import { serveEngine } from '../../src/engine/client/engine-server.ts';
 import { RemoteEngine } from '../../src/engine/client/remote-engine.ts';
+import { ShardsClient } from '../../src/engine/client/shards-client.ts';
+import type { BackupPorts } from '../../src/engine/cold/backup/jobs/backup-ports.ts';
 import type { ChunkObserver } from '../../src/engine/cold/base/chunk-context.ts';
 import { openChunkWork } from '../../src/engine/cold/open-chunk-work.ts';
 import type { ChunkWork, ChunkWorkPorts } from '../../src/engine/cold/open-chunk-work.ts';
@@ -12,11 +14,13 @@ import { ChunkLibrary } from '../../src/engine/cold/read/chunk-library.ts';
 import { ColdService } from '../../src/engine/cold/read/cold-service.ts';
 import { DiskCache } from '../../src/engine/cold/read/disk-cache.ts';
 import type { EngineApi } from '../../src/engine/contract/engine-api.ts';
+import type { Backups } from '../../src/ports/backups.ts';
 import type { ChunkFiles } from '../../src/ports/chunk-files.ts';
 import type { ChunkMaintenance } from '../../src/ports/chunk-maintenance.ts';
 import type { Timers } from '../../src/ports/clock.ts';
 import type { ColdTier } from '../../src/ports/cold-tier.ts';
 import type { ObjectStore } from '../../src/ports/object-store.ts';
+import { newBackupRecord } from '../../src/services/admin/backup-record.ts';
 import { damagedCacheFiles } from '../disk/damaged-cache-files.ts';
 import { MemoryCacheFiles } from '../disk/memory-cache-files.ts';
 import type { Owner } from '../world/event-queue.ts';
@@ -69,9 +73,9 @@ export class SimChunks {
       dropped: (name) => working.post([{ type: 'dropped', name }]),
     };
     const altered = shared.alterPorts(ports, process);
-    const work = openChunkWork(altered, shared.settings);
     working.onBatch((corrupt) => {
-      for (const { name } of corrupt) void work.context.dropCopy(name).catch((error: unknown) => process.failed(error));
+      for (const { name } of corrupt)
+        void this.#work.context.dropCopy(name).catch((error: unknown) => process.failed(error));
     });
     const library = this.#library(altered.files, (name) => reading.post([{ type: 'corrupt', name }]));
     reading.onBatch((notices) => {
@@ -84,8 +88,8 @@ export class SimChunks {
     const reader = shared.coldReader(process.store);
     const onMissing = (message: string): void => this.#note(message);
     this.#cold = new ColdService({ reader, library, timers, onMissing, onFatal: altered.onFatal });
-    this.#work = work;
-    work.driver.start();
+    this.#work = openChunkWork({ ...altered, backups: this.#backupPorts(altered) }, shared.settings);
+    this.#work.driver.start();
   }
 
   /** Returns the cold tier as `user`, another thread of the process, sees it. */
@@ -99,6 +103,10 @@ export class SimChunks {
   /** Cleans up and checks chunks on request. */
   get maintenance(): ChunkMaintenance {
     return this.#work.maintenance;
+  }
+
+  get backups(): Backups {
+    return this.#work.backups;
   }
 
   stop(): void {
@@ -127,6 +135,27 @@ export class SimChunks {
           timers.after(stepDelays.int(stepDelayMs), resolve);
         }),
       onFatal: (error) => this.#process.failed(error),
+    };
+  }
+
+  /** Backups are made only on request, so that the cluster can come to rest. */
+  #backupPorts({ engine, clock, timers, reader }: ChunkWorkPorts): BackupPorts | undefined {
+    const { backups } = this.#shared;
+    if (backups === undefined) return undefined;
+    const random = this.#random.split('backups');
+    const coldTier = this.connect(this.#worker);
+    const shards = new ShardsClient({ engine, clock, timers, random, reader, coldTier });
+    const store = simulatedObjects(this.#world, backups, { clock, timers, random });
+    return {
+      url: 's3://backups',
+      policy: { intervalMs: 0, verifyIntervalMs: 0, keepMs: Number.MAX_SAFE_INTEGER },
+      record: newBackupRecord({ shards, clock, random, sha256: (bytes) => simCodec.sha256Of(bytes) }),
+      observer: {
+        seen: () => {},
+        damaged: () => {},
+        ended: ({ kind, state }) => this.#note(`${kind} backup: ${state}`),
+      },
+      openStore: async () => store,
     };
   }
 

@@ -8,6 +8,7 @@ import { LinkVersions } from '../../src/engine/contract/link-versions.ts';
 import { ShardSignal } from '../../src/engine/contract/shard-signal.ts';
 import { Engine } from '../../src/engine/engine.ts';
 import type { Turn } from '../../src/engine/host/turn.ts';
+import type { Backups } from '../../src/ports/backups.ts';
 import type { ChunkMaintenance } from '../../src/ports/chunk-maintenance.ts';
 import { noChunkCopies } from '../../src/ports/chunk-peers.ts';
 import type { Clock } from '../../src/ports/clock.ts';
@@ -172,6 +173,11 @@ export class SimProcess implements Endpoint, ProcessParts {
   /** Undefined without an object store. */
   get maintenance(): ChunkMaintenance | undefined {
     return this.#chunks?.maintenance;
+  }
+
+  /** Undefined without an object store. */
+  get backups(): Backups | undefined {
+    return this.#chunks?.backups;
   }
 
   /** Returns another thread, which runs its own events. */

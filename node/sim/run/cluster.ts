@@ -7,6 +7,7 @@ import type { ChunkWorkPorts } from '../../src/engine/cold/open-chunk-work.ts';
 import type { Replica } from '../../src/engine/host/replica.ts';
 import { turn } from '../../src/engine/host/turn.ts';
 import type { Turn } from '../../src/engine/host/turn.ts';
+import { checkedBackupStore } from '../checkers/backup-store.ts';
 import { checkedTurn } from '../checkers/checked-turn.ts';
 import { ChunkInvariants } from '../checkers/chunk-invariants.ts';
 import { Coverage } from '../checkers/coverage.ts';
@@ -62,6 +63,8 @@ export class Cluster {
   readonly chunks: ChunkInvariants;
   /** The bucket survives all nodes. */
   readonly bucket: MemoryBucket;
+  /** The backup store, which a rebuilt cluster does not use. */
+  readonly backups: ChunkWorld['backups'];
   readonly chunkFaults: ChunkFaults;
   readonly chunkEvents: Map<ChunkEvent, number>;
   readonly coverage: Coverage;
@@ -83,6 +86,8 @@ export class Cluster {
     this.#gateways = before === undefined ? new Map<SimProcess, Gateway>() : before.#gateways;
     this.chunkFaults = before?.chunkFaults ?? new ChunkFaults(world.random('chunk faults'), profile.hasFlakyStore);
     this.bucket = before?.bucket ?? new MemoryBucket();
+    this.backups =
+      before === undefined && profile.isRebuilt && profile.isBackedUp ? checkedBackupStore(violations) : undefined;
     const promises = promisesOf(profile.chunks);
     const { bucket } = this;
     this.chunks = new ChunkInvariants(world, { bucket, violations, promises, clusterId: successor?.clusterId });
@@ -194,6 +199,7 @@ export class Cluster {
     return {
       bucket: this.bucket,
       faults: this.chunkFaults,
+      backups: this.backups,
       settings: mutation.chunkSettings?.(profile.chunks.settings) ?? profile.chunks.settings,
       caches: profile.chunks.caches,
       alterPorts,

@@ -88,6 +88,8 @@ export interface Profile {
   readonly isRebuilt: boolean;
   /** True if one of three machines survives that loss, and is salvaged. */
   readonly isSalvaged: boolean;
+  /** True if that rebuild restores a backup instead. */
+  readonly isBackedUp: boolean;
   /** Undefined if there is no object store. */
   readonly chunks: ChunkProfile | undefined;
 }
@@ -152,6 +154,7 @@ export function profileOf(random: SimRandom): Profile {
     isScrubbed: random.split('scrub').chance(0.4),
     isRebuilt: random.split('rebuild').chance(0.25),
     isSalvaged: random.split('salvage').chance(0.7),
+    isBackedUp: false,
     chunks,
   };
 }

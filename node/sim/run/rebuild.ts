@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
+import { backupLevel } from '@shortlink/common/levels.ts';
 import { checkpointPrefix, sequenceOfName } from '../../src/core/backup/backup-names.ts';
-import { shardOf } from '../../src/core/cluster/cluster-map.ts';
+import { levelOf, shardOf } from '../../src/core/cluster/cluster-map.ts';
 import { rebuildCluster } from '../../src/engine/cold/rebuild/rebuild-cluster.ts';
 import { FakeDisk, FakePlatter } from '../disk/disk.ts';
 import { simulatedObjects } from '../process/process-objects.ts';
 import { simCodec } from '../process/sim-codec.ts';
 import { SimClock, SimTimers } from '../world/sim-clock.ts';
+import { makeBackups } from './backups.ts';
 import { Cluster } from './cluster.ts';
 import type { ClusterOptions } from './cluster.ts';
 import { canBeSalvaged, loseMajorityAndSalvage } from './salvage.ts';
@@ -42,6 +44,14 @@ export async function loseAndRebuild(
   const { checkpointEveryMs } = defined(profile.chunks, 'settings of chunks').settings;
   // A checkpoint names parts of those before it.
   for (let round = 0; round < lastRounds; round++) await backUpNewLinks(cluster, workload, checkpointEveryMs);
+  let backup: string | undefined;
+  try {
+    if (cluster.backups !== undefined && levelOf(cluster.newestMap()) >= backupLevel)
+      backup = await makeBackups(cluster, async () => backUpNewLinks(cluster, workload, checkpointEveryMs));
+  } catch (error) {
+    violations.add('rebuild', String(error));
+    return undefined;
+  }
   await beforeLoss();
   const clock = new SimClock(world, 0);
   const user = { clock, timers: new SimTimers(world, undefined), random };
@@ -50,18 +60,21 @@ export async function loseAndRebuild(
   const platters = founders.map(() => new FakePlatter());
   const disks: FakeDisk[] = [];
   try {
-    if (profile.isSalvaged && canBeSalvaged(cluster)) {
+    if (backup === undefined && profile.isSalvaged && canBeSalvaged(cluster)) {
       const backUp = async (): Promise<void> => backUpNewLinks(cluster, workload, checkpointEveryMs);
       await loseMajorityAndSalvage({ cluster, store, workload, backUpNewLinks: backUp });
     }
     world.note('phase', 'all machines are lost');
     for (const node of nodes) node.crash();
     await refuseFormation(cluster, options);
+    const source = backup === undefined ? undefined : cluster.backups;
+    const from = source === undefined ? store : { objects: simulatedObjects(world, source, user), codec: simCodec };
     const { clusterId } = await rebuildCluster(
-      { from: store, to: store, clock, random, yieldThread: async () => {}, onProgress: () => {} },
+      { from, to: store, clock, random, yieldThread: async () => {}, onProgress: () => {} },
       {
         cluster: undefined,
-        adopt: random.chance(0.5),
+        backup,
+        adopt: random.chance(0.5) && backup === undefined,
         again: false,
         resumes: false,
         skipDamaged: false,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, it } from 'vitest';
 import type { SimRandom } from '../world/sim-random.ts';
+import { chunkProfileOf } from './chunk-profile.ts';
 import { productionProfileOf } from './production-profile.ts';
 import type { Profile } from './profile.ts';
 import { simulate } from './simulation.ts';
@@ -46,11 +47,28 @@ describe('a simulation', { timeout: 600_000 }, () => {
       ...productionProfileOf(random),
       isScrubbed: true,
       isRebuilt: true,
+      isBackedUp: false,
     });
     const { violations, marks } = await simulate({ seed: 2, faultyUs: 60_000_000, profileOf });
     expect(violations).toEqual([]);
     expect(marks.get('a damaged object is repaired')).toBe(1);
     expect(marks.get('no cluster forms beside another one')).toBeGreaterThan(0);
+  });
+
+  it('restores a backup of a cluster with a retention window', { tags: ['slow'] }, async () => {
+    const profileOf = (random: SimRandom): Profile => {
+      const chunks = chunkProfileOf(random.split('with a window'));
+      const window = { lengthMs: 5_000, graceMs: 20_000, sweepEveryMs: 5_000 };
+      const ending = { isUpgraded: false, isRebuilt: true, isBackedUp: true };
+      return {
+        ...productionProfileOf(random),
+        ...ending,
+        chunks: { ...chunks, settings: { ...chunks.settings, window } },
+      };
+    };
+    const { violations, chunkEvents } = await simulate({ seed: 2, faultyUs: 30_000_000, profileOf });
+    expect(violations).toEqual([]);
+    expect(chunkEvents.get('garbageDeleted')).toBeGreaterThan(0);
   });
 
   it('writes histories that other checkers can read', { tags: ['slow'] }, async () => {

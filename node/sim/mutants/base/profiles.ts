@@ -34,8 +34,14 @@ export function quietChunks(more: Partial<Profile>): ChangeProfile {
   return (profile) => {
     const chunks = profile.chunks ?? chunkProfileOf(new SimRandom(1));
     const policy = { ...chunks.settings.policy, sealAfterMs: 15_000 };
-    const settings = { ...chunks.settings, policy, checkpointEveryMs: 1_000 };
-    const quiet = busyShard([], { thinkMs: 600, isScrubbed: false, isRebuilt: false, isSalvaged: false })(profile);
+    const settings = { ...chunks.settings, policy, checkpointEveryMs: 1_000, window: undefined };
+    const quiet = busyShard([], {
+      thinkMs: 600,
+      isScrubbed: false,
+      isRebuilt: false,
+      isSalvaged: false,
+      isBackedUp: false,
+    })(profile);
     return { ...quiet, chunks: { ...chunks, settings }, ...more };
   };
 }

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+// Makes backups of a healed cluster, for the rebuild at the end of a run.
+import { defined } from '@shortlink/common/assert.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import type { BackupRequest } from '../../src/ports/backups.ts';
+import type { Cluster } from './cluster.ts';
+
+const second = 1_000_000;
+const jobUs = 600 * second;
+const attemptsMax = 5;
+const call = { timeoutMs: 10_000 };
+
+/**
+ * Makes two backups with writes between them, deletes the first, and verifies the second.
+ * @returns the name of the second. @throws Error when a job keeps failing
+ */
+export async function makeBackups(cluster: Cluster, write: () => Promise<void>): Promise<string> {
+  const first = await run(cluster, { kind: 'create', backup: undefined });
+  await write();
+  const kept = await run(cluster, { kind: 'create', backup: undefined });
+  await run(cluster, { kind: 'delete', backup: first });
+  return run(cluster, { kind: 'verify', backup: kept });
+}
+
+/** A backup fails if the cluster deletes an object before it is copied, which takes only seconds here. */
+async function run(cluster: Cluster, request: BackupRequest): Promise<string> {
+  const { world, live } = cluster;
+  const backups = defined(world.random(`backup node ${world.nowUs}`).pick(live).process?.backups, 'backups of a node');
+  let problem = '';
+  for (let attempt = 0; attempt < attemptsMax; attempt++) {
+    try {
+      let job = await backups.submit(request, call);
+      const { id } = job;
+      for (const untilUs = world.nowUs + jobUs; job.endedAtMs === undefined && world.nowUs < untilUs;) {
+        await world.sleep(second);
+        job = (await backups.status(call)).jobs.find((one) => one.id === id) ?? job;
+      }
+      if (job.state === 'done') return job.backup;
+      problem = job.message ?? 'it did not end';
+    } catch (error) {
+      if (!(error instanceof ServiceError)) throw error;
+      problem = error.message;
+    }
+  }
+  throw new Error(`${request.kind} backup: ${problem}`);
+}
