@@ -107,7 +107,7 @@ export interface Methods {
     readonly code?: string | undefined;
     /** The creator, instead of a code. */
     readonly creatorId?: string | undefined;
-    /** First day, such as 2030-01-31. Defaults to a period of 30 days, or 2 by hour. */
+    /** First day, as YYYY-MM-DD. Defaults to a period of 30 days, or 2 by hour. */
     readonly from?: string | undefined;
     /** Last day, inclusive. Defaults to today. */
     readonly to?: string | undefined;

@@ -4,11 +4,11 @@ import { get } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { hasOpenssl, makePair } from '@shortlink/common/testing/certificates.ts';
-import { countryFile } from '@shortlink/common/testing/country-file.ts';
-import { userAgents } from '@shortlink/common/testing/user-agents.ts';
 import type { Page } from 'playwright-core';
 import { afterAll, expect, test } from 'vitest';
+import { countryFile } from '../harness/country-file.ts';
 import { findNginx, startNginx } from '../harness/nginx.ts';
+import { userAgents } from '../harness/user-agents.ts';
 import { adminToken, useSite } from './testing/site.ts';
 import { expectAccessible, expectCodes, expectText, field, navigate, press, signIn } from './testing/steps.ts';
 

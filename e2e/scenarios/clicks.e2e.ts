@@ -5,13 +5,13 @@ import type { RequestOptions } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from '@shortlink/client';
-import { countryFile } from '@shortlink/common/testing/country-file.ts';
-import { userAgents } from '@shortlink/common/testing/user-agents.ts';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { cli } from '../harness/command-line.ts';
+import { countryFile } from '../harness/country-file.ts';
 import { metric } from '../harness/metric.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
 import type { TestNode } from '../harness/test-node.ts';
+import { userAgents } from '../harness/user-agents.ts';
 import { eventually } from '../harness/wait.ts';
 
 // The tests run in order on one cluster, which trusts 127.0.0.1 as a proxy.

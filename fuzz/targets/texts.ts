@@ -12,6 +12,7 @@ import { parseObjectStoreUrl } from '@shortlink/common/object-store-url.ts';
 import { parseTokenId } from '@shortlink/common/token-id.ts';
 import { CredentialsFile } from '../../node/src/adapters/object-store/s3-credentials.ts';
 import { queryTerms } from '../../node/src/adapters/search/terms.ts';
+import { TrustedProxies } from '../../node/src/adapters/visitors/trusted-proxies.ts';
 import { loadConfig } from '../../node/src/config/load.ts';
 import { options } from '../../node/src/config/options.ts';
 import { readSignedToken, signToken } from '../../node/src/servers/auth/signed-token.ts';
@@ -25,6 +26,7 @@ import { decodeListCursor, encodeListCursor } from '../../node/src/services/link
 import { decodeIndexMessage, isIndexRequest } from '../../node/src/services/search/index-messages.ts';
 import { formatPlace, parsePlace } from '../../node/src/services/streams/stream-offset.ts';
 import { parsePosition } from '../../node/src/services/streams/stream-position.ts';
+import { VisitorClassifier } from '../../node/src/services/visitors/visitors.ts';
 import { decodeWatchToken, encodeWatchToken } from '../../node/src/services/watch/watch-token.ts';
 import { toListPage, toWatchEvent, parseObject } from '../../operator/src/adapters/kube/answers.ts';
 import { loadKubeconfig } from '../../operator/src/adapters/kube/kubeconfig.ts';
@@ -50,6 +52,11 @@ function readRequests(text: string): void {
   reader.push(Buffer.from(text, 'latin1'));
   for (let head = reader.next(); head.kind === 'request';) head = reader.next();
 }
+
+const proxies = new TrustedProxies(['10.0.0.0/8', 'fd00::/8']);
+const visitors = new VisitorClassifier({
+  countryOf: (peer, forwardedFor) => proxies.clientAddress(peer, forwardedFor),
+});
 
 const hash = 'ab'.repeat(32);
 const signedToken = signToken(generateKeyPairSync('ed25519').privateKey, {
@@ -79,6 +86,14 @@ const ofNode: readonly Target[] = [
       '\r\nGET http://a:80/abc HTTP/1.1\r\nhost: a\r\nConnection: close, x\r\nContent-Length: 0\r\n\r\n',
     ],
     readRequests,
+  ),
+  textTarget(
+    'visitor',
+    [
+      'GET /a HTTP/1.1\r\nUser-Agent: Mozilla/5.0 (Linux; Android 10; K) Chrome/140.0 Mobile Safari/537.36\r\n\r\n',
+      'GET /a HTTP/1.1\r\nReferer: https://a@www.example.com:1/\r\nX-Forwarded-For: 192.0.2.1:80, [fd00::1%a]:80\r\n\r\n',
+    ],
+    (head) => visitors.classify(head, '10.0.0.1'),
   ),
   textTarget(
     'configuration',

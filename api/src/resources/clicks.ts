@@ -72,7 +72,7 @@ export const clickOperations = {
     parameters: {
       code: z.string().optional().describe('The code of a link.'),
       creatorId: z.string().optional().describe('The creator, instead of a code.'),
-      from: timeMs.optional().describe('First day, such as 2030-01-31. Defaults to a period of 30 days, or 2 by hour.'),
+      from: timeMs.optional().describe('First day, as YYYY-MM-DD. Defaults to a period of 30 days, or 2 by hour.'),
       to: timeMs.optional().describe('Last day, inclusive. Defaults to today.'),
       interval: interval.default('day').describe('The period may have up to 1,100 days, or 92 by hour.'),
       format: z

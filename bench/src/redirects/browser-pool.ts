@@ -5,7 +5,7 @@ import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import { defined } from '@shortlink/common/assert.ts';
 import { seededRandom } from '@shortlink/common/seeded-random.ts';
-import { userAgents } from '@shortlink/common/testing/user-agents.ts';
+import { userAgents } from '../../../e2e/harness/user-agents.ts';
 
 interface Connection {
   readonly socket: Socket;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Measures how long the statistics of a popular link take to load.
-import { userAgents } from '@shortlink/common/testing/user-agents.ts';
 import type { TestNode } from '../../../e2e/harness/test-node.ts';
+import { userAgents } from '../../../e2e/harness/user-agents.ts';
 import { eventually } from '../../../e2e/harness/wait.ts';
 import { sendJson } from './http-api.ts';
 

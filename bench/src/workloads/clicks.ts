@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '@shortlink/common/assert.ts';
-import { countryFile } from '@shortlink/common/testing/country-file.ts';
+import { countryFile } from '../../../e2e/harness/country-file.ts';
 import { metric } from '../../../e2e/harness/metric.ts';
 import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import type { TestNode } from '../../../e2e/harness/test-node.ts';

@@ -138,7 +138,6 @@ groups:
           sum by (namespace, shortlink_cluster, pod) (
             increase(shortlink_node_visits_dropped_total[15m]) or increase(shortlink_node_counts_dropped_total[15m])
           ) > 0
-        for: 1m
         labels:
           severity: warning
         annotations:

@@ -23,6 +23,27 @@ function minimal(spec: object = {}): object {
   return { ...written, metadata: { name, namespace, uid }, spec: { ...(written['spec'] as object), ...spec } };
 }
 
+it('mounts the country database read-only, and passes the click options as environment variables', () => {
+  const image = { reference: 'example.com/geoip:1' };
+  const redirect = { trustedProxies: ['10.0.0.0/8', '::1'], countryDatabase: { volume: { image }, file: 'a/b.mmdb' } };
+  const input = inputOf(minimal({ redirect, clicks: { enabled: false } }));
+  expect(podTemplate(input, { formed: true }).spec).toMatchObject({
+    volumes: expect.arrayContaining([{ name: 'countries', image }]),
+    containers: [
+      {
+        volumeMounts: expect.arrayContaining([
+          { name: 'countries', mountPath: '/etc/shortlink/countries', readOnly: true },
+        ]),
+        env: expect.arrayContaining([
+          { name: 'SHORTLINK_CLICKS_ENABLED', value: 'false' },
+          { name: 'SHORTLINK_REDIRECT_COUNTRY_FILE', value: '/etc/shortlink/countries/a/b.mmdb' },
+          { name: 'SHORTLINK_REDIRECT_TRUSTED_PROXIES', value: '10.0.0.0/8,::1' },
+        ]),
+      },
+    ],
+  });
+});
+
 it('the smallest object has what its defaults say, TLS included', () => {
   const input = inputOf(minimal());
   expect(input).toMatchObject({

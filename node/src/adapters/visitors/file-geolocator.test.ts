@@ -2,8 +2,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { countryFile } from '@shortlink/common/testing/country-file.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { countryFile } from '../../../../e2e/harness/country-file.ts';
 import { CountryDatabase } from './country-database.ts';
 import { FileGeolocator } from './file-geolocator.ts';
 import { TrustedProxies } from './trusted-proxies.ts';

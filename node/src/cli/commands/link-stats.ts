@@ -23,7 +23,7 @@ export const linkStats = command({
     from: {
       kind: 'string',
       unit: 'DATE',
-      help: 'First day, such as 2030-01-31. Defaults to a period of 30 days, or 2 by hour.',
+      help: 'First day, as YYYY-MM-DD. Defaults to a period of 30 days, or 2 by hour.',
     },
     to: { kind: 'string', unit: 'DATE', help: 'Last day, inclusive. Defaults to today.' },
     interval: { kind: 'enum', values: ['hour', 'day'], default: 'day', help: 'Resolution of the time series.' },

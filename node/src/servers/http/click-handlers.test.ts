@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
-import { userAgents } from '@shortlink/common/testing/user-agents.ts';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { userAgents } from '../../../../e2e/harness/user-agents.ts';
 import { clickCsv } from '../../services/clicks/click-csv.ts';
 import { overviewSeries } from '../../services/clicks/click-series.ts';
 import { adminToken, apiToken, pageToken, startApi } from '../testing/api-fixture.ts';

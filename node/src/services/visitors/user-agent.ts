@@ -35,11 +35,16 @@ export function classifyUserAgent(header: string): UserAgent {
   if (previewFetchers.test(text)) return { kind: 'preview' };
   if (httpClients.test(text)) return { kind: 'person', browser: 'HTTP client' };
   if (isbot(text)) return { kind: 'bot' };
-  const parser = Bowser.getParser(text, true);
-  const [browser, platform] = [parser.getBrowserName(), parser.getPlatformType()];
-  return {
-    kind: 'person',
-    device: devices.find((device) => device === platform),
-    browser: browsers.has(browser) ? browser : undefined,
-  };
+  try {
+    const parser = Bowser.getParser(text, true);
+    const [browser, platform] = [parser.getBrowserName(), parser.getPlatformType()];
+    return {
+      kind: 'person',
+      device: devices.find((device) => device === platform),
+      browser: browsers.has(browser) ? browser : undefined,
+    };
+  } catch {
+    // A failed thread terminates the process, which no header may cause.
+    return { kind: 'person' };
+  }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import { userAgents } from '@shortlink/common/testing/user-agents.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { userAgents } from '../../../../e2e/harness/user-agents.ts';
 import { referrerHost } from './referrer.ts';
 import { VisitorClassifier } from './visitors.ts';
 
