@@ -79,15 +79,16 @@ it('series survive chunks, a snapshot, a graceful shutdown and a rebuild', async
   ];
   await using lost = await TestCluster.start({ nodes: 3, shards: 2, set });
   await addToAll(lost.node(0), { n: 1 }, true);
-  const past = ['series', 'add', 'past', 'in=5', 'out=-2', '--time', '2020-02-29', '--idempotency-key'];
-  expect(await run(lost, ...past, 'one')).toContain('committed');
-  await run(lost, 'series', 'configure', 'past', '--keep-for', '20000d');
+  const past = { series: 'past', body: { sums: { in: 5, out: -2 }, time: '2020-02-29T12:00:00Z' } };
+  const api = apiOf(lost.node(0));
+  expect(await api.addToSeries({ ...past, idempotencyKey: 'one' })).toEqual({ state: 'committed' });
+  await api.configureSeries({ series: 'past', body: { keepSeconds: 2e9 } });
   await run(lost, 'shard', 'upload', '--all', '--wait');
 
   // A crash loses the buffer, and a graceful shutdown flushes it.
   await addToAll(lost.node(2), { lost: 1 });
   await lost.node(2).kill();
-  for (const key of ['one', 'two']) await run(lost, ...past, key);
+  for (const idempotencyKey of ['one', 'two']) await api.addToSeries({ ...past, idempotencyKey });
   for (let i = 0; i < 50; i++) await addToAll(lost.node(0), { n: 1 }, true);
   await lost.node(2).startUntilReady();
   expect(await addToAll(lost.node(1), { n: 100 })).toEqual(['buffered', 'buffered']);
@@ -106,5 +107,5 @@ it('series survive chunks, a snapshot, a graceful shutdown and a rebuild', async
   await expectEventually(cluster.nodes, { n: 152 });
   const range = ['--resolution', 'day', '--from', '2020-01-01', '--to', '2021-01-01'];
   expect(await run(cluster, 'series', 'get', 'past', ...range)).toMatch(/^2020-02-29\S+ +in +10\n\S+ +out +-4$/m);
-  expect(await run(cluster, 'series', 'configure', 'past')).toContain('1728000000 seconds');
+  expect(await apiOf(cluster.node(1)).getSeries({ series: 'past' })).toMatchObject({ keepSeconds: 2e9 });
 });

@@ -44,6 +44,8 @@ export class ChangedPoints {
     for (const command of commands) {
       // These rows were already unreadable, and one such command would fill a whole response.
       if (command.type === 'freeRows') continue;
+      // It changes only records, and computing their hundreds of keys would slow down every watch.
+      if (command.type === 'addCounts') continue;
       for (const point of specOf(command).rows(command)) {
         // Records are internal and cannot be watched.
         if (point.namespace === namespaces.record) continue;
