@@ -142,7 +142,7 @@ export function profileOf(random: SimRandom): Profile {
     hasExpiringLinks: random.split('expiry').chance(0.2),
     watchers: random.split('watchers').pick([0, 0, 2]),
     hasKeyWriters: random.split('key writers').chance(0.3),
-    hasCounters: false,
+    hasCounters: random.split('counters').chance(0.4),
     hasStreams,
     hasStaleReaders: random.split('stale readers').chance(0.5),
     hasCacheUsers: false,
