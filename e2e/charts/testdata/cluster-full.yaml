@@ -83,10 +83,23 @@ spec:
   apiTokens:
     secretRef:
       name: links-tokens
+  backup:
+    credentialsSecretRef:
+      name: backups
+    endpoint: https://backups.example.com
+    interval: 6h
+    keep: 2160h
+    pathStyle: Always
+    region: eu-west-1
+    url: s3://backups/links
+    verifyInterval: 24h
+    window: 48h
   bootstrap:
     fromObjectStore:
       again: true
+      at: 2026-12-01T10:00:00Z
       clusterID: 96d2f0a4-5a92-4c1e-9d3b-0123456789ab
+      copy: true
       mode: Copy
       skipDamaged: true
       url: s3://bucket/old
@@ -112,6 +125,9 @@ spec:
     tailCacheSize: 512Mi
     uploadSchedule: 0 3 * * *
     uploadTimeZone: Europe/Berlin
+  clicks:
+    enabled: true
+    queueSize: 16Mi
   deletionPolicy: DeleteVolumes
   drainedNodes:
     - links-2
@@ -205,12 +221,20 @@ spec:
           name: scratch
   redirect:
     cacheSize: 128Mi
+    countryDatabase:
+      file: GeoLite2-Country.mmdb
+      volume:
+        persistentVolumeClaim:
+          claimName: geoip
     leases: false
     maxAgeSeconds: 0
     maxConnections: 20000
     serveWithoutQuorum: true
     status: 307
     threads: 2
+    trustedProxies:
+      - 10.0.0.0/8
+      - fd00::/8
   replicas: 5
   resources:
     limits:
