@@ -55,6 +55,20 @@ describe('the status in an outage', () => {
     expect((await suffer()).conditions).toMatchObject({ Ready: { status: 'True' }, Degraded: { status: 'False' } });
   });
 
+  it('names the salvage command for a new object that finds a minority of the old volumes', async () => {
+    const scene = new Scene();
+    const report = scene.nodes.report.bind(scene.nodes);
+    scene.nodes.report = async (address) => {
+      const real = await report(address);
+      return (real.name === 'links-0' ? leaderless : empty)(real);
+    };
+    await scene.want({});
+    for (let round = 0; round < 20; round++) await scene.round();
+    const { status } = await scene.cluster();
+    expect(status?.clusterID).toBeUndefined();
+    expect(status?.conditions?.find(({ type }) => type === 'Degraded')?.message).toContain('--lost links-1,links-2');
+  });
+
   it('names the next step after a salvage', async () => {
     const { suffer } = await running();
     const salvaged: Fault = (report) => ({ ...leaderless(report), waitingFor: 'nothing: this cluster was salvaged' });

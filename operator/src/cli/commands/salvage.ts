@@ -20,6 +20,7 @@ import { sleep } from '../../ports/abort.ts';
 import { ClusterError } from '../../ports/cluster-api.ts';
 import { secretText } from '../../reconcile/certificates/secret-states.ts';
 import { askNodes } from '../../reconcile/observe/ask-nodes.ts';
+import { newestMap } from '../../reconcile/observe/quorum-loss.ts';
 import { findCluster } from '../cluster/find-cluster.ts';
 import { clusterOfNode, podNamed } from '../cluster/node-names.ts';
 import { podsOf } from '../cluster/pods-of.ts';
@@ -107,9 +108,7 @@ async function reachSurvivors(
   if (pods === undefined) throw new CliError('failed', 'you do not have permission to list pods');
   const api = session.clusterApiOf(cluster, pods, signal);
   const { answers } = await askNodes(api, pods, signal);
-  const [map] = answers
-    .flatMap(({ report }) => (report.map?.clusterId === cluster.status?.clusterID ? (report.map ?? []) : []))
-    .toSorted((a, b) => b.epoch - a.epoch);
+  const map = newestMap(answers, cluster.status?.clusterID);
   if (map === undefined) {
     const what = `${answers.length} of ${pods.length} pods responded, and none has data of ${cluster.metadata.name}`;
     throw new CliError('unavailable', `${what}; start a surviving pod, or restore the cluster from its bucket`);

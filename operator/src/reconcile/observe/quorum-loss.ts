@@ -6,7 +6,7 @@ import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import { claimName } from '../../desired/names.ts';
 import { ordinalOf } from '../../plan/nodes-of-pods.ts';
 import type { ClaimState, QuorumLoss } from '../../plan/observed.ts';
-import type { MapNode, MapShard } from '../../ports/cluster-api.ts';
+import type { ClusterMapReport, MapNode, MapShard } from '../../ports/cluster-api.ts';
 import type { ClusterView } from './view-cluster.ts';
 
 /** Returns undefined while every group has quorum, and when the responses prove nothing. */
@@ -15,22 +15,32 @@ export function findQuorumLoss(
   view: ClusterView,
   claims: readonly ClaimState[],
 ): QuorumLoss | undefined {
-  const clusterId = view.state?.clusterId ?? status?.clusterID;
-  if (status?.clusterID === undefined || spec.suspend || view.rejectingPods.length > 0) return undefined;
-  const [map] = view.answers
-    .flatMap(({ report }) => (report.map?.clusterId === clusterId ? (report.map ?? []) : []))
-    .toSorted((a, b) => b.epoch - a.epoch);
+  if (spec.suspend || view.rejectingPods.length > 0) return undefined;
+  const map = newestMap(view.answers, view.state?.clusterId ?? status?.clusterID);
   const isSalvaged = view.answers.some(
-    ({ report }) => report.map?.clusterId === clusterId && report.waitingFor.includes(salvagedNotice),
+    ({ report }) => report.map?.clusterId === map?.clusterId && report.waitingFor.includes(salvagedNotice),
   );
   const shards = map?.shards.filter((shard) => isSalvaged || lacksQuorum(shard, view)).map(({ id }) => id) ?? [];
   if (map !== undefined && shards.length === 0) return undefined;
 
-  const members = map?.nodes ?? status.nodes?.map(({ id, pod = '' }) => ({ id, name: pod })) ?? [];
+  const members = map?.nodes ?? status?.nodes?.map(({ id, pod = '' }) => ({ id, name: pod })) ?? [];
   const damage = assessMembers(metadata.name, members, view, claims);
+  // A new object may find the volumes of an earlier one. Otherwise its cluster is still forming.
+  if (status?.clusterID === undefined && damage.lostVolumes.length === 0) return undefined;
   // Without a map, silent nodes may be healthy and merely unreachable for the operator.
   if (map === undefined && damage.lostVolumes.length < Math.max(1, damage.volumesToKeep.length)) return undefined;
   return { shards, ...damage, ...(isSalvaged && { isSalvaged }) };
+}
+
+/** Returns the newest map that a node reports for the cluster, or for any cluster if its ID is not known yet. */
+export function newestMap(
+  answers: ClusterView['answers'],
+  clusterId: string | undefined,
+): ClusterMapReport | undefined {
+  return answers
+    .flatMap(({ report }) => report.map ?? [])
+    .filter((map) => clusterId === undefined || map.clusterId === clusterId)
+    .toSorted((a, b) => b.epoch - a.epoch)[0];
 }
 
 /** A volume counts as lost only with proof, because users may delete it. */
