@@ -18,6 +18,7 @@ const excused: Readonly<Record<string, string>> = {
   'node/src/engine/cluster/group-control.ts': byEngine,
   'node/src/engine/cluster/membership-driver.ts': byShape,
   'node/src/engine/cluster/volume.ts': ownState,
+  'node/src/engine/host/departure.ts': ownState,
   'node/src/engine/machines/meta-machine.ts': byEngine,
   'node/src/engine/storage/directory.ts': ownState,
   'node/src/servers/grpc/raw-service.ts': 'the decoder of protobuf, and the kind of its errors',

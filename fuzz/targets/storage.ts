@@ -6,6 +6,7 @@ import fc from 'fast-check';
 import { writeLog } from '../../node/src/adapters/rocksdb/testing/wal-writer.ts';
 import { WalFileScanner } from '../../node/src/adapters/rocksdb/wal-file-scanner.ts';
 import { walBlockBytes } from '../../node/src/adapters/rocksdb/wal-record.ts';
+import { encodeChecked } from '../../node/src/core/backup/checked-json.ts';
 import { decodeDocument, encodeDocument } from '../../node/src/core/backup/manifests.ts';
 import { plausibleLinks } from '../../node/src/core/chunk/testing/state-rows.ts';
 import { formed, mapOf } from '../../node/src/core/cluster/testing/maps.ts';
@@ -41,6 +42,7 @@ import {
 import { commandResult, loggedCommand } from '../../node/src/core/statemachine/testing/arbitraries.ts';
 import { createLink } from '../../node/src/core/statemachine/testing/commands.ts';
 import { chunkRecord, mergeRecord } from '../../node/src/core/statemachine/testing/lifecycle-arbitraries.ts';
+import { decodeSalvageDocument } from '../../node/src/engine/cold/salvage/salvage-documents.ts';
 import {
   decodeHardState,
   decodeLogEntry,
@@ -173,10 +175,16 @@ export const targets: readonly Target[] = [
     samples: [encodeDocument(manifest, sha256Of)],
     parse: (bytes) => decodeDocument(bytes, { kind: 'cluster', clusterId: 'c', name: 'it' }, sha256Of),
     errors: ['DecodeError'],
-    seal: (bytes) => {
-      const checksum = Buffer.from(sha256Of(bytes.subarray(bodyOffset, -2))).toString('hex');
-      return concatBytes(utf8(`{"checksum":"${checksum}","body":`), bytes.subarray(bodyOffset));
-    },
+    seal: withChecksum,
+  },
+  {
+    name: 'salvage-document',
+    samples: [
+      encodeChecked({ kind: 'salvage', version: 1, clusterId: 'c', survivors: [{ id: 'a', name: 'n' }] }, sha256Of),
+    ],
+    parse: (bytes) => decodeSalvageDocument(bytes, { kind: 'salvage', clusterId: 'c', name: 'it' }, sha256Of),
+    errors: ['DecodeError'],
+    seal: withChecksum,
   },
   {
     name: 'wal',
@@ -188,3 +196,8 @@ export const targets: readonly Target[] = [
     runsMax: 100,
   },
 ];
+
+function withChecksum(bytes: Uint8Array): Uint8Array {
+  const checksum = Buffer.from(sha256Of(bytes.subarray(bodyOffset, -2))).toString('hex');
+  return concatBytes(utf8(`{"checksum":"${checksum}","body":`), bytes.subarray(bodyOffset));
+}

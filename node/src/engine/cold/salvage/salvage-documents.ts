@@ -3,6 +3,7 @@
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { ClusterId, NodeId } from '@shortlink/common/ids.ts';
 import { decodeChecked, encodeChecked } from '../../../core/backup/checked-json.ts';
+import type { Sha256Of } from '../../../core/backup/checked-json.ts';
 import { documentVersion } from '../../../core/backup/manifests.ts';
 import type { CheckpointManifest, ShardManifest } from '../../../core/backup/manifests.ts';
 import { clusterPrefix } from '../../../core/lifecycle/chunk-names.ts';
@@ -35,6 +36,7 @@ export interface SalvageStore extends BackupStore {
 }
 
 type SalvageDocument = SalvageMark | SurvivorDocument;
+type DocumentOf<K> = Extract<SalvageDocument, { readonly kind: K }>;
 
 export const survivorFile = 'replicas.json';
 const timeoutMs = 60_000;
@@ -66,19 +68,30 @@ export async function getSalvageDocument<K extends SalvageDocument['kind']>(
   store: Omit<SalvageStore, 'yieldThread'>,
   kind: K,
   name: string,
-): Promise<Extract<SalvageDocument, { readonly kind: K }> | DecodeError | undefined> {
+): Promise<DocumentOf<K> | DecodeError | undefined> {
   const bytes = await getDocumentBytes(store, name);
   if (bytes === undefined) return undefined;
   try {
-    const found = decodeChecked(bytes, name, (input) => store.codec.sha256Of(input));
-    const head = (found ?? {}) as Readonly<Record<string, unknown>>;
-    if (head['kind'] === kind && head['version'] === documentVersion && head['clusterId'] === store.clusterId)
-      return found as Extract<SalvageDocument, { readonly kind: K }>;
-    return new DecodeError(`${name} is not a ${kind} document of version ${documentVersion} for this cluster`);
+    return decodeSalvageDocument(bytes, { kind, clusterId: store.clusterId, name }, (input) =>
+      store.codec.sha256Of(input),
+    );
   } catch (error) {
     if (error instanceof DecodeError) return error;
     throw error;
   }
+}
+
+/** @throws DecodeError */
+export function decodeSalvageDocument<K extends SalvageDocument['kind']>(
+  bytes: Uint8Array,
+  { kind, clusterId, name }: { readonly kind: K; readonly clusterId: ClusterId; readonly name: string },
+  sha256Of: Sha256Of,
+): DocumentOf<K> {
+  const found = decodeChecked(bytes, name, sha256Of);
+  const head = (found ?? {}) as Readonly<Record<string, unknown>>;
+  if (head['kind'] !== kind || head['version'] !== documentVersion || head['clusterId'] !== clusterId)
+    throw new DecodeError(`${name} is not a ${kind} document of version ${documentVersion} for this cluster`);
+  return found as DocumentOf<K>;
 }
 
 /** Reads every row of a replica's checkpoint. Returns a description of the first damaged object. @throws ObjectStoreError */
