@@ -19,9 +19,10 @@ export interface Permission {
     | 'owner'
     | 'prefix'
     | 'range'
+    | 'room'
     | 'series'
     | 'stream';
-  /** Keys are encoded by `keyText`. */
+  /** Keys and room patterns are encoded by `keyText`. */
   readonly value: string;
   /** Undefined: the range has no upper bound. */
   readonly end?: string | undefined;

@@ -20,6 +20,7 @@ import { benchMessages } from './workloads/messages.ts';
 import type { BenchPlan } from './workloads/plan.ts';
 import { profileNode } from './workloads/profile.ts';
 import { benchRedirects } from './workloads/redirects.ts';
+import { benchRooms } from './workloads/rooms.ts';
 import { benchSeal } from './workloads/seal.ts';
 import { benchSearch } from './workloads/search.ts';
 import { benchSeries } from './workloads/series.ts';
@@ -119,6 +120,8 @@ async function reportOf(
       return benchMessages(plan, processes);
     case 'watchers':
       return benchWatchers({ ...plan, watchers: flags.watchers }, processes);
+    case 'rooms':
+      return benchRooms(plan, processes);
     case 'idle-streams':
       return benchIdleStreams({ ...plan, streams: flags.streams }, processes);
     case 'soak': {

@@ -25,6 +25,7 @@ export const workloads = [
   'idle',
   'messages',
   'watchers',
+  'rooms',
   'idle-streams',
   'soak',
 ] as const;
@@ -129,6 +130,7 @@ export function usage(): string {
     '  idle       memory and processor time of three nodes without requests, beside three etcd members',
     '  messages   memory of three nodes while messages of 1 MiB go through them, and of 256 MiB',
     '  watchers   creates with and without clients that watch, and how long a change takes to reach all of them',
+    '  rooms      5,000 messages a second to 100,000 rooms on 5,000 connections: loss, latency, CPU and memory',
     '  idle-streams  start, memory, creates and redirects of a node with --streams streams, beside one without any',
     '  soak       memory over time under a mixed load, and whether it grows',
     '',

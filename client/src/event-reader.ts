@@ -8,10 +8,14 @@ export interface ServerEvent {
   readonly id: string;
 }
 
-/** Yields events until the body ends, dropping an incomplete last event. `onRetry` receives each `retry:` value. */
+/**
+ * Yields events until the body ends, dropping an incomplete last event. `onRetry` receives each `retry:` value, and
+ * `onBytes` is called whenever anything arrives, including comments.
+ */
 export async function* readEvents(
   body: ReadableStream<Uint8Array>,
   onRetry?: (ms: number) => void,
+  onBytes?: () => void,
 ): AsyncGenerator<ServerEvent> {
   const reader = body.getReader();
   const decoder = new TextDecoder();
@@ -23,6 +27,7 @@ export async function* readEvents(
     for (;;) {
       const { done, value } = await reader.read();
       if (done) return;
+      onBytes?.();
       // A trailing CR is held back because it may be the first half of a CRLF.
       const text = rest + decoder.decode(value, { stream: true });
       const lines = text.split(/\r\n|\n|\r(?!$)/);

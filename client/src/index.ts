@@ -8,6 +8,8 @@ import type { Changed, Part } from './changes.ts';
 import { Keys } from './keys.ts';
 import { Links } from './links.ts';
 import { Producer } from './producer.ts';
+import { Room, subscribe } from './room.ts';
+import type { RoomEvent, SubscribeOptions } from './room.ts';
 import { Stream } from './stream.ts';
 import type { NewToken, SignedToken } from './tokens.ts';
 import { Topic } from './topic.ts';
@@ -24,6 +26,7 @@ export type { IfRevision, Link, LinkChanges, Links, NewLink } from './links.ts';
 export type { ConsumeOptions } from './consumer.ts';
 export type { PartitionMessages, Topic, TopicAppendOptions } from './topic.ts';
 export type { Key, Keys } from './keys.ts';
+export type { Room, RoomEvent, RoomEventOptions, RoomMembers, SubscribeOptions } from './room.ts';
 export type { AppendOptions, Kept, Stream } from './stream.ts';
 export type { FollowOptions, Gone, Message, Messages, ReadOptions } from './stream-pages.ts';
 export type { Change, Changes, StreamState, WatchOptions } from './watch.ts';
@@ -49,6 +52,10 @@ export interface Shortlink {
   stream<T>(name: string): Stream<T>;
   /** Returns a handle for a partitioned JSON stream with consumer groups. */
   topic<T>(name: string): Topic<T>;
+  /** Returns a handle for a room with JSON messages. Rooms need no creation. */
+  room<T>(name: string): Room<T>;
+  /** Yields the events of several rooms and patterns over one connection, until aborted. */
+  subscribe<T>(options: SubscribeOptions): AsyncGenerator<RoomEvent<T>>;
   /** Issues a short-lived signed token, typically for a browser. */
   issueToken(request: NewToken): Promise<SignedToken>;
   /** Revokes a signed token and closes its subscriptions. Allowed for its issuer, an admin or the token itself. */
@@ -70,6 +77,8 @@ export function connect(options: ConnectOptions): Shortlink {
     watch: (watched) => watch(new Transport(options, transport.turn), watched),
     stream: <T>(name: string) => new Stream<T>(transport, producer, name),
     topic: <T>(name: string) => new Topic<T>(transport, name),
+    room: <T>(name: string) => new Room<T>(transport, options, name),
+    subscribe: <T>(wanted: SubscribeOptions) => subscribe<T>(new Transport(options, transport.turn), wanted),
     issueToken: async (request) => (await api.issueToken({ body: request })) as SignedToken,
     denyToken: async (id) => api.denyToken({ id }),
   };

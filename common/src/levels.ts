@@ -27,6 +27,9 @@ export const streamLevel = 3;
 /** Nodes that support this level have node channels (docs/spec/node-channel.md), whatever the level of their cluster is. */
 export const channelLevel = 4;
 
+/** From this level on there are rooms. */
+export const roomLevel = 4;
+
 /** From this level on, commands in the log name the tokens that sent them. */
 export const actorLevel = 3;
 
@@ -52,7 +55,7 @@ export const levels: Readonly<Record<number, { readonly release: string; readonl
   3: { release: '0.2', adds: 'streams; transactions; token names in the log' },
   4: {
     release: '0.3',
-    adds: 'link titles, tags, notes and history; API keys; counters and series; caches; machines as failure domains',
+    adds: 'link titles, tags, notes and history; API keys; counters and series; caches; rooms; machines as failure domains',
   },
 };
 

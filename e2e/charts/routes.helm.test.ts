@@ -34,7 +34,9 @@ describe.skipIf('missing' in helm)('Ingress and HTTPRoute', () => {
     ['Offered', 80, livePort],
     ['Required', 443, tlsPorts['tls-live']],
   ])('use the ports of the API Service when TLS is %s', async (api, apiPort, live) => {
-    const paths = ['/api/v1/watch', '/api/v1/tokens', '/streams'].map((path) => backend(path, apiService, live));
+    const paths = ['/api/v1/watch', '/api/v1/rooms', '/api/v1/tokens', '/streams'].map((path) =>
+      backend(path, apiService, live),
+    );
     expect(await routes({ spec: { tls: { api } }, ingress: { api: { host } } })).toMatchObject([
       {
         spec: { tls: [{ hosts: [host] }], rules: [{ http: { paths: [...paths, backend('/', apiService, apiPort)] } }] },

@@ -29,6 +29,8 @@ import {
 import { decodeChunkCopyRange, encodeChunkCopyRange } from '../../node/src/engine/wire/chunk-copy-range-codec.ts';
 import { decodeList, encodeList } from '../../node/src/engine/wire/shard-payload.ts';
 import type { PeerFrame } from '../../node/src/ports/peers.ts';
+import { decodeHubMessage, encodeHubMessage } from '../../node/src/services/rooms/room-codec.ts';
+import type { HubMessage } from '../../node/src/services/rooms/room-codec.ts';
 import { withCrc32c } from '../base/seals.ts';
 import { codecTarget, sampled } from '../base/target.ts';
 import type { Target } from '../base/target.ts';
@@ -85,6 +87,19 @@ export const targets: readonly Target[] = [
     ],
     encode: encodePacket,
     decode: decodePacket,
+  }),
+  codecTarget<HubMessage>('room-message', {
+    values: [
+      { type: 'message', room: 'chat', data: row.value },
+      { type: 'joined', room: 'chat', member: 'ann' },
+      { type: 'interest', version: 3, entries: [{ isPattern: true, name: 'chat.*', count: 2 }] },
+      { type: 'confirm', version: 3 },
+      { type: 'lost', rooms: ['a', 'b'] },
+      { type: 'listMembers', room: 'chat' },
+      { type: 'members', members: ['ann', 'bob'] },
+    ],
+    encode: encodeHubMessage,
+    decode: decodeHubMessage,
   }),
   codecTarget('command', {
     values: [...sampled(arbitraries.command), ...sampled(lifecycleCommand)],

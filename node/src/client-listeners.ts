@@ -29,6 +29,8 @@ import type { EngineWorker } from './threads/engine-worker.ts';
 import { groupMetrics } from './threads/group-metrics.ts';
 import { ListenerWorker } from './threads/listener-worker.ts';
 import type { EngineShares } from './threads/messages.ts';
+import { openRooms } from './threads/node-rooms.ts';
+import type { NodeRooms } from './threads/node-rooms.ts';
 import { serveSearch } from './threads/search-channel.ts';
 import { SearchWorker } from './threads/search-worker.ts';
 import { newServices } from './threads/services.ts';
@@ -94,18 +96,20 @@ export class ClientListeners {
       close: async (timeoutMs) => (await Promise.all([services.counts.close(timeoutMs), clicks.stop()]))[0],
     };
     access.attach(services);
+    const rooms = openRooms(services, dependencies);
     this.#config = config;
     const sharesConnections = liveAddresses(config).length + respAddresses(config.resp).length > 0;
     const pool = sharesConnections ? newConnectionPool(visitorConnections(dependencies.openFiles)) : undefined;
-    this.#caches = prepareCaches(config, dependencies, pool);
+    this.#caches = prepareCaches(config, dependencies, pool, rooms);
     services.onMap(({ caches = [] }) => void (caches.length > 0 && this.#caches.start()));
-    this.#startWorkers = () => startWorkers(config, dependencies, pool, clicks.visits);
+    this.#startWorkers = () => startWorkers(config, dependencies, { pool, visitQueues: clicks.visits, rooms });
     this.#startJobs = () => [
       services.newStreamJanitor(onError),
       services.newLagMonitor({ onGroups: groupMetrics(metrics), onError }),
     ];
     this.#apis = newApiServers(config, access, {
       ...services,
+      rooms: rooms.rooms,
       caches: new CacheService({
         ...services,
         clock: systemClock,
@@ -186,11 +190,13 @@ function prepareCaches(
   config: Config,
   { nodeId, engine, shares, chunks, hub, onFatal }: ListenerDependencies,
   pool: ConnectionPool | undefined,
+  rooms: NodeRooms,
 ): CacheWorker {
   const ports = () => ({
     engine: engine.connect(),
     coldTier: chunks?.connect(),
     channel: engine.connectChannel('caches'),
+    rooms: rooms.connect(),
   });
   return new CacheWorker(() => ({ config, nodeId, shares, pool, ...ports() }), {
     onFatal,
@@ -205,12 +211,17 @@ function prepareClicks(config: Config, { engine, shares, chunks, hub, onFatal }:
   });
 }
 
+interface WorkerShares {
+  readonly pool: ConnectionPool | undefined;
+  readonly visitQueues: readonly SharedArrayBuffer[];
+  readonly rooms: NodeRooms;
+}
+
 /** Starts the threads for redirects, and one for the listener `live` where it has an address. */
 function startWorkers(
   config: Config,
   { engine, shares, chunks, hub, onFatal }: ListenerDependencies,
-  pool: ConnectionPool | undefined,
-  visitQueues: readonly SharedArrayBuffer[],
+  { pool, visitQueues, rooms }: WorkerShares,
 ): readonly ListenerWorker[] {
   const common = () => ({ config, shares, engine: engine.connect(), coldTier: chunks?.connect() });
   const eventsOf = (name: string): WorkerEvents => ({ onFatal, onMetrics: (snapshot) => hub.update(name, snapshot) });
@@ -218,5 +229,5 @@ function startWorkers(
     ListenerWorker.redirect({ ...common(), pool, visits }, eventsOf(`redirect-${i}`)),
   );
   if (pool === undefined || liveAddresses(config).length === 0) return redirects;
-  return [...redirects, ListenerWorker.live({ ...common(), pool }, eventsOf('live'))];
+  return [...redirects, ListenerWorker.live({ ...common(), pool, rooms: rooms.connect() }, eventsOf('live'))];
 }

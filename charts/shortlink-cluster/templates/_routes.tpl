@@ -21,7 +21,7 @@ redirect:
 {{- fail (printf "%s.api.host requires the live port of the API Service; set spec.services.publishLivePort=true" $key) }}
 {{- end }}
 api:
-  {{- range list "/api/v1/watch" "/api/v1/tokens" "/streams" }}
+  {{- range list "/api/v1/watch" "/api/v1/rooms" "/api/v1/tokens" "/streams" }}
   - { path: {{ . }}, port: {{ ternary 8087 8084 $tls }}, live: true }
   {{- end }}
   - { path: /, port: {{ ternary 443 80 $tls }} }

@@ -74,6 +74,13 @@ spec:
                 name: links-api
                 port:
                   number: 8084
+            path: /api/v1/rooms
+            pathType: Prefix
+          - backend:
+              service:
+                name: links-api
+                port:
+                  number: 8084
             path: /api/v1/tokens
             pathType: Prefix
           - backend:

@@ -28,6 +28,7 @@ export const invariants = {
   expiry: 'a link ends at its time, as exactly as clocks may be wrong',
   deadlines: 'a living node answers each request by its deadline',
   watches: 'at each mark, a watcher has exactly the state at that index',
+  rooms: 'a subscriber receives each publisher’s messages once and in order, or is interrupted',
   'stream numbers': 'a number of a stream names one message for good',
   'messages once': 'a message is in its stream once, however often it was sent',
   'stream order': 'messages lie in the order in which they were sent, and no answer is older than one before it',

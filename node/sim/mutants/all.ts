@@ -12,6 +12,7 @@ import { gatewayMutants } from './gateways.ts';
 import { leaseMutants } from './leases.ts';
 import { readMutants } from './reads.ts';
 import { replicationMutants } from './replication.ts';
+import { roomMutants } from './rooms.ts';
 import { salvageMutants } from './salvage.ts';
 import { stateMutants } from './states.ts';
 import { streamMutants } from './streams.ts';
@@ -32,6 +33,7 @@ export const mutants: readonly Mutant[] = [
   ...collectorMutants,
   ...readMutants,
   ...watchMutants,
+  ...roomMutants,
   ...streamMutants,
   ...counterMutants,
   ...stateMutants,

@@ -68,6 +68,8 @@ export interface Profile {
   readonly hasCounters: boolean;
   /** True if there are streams, with writers and readers. */
   readonly hasStreams: boolean;
+  /** True if clients publish and subscribe to rooms. */
+  readonly hasRooms: boolean;
   /** True if there are readers who are content with stale answers. Their ages rely on clocks that do not jump. */
   readonly hasStaleReaders: boolean;
   /** True if there is a cache with clients. */
@@ -144,6 +146,7 @@ export function profileOf(random: SimRandom): Profile {
     hasKeyWriters: random.split('key writers').chance(0.3),
     hasCounters: random.split('counters').chance(0.4),
     hasStreams,
+    hasRooms: random.split('rooms').chance(0.3),
     hasStaleReaders: random.split('stale readers').chance(0.5),
     hasCacheUsers: false,
     ring: random.pick([usualRing, hastyRing, hastyRing]),

@@ -24,6 +24,7 @@ import type { Mutation } from './mutant.ts';
 import { profileOf } from './profile.ts';
 import type { FaultName, Profile } from './profile.ts';
 import { loseAndRebuild } from './rebuild.ts';
+import { RoomUsers } from './room-users.ts';
 import { scrubEverything } from './scrub.ts';
 import { StaleReaders } from './stale-readers.ts';
 import { StreamUsers } from './stream-users.ts';
@@ -152,6 +153,7 @@ function drawProfile(options: SimulationOptions, world: World): Profile {
           hasKeyWriters: false,
           hasStaleReaders: false,
           hasCacheUsers: false,
+          hasRooms: false,
           hasCounters: false,
           hasStreams: false,
         };
@@ -212,6 +214,7 @@ function usersOf(
     new CacheUsers({ ...connections, newestMap, isWanted: profile.hasCacheUsers }),
     new KeyWriters({ ...connections, firstProcess: firstWriter, thinkMs, isWanted: profile.hasKeyWriters }),
     new AckWriter({ ...connections, newestMap, isWanted: profile.hasStaleReaders }),
+    new RoomUsers({ cluster, violations, isWanted: profile.hasRooms }),
     new StaleReaders({ ...connections, isWanted: profile.hasStaleReaders && areClocksRight }),
   ];
   return { workload, users, counters, streams };

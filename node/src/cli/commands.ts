@@ -28,6 +28,7 @@ import { nodeCommand } from './commands/node.ts';
 import { objectStoreCheckCommand } from './commands/object-store.ts';
 import { removeNodeCommand } from './commands/remove-node.ts';
 import { ringHasten, ringHold, ringRelease, ringStatus } from './commands/ring.ts';
+import { roomFollow, roomMembers, roomPublish } from './commands/room.ts';
 import { seriesAdd, seriesConfigure, seriesGet } from './commands/series.ts';
 import { shardTrustCommand } from './commands/shard-trust.ts';
 import { shardUploadCommand } from './commands/shard-upload.ts';
@@ -84,6 +85,9 @@ export const shortlink: Program = {
     groupShow,
     groupReset,
     groupDelete,
+    roomPublish,
+    roomFollow,
+    roomMembers,
     apiKeyCreate,
     apiKeyList,
     apiKeyExpire,

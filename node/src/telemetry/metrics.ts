@@ -7,6 +7,7 @@ import { clickMetrics } from './click-metrics.ts';
 import { countMetrics } from './count-metrics.ts';
 import { requestMetrics } from './request-metrics.ts';
 import { ringMetrics } from './ring-metrics.ts';
+import { roomMetrics } from './room-metrics.ts';
 import { searchMetrics } from './search-metrics.ts';
 
 const threads = ['main', 'engine', 'redirect', 'live', 'cache', 'chunk', 'cold', 'search', 'clicks'] as const;
@@ -351,6 +352,7 @@ export const nodeMetrics = {
   ...countMetrics,
   ...cacheMetrics,
   ...clickMetrics,
+  ...roomMetrics,
 
   shortlink_node_event_loop_delay_seconds: {
     type: 'gauge',

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Starts, drains and stops a thread that serves clients.
+import { MessagePort } from 'node:worker_threads';
 import type { DrainOrder, DrainReport, LiveThreadData, RedirectThreadData, ShardThreadData } from './messages.ts';
 import { WorkerThread } from './worker-thread.ts';
 import type { WorkerEvents, WorkerPlan } from './worker-thread.ts';
@@ -17,7 +18,7 @@ export class ListenerWorker {
     data: ShardThreadData,
     events: WorkerEvents,
   ) {
-    const transfer = data.coldTier === undefined ? [data.engine] : [data.engine, data.coldTier];
+    const transfer = Object.values(data).filter((value) => value instanceof MessagePort);
     const all = { ...plan, data, transfer, onReport: () => this.#drained.resolve() };
     this.#thread = new WorkerThread<DrainOrder, DrainReport>(all, events);
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs the thread that tells clients what changes, and serves streams.
+// Runs the thread that tells clients what changes, and serves streams and rooms.
 import { assert } from '@shortlink/common/assert.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { SystemRandom } from '../adapters/system/system-random.ts';
@@ -7,16 +7,20 @@ import { systemTimers } from '../adapters/system/system-timers.ts';
 import { liveAddresses } from '../config/live-addresses.ts';
 import { TokenRevoker } from '../servers/auth/token-revoker.ts';
 import { LiveServer } from '../servers/live/live-server.ts';
+import { roomRoutes } from '../servers/live/rooms/room-routes.ts';
 import { meterStreamRoute } from '../servers/live/streams/metered-route.ts';
 import { newStreamRoute } from '../servers/live/streams/stream-route.ts';
 import { signOutRoute, tokenRoute } from '../servers/live/token-route.ts';
 import { watchRoute } from '../servers/live/watch/watch-route.ts';
 import { countLostAppends } from '../servers/shared/lost-appends.ts';
+import { roomsObserver } from '../servers/shared/rooms-observer.ts';
 import { stuckAfterMs } from '../services/watch/watch.ts';
 import { openClientAccess } from './client-access.ts';
 import { limitConnections } from './connection-budget.ts';
 import { measureLimits } from './measure-limits.ts';
 import type { DrainOrder, DrainReport, LiveThreadData } from './messages.ts';
+import { portChannel } from './port-channel.ts';
+import { RemoteRooms } from './rooms-bridge.ts';
 import { newServices } from './services.ts';
 import { ThreadRoot } from './thread-root.ts';
 
@@ -31,6 +35,11 @@ const watchBytes = 32 * 1024;
 const maxConnections = Math.ceil(pool.max * 0.95);
 /** A client beyond it still gets an answer, which tells it when to come back. */
 const watchShareOfConnections = 0.95;
+const maxWatches = Math.min(
+  watchesMax,
+  Math.floor(measureLimits().heapBytes / 2 / watchBytes),
+  Math.ceil(maxConnections * watchShareOfConnections),
+);
 
 root.run(async () => {
   const access = openClientAccess(config, logger);
@@ -49,13 +58,17 @@ root.run(async () => {
       watches: services.watches,
       random,
       metrics,
-      maxWatches: Math.min(
-        watchesMax,
-        Math.floor(measureLimits().heapBytes / 2 / watchBytes),
-        Math.ceil(maxConnections * watchShareOfConnections),
-      ),
+      maxWatches,
       stuckAfterMs,
       onError,
+    }),
+    ...roomRoutes({
+      ...tools,
+      rooms: new RemoteRooms(portChannel(root.data.rooms)),
+      observer: roomsObserver(metrics),
+      maxSubscribers: maxWatches,
+      stuckAfterMs,
+      timeoutMs: config.request.timeoutMs,
     }),
     tokenRoute(tokens),
     signOutRoute(tokens, config.request.timeoutMs),

@@ -90,6 +90,7 @@ export interface SearchThreadData extends ShardThreadData {
 }
 
 export interface LiveThreadData extends ShardThreadData {
+  readonly rooms: MessagePort;
   readonly pool: ConnectionPool;
 }
 

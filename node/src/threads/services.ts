@@ -39,6 +39,8 @@ import type { LinksService } from '../services/links/links.ts';
 import { newIndexRouter } from '../services/search/index-router.ts';
 import { newSearchService } from '../services/search/search.ts';
 import type { SearchService } from '../services/search/search.ts';
+import { requireLevel } from '../services/shared/require-level.ts';
+import type { LevelRequirement } from '../services/shared/require-level.ts';
 import { newLargeMessages } from '../services/streams/large/large-messages.ts';
 import type { LargeMessages } from '../services/streams/large/large-messages.ts';
 import { StreamJanitor } from '../services/streams/maintenance/stream-janitor.ts';
@@ -87,6 +89,7 @@ export interface Services {
   readonly chunks: ChunkService;
   readonly maintenance: MaintenanceService;
   readonly backups: Backups;
+  readonly requireLevel: (requirement: LevelRequirement) => Promise<void>;
   /** Calls `listener` with the cluster map, and with each later one. */
   readonly onMap: (listener: (map: ClusterMap) => void) => void;
 }
@@ -166,6 +169,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
       ports.maintenance === undefined ? undefined : new RemoteMaintenance(portChannel(ports.maintenance), soon),
     ),
     backups: ports.backups === undefined ? noBackups : connectBackups(ports.backups),
+    requireLevel: async (requirement) => requireLevel(dependencies, requirement, config.request),
     onMap: (listener) => engine.onMap(listener),
     chunks: newChunkService(shards, { hasObjectStore: config.objectStore.url !== '' }),
   };

@@ -6,10 +6,12 @@ import { prefixEnd } from '@shortlink/common/bytes.ts';
 import { cacheNamePattern } from '@shortlink/common/cache-limits.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { coversPattern, patternProblem, patternWarning } from '../../services/watch/stream-pattern.ts';
+import { coversRooms } from './room-permissions.ts';
 
-const form = /^(append|read|watch|write) (cache|code|creatorId|group|key|links|owner|prefix|series|stream)=(\S*)$/;
+const form = /^(append|read|watch|write) (cache|code|creatorId|group|key|links|owner|prefix|room|series|stream)=(\S*)$/;
 /** Grants on these items take name patterns. */
 const patternItems: ReadonlySet<string | undefined> = new Set(['group', 'series', 'stream']);
+const byteItems: ReadonlySet<string | undefined> = new Set(['key', 'prefix', 'room']);
 const linkItems: ReadonlySet<Permission['item']> = new Set(['code', 'creatorId', 'links', 'owner']);
 
 /** Parses a comma-separated list. Returns undefined if any grant is invalid. */
@@ -25,9 +27,10 @@ export function parseGrant(text: string): Permission | undefined {
   if (action === 'watch' && item === 'series') return undefined;
   if (item === 'cache' && (action === 'watch' || !cacheNamePattern.test(encoded))) return undefined;
   if ((item === 'links' && encoded !== 'all') || (item === 'owner' && encoded === '')) return undefined;
+  if (item === 'room' && (action === 'watch' || encoded === '')) return undefined;
   try {
     const value = decodeURIComponent(encoded);
-    return { action, item, value: item === 'key' || item === 'prefix' ? keyText(value) : value } as Permission;
+    return { action, item, value: byteItems.has(item) ? keyText(value) : value } as Permission;
   } catch {
     return undefined;
   }
@@ -52,6 +55,7 @@ export function checkGrants(texts: readonly string[]): readonly Permission[] {
 export function grantWarning(text: string): string | undefined {
   const [grant, , item, encoded = ''] = form.exec(text.trim()) ?? [];
   if (patternItems.has(item)) return patternProblem(encoded) ?? patternWarning(encoded);
+  if (item === 'room') return encoded.endsWith('>') ? `">" is not a wildcard in "${grant}"; use "*"` : undefined;
   if (!encoded.includes('*')) return undefined;
   const instead = item === 'key' || item === 'prefix' ? 'prefix= without "*"' : 'links=all or owner=ID';
   return `"*" is not a wildcard in "${grant}"; use ${instead}, or %2A for a literal asterisk`;
@@ -89,6 +93,7 @@ function covers(grant: Permission, { item, value, end }: Permission): boolean {
   if (grant.item === 'prefix' && (item === 'key' || item === 'prefix')) return value.startsWith(grant.value);
   if (grant.item === 'prefix' && item === 'range') return value.startsWith(grant.value) && endsWithin(grant.value, end);
   if (grant.item !== item) return false;
+  if (item === 'room') return coversRooms(grant.value, value);
   return grant.value === value || (patternItems.has(item) && coversPattern(grant.value, value));
 }
 
@@ -100,6 +105,6 @@ function endsWithin(prefix: string, end: string | undefined): boolean {
 
 /** The inverse of `parseGrant`. */
 export function formatGrant({ action, item, value }: Permission): string {
-  const text = item === 'key' || item === 'prefix' ? Buffer.from(value, 'latin1').toString() : value;
+  const text = byteItems.has(item) ? Buffer.from(value, 'latin1').toString() : value;
   return `${action} ${item}=${text.replace(/[\s,#%]/g, encodeURIComponent)}`;
 }

@@ -15,12 +15,14 @@ import { KvService as KvContract } from '@shortlink/proto/kv.ts';
 import { LinksService as LinksContract } from '@shortlink/proto/links.ts';
 import { ServerReflection as AlphaReflection } from '@shortlink/proto/reflection-v1alpha.ts';
 import { ServerReflection } from '@shortlink/proto/reflection.ts';
+import { RoomService as RoomsContract } from '@shortlink/proto/rooms.ts';
 import { SeriesService as SeriesContract } from '@shortlink/proto/series.ts';
 import { StreamService as StreamsContract } from '@shortlink/proto/streams.ts';
 import { TopicService } from '@shortlink/proto/topics.ts';
 import { WatchService as WatchContract } from '@shortlink/proto/watch.ts';
 import type { Backups } from '../../ports/backups.ts';
 import type { Clock } from '../../ports/clock.ts';
+import type { Rooms } from '../../ports/rooms.ts';
 import type { Acks } from '../../services/acks/acks.ts';
 import type { ChunkService } from '../../services/admin/chunks.ts';
 import type { AdminService } from '../../services/admin/nodes.ts';
@@ -54,6 +56,7 @@ import { kvHandlers } from './kv-handlers.ts';
 import { linksHandlers } from './links-handlers.ts';
 import { addRawService } from './raw-service.ts';
 import { reflectionHandlers } from './reflection-handlers.ts';
+import { roomsHandlers } from './rooms-handlers.ts';
 import { salvageHandlers } from './salvage-handlers.ts';
 import { seriesHandlers } from './series-handlers.ts';
 import { streamsHandlers } from './streams-handlers.ts';
@@ -74,6 +77,7 @@ export interface GrpcServerOptions {
   readonly acks: Acks;
   readonly largeMessages: LargeMessages;
   readonly streamTails: StreamTails;
+  readonly rooms: Rooms;
   readonly admin: AdminService;
   readonly salvage: SalvageJobs;
   readonly chunks: ChunkService;
@@ -107,6 +111,7 @@ const contracts = [
   StreamsContract,
   SeriesContract,
   TopicService,
+  RoomsContract,
   AdminContract,
 ] as const;
 const scopes: ReadonlyMap<string, Scope | undefined> = new Map<string, Scope | undefined>([
@@ -115,7 +120,7 @@ const scopes: ReadonlyMap<string, Scope | undefined> = new Map<string, Scope | u
   [Health.typeName, undefined],
 ]);
 
-/** The gRPC API on its own listener: links.v1, kv.v1, changes.v1, watch.v1, streams.v1, series.v1, admin.v1, health and reflection. */
+/** The gRPC API on its own listener: links.v1, kv.v1, changes.v1, watch.v1, streams.v1, series.v1, rooms.v1, admin.v1, health and reflection. */
 export class GrpcServer {
   readonly #grpc: Server;
   readonly #injector: ConnectionInjector;
@@ -147,6 +152,7 @@ export class GrpcServer {
     addRawService(this.#grpc, SeriesContract, seriesHandlers(context, options.series));
     addRawService(this.#grpc, TopicService, topicHandlers(context, options));
     addRawService(this.#grpc, WatchContract, watchHandlers(context, watches));
+    addRawService(this.#grpc, RoomsContract, roomsHandlers(context, options.rooms));
     addRawService(
       this.#grpc,
       StreamsContract,

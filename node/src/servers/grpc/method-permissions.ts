@@ -20,12 +20,15 @@ import { LinksService } from '@shortlink/proto/links.ts';
 import type { NewLink } from '@shortlink/proto/links.ts';
 import { ServerReflection as AlphaReflection } from '@shortlink/proto/reflection-v1alpha.ts';
 import { ServerReflection } from '@shortlink/proto/reflection.ts';
+import { RoomService } from '@shortlink/proto/rooms.ts';
 import { SeriesService } from '@shortlink/proto/series.ts';
 import { StreamService } from '@shortlink/proto/streams.ts';
 import type { AppendRequest } from '@shortlink/proto/streams.ts';
 import { TopicService } from '@shortlink/proto/topics.ts';
 import { WatchService } from '@shortlink/proto/watch.ts';
 import type { AddWatch } from '@shortlink/proto/watch.ts';
+import { roomPermission, subscriptionPermissions } from '../auth/room-permissions.ts';
+import { encodeRoomName, encodeRoomNames } from '../shared/room-names.ts';
 import { decodeMessage } from './raw-service.ts';
 
 type Permissions = readonly Permission[];
@@ -111,6 +114,11 @@ export const methodPermissions: ReadonlyMap<string, (bytes: Uint8Array) => Permi
     getGroup: (request) => [groupPermission('read', request)],
     resetOffsets: (request) => [groupPermission('write', request)],
     deleteGroup: (request) => [groupPermission('write', request)],
+  }),
+  ...entriesOf(RoomService, {
+    publish: ({ messages }) => messages.map(({ room }) => roomPermission('write', encodeRoomName(room))),
+    subscribe: (request) => subscriptionPermissions(encodeRoomNames(request)),
+    listMembers: ({ room }) => [roomPermission('read', encodeRoomName(room))],
   }),
   ...entriesOf(ChangeService, { change: ({ parts }) => parts.flatMap(permissionsForPart) }),
   // Reflection exposes only the public protobuf definitions.

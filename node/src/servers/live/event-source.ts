@@ -3,6 +3,14 @@
 // 200 response that contains only a `retry:` field.
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
+export const eventStreamHeaders = {
+  'content-type': 'text/event-stream',
+  'cache-control': 'no-store',
+  // Disables response buffering in nginx.
+  'x-accel-buffering': 'no',
+  connection: 'close',
+};
+
 /** Whether the client is an EventSource or a library that behaves like one. Durable Streams clients are neither. */
 export function acceptsOnlyEvents({ method, headers }: IncomingMessage): boolean {
   return method === 'GET' && headers.accept === 'text/event-stream';

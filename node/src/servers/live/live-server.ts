@@ -115,7 +115,7 @@ export class LiveServer {
     if (route === undefined)
       throw new HttpError(
         'noSuchResource',
-        'unknown path: this port serves only /api/v1/watch, /api/v1/tokens and /streams/; use the API port for other requests',
+        'unknown path: this port serves only /api/v1/watch, /api/v1/rooms/{events,messages,members}, /api/v1/tokens and /streams/; use the API port for other requests',
       );
     const { method = '' } = message;
     if (method === 'OPTIONS') {

@@ -19,6 +19,7 @@ import { SeriesReader } from '../../services/counters/series-reader.ts';
 import { newSeriesService } from '../../services/counters/series.ts';
 import { newKvService } from '../../services/kv/kv.ts';
 import { newLinksService } from '../../services/links/links.ts';
+import { localRooms } from '../../services/rooms/testing/local-rooms.ts';
 import type { ServiceDependencies } from '../../services/shared/dependencies.ts';
 import { newLargeMessages } from '../../services/streams/large/large-messages.ts';
 import { StreamTails } from '../../services/streams/stream-tails.ts';
@@ -125,6 +126,7 @@ export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkMain
       streams,
     ),
     streamTails: new StreamTails({ ...followed, feeds, streams }),
+    rooms: localRooms(),
     admin: newAdminService(shards),
     chunks: newChunkService(shards, { hasObjectStore: jobs !== undefined }),
   };

@@ -10,7 +10,7 @@ import type { Watch, WatchEvent } from '../../../services/watch/watch.ts';
 import type { WatchService } from '../../../services/watch/watches.ts';
 import type { MetricsSink } from '../../../telemetry/sink.ts';
 import { recheckMs } from '../../auth/authenticator.ts';
-import { lastEventIdOf } from '../event-source.ts';
+import { eventStreamHeaders, lastEventIdOf } from '../event-source.ts';
 import type { LiveRequest, LiveRoute } from '../live-route.ts';
 import { EventWriter } from './event-text.ts';
 import { readWatchQuery } from './watch-query.ts';
@@ -27,14 +27,6 @@ export interface WatchRouteOptions {
 }
 
 export const watchPath = '/api/v1/watch';
-
-const streamHeaders = {
-  'content-type': 'text/event-stream',
-  'cache-control': 'no-store',
-  // Disables response buffering in nginx.
-  'x-accel-buffering': 'no',
-  connection: 'close',
-};
 
 /** The `transport` label of the metrics. */
 const transport = 'http';
@@ -79,7 +71,7 @@ class WatchStreams {
     }
     this.#add(request, watch);
     try {
-      response.writeHead(200, streamHeaders).write(`retry: ${this.#retryMs()}\n\n`);
+      response.writeHead(200, eventStreamHeaders).write(`retry: ${this.#retryMs()}\n\n`);
       for (const warning of interest.streams?.flatMap((name) => patternWarning(name) ?? []) ?? [])
         response.write(`: warning: ${warning}\n\n`);
       const writer = new EventWriter(token, lastEventId);
@@ -151,7 +143,7 @@ class WatchStreams {
     if (response.writableEnded || response.destroyed) return;
     const isKnown = error instanceof ServiceError;
     if (!isKnown) this.#options.onError(error);
-    if (!response.headersSent) response.writeHead(200, streamHeaders);
+    if (!response.headersSent) response.writeHead(200, eventStreamHeaders);
     response.end(`: ${isKnown ? error.message : 'internal error; see the node log'}\nretry: ${this.#retryMs()}\n\n`);
   }
 

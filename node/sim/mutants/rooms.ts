@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+// Bugs in rooms that make a subscriber miss messages without being interrupted.
+import type { Mutant } from '../run/mutant.ts';
+import type { Profile } from '../run/profile.ts';
+
+const file = 'services/rooms/room-hub.ts';
+const mutation = { profile: (profile: Profile): Profile => ({ ...profile, hasRooms: true, isUpgraded: false }) };
+
+export const roomMutants: readonly Mutant[] = [
+  {
+    name: 'room interest is not sent again after a reconnect',
+    knownFrom: 'invariant RM-I1: a new session starts with the full interest',
+    breaks: 'rooms',
+    source: [{ file, from: 'peer.markChanged(this.#table.rooms.keys(), this.#table.patterns.keys());', to: '' }],
+    mutation,
+  },
+  {
+    name: 'room subscribers are not interrupted after a reconnect',
+    knownFrom: 'invariant RM-I1: messages published during a partition are reported when it ends',
+    breaks: 'rooms',
+    source: [{ file, from: "if (isFirst) this.#interrupt(this.#active, 'nodes');", to: '' }],
+    mutation,
+  },
+];

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+// The value of every room permission is a glob pattern. A room name is escaped, so that a grant for `a?` does not cover the
+// pattern `a*`, neither in a subscription nor in a delegated token.
+import type { Permission } from '@shortlink/api/permissions.ts';
+import { matchesGlob } from '@shortlink/common/glob.ts';
+import type { SubscribeRequest } from '../../ports/rooms.ts';
+import { roomLimits } from '../../services/rooms/room-limits.ts';
+
+/** The part of a pattern before its first wildcard. */
+const literalStart = /^(?:[^*?[\\]|\\.)*/s;
+
+export function roomPermission(action: 'read' | 'write', room: string): Permission {
+  return { action, item: 'room', value: room.replaceAll(/[*?[\\]/g, '\\$&') };
+}
+
+export function subscriptionPermissions({ rooms, patterns }: SubscribeRequest): readonly Permission[] {
+  return [
+    ...rooms.map((room) => roomPermission('read', room)),
+    ...patterns.map((value): Permission => ({ action: 'read', item: 'room', value })),
+  ];
+}
+
+/** Returns true if `granted` matches every room that `required` matches. It may return false for unusual pairs of patterns. */
+export function coversRooms(granted: string, required: string): boolean {
+  if (granted === required) return true;
+  // Matching takes quadratic time, and no valid name is longer than this when escaped.
+  if (required.length > 2 * roomLimits.nameMaxBytes) return granted === '*';
+  const start = literalStart.exec(required)?.[0] ?? '';
+  const literal = start.replaceAll(/\\(.)/gs, '$1');
+  if (start === required) return matchesGlob(granted, literal);
+  return granted === `${literalStart.exec(granted)?.[0]}*` && matchesGlob(granted, literal);
+}

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, it, onTestFinished } from 'vitest';
+import { SystemRandom } from '../../../adapters/system/system-random.ts';
+import { systemTimers } from '../../../adapters/system/system-timers.ts';
+import { roomLimits } from '../../../services/rooms/room-limits.ts';
+import { localRooms, noRoomsObserver } from '../../../services/rooms/testing/local-rooms.ts';
+import { newAuthenticator } from '../../auth/authenticator.ts';
+import { pageEntry, pageToken } from '../../testing/api-fixture.ts';
+import { LiveServer } from '../live-server.ts';
+import { EventReader } from '../testing/event-reader.ts';
+import { roomRoutes } from './room-routes.ts';
+
+async function start() {
+  const rooms = localRooms();
+  const tokens = [pageEntry('read room=chat.*, write room=chat.*')];
+  const limits = { maxSubscribers: 2, stuckAfterMs: 60_000, timeoutMs: 5000 };
+  const routes = roomRoutes({
+    ...limits,
+    rooms,
+    random: new SystemRandom(),
+    timers: systemTimers,
+    observer: noRoomsObserver,
+  });
+  const errors: unknown[] = [];
+  const server = new LiveServer({
+    routes,
+    authenticator: newAuthenticator(() => tokens),
+    origins: [],
+    maxConnections: 100,
+    idleTimeoutMs: 60_000,
+    onError: (error) => errors.push(error),
+  });
+  const { port } = await server.listen({ host: '127.0.0.1', port: 0 });
+  onTestFinished(async () => {
+    await server.close();
+    expect(errors).toEqual([]);
+  });
+  const urlOf = (path: string): string => `http://127.0.0.1:${port}/api/v1/rooms/${path}&access_token=${pageToken}`;
+  const ask = async (path: string, body?: string | Uint8Array<ArrayBuffer>) => {
+    const response = await fetch(urlOf(path), body === undefined ? {} : { method: 'POST', body });
+    return { status: response.status, body: await response.json() };
+  };
+  const open = async (query: string, headers = {}) => EventReader.open(urlOf(`events?${query}`), headers);
+  return { rooms, routes, tokens, ask, open };
+}
+
+it('delivers text unchanged and other bytes in Base64, and announces members', async () => {
+  const { ask, open } = await start();
+  using reader = await open('pattern=chat.*');
+  expect(await reader.next()).toMatchObject({ type: 'subscribed', data: { isComplete: true } });
+  const room = 'chat.é/#';
+  const query = new URLSearchParams({ room }).toString();
+  {
+    using member = await open(`${query}&member=ann`);
+    await member.next();
+    expect((await ask(`members?${query}`)).body).toEqual({ members: ['ann'], subscribers: 1, isComplete: true });
+    expect((await ask(`messages?${query}`, 'a\n\nevent: left')).body).toEqual({ subscribers: 2 });
+    await ask(`messages?${query}`, Uint8Array.of(255));
+  }
+  expect([await reader.next(), await reader.next(), await reader.next(), await reader.next()]).toMatchObject([
+    { type: 'joined', data: { room, member: 'ann' } },
+    { type: 'message', data: { room, data: 'a\n\nevent: left' } },
+    { type: 'message', data: { room, dataBase64: '/w==' } },
+    { type: 'left', data: { room, member: 'ann' } },
+  ]);
+});
+
+it('interrupts an EventSource that reconnects after a shutdown', async () => {
+  const [before, after] = [await start(), await start()];
+  using first = await before.open('room=chat.a');
+  await first.next();
+  for (const route of before.routes) route.drain();
+  expect(await first.next()).toBeUndefined();
+  using second = await after.open('room=chat.a', { 'last-event-id': first.lastEventId });
+  expect([(await second.next())?.type, (await second.next())?.type]).toEqual(['subscribed', 'interrupted']);
+});
+
+it.each([
+  ['messages?room=news', 'x', 403, 'write room=news'],
+  ['members?room=news', undefined, 403, 'read room=news'],
+  ['events?pattern=*', undefined, 403, 'read room=*'],
+  ['events?rooms=chat.a', undefined, 422, 'unknown query parameter "rooms"'],
+  ['events?member=ann', undefined, 422, '1 to 1000 rooms or patterns'],
+  ['messages?room=chat.a&room=chat.b', 'x', 422, 'exactly one room'],
+  ['messages?room=chat.100%', 'x', 400, 'percent'],
+  ['messages?room=chat.large', 'x'.repeat(roomLimits.messageMaxBytes + 1), 413, 'at most 1048576 bytes'],
+])('rejects %s', async (path, body, status, detail) => {
+  const { ask } = await start();
+  expect(await ask(path, body)).toMatchObject({ status, body: { detail: expect.stringContaining(detail) as string } });
+});
+
+it('rejects subscribers beyond the limit, in a form that an EventSource retries', async () => {
+  const { ask, open } = await start();
+  using first = await open('room=chat.a');
+  using second = await open('room=chat.a');
+  await Promise.all([first.next(), second.next()]);
+  expect((await ask('events?room=chat.a')).status).toBe(503);
+  using browser = await open('room=chat.a', { accept: 'text/event-stream' });
+  expect(await browser.next()).toBeUndefined();
+  expect([browser.response.statusCode, browser.text]).toEqual([200, expect.stringContaining('retry: ')]);
+});
+
+it('removes the member whose token is revoked', { tags: ['slow'] }, async () => {
+  const { rooms, tokens, open } = await start();
+  using reader = await open('room=chat.a&member=ann');
+  await reader.next();
+  tokens[0] = pageEntry('read room=other');
+  expect(await reader.next()).toBeUndefined();
+  await expect.poll(async () => (await rooms.members('chat.a', 1000)).members).toEqual([]);
+});

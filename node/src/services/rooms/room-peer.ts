@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+import { matchesGlob } from '@shortlink/common/glob.ts';
+import { encodeHubMessage } from './room-codec.ts';
+import type { HubMessage, InterestEntry } from './room-codec.ts';
+import type { SubscriptionTable } from './subscription-table.ts';
+
+/** With the longest names, a message of this many entries has about 2 MiB. */
+const entriesPerMessageMax = 2000;
+
+/** The state of rooms for one session with another node: its interest, and what this node still has to send to it. */
+export class RoomPeer {
+  /** The other node's subscription counts. */
+  readonly rooms = new Map<string, number>();
+  readonly patterns = new Map<string, number>();
+  /** The latest version of this node's interest that the other node has confirmed; 0 before the first. */
+  confirmedVersion = 0;
+  readonly #send: (payload: Uint8Array) => boolean;
+  readonly #local: SubscriptionTable;
+  readonly #changedRooms = new Set<string>();
+  readonly #changedPatterns = new Set<string>();
+  #sentVersion = 0;
+  /** The versions of the other node's interest that this node has received and confirmed. */
+  #receivedVersion = 0;
+  #acknowledgedVersion = 0;
+  /** Rooms with dropped messages that are not reported yet. Beyond `entriesPerMessageMax`, all rooms count as affected. */
+  readonly #lostRooms = new Set<string>();
+  /** The queue was full. Waiting until it drains leaves space for interest and notices, and reports each loss only once. */
+  #isBlocked = false;
+
+  constructor(send: (payload: Uint8Array) => boolean, local: SubscriptionTable) {
+    this.#send = (payload) => {
+      this.#isBlocked ||= !send(payload);
+      return !this.#isBlocked;
+    };
+    this.#local = local;
+  }
+
+  /** True once the other node's full interest has arrived. */
+  get hasInterest(): boolean {
+    return this.#receivedVersion !== 0;
+  }
+
+  /** Marks rooms and patterns whose subscription counts must be sent. */
+  markChanged(rooms: Iterable<string>, patterns: Iterable<string>): void {
+    for (const room of rooms) this.#changedRooms.add(room);
+    for (const pattern of patterns) this.#changedPatterns.add(pattern);
+  }
+
+  applyInterest(version: number, entries: readonly InterestEntry[]): void {
+    for (const { isPattern, name, count } of entries) {
+      const counts = isPattern ? this.patterns : this.rooms;
+      if (count === 0) counts.delete(name);
+      else counts.set(name, count);
+    }
+    if (version !== 0) this.#receivedVersion = version;
+    this.#sendNotices();
+  }
+
+  subscribersOf(room: string): number {
+    let total = this.rooms.get(room) ?? 0;
+    for (const [pattern, count] of this.patterns) if (matchesGlob(pattern, room)) total += count;
+    return total;
+  }
+
+  /** Sends a message to a room, or records its loss. It never overtakes a confirmation or the report of an earlier loss. */
+  forward(room: string, payload: Uint8Array): boolean {
+    // The first confirmation interrupts all subscribers of the other node, which reports this loss.
+    if (!this.hasInterest) return false;
+    if (this.#sendNotices() && this.#send(payload)) return true;
+    if (this.#lostRooms.size <= entriesPerMessageMax) this.#lostRooms.add(room);
+    return false;
+  }
+
+  /** Call this when the queue has space again. */
+  unblock(): void {
+    this.#isBlocked = false;
+  }
+
+  /** Sends what is pending, as far as the queue allows. `version` is that of this node's current interest. */
+  flush(version: number): void {
+    if (!this.#sendNotices()) return;
+    while (this.#sentVersion < version) {
+      const entries = this.#nextEntries();
+      const isLast = entries.length === this.#changedRooms.size + this.#changedPatterns.size;
+      if (!this.#post({ type: 'interest', version: isLast ? version : 0, entries })) return;
+      for (const { isPattern, name } of entries) (isPattern ? this.#changedPatterns : this.#changedRooms).delete(name);
+      if (isLast) this.#sentVersion = version;
+    }
+  }
+
+  #nextEntries(): readonly InterestEntry[] {
+    const entries: InterestEntry[] = [];
+    for (const isPattern of [true, false]) {
+      const index = isPattern ? this.#local.patterns : this.#local.rooms;
+      for (const name of isPattern ? this.#changedPatterns : this.#changedRooms) {
+        if (entries.length === entriesPerMessageMax) break;
+        entries.push({ isPattern, name, count: index.get(name)?.size ?? 0 });
+      }
+    }
+    return entries;
+  }
+
+  /** @returns false if the queue is full. */
+  #sendNotices(): boolean {
+    if (this.#isBlocked) return false;
+    if (this.#acknowledgedVersion < this.#receivedVersion) {
+      if (!this.#post({ type: 'confirm', version: this.#receivedVersion })) return false;
+      this.#acknowledgedVersion = this.#receivedVersion;
+    }
+    if (this.#lostRooms.size === 0) return true;
+    const rooms = this.#lostRooms.size > entriesPerMessageMax ? [] : [...this.#lostRooms];
+    if (!this.#post({ type: 'lost', rooms })) return false;
+    this.#lostRooms.clear();
+    return true;
+  }
+
+  #post(message: HubMessage): boolean {
+    return this.#send(encodeHubMessage(message));
+  }
+}

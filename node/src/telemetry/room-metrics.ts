@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { MetricTable } from '@shortlink/common/metric-table.ts';
+
+/** Metrics of rooms. */
+export const roomMetrics = {
+  shortlink_node_room_subscriptions: {
+    type: 'gauge',
+    merge: 'max',
+    help: 'Room subscriptions on this node. Each room or pattern of a subscriber counts once.',
+  },
+  shortlink_node_room_messages_total: {
+    type: 'counter',
+    labels: { event: ['published', 'sent', 'received', 'unwanted', 'delivered'] },
+    help: 'Room messages published on this node, sent to other nodes, received from them with a subscriber here or without one (unwanted), and delivered to subscribers.',
+  },
+  shortlink_node_room_interruptions_total: {
+    type: 'counter',
+    labels: { reason: ['nodes', 'peerQueue', 'subscriberQueue'] },
+    help: 'Interruptions reported to room subscribers, because a node disconnected or connected, a publishing node’s queue was full, or a subscriber read too slowly.',
+  },
+} as const satisfies MetricTable;
