@@ -102,3 +102,18 @@ it('rooms keep working without a quorum, and report every crash and return of a 
   await roomVia('r.1', 0).publish(102);
   await expect.poll(() => [staying.at(-1), moving.at(-1)], patience).toEqual([102, 102]);
 });
+
+it('a node shuts down gracefully while it exchanges messages, and its subscriber fails over', async () => {
+  const seen = follow((signal) => roomVia('busy', 0, 1).events({ signal }));
+  const watcher = follow((signal) => roomVia('busy', 2).events({ member: 'ann', signal }));
+  await expect.poll(() => [seen[0], watcher[0]], patience).toEqual(['subscribed', 'subscribed']);
+  const leaving = cluster.node(0);
+  leaving.signal('SIGTERM');
+  const room = roomVia('busy', 2);
+  let published = 0;
+  while (leaving.isRunning()) await room.publish(published++);
+  expect(await leaving.exitCode()).toBe(0);
+  await expect.poll(async () => room.publish(published), patience).toBe(2);
+  await expect.poll(() => seen.at(-1), patience).toBe(published);
+  expect(seen.map(String).some((event) => event.startsWith('interrupted'))).toBe(true);
+});

@@ -9,6 +9,7 @@ export interface CacheThreadData extends Omit<RedirectThreadData, 'visits'> {
   readonly nodeId: string;
   /** The node channel to the cache threads of other nodes. */
   readonly channel: MessagePort;
+  readonly rooms: MessagePort;
 }
 
 export type CacheOrder =

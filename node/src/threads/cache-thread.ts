@@ -9,6 +9,7 @@ import { systemTimers } from '../adapters/system/system-timers.ts';
 import { heapCacheBytes } from '../config/component-limits.ts';
 import { respAddresses } from '../config/resp-options.ts';
 import { connectionCommands } from '../servers/resp/connection-commands.ts';
+import { pubsubCommands } from '../servers/resp/pubsub-commands.ts';
 import type { RespCaches } from '../servers/resp/resp-command.ts';
 import { RespServer } from '../servers/resp/resp-server.ts';
 import { CacheDirectory } from '../services/caches/cache-directory.ts';
@@ -20,6 +21,8 @@ import { openClientAccess } from './client-access.ts';
 import { limitConnections } from './connection-budget.ts';
 import { measureLimits } from './measure-limits.ts';
 import { openNodeChannel } from './open-node-channel.ts';
+import { portChannel } from './port-channel.ts';
+import { RemoteRooms } from './rooms-bridge.ts';
 import { newServices } from './services.ts';
 import { ThreadRoot } from './thread-root.ts';
 
@@ -68,6 +71,7 @@ async function startResp(node: CacheNode): Promise<readonly RespServer[]> {
     tryExecute: (batch) => node.host.tryExecute(batch),
     execute: async (batch) => node.execute(batch, config.request.timeoutMs),
   };
+  const commands = { ...connectionCommands(caches), ...pubsubCommands(new RemoteRooms(portChannel(root.data.rooms))) };
   const max = Math.min(maxConnections, Math.ceil((pool?.max ?? Infinity) / 2));
   const onRefused = (refused: number): void => {
     metrics.add('shortlink_node_resp_connections_dropped_total', 1);
@@ -80,7 +84,7 @@ async function startResp(node: CacheNode): Promise<readonly RespServer[]> {
     assert(!isTls || certificate !== undefined, 'the options were checked: a port for TLS has a certificate');
     const server = new RespServer({
       caches,
-      commands: connectionCommands(caches),
+      commands,
       authenticator: access.authenticator,
       authenticationTimeoutMs: config.connections.idleTimeoutMs,
       tls: certificate?.tls,

@@ -29,7 +29,7 @@ export class CacheWorker {
   async start(): Promise<void> {
     if (this.#thread === undefined && !this.#isLeaving) {
       const data = this.#connect();
-      const transfer = [data.engine, data.coldTier, data.channel].filter((port) => port !== undefined);
+      const transfer = [data.engine, data.coldTier, data.channel, data.rooms].filter((port) => port !== undefined);
       const url = new URL('cache-thread.ts', import.meta.url);
       const onReport = (report: CacheReport): void => this.#onReport(report);
       this.#thread = new WorkerThread({ url, name: 'cache', data, transfer, onReport }, this.#events);

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, it, onTestFinished } from 'vitest';
+import { localRooms } from '../../services/rooms/testing/local-rooms.ts';
+import { newAuthenticator } from '../auth/authenticator.ts';
+import { apiToken, pageEntry, pageToken, testTokens } from '../testing/api-fixture.ts';
+import { connectionCommands } from './connection-commands.ts';
+import { pubsubCommands } from './pubsub-commands.ts';
+import { RespServer } from './resp-server.ts';
+import { RespClient } from './testing/resp-client.ts';
+
+async function start() {
+  const rooms = localRooms();
+  const caches = { list: () => [], refresh: async () => true, tryExecute: () => [], execute: async () => [] };
+  const apiTokens = testTokens.filter(({ scope }) => scope === 'api');
+  const tokens = [pageEntry('read room=chat.*'), ...apiTokens];
+  const errors: unknown[] = [];
+  const server = new RespServer({
+    caches,
+    commands: { ...connectionCommands(caches), ...pubsubCommands(rooms) },
+    authenticator: newAuthenticator(() => tokens),
+    authenticationTimeoutMs: 60_000,
+    onError: (error) => errors.push(error),
+  });
+  const { port } = await server.listen({ host: '127.0.0.1', port: 0 });
+  onTestFinished(async () => {
+    await server.close();
+    expect(errors).toEqual([]);
+  });
+  const connect = async (token = apiToken): Promise<RespClient> => {
+    const client = await RespClient.connect(port);
+    await client.call(['AUTH', token]);
+    return client;
+  };
+  return { rooms, tokens, connect };
+}
+
+it('acknowledges each name in order, and delivers binary data once per matching subscription', async () => {
+  const { connect } = await start();
+  using subscriber = await connect();
+  using publisher = await connect();
+  const room = 'a\u00FF';
+  expect([
+    await subscriber.call(['SUBSCRIBE', room, 'b', room]),
+    await subscriber.read(),
+    await subscriber.read(),
+  ]).toEqual([
+    ['subscribe', room, ':1'],
+    ['subscribe', 'b', ':2'],
+    ['subscribe', room, ':2'],
+  ]);
+  expect(await subscriber.call('PSUBSCRIBE a?')).toEqual(['psubscribe', 'a?', ':3']);
+  expect(await publisher.call(['PUBLISH', room, '\u0000\r\n\u00FE'])).toBe(':2');
+  expect([await subscriber.read(), await subscriber.read()]).toEqual([
+    ['message', room, '\u0000\r\n\u00FE'],
+    ['pmessage', 'a?', room, '\u0000\r\n\u00FE'],
+  ]);
+  expect(await publisher.pipeline(['PUBSUB CHANNELS b*', 'PUBSUB NUMSUB b c', 'PUBSUB NUMPAT'])).toEqual([
+    ['b'],
+    ['b', ':1', 'c', ':0'],
+    ':1',
+  ]);
+  expect(await subscriber.pipeline(['PUNSUBSCRIBE', 'PUNSUBSCRIBE', 'UNSUBSCRIBE b'])).toEqual([
+    ['punsubscribe', 'a?', ':2'],
+    ['punsubscribe', null, ':2'],
+    ['unsubscribe', 'b', ':1'],
+  ]);
+  subscriber.socket.destroy();
+  await expect.poll(async () => publisher.call('PUBSUB CHANNELS')).toEqual([]);
+});
+
+it('subscribes to no channel if one of them is invalid', async () => {
+  const { connect } = await start();
+  using client = await connect();
+  expect(await client.call(['SUBSCRIBE', 'a', 'b'.repeat(513)])).toMatch(/^-ERR room must have 1 to 512 bytes/);
+  expect(await client.call('PUBSUB CHANNELS')).toEqual([]);
+});
+
+it('closes the connection of an interrupted subscriber', async () => {
+  const { rooms, connect } = await start();
+  using subscriber = await connect();
+  using other = await connect();
+  await subscriber.call('SUBSCRIBE a');
+  rooms.setNodes(['unreachable']);
+  await subscriber.closed;
+  expect(await other.call('SUBSCRIBE a')).toEqual(['subscribe', 'a', ':1']);
+});
+
+it('requires room grants', async () => {
+  const { connect } = await start();
+  using client = await connect(pageToken);
+  const commands = [
+    'PUBLISH chat.a x',
+    'SUBSCRIBE chat.a news',
+    'PSUBSCRIBE *',
+    'PUBSUB CHANNELS',
+    'PUBSUB NUMSUB news',
+  ];
+  for (const reply of await client.pipeline(commands)) expect(reply).toMatch(/^-NOPERM/);
+  expect(await client.call('PSUBSCRIBE chat.a*')).toEqual(['psubscribe', 'chat.a*', ':1']);
+});
+
+it('closes the connection of a subscriber whose grant is revoked', { tags: ['slow'] }, async () => {
+  const { tokens, connect } = await start();
+  using client = await connect(pageToken);
+  await client.call('SUBSCRIBE chat.a');
+  tokens[0] = pageEntry('read room=other');
+  await expect.poll(() => client.socket.closed).toBe(true);
+});
