@@ -12,7 +12,8 @@ describe('matchesGlob', () => {
     ['a\\*[\\]]', ['a*]'], ['ab]']],
     ['a[bc', ['ab'], ['a', 'a[bc']],
     ['a\\', ['a\\'], ['a']],
-    ['**', ['', 'a'], []],
+    ['*', ['', 'a'], []],
+    ['**', ['a'], ['']],
     ['', [''], ['a']],
   ])('matches %j as Redis does', (pattern, matching, others) => {
     expect([...matching, ...others].filter((text) => matchesGlob(pattern, text))).toEqual(matching);

@@ -5,6 +5,8 @@
  * it takes at most `pattern.length * text.length` steps.
  */
 export function matchesGlob(pattern: string, text: string): boolean {
+  // Redis does not let other patterns, such as `**`, match the empty string.
+  if (text === '') return pattern === '' || pattern === '*';
   let at = 0;
   let afterStar = -1;
   let starEnd = 0;

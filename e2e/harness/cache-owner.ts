@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
-import { connect } from '../../client/src/index.ts';
-import { RespClient } from '../../node/src/servers/resp/testing/resp-client.ts';
+import { RespClient } from './resp-client.ts';
 import type { TestCluster } from './test-cluster.ts';
 import type { TestNode } from './test-node.ts';
 import { eventually } from './wait.ts';
@@ -13,6 +12,12 @@ export interface CacheRoles {
   readonly epoch: number;
 }
 
+interface ListedCache {
+  readonly database?: number;
+  readonly ownerName: string;
+  readonly epoch: number;
+}
+
 /** Waits until every running node serves database 0, and finds its owner. */
 export async function cacheRoles({ nodes }: TestCluster): Promise<CacheRoles> {
   const running = nodes.filter((node) => node.isRunning());
@@ -20,7 +25,8 @@ export async function cacheRoles({ nodes }: TestCluster): Promise<CacheRoles> {
     using client = await RespClient.connect(node.respPort);
     await eventually('the cache', async () => (await client.call('EXISTS probe')) === ':0', 60_000);
   }
-  const { caches } = await connect({ nodes: running.map(({ api }) => api) }).api.listCaches();
+  const response = await fetch(`${running[0]?.api}/api/v1/caches`);
+  const { caches } = (await response.json()) as { readonly caches: readonly ListedCache[] };
   const { ownerName, epoch } = defined(
     caches.find(({ database }) => database === 0),
     'database 0',

@@ -8,12 +8,12 @@ import { connect as connectTls } from 'node:tls';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { connect } from '../../client/src/index.ts';
-import { RespClient } from '../../node/src/servers/resp/testing/resp-client.ts';
 import { cacheRoles } from '../harness/cache-owner.ts';
 import { cli } from '../harness/command-line.ts';
 import { metric } from '../harness/metric.ts';
 import { freePort } from '../harness/ports.ts';
 import { root } from '../harness/program.ts';
+import { RespClient } from '../harness/resp-client.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
 import { eventually, staysTrueFor } from '../harness/wait.ts';
 

@@ -2,11 +2,11 @@
 // Sends the same random commands to a real Redis and to a cluster, and compares the replies.
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { RespClient } from '../../node/src/servers/resp/testing/resp-client.ts';
-import type { RawReply } from '../../node/src/servers/resp/testing/resp-client.ts';
 import { cacheRoles } from '../harness/cache-owner.ts';
 import { findOnPath } from '../harness/debian-package.ts';
 import { startRedis } from '../harness/redis-server.ts';
+import { RespClient } from '../harness/resp-client.ts';
+import type { RawReply } from '../harness/resp-client.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
 
 type Args = readonly string[];
@@ -32,7 +32,9 @@ const pattern = fc.array(oneOf('*', '*', '?', 'a', 'b', 'c:', '[a-c]', '[^a]', '
 
 /** Each use gets a different TTL, so that GT and LT do not depend on the time between two commands. */
 function times(perSecond: number, originS: number): fc.Arbitrary<string> {
-  const valid = fc.integer({ min: 1, max: 1e7 }).map((units) => String((originS + units * ttlUnit) * perSecond));
+  const valid = fc
+    .noBias(fc.integer({ min: 1, max: 1e7 }))
+    .map((units) => String((originS + units * ttlUnit) * perSecond));
   const overflowing = originS > 0 && perSecond > 1 ? [] : ['9223372036854775807'];
   return fc.oneof(
     { arbitrary: valid, weight: 5 },

@@ -8,8 +8,8 @@ import type { CacheRequest, CacheResponse } from '../../node/src/ports/cache-pee
 import { encodeReply } from '../../node/src/servers/resp/reply.ts';
 import { ProtocolError, RequestReader } from '../../node/src/servers/resp/request-reader.ts';
 import type { RespRequest } from '../../node/src/servers/resp/request-reader.ts';
-import { CacheStore } from '../../node/src/services/caches/cache-store.ts';
 import { executeBatch } from '../../node/src/services/caches/commands/table.ts';
+import { CacheStore } from '../../node/src/services/caches/store/cache-store.ts';
 import { codecTarget, textTarget } from '../base/target.ts';
 import type { Target } from '../base/target.ts';
 

@@ -142,6 +142,8 @@ export class ClientListeners {
     for (const { server, address } of this.#apis) await server.listen(address);
     await Promise.all(this.#workers.map(async (worker) => worker.started()));
     if (respAddresses(this.#config.resp).length > 0) await this.#caches.start();
+    // In a rolling restart, the next node may hand its caches over as soon as this one is ready.
+    await this.#caches.started();
     this.#jobs = this.#startJobs();
   }
 

@@ -18,7 +18,7 @@ type AdminAction =
   | { readonly type: 'ring' }
   /** Returns what a salvage needs to know. With `survivors`, the node first leaves Raft permanently. */
   | { readonly type: 'salvage'; readonly survivors?: readonly NodeId[] | undefined }
-  /** Reads the cluster map linearizably. */
+  /** Reads the cluster map linearizably. Below `cacheLevel`, it returns the local map, because older nodes lack this read. */
   | { readonly type: 'readMap' }
   | { readonly type: 'changeCaches'; readonly command: CacheCommand }
   /** Makes the caller the operator in charge: orders with earlier epochs are refused from then on. */

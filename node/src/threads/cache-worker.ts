@@ -34,6 +34,11 @@ export class CacheWorker {
       const onReport = (report: CacheReport): void => this.#onReport(report);
       this.#thread = new WorkerThread({ url, name: 'cache', data, transfer, onReport }, this.#events);
     }
+    await this.started();
+  }
+
+  /** Resolves at once if the thread is not needed. */
+  async started(): Promise<void> {
     await this.#thread?.started();
   }
 

@@ -124,6 +124,8 @@ export class Admin {
   }
 
   async #readMap(): Promise<AdminResponse> {
+    const known = this.#parts.volume.map;
+    if (known !== undefined && levelOf(known) < cacheLevel) return { type: 'map', map: known };
     const payload = Uint8Array.of(readModes.linearizable);
     const bytes = await this.#parts.router.call({
       kind: 'read',

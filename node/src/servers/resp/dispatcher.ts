@@ -65,10 +65,12 @@ export class Dispatcher {
     return undefined;
   }
 
-  #execute(request: RespRequest): Result {
+  #execute(request: RespRequest, isRefreshed = false): Result {
     const { session, caches } = this.#options;
     const call = this.#admit(request);
     if ('rejection' in call) {
+      if (call.lacksCache === true && !isRefreshed)
+        return caches.refresh().then(async () => this.#execute(request, true));
       if (this.#transaction !== undefined) this.#transaction.isAborted = true;
       return call.rejection;
     }
@@ -86,7 +88,7 @@ export class Dispatcher {
   }
 
   /** Checks a command without executing it. */
-  #admit(args: RespRequest): Call | { readonly rejection: Reply } {
+  #admit(args: RespRequest): Call | { readonly rejection: Reply; readonly lacksCache?: true } {
     const { session, table, caches } = this.#options;
     if (args === 'tooLarge') return { rejection: session.isAuthenticated ? tooLarge : noAuthentication };
     const entry = table.find(args[0] ?? '');
@@ -97,7 +99,7 @@ export class Dispatcher {
     if (rejection !== undefined) return { rejection };
     if (entry.kind !== 'cache') return { entry, args };
     const cache = findCache(caches, session.database);
-    if (cache === undefined) return { rejection: noSuchCache(session.database) };
+    if (cache === undefined) return { rejection: noSuchCache(session.database), lacksCache: true };
     try {
       session.require(permissionsFor(cache, entry.spec, args));
       return { entry, args };

@@ -157,7 +157,8 @@ export class RespConnection implements RespSession {
   /** Returns true if every complete command has been executed. */
   #executeBuffered(): boolean {
     const socket = this.#socket;
-    while (!this.#isWaiting && !this.#isClosing && socket.writable && socket.writableLength < outputPauseBytes) {
+    const pauseBytes = this.isAuthenticated ? outputPauseBytes : socket.writableHighWaterMark;
+    while (!this.#isWaiting && !this.#isClosing && socket.writable && socket.writableLength < pauseBytes) {
       const request = this.#take();
       if (request === undefined) return true;
       const pending = this.#dispatcher.dispatch(request);

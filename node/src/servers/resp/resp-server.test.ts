@@ -2,6 +2,7 @@
 import { cacheLimits } from '@shortlink/common/cache-limits.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { RespClient } from '../../../../e2e/harness/resp-client.ts';
 import type { CacheBatch } from '../../ports/cache-peers.ts';
 import { memoryCaches } from '../../services/caches/testing/memory-caches.ts';
 import { newAuthenticator, recheckMs } from '../auth/authenticator.ts';
@@ -10,7 +11,6 @@ import { apiToken, pageEntry, pageToken, testTokens } from '../testing/api-fixtu
 import { connectionCommands } from './connection-commands.ts';
 import type { RespCaches } from './resp-command.ts';
 import { RespServer } from './resp-server.ts';
-import { RespClient } from './testing/resp-client.ts';
 
 interface Setup {
   readonly isOwner?: boolean;
@@ -27,9 +27,11 @@ async function start({ isOwner = true, tokens, onForward }: Setup = {}) {
     ['private', undefined],
   ] as const)
     meta.apply({ type: 'putCache', cache: { name, database, sizeBytes: cacheLimits.defaultBytes } });
+  // The node learns of the caches only when it asks.
+  let known: ReturnType<RespCaches['list']> = [];
   const caches: RespCaches = {
-    list: () => meta.map().caches ?? [],
-    refresh: async () => true,
+    list: () => known,
+    refresh: async () => (known = meta.map().caches ?? []),
     tryExecute: (batch) => (isOwner ? executeNow(batch) : undefined),
     execute: async (batch) => {
       await onForward?.(batch);

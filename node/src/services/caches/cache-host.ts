@@ -15,9 +15,9 @@ import type { CacheBatch, CacheReply, CacheResponse } from '../../ports/cache-pe
 import type { Clock } from '../../ports/clock.ts';
 import type { Random } from '../../ports/random.ts';
 import type { CacheDirectory } from './cache-directory.ts';
-import { CacheStore } from './cache-store.ts';
 import type { CommandContext } from './commands/command.ts';
 import { executeBatch } from './commands/table.ts';
+import { CacheStore } from './store/cache-store.ts';
 
 const leaseMs = 1600;
 /** The difference from `leaseMs` allows for clocks that run at different rates. */

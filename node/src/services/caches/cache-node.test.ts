@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { cacheLimits } from '@shortlink/common/cache-limits.ts';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { cacheNamed } from '../../core/cluster/caches.ts';
 import type { CacheInfo } from '../../core/cluster/cluster-map.ts';
 import type { MetaCommand } from '../../core/cluster/meta-commands.ts';
@@ -157,6 +157,17 @@ describe('a handover', () => {
     cluster.intercept = async ({ type }, deliver) => cluster.sleep(type === 'entries' ? 600 : 0).then(deliver);
     await cluster.finish(cluster.node('n0').handovers.leave(1000));
     expect([await cluster.call('n2', 'keys', '*'), cluster.outcomes]).toEqual([['a', 'd'], ['partial']]);
+  });
+
+  it('is not disturbed by the late start of an abandoned attempt', async () => {
+    const cluster = await Cluster.start();
+    await cluster.call('n0', 'set', 'a', '1');
+    const { directory, handovers } = cluster.node('n1');
+    vi.spyOn(directory, 'refresh').mockImplementationOnce(async () => cluster.sleep(50).then(() => true));
+    void handovers.receive({ type: 'begin', cache: 'c', claim: cluster.cache.claim });
+    cluster.intercept = async ({ type }, deliver) => cluster.sleep(type === 'commit' ? 100 : 0).then(deliver);
+    await cluster.finish(cluster.node('n0').handovers.leave(5000));
+    expect([cluster.cache.owner, await cluster.call('n2', 'get', 'a')]).toEqual(['n1', '1']);
   });
 
   it('skips a node that is also shutting down', async () => {

@@ -11,8 +11,8 @@ import type { CachePeers, CacheRequest, CacheResponse, TransferredEntry } from '
 import type { Clock } from '../../ports/clock.ts';
 import type { CacheDirectory } from './cache-directory.ts';
 import type { CacheHost, Holding } from './cache-host.ts';
-import { CacheStore } from './cache-store.ts';
 import { itemOverheadBytes } from './commands/table.ts';
+import { CacheStore } from './store/cache-store.ts';
 
 /** Raft messages wait behind a part on the same connection. */
 const partBytes = 256 * 1024;
@@ -37,7 +37,7 @@ export interface HandoverOptions {
 interface Incoming {
   readonly claim: string;
   readonly store: CacheStore;
-  readonly startMs: number;
+  startMs: number;
   heardAtMs: number;
 }
 
@@ -74,27 +74,31 @@ export class Handovers {
 
   async receive(request: Exclude<CacheRequest, { type: 'execute' }>): Promise<CacheResponse> {
     const { directory, host, clock, capacityBytes } = this.#options;
-    if (request.type === 'begin' && !this.#isLeaving) await directory.refresh();
     const { cache: name, claim } = request;
-    const cache = cacheNamed(directory.map, name);
-    const nowMs = clock.monotonicMs();
     if (this.#isLeaving) return { type: 'rejected', reason: 'the node is shutting down' };
-    if (cache?.claim !== claim) return { type: 'rejected', reason: 'the sender does not own the cache' };
-    if (request.type === 'begin') {
-      const store = new CacheStore(Math.min(cache.sizeBytes, capacityBytes));
-      this.#incoming.set(name, { claim, store, startMs: nowMs, heardAtMs: nowMs });
-      return done;
-    }
+    // Registered before the wait below, so that an abandoned attempt cannot replace a later one.
+    if (request.type === 'begin')
+      this.#incoming.set(name, {
+        claim,
+        store: new CacheStore(capacityBytes),
+        startMs: 0,
+        heardAtMs: clock.monotonicMs(),
+      });
     const incoming = this.#incoming.get(name);
+    if (request.type === 'begin') await directory.refresh();
+    const cache = cacheNamed(directory.map, name);
+    if (cache?.claim !== claim) return { type: 'rejected', reason: 'the sender does not own the cache' };
     if (incoming?.claim !== claim) return { type: 'rejected', reason: 'no handover is in progress' };
+    incoming.heardAtMs = clock.monotonicMs();
     if (request.type === 'entries') {
-      incoming.heardAtMs = nowMs;
       for (const { key, value, ttlMs = Infinity } of request.entries)
-        incoming.store.restore({ key, value, expiresAtMs: Math.floor(incoming.startMs) + ttlMs });
-      return done;
+        incoming.store.restore({ key, value, expiresAtMs: incoming.startMs + ttlMs });
+    } else if (request.type === 'begin') {
+      incoming.startMs = Math.floor(incoming.heardAtMs);
+    } else {
+      this.#incoming.delete(name);
+      await host.claim(cache, incoming.store);
     }
-    this.#incoming.delete(name);
-    await host.claim(cache, incoming.store);
     return done;
   }
 

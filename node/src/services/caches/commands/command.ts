@@ -3,8 +3,8 @@
 // clients compare them.
 import { cacheLimits } from '@shortlink/common/cache-limits.ts';
 import type { ByteString, CacheArgs, CacheReply } from '../../../ports/cache-peers.ts';
-import { entryOverheadBytes } from '../cache-store.ts';
-import type { CacheStore } from '../cache-store.ts';
+import { entryOverheadBytes } from '../store/cache-store.ts';
+import type { CacheStore } from '../store/cache-store.ts';
 
 export interface CommandContext {
   readonly store: CacheStore;

@@ -2,9 +2,9 @@
 import { cacheNamed } from '../../../core/cluster/caches.ts';
 import type { CacheBatch, CacheReply } from '../../../ports/cache-peers.ts';
 import { FakeTime } from '../../watch/testing/fake-time.ts';
-import { CacheStore } from '../cache-store.ts';
 import { CacheService } from '../caches.ts';
 import { executeBatch } from '../commands/table.ts';
+import { CacheStore } from '../store/cache-store.ts';
 import { FakeMeta } from './fake-meta.ts';
 
 /** Caches without owners or leases, for tests of the APIs. Their time passes only through `clock`. */

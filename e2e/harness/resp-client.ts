@@ -2,7 +2,6 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
-import { encodeReply } from '../reply.ts';
 
 /** A bulk string is its content, and an aggregate is a list. Other types keep their first byte, as in `+OK` and `:1`. */
 export type RawReply = string | null | readonly RawReply[];
@@ -35,7 +34,8 @@ export class RespClient implements Disposable {
 
   /** Sends a command without waiting for earlier replies. A single string is split at spaces. */
   async call(command: string | readonly string[]): Promise<RawReply> {
-    this.socket.write(encodeReply(typeof command === 'string' ? command.split(' ') : command, 2), 'latin1');
+    const args = typeof command === 'string' ? command.split(' ') : command;
+    this.socket.write(`*${args.length}\r\n${args.map((arg) => `$${arg.length}\r\n${arg}\r\n`).join('')}`, 'latin1');
     return this.read();
   }
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { CacheReply } from '../../ports/cache-peers.ts';
+import type { CacheReply } from '../../../ports/cache-peers.ts';
+import { executeBatch } from '../commands/table.ts';
 import { CacheStore, entryOverheadBytes } from './cache-store.ts';
 import type { CacheEntry } from './cache-store.ts';
-import { executeBatch } from './commands/table.ts';
 
 const key = fc.constantFrom('', 'a', 'ab', 'b', 'c', 'd', '\u00FF');
 const step = fc.record({
