@@ -10,6 +10,8 @@ export const routes = {
   linkHistory: { method: 'GET', path: '/api/v1/links:history', hasIdempotencyKey: false },
   restoreLink: { method: 'POST', path: '/api/v1/links:restore', hasIdempotencyKey: true },
   listTrash: { method: 'GET', path: '/api/v1/links:trash', hasIdempotencyKey: false },
+  importLinks: { method: 'POST', path: '/api/v1/links:import', hasIdempotencyKey: false },
+  exportLinks: { method: 'GET', path: '/api/v1/links:export', hasIdempotencyKey: false },
   searchLinks: { method: 'GET', path: '/api/v1/links:search', hasIdempotencyKey: false },
   listTags: { method: 'GET', path: '/api/v1/tags', hasIdempotencyKey: false },
   getClicks: { method: 'GET', path: '/api/v1/clicks', hasIdempotencyKey: false },

@@ -71,6 +71,16 @@ export interface Methods {
     readonly cursor?: string | undefined;
     readonly consistency?: HeaderOptions['consistency'];
   }, options?: CallOptions) => Promise<TrashPage>;
+  /** Import up to 1,000 links. Keeps creation times and click totals, and never changes an existing link. The request is safe to repeat. */
+  readonly importLinks: (input: {
+    readonly ack?: HeaderOptions['ack'];
+    readonly body: Loose<LinkImport>;
+  }, options?: CallOptions) => Promise<ImportResults>;
+  /** Export all links. Each link that exists throughout the export appears once. Deleted and expired links are omitted. */
+  readonly exportLinks: (input?: {
+    /** The cursor returned with the previous page. */
+    readonly cursor?: string | undefined;
+  }, options?: CallOptions) => Promise<ExportPage>;
   /** Search or list all links. A link must match every parameter that is given. Members see only their own links. */
   readonly searchLinks: (input?: {
     /** Words, or their beginnings, in the code, URL, title, tags or notes. */
@@ -974,6 +984,28 @@ export interface Document {
   readonly paths: unknown;
 }
 
+export interface ExportPage {
+  readonly links: ReadonlyArray<ExportedLink>;
+  readonly nextCursor?: string;
+}
+
+export interface ExportedLink {
+  readonly code: string;
+  /** The destination, normalized as browsers do (WHATWG URL). */
+  readonly url: string;
+  readonly creatorId: string;
+  readonly createdAt: string;
+  readonly expiresAt?: string;
+  readonly disabled: boolean;
+  readonly clicks: number;
+  /** A display name for the link. */
+  readonly title?: string;
+  /** Labels for filtering, stored in lower case. */
+  readonly tags?: ReadonlyArray<string>;
+  /** Free-form notes. */
+  readonly notes?: string;
+}
+
 export interface FoundLink {
   readonly code: string;
   /** The destination, normalized as browsers do (WHATWG URL). */
@@ -1035,6 +1067,35 @@ export interface Heartbeat {
 export interface HoldOrder {
   readonly operatorEpoch: number;
   readonly durationMs: number;
+}
+
+export interface ImportResult {
+  /** created: the link was created. exists: a link with this code and destination exists, and was left unchanged. renamed: the code was in use, and the link was created with another. conflict: the code is in use. skipped: the link has expired. invalid: a field was rejected. */
+  readonly status: "created" | "exists" | "renamed" | "conflict" | "skipped" | "invalid";
+  readonly code?: string;
+  readonly message?: string;
+}
+
+export interface ImportResults {
+  readonly results: ReadonlyArray<ImportResult>;
+}
+
+export interface ImportedLink {
+  /** The destination, normalized as browsers do (WHATWG URL). */
+  readonly url: string;
+  /** If omitted, it is derived from the other fields, so a repeated import finds the link. */
+  readonly code?: string;
+  readonly creatorId?: string;
+  readonly createdAt?: string;
+  readonly expiresAt?: string;
+  readonly disabled?: boolean;
+  /** The click total in the previous system. */
+  readonly clicks?: number;
+  /** A display name for the link. */
+  readonly title?: string;
+  readonly tags?: ReadonlyArray<string>;
+  /** Free-form notes. */
+  readonly notes?: string;
 }
 
 export interface ImportedVisits {
@@ -1132,6 +1193,14 @@ export interface LinkChanges {
 
 export interface LinkHistory {
   readonly versions: ReadonlyArray<LinkVersion>;
+}
+
+export interface LinkImport {
+  readonly links: ReadonlyArray<ImportedLink>;
+  /** skip: report the link and continue (default). fail: report the link and ignore all later ones. rename: append a suffix to the code. */
+  readonly onConflict?: "skip" | "fail" | "rename";
+  /** Returns the results without creating links. */
+  readonly dryRun?: boolean;
 }
 
 export interface LinkPage {

@@ -17,8 +17,8 @@ export interface AttributeSpec {
   readonly description: string;
 }
 
-/** In tag order. */
-export const linkAttributes = {
+/** The attributes that clients read and write. */
+export const publicAttributes = {
   title: {
     tag: 1,
     level: recordLevel,
@@ -38,10 +38,20 @@ export const linkAttributes = {
   notes: { tag: 3, level: recordLevel, kind: 'text', maxBytes: 4096, flag: 'notes', description: 'Free-form notes.' },
 } as const satisfies Record<string, AttributeSpec>;
 
+/** In tag order. */
+export const linkAttributes = {
+  ...publicAttributes,
+  /** See `link-origin.ts`. */
+  origin: { tag: 4, level: recordLevel, kind: 'line', maxBytes: 40 },
+} as const satisfies Record<string, Omit<AttributeSpec, 'flag' | 'description'>>;
+
 export const maxLabels = 20;
 
 export type LinkAttributeName = keyof typeof linkAttributes;
 export const linkAttributeNames = Object.keys(linkAttributes) as readonly LinkAttributeName[];
+
+export type PublicAttributeName = keyof typeof publicAttributes;
+export const publicAttributeNames = Object.keys(publicAttributes) as readonly PublicAttributeName[];
 
 export type AttributeValue = string | readonly string[];
 
@@ -57,8 +67,16 @@ export type LinkAttributeChanges = { readonly [Name in LinkAttributeName]?: Link
 
 /** Returns the attributes that are set and not empty; undefined if there are none. */
 export function attributesOf(link: LinkAttributes): LinkAttributes | undefined {
+  return pick(link, linkAttributeNames);
+}
+
+export function publicAttributesOf(link: LinkAttributes): Pick<LinkAttributes, PublicAttributeName> | undefined {
+  return pick(link, publicAttributeNames);
+}
+
+function pick(link: LinkAttributes, names: readonly LinkAttributeName[]): LinkAttributes | undefined {
   let attributes: LinkAttributes | undefined;
-  for (const name of linkAttributeNames) {
+  for (const name of names) {
     const value = link[name];
     if (value !== undefined && value.length > 0) attributes = Object.assign(attributes ?? {}, { [name]: value });
   }

@@ -10,6 +10,7 @@ import { clusterOperations } from './cluster.ts';
 import { discoveryOperations } from './discovery.ts';
 import { keyOperations } from './keys.ts';
 import { linkHistoryOperations } from './link-history.ts';
+import { linkTransferOperations } from './link-transfer.ts';
 import { linkOperations } from './links.ts';
 import { searchOperations } from './search.ts';
 import { seriesOperations } from './series.ts';
@@ -21,6 +22,7 @@ import { topicOperations } from './topics.ts';
 export const operations = {
   ...linkOperations,
   ...linkHistoryOperations,
+  ...linkTransferOperations,
   ...searchOperations,
   ...clickOperations,
   ...keyOperations,

@@ -13,6 +13,7 @@ import { route } from '../state/route.ts';
 import { signOut } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
 import { capitalize } from '../text/format.ts';
+import { TransferPage } from '../transfer/transfer-page.tsx';
 import { Button } from '../ui/button.tsx';
 import { Icon } from '../ui/icon.tsx';
 import type { IconName } from '../ui/icon.tsx';
@@ -31,6 +32,7 @@ interface Screen {
 const screens: readonly Screen[] = [
   { path: '/', label: 'Links', icon: 'link', Page: LinksPage },
   { path: '/overview', label: 'Overview', icon: 'chart', Page: OverviewPage },
+  { path: '/transfer', label: 'Import', icon: 'upload', Page: TransferPage },
   { path: '/trash', label: 'Trash', icon: 'trash', Page: TrashPage },
   { path: '/api-keys', label: 'API keys', icon: 'key', Page: ApiKeysPage, isAllowed: (user) => user.role === 'admin' },
   {

@@ -23,6 +23,7 @@ const paths = {
   theme: 'M20 14A8 8 0 1 1 10 4a7.2 7.2 0 0 0 10 10z',
   trash: 'M4 7h16M9 7V4h6v3M6 7l1 13h10l1-13m-8 4v5m4-5v5',
   undo: 'M8 5 4 9l4 4M4 9h11a5 5 0 0 1 0 10h-4',
+  upload: 'M12 15V4M8 8l4-4 4 4M5 20h14',
 } as const;
 
 export type IconName = keyof typeof paths;

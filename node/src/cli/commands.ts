@@ -17,7 +17,9 @@ import { clusterRebuildCommand } from './commands/cluster-rebuild.ts';
 import { clusterSalvageCommand } from './commands/cluster-salvage.ts';
 import { infoCommand, pingCommand, transferCommand } from './commands/cluster.ts';
 import { devCommand } from './commands/dev.ts';
+import { exportCommand } from './commands/export.ts';
 import { groupConsume, groupDelete, groupReset, groupShow } from './commands/group.ts';
+import { importCommand } from './commands/import.ts';
 import { deleteCommand, getCommand, scanCommand, setCommand } from './commands/kv.ts';
 import { levelCommand } from './commands/level.ts';
 import { linkHistory, linkRestore, linkTrash } from './commands/link-history.ts';
@@ -57,6 +59,8 @@ export const shortlink: Program = {
     linkSearch,
     linkStats,
     linkTags,
+    importCommand,
+    exportCommand,
     setCommand,
     getCommand,
     deleteCommand,

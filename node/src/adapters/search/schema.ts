@@ -38,7 +38,9 @@ export const schema: string = `
   CREATE INDEX expiring ON links (expires_ms, code) WHERE expires_ms IS NOT NULL;
   CREATE INDEX sample ON links (terms, create_revision) WHERE create_revision % ${sampleStride} = 0;
   CREATE TABLE tags (creator TEXT, tag TEXT, count INTEGER NOT NULL, PRIMARY KEY (creator, tag)) WITHOUT ROWID;
-  CREATE TABLE clicks (code TEXT PRIMARY KEY, create_revision INTEGER NOT NULL, total INTEGER NOT NULL) WITHOUT ROWID;
+  CREATE TABLE clicks (
+    code TEXT PRIMARY KEY, create_revision INTEGER NOT NULL, total INTEGER NOT NULL, imported INTEGER NOT NULL
+  ) WITHOUT ROWID;
   CREATE INDEX ranking ON clicks (total, code);
   CREATE TABLE tag_clicks (creator TEXT, tag TEXT, total INTEGER NOT NULL, PRIMARY KEY (creator, tag)) WITHOUT ROWID;
   CREATE VIRTUAL TABLE postings USING fts5(

@@ -3,6 +3,7 @@
 import { DatabaseSync } from 'node:sqlite';
 import type { SQLOutputValue, StatementSync } from 'node:sqlite';
 import type { ShardId } from '@shortlink/common/ids.ts';
+import { importedClicks } from '@shortlink/common/link-origin.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import type {
   CodeRange,
@@ -70,6 +71,9 @@ export class SqliteIndex implements SearchIndex {
       const row = byCode.get(link.code);
       if (row !== undefined && isUnchanged(row, entry)) continue;
       if (row !== undefined) outdated.push(row);
+      // The code was reused, so its clicks belong to the previous link.
+      if (row !== undefined && Number(row['create_revision']) !== link.createRevision)
+        this.#sql(deleteClicks).run(link.code);
       added.push(entry);
     }
     // FTS5 starts a new segment whenever a row ID is lower than the previous one.
@@ -157,6 +161,9 @@ export class SqliteIndex implements SearchIndex {
       terms,
     );
     this.#sql('INSERT INTO postings (rowid, terms) VALUES (?, ?)').run(id, terms);
+    const imported = importedClicks(link);
+    if (imported > 0)
+      this.#sql('INSERT OR IGNORE INTO clicks VALUES (?, ?, ?, ?)').run(code, createRevision, imported, imported);
     for (const tag of tags)
       this.#sql('INSERT INTO tags VALUES (?, ?, 1) ON CONFLICT DO UPDATE SET count = count + 1').run(creatorId, tag);
     this.linkCount++;
@@ -204,9 +211,8 @@ const deleteClicks = 'DELETE FROM clicks WHERE code = ?';
 
 /** Writes nothing if the total is unchanged, which is the case for most links. */
 const upsertClicks = `
-  INSERT INTO clicks SELECT code, create_revision, ? FROM links WHERE code = ? AND create_revision = ?
-  ON CONFLICT DO UPDATE SET create_revision = excluded.create_revision, total = excluded.total
-  WHERE (create_revision, total) != (excluded.create_revision, excluded.total)`;
+  INSERT INTO clicks SELECT code, create_revision, ?, 0 FROM links WHERE code = ? AND create_revision = ?
+  ON CONFLICT DO UPDATE SET total = excluded.total + imported WHERE total != excluded.total + imported`;
 
 /** Tags are joined with commas, which no tag contains, so replacing these in the quoted text yields a JSON array. */
 const sumTagClicks = `

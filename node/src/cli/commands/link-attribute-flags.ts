@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Derives the flags for a link's optional fields from their table.
-import { linkAttributes, maxLabels } from '@shortlink/common/link-attributes.ts';
+import { publicAttributes, maxLabels } from '@shortlink/common/link-attributes.ts';
 import type {
   AttributeSpec,
   AttributeValue,
-  LinkAttributeName,
+  PublicAttributeName,
   LinkAttributes,
 } from '@shortlink/common/link-attributes.ts';
 
-type AttributeFlag = (typeof linkAttributes)[LinkAttributeName]['flag'];
+type AttributeFlag = (typeof publicAttributes)[PublicAttributeName]['flag'];
 
 function flagOf({ kind, description }: AttributeSpec) {
   const help = `${description} Pass '' to remove.`;
@@ -25,12 +25,12 @@ function flagOf({ kind, description }: AttributeSpec) {
 }
 
 export const attributeFlags = Object.fromEntries(
-  Object.values(linkAttributes).map((spec) => [spec.flag, flagOf(spec)]),
+  Object.values(publicAttributes).map((spec) => [spec.flag, flagOf(spec)]),
 ) as Readonly<Record<AttributeFlag, ReturnType<typeof flagOf>>>;
 
 /** Returns the attributes whose flags were given. */
 export function attributesOfFlags(flags: Readonly<Record<AttributeFlag, AttributeValue | undefined>>): LinkAttributes {
-  return Object.fromEntries(Object.entries(linkAttributes).map(([name, { flag }]) => [name, valueOf(flags[flag])]));
+  return Object.fromEntries(Object.entries(publicAttributes).map(([name, { flag }]) => [name, valueOf(flags[flag])]));
 }
 
 /** Lists are split here because the option parser does not distinguish `--tag ''` from no flag. The node drops empty labels. */

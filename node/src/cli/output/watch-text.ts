@@ -2,7 +2,7 @@
 // Formats watch events as text or JSON.
 import { timestampMs } from '@bufbuild/protobuf/wkt';
 import { jsonLine, visibleText } from '@shortlink/common/cli/visible-text.ts';
-import { attributesOf } from '@shortlink/common/link-attributes.ts';
+import { publicAttributesOf } from '@shortlink/common/link-attributes.ts';
 import type { Link } from '@shortlink/proto/links.ts';
 import type { Change, StreamState, WatchResponse } from '@shortlink/proto/watch.ts';
 import { bytesJson, bytesText } from './bytes-text.ts';
@@ -64,7 +64,7 @@ function linkJson(link: Link): Readonly<Record<string, unknown>> {
     expiresAt: timeOf(link.expireTime),
     disabled: link.disabled,
     revision: Number(link.revision),
-    ...attributesOf(link),
+    ...publicAttributesOf(link),
   };
 }
 

@@ -2,7 +2,8 @@
 // Encodes the gRPC answers that have a link. They are the most frequent ones, and the general encoder takes eight times as long.
 import { create, toBinary } from '@bufbuild/protobuf';
 import { varintSize } from '@shortlink/common/byte-writer.ts';
-import { attributesOf } from '@shortlink/common/link-attributes.ts';
+import { publicAttributesOf } from '@shortlink/common/link-attributes.ts';
+import { originalCreationMs } from '@shortlink/common/link-origin.ts';
 import { LinkSchema } from '@shortlink/proto/links.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 
@@ -32,7 +33,7 @@ function encodeWithLink(requestId: bigint, field: number, link: Link): Buffer {
   const urlBytes = Buffer.byteLength(link.url);
   const codeBytes = Buffer.byteLength(link.code);
   const creatorBytes = Buffer.byteLength(link.creatorId);
-  const created = timestampSize(link.createdAtMs);
+  const created = timestampSize(originalCreationMs(link));
   const updated = timestampSize(link.updatedAtMs);
   const expires = link.expiresAtMs === undefined ? 0 : timestampSize(link.expiresAtMs);
   const attributes = attributeFields(link);
@@ -54,7 +55,7 @@ function encodeWithLink(requestId: bigint, field: number, link: Link): Buffer {
   writer.text(1, link.code, codeBytes);
   writer.text(2, link.url, urlBytes);
   writer.text(3, link.creatorId, creatorBytes);
-  writer.timestamp(4, link.createdAtMs, created);
+  writer.timestamp(4, originalCreationMs(link), created);
   writer.timestamp(5, link.updatedAtMs, updated);
   if (link.expiresAtMs !== undefined) writer.timestamp(6, link.expiresAtMs, expires);
   if (link.disabled) writer.varint(7, 1);
@@ -65,7 +66,7 @@ function encodeWithLink(requestId: bigint, field: number, link: Link): Buffer {
 
 /** Attributes have the highest field numbers, so the general encoder's output for them can be appended. */
 function attributeFields(link: Link): Uint8Array | undefined {
-  const attributes = attributesOf(link);
+  const attributes = publicAttributesOf(link);
   return attributes && toBinary(LinkSchema, Object.assign(create(LinkSchema), attributes));
 }
 

@@ -2,8 +2,9 @@
 // Converts links between gRPC messages and the form that the services use.
 import { create } from '@bufbuild/protobuf';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { attributesOf, linkAttributeNames, linkAttributes } from '@shortlink/common/link-attributes.ts';
+import { publicAttributesOf, publicAttributeNames, publicAttributes } from '@shortlink/common/link-attributes.ts';
 import type { AttributeValue, LinkAttributeChanges } from '@shortlink/common/link-attributes.ts';
+import { originalCreationMs } from '@shortlink/common/link-origin.ts';
 import { LinkSchema } from '@shortlink/proto/links.ts';
 import type { Link as LinkMessage, NewLink as NewLinkMessage, UpdateLinkRequest } from '@shortlink/proto/links.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
@@ -20,7 +21,7 @@ export function newLinkOf(message: NewLinkMessage | undefined, field: string): N
     codeLength: message.codeLength === 0 ? undefined : message.codeLength,
     expiresAtMs: millisecondsOf(message.expireTime, `${field}.expire_time`),
     creatorId: textOf(message.creatorId),
-    ...attributesOf(message),
+    ...publicAttributesOf(message),
   };
 }
 
@@ -44,15 +45,15 @@ export function changesOf(request: UpdateLinkRequest): LinkChanges {
 
 function attributeChangesOf(request: UpdateLinkRequest): LinkAttributeChanges {
   const changes: Record<string, AttributeValue | null> = {};
-  for (const name of linkAttributeNames) {
+  for (const name of publicAttributeNames) {
     const value = request[name];
     // Protobuf cannot distinguish an empty list from an absent one.
     if (value !== undefined && (typeof value === 'string' || value.length > 0)) changes[name] = value;
   }
   const field = 'clear_attributes';
   for (const name of new Set(request.clearAttributes)) {
-    if (!Object.hasOwn(linkAttributes, name))
-      throw new ServiceError('invalid', `${field} must contain only: ${linkAttributeNames.join(', ')}`, { field });
+    if (!Object.hasOwn(publicAttributes, name))
+      throw new ServiceError('invalid', `${field} must contain only: ${publicAttributeNames.join(', ')}`, { field });
     if (name in changes) throw new ServiceError('invalid', `${name} cannot be both set and cleared`, { field });
     changes[name] = null;
   }
@@ -64,11 +65,11 @@ export function linkMessage(link: Link): LinkMessage {
     code: link.code,
     url: link.url,
     creatorId: link.creatorId,
-    createTime: timestampOf(link.createdAtMs),
+    createTime: timestampOf(originalCreationMs(link)),
     updateTime: timestampOf(link.updatedAtMs),
     ...(link.expiresAtMs === undefined ? {} : { expireTime: timestampOf(link.expiresAtMs) }),
     disabled: link.disabled,
     revision: BigInt(link.revision),
   });
-  return Object.assign(message, attributesOf(link));
+  return Object.assign(message, publicAttributesOf(link));
 }

@@ -36,6 +36,7 @@ import type { Handlers } from './handler.ts';
 import { keyHandlers } from './key-handlers.ts';
 import { linkHandlers } from './link-handlers.ts';
 import { linkHistoryHandlers } from './link-history-handlers.ts';
+import { linkTransferHandlers } from './link-transfer-handlers.ts';
 import { liveLocation } from './live-location.ts';
 import type { LiveTarget } from './live-location.ts';
 import { searchHandlers } from './search-handlers.ts';
@@ -72,6 +73,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
   return {
     ...linkHandlers(services.links),
     ...linkHistoryHandlers(services.links),
+    ...linkTransferHandlers(services.links, services.clicks),
     ...searchHandlers(services.search, services.clicks),
     ...clickHandlers(services.clicks),
     ...keyHandlers(services.kv),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
-import { attributesOf } from '@shortlink/common/link-attributes.ts';
+import { publicAttributesOf } from '@shortlink/common/link-attributes.ts';
+import { originalCreationMs } from '@shortlink/common/link-origin.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 
 /** The JSON representation of a link in responses and watch events. */
@@ -9,11 +10,11 @@ export function linkJson(link: Link) {
     code: link.code,
     url: link.url,
     creatorId: link.creatorId,
-    createdAt: formatTimestamp(link.createdAtMs),
+    createdAt: formatTimestamp(originalCreationMs(link)),
     updatedAt: formatTimestamp(link.updatedAtMs),
     expiresAt: link.expiresAtMs === undefined ? null : formatTimestamp(link.expiresAtMs),
     disabled: link.disabled,
     revision: link.revision,
-    ...attributesOf(link),
+    ...publicAttributesOf(link),
   };
 }

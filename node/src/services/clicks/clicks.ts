@@ -2,6 +2,7 @@
 // Reads click statistics for the APIs, and imports visits that were not served by this cluster.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { recordLevel } from '@shortlink/common/levels.ts';
+import { importedClicks } from '@shortlink/common/link-origin.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import type { CountBuffer } from '../counters/count-buffer.ts';
@@ -16,7 +17,7 @@ import type { KindCounts, Period, PeriodQuery, PeriodStats } from './click-perio
 import { countsClicks } from './click-policy.ts';
 import type { ClickSetting } from './click-policy.ts';
 import { countVisits, linkSeries, overviewSeries } from './click-series.ts';
-import type { CountedLink, Visits } from './click-series.ts';
+import type { Visits } from './click-series.ts';
 
 export interface ClickQuery extends PeriodQuery {
   /** One link, or else the links of `creatorId`, or else all links. */
@@ -61,11 +62,12 @@ export class ClickService {
     const left = timeLeft(clock, options);
     const period = periodOf(query, clock.nowMs());
     await requireLevel(this.#dependencies, requirement, options);
-    const series = await this.#seriesOf(query, left);
+    const { series, imported = 0 } = await this.#seriesOf(query, left);
     const range = { resolution: 'day', fromMs: period.fromMs, toMs: period.toMs } as const;
     const { totals, buckets, partial } = await seriesReader.read(series, range, { timeoutMs: left().timeoutMs });
+    const counted = kindCounts(totals);
     return {
-      allTime: kindCounts(totals),
+      allTime: { ...counted, clicks: counted.clicks + imported },
       period: { ...period, ...periodStats(period, buckets) },
       counting: countsClicks(this.#setting, shards.map()),
       partial: partial !== undefined,
@@ -73,10 +75,10 @@ export class ClickService {
   }
 
   /** Returns the all-time clicks of each link. The caller must be allowed to see these links. */
-  async totals(links: readonly CountedLink[], { timeoutMs }: CallOptions): Promise<readonly number[]> {
+  async totals(links: readonly Link[], { timeoutMs }: CallOptions): Promise<readonly number[]> {
     const options = { timeoutMs, consistency: 'linearizable' } as const;
     const totals = await this.#dependencies.seriesReader.totals(links.map(linkSeries), options);
-    return totals.map((sums) => kindCounts(sums).clicks);
+    return totals.map((sums, i) => kindCounts(sums).clicks + importedClicks(links[i] ?? {}));
   }
 
   /** Adds visits to this node's buffer. Returns how many of the entries it accepted, starting with the first. */
@@ -91,14 +93,20 @@ export class ClickService {
     return dropped === -1 ? visits.length : dropped;
   }
 
-  async #seriesOf({ code, creatorId }: ClickQuery, left: () => ClickOptions): Promise<string> {
+  async #seriesOf(
+    { code, creatorId }: ClickQuery,
+    left: () => ClickOptions,
+  ): Promise<{ series: string; imported?: number }> {
     if (code !== undefined && creatorId !== undefined)
       throw new ServiceError('invalid', 'specify either code or creatorId, not both', { field: 'creatorId' });
-    if (code !== undefined) return linkSeries(await this.#link(code, left));
+    if (code !== undefined) {
+      const link = await this.#link(code, left);
+      return { series: linkSeries(link), imported: importedClicks(link) };
+    }
     const { ifCreator } = left();
-    if (creatorId === undefined) return overviewSeries(ifCreator);
+    if (creatorId === undefined) return { series: overviewSeries(ifCreator) };
     checkCreatorId(creatorId);
-    return overviewSeries(creatorId);
+    return { series: overviewSeries(creatorId) };
   }
 
   /** Statistics stay readable without a quorum, so the link lookup falls back to this node's data. */

@@ -3,7 +3,7 @@
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
-import { linkAttributeNames } from '@shortlink/common/link-attributes.ts';
+import { publicAttributeNames } from '@shortlink/common/link-attributes.ts';
 import type { LinkAttributeChanges } from '@shortlink/common/link-attributes.ts';
 import type { DeleteLink } from '../../core/statemachine/commands/links/delete-link.ts';
 import { linkExtension } from '../../core/statemachine/commands/links/link-extension.ts';
@@ -42,7 +42,7 @@ export function updateCommand(
     expiresAtMs === undefined &&
     disabled === undefined
   ) {
-    const fields = ['url', 'expiresAt', 'disabled', ...linkAttributeNames].join(', ');
+    const fields = ['url', 'expiresAt', 'disabled', ...publicAttributeNames].join(', ');
     throw new ServiceError('invalid', `nothing to change; specify at least one of: ${fields}`);
   }
   knownCode(code);

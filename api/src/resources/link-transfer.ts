@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+// Operations that import and export links in bulk. Clients parse and write the files.
+import { limits } from '@shortlink/common/limits.ts';
+import { z } from 'zod';
+import { attributeFields } from '../link-attributes.ts';
+import { operation } from '../operation.ts';
+import { read, write } from '../permissions.ts';
+import { boundedArray, cursor, describedEnum, natural, timestamp, timestampMs } from '../schemas.ts';
+import { creatorId, link, linkCode } from './links.ts';
+
+const importedLink = z
+  .strictObject({
+    url: link.shape.url,
+    code: linkCode
+      .optional()
+      .describe('If omitted, it is derived from the other fields, so a repeated import finds the link.'),
+    creatorId: creatorId.optional(),
+    createdAt: timestampMs.optional(),
+    expiresAt: timestampMs.optional(),
+    disabled: z.boolean().optional(),
+    clicks: natural.optional().describe('The click total in the previous system.'),
+    ...attributeFields,
+    // One row with too many tags must not fail the others.
+    tags: z.array(z.string()).optional(),
+  })
+  .meta({ id: 'ImportedLink' });
+
+const importResult = z
+  .object({
+    status: describedEnum({
+      created: 'the link was created',
+      exists: 'a link with this code and destination exists, and was left unchanged',
+      renamed: 'the code was in use, and the link was created with another',
+      conflict: 'the code is in use',
+      skipped: 'the link has expired',
+      invalid: 'a field was rejected',
+    }),
+    code: linkCode.optional(),
+    message: z.string().optional(),
+  })
+  .meta({ id: 'ImportResult' });
+
+const exportedLink = z
+  .object({
+    code: linkCode,
+    url: link.shape.url,
+    creatorId,
+    createdAt: timestamp,
+    expiresAt: timestamp.optional(),
+    disabled: z.boolean(),
+    clicks: natural,
+    ...attributeFields,
+  })
+  .meta({ id: 'ExportedLink' });
+
+export const linkTransferOperations = {
+  importLinks: operation({
+    method: 'POST',
+    path: '/api/v1/links:import',
+    tag: 'links',
+    summary: 'Import up to 1,000 links',
+    description:
+      'Keeps creation times and click totals, and never changes an existing link. The request is safe to repeat.',
+    isIdempotent: true,
+    headers: ['ack'],
+    body: z
+      .strictObject({
+        links: boundedArray(importedLink, limits.batchMaxLinks),
+        onConflict: describedEnum({
+          skip: 'report the link and continue (default)',
+          fail: 'report the link and ignore all later ones',
+          rename: 'append a suffix to the code',
+        }).optional(),
+        dryRun: z.boolean().optional().describe('Returns the results without creating links.'),
+      })
+      .meta({ id: 'LinkImport' }),
+    response: {
+      status: 200,
+      description: 'One result per link, in request order.',
+      schema: z.object({ results: z.array(importResult) }).meta({ id: 'ImportResults' }),
+    },
+    errors: ['preconditionFailed'],
+    access: 'api',
+    permissions: ({ body }) => [
+      write('links', 'all'),
+      ...body.links.flatMap((one) => (one.creatorId === undefined ? [] : [write('creatorId', one.creatorId)])),
+    ],
+  }),
+  exportLinks: operation({
+    method: 'GET',
+    path: '/api/v1/links:export',
+    tag: 'links',
+    summary: 'Export all links',
+    description: 'Each link that exists throughout the export appears once. Deleted and expired links are omitted.',
+    parameters: { cursor },
+    response: {
+      status: 200,
+      description: 'A page of links in code order. A page before the last may be empty.',
+      schema: z.object({ links: z.array(exportedLink), nextCursor: z.string().optional() }).meta({ id: 'ExportPage' }),
+    },
+    errors: ['preconditionFailed'],
+    access: 'api',
+    permissions: () => [read('links', 'all')],
+  }),
+};

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads and writes CSV. General parsers treat an unclosed quote as the start of a cell that lasts until the end of the
+// file. This one reports that line and resumes at the next, so that one bad row does not hide the others.
+import { rowMaxLength } from './source.ts';
+import { tooLong } from './text.ts';
+import type { Line } from './text.ts';
+
+export interface TableRow {
+  readonly line: number;
+  readonly cells: readonly string[];
+  readonly problem?: string;
+}
+
+const rowMaxLines = 100;
+
+export async function* readCsv(
+  batches: AsyncIterable<readonly Line[]> | Iterable<readonly Line[]>,
+  separator: string,
+): AsyncGenerator<readonly TableRow[]> {
+  let pending: readonly Line[] = [];
+  const take = (isLast: boolean): readonly TableRow[] => {
+    const rows: TableRow[] = [];
+    let index = 0;
+    while (pending.length - index > (isLast ? 0 : rowMaxLines)) {
+      const { row, lines } = rowAt(pending, index, separator);
+      rows.push(row);
+      index += lines;
+    }
+    pending = pending.slice(index);
+    return rows;
+  };
+  for await (const lines of batches) {
+    pending = pending.concat(lines);
+    yield take(false);
+  }
+  yield take(true);
+}
+
+function rowAt(lines: readonly Line[], index: number, separator: string): { row: TableRow; lines: number } {
+  const { number: line = 0, text: first } = lines[index] ?? {};
+  if (first === undefined) return { row: { line, cells: [], problem: tooLong }, lines: 1 };
+  let text = first;
+  for (let count = 1; count <= rowMaxLines && text.length <= rowMaxLength; count++) {
+    const cells = cellsOf(text, separator, count === 1);
+    if (Array.isArray(cells)) return { row: { line, cells }, lines: count };
+    const next = lines[index + count]?.text;
+    if (cells === 'malformed' || next === undefined) break;
+    text += `\n${next}`;
+  }
+  return { row: { line, cells: [], problem: 'a quoted cell has no closing quote' }, lines: 1 };
+}
+
+/** `isLenient` accepts text after a closing quote, as in `"Tea" time`. Across lines, that is a sign of an unclosed quote. */
+function cellsOf(text: string, separator: string, isLenient: boolean): string[] | 'open' | 'malformed' {
+  if (!text.includes('"')) return text.split(separator);
+  const cells: string[] = [];
+  for (let start = 0; start <= text.length;) {
+    let opening = start;
+    while (text[opening] === ' ') opening++;
+    const closing = text[opening] === '"' ? closingQuote(text, opening) : undefined;
+    if (closing === -1) return 'open';
+    const found = text.indexOf(separator, closing ?? start);
+    const end = found === -1 ? text.length : found;
+    const isQuoted = closing !== undefined && text.slice(closing + 1, end).trim() === '';
+    if (closing !== undefined && !isQuoted && !isLenient) return 'malformed';
+    cells.push(isQuoted ? text.slice(opening + 1, closing).replaceAll('""', '"') : text.slice(start, end));
+    start = end + 1;
+  }
+  return cells;
+}
+
+function closingQuote(text: string, opening: number): number {
+  let at = text.indexOf('"', opening + 1);
+  while (at !== -1 && text[at + 1] === '"') at = text.indexOf('"', at + 2);
+  return at;
+}
+
+/** An apostrophe keeps a spreadsheet from evaluating a cell. `cellText` removes it again. */
+export function csvLine(values: readonly (string | number | boolean | null | undefined)[]): string {
+  const cells = values.map((value) => {
+    const text = String(value ?? '').replace(/^(?='*\s*[=+\-@])|^(?='*[\t\r])/, "'");
+    return /[",;\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+  });
+  return `${cells.join(',')}\r\n`;
+}
+
+/** Removes the two ways of protecting text from a spreadsheet: `'=text` and `="007"`. */
+export function cellText(cell: string): string {
+  const text = cell.trim();
+  if (text.startsWith("'")) return text.replace(/^'(?='*\s*[=+\-@]|'*[\t\r])/, '');
+  return /^="[^"]*"$/.test(text) ? text.slice(2, -1) : text;
+}

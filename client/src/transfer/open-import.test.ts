@@ -1,0 +1,256 @@
+// SPDX-License-Identifier: Apache-2.0
+import { crc32, deflateRawSync } from 'node:zlib';
+import readXlsxFile from 'read-excel-file/universal';
+import { describe, expect, test } from 'vitest';
+import { openImport } from './open-import.ts';
+import type { ReadOptions } from './source.ts';
+
+/** Returns each link, or the status and message of a row that is not one. */
+async function read(content: string | Uint8Array, options: Partial<ReadOptions> = {}, partBytes = 65_536) {
+  const bytes = Buffer.from(content);
+  async function* parts() {
+    for (let at = 0; at < bytes.length; at += at === 0 ? Math.max(partBytes, 100) : partBytes)
+      yield bytes.subarray(at, at + (at === 0 ? Math.max(partBytes, 100) : partBytes));
+  }
+  const file = { name: 'links', size: bytes.length, read: parts };
+  const opened = await openImport(file, { readWorkbook: async (blob) => readXlsxFile(blob), ...options });
+  const rows = (await Array.fromAsync(opened.links())).flat();
+  return rows.map((row) => row.link ?? `${row.line} ${row.status}: ${row.message}`);
+}
+
+const url = 'https://example.com/a?b=1,2';
+const matching = (text: string) => expect.stringContaining(text) as string;
+
+describe('exports of other shorteners', () => {
+  test('Bitly has two codes per row, deleted links and month-first dates', async () => {
+    const csv = `Link,Custom Link,Date Created,Title,Destination URL,,Engagements Max History (1/1/2020 - 2/2/2026),Status
+bit.ly/3abc,https://go.example.com/tea,3/4/2024,Tea,"${url}",,12,Active
+bit.ly/3old,,3/5/2024,Old,https://example.com/old,,1,Deleted`;
+    const link = { url, title: 'Tea', createdAt: '2024-03-04T00:00:00.000Z' };
+    expect(await read(csv)).toEqual([
+      { ...link, code: '3abc', clicks: 12 },
+      { ...link, code: 'tea' },
+      '3 skipped: the link is deleted',
+    ]);
+  });
+
+  test.each([
+    [
+      'Shlink',
+      `"createdAt","domain","shortCode","shortUrl","longUrl","title","tags","visits"\n"2024-03-04T01:00:00+01:00","s.test","007","https://s.test/007","${url}","","a|b",12`,
+    ],
+    [
+      'Shlink after a spreadsheet',
+      `createdAt,shortCode,shortUrl,longUrl,tags,visits\n2024-03-04,7,https://s.test/007,"${url}",a|b,12`,
+    ],
+    [
+      'Dub',
+      `Short link,Destination URL,Clicks,Created at,Tags,Archived\nhttps://dub.test/007,"${url}",12,2024-03-04T00:00:00.000Z,"a, b",No`,
+    ],
+    [
+      'Rebrandly',
+      `id,createdAt,shortUrl,destination,clicks,tags\nf00,2024-03-04T00:00:00Z,rebrand.test/007,"${url}",12,a;b`,
+    ],
+    ['YOURLS', `keyword,url,title,timestamp,ip,clicks,tags\n007,"${url}",,2024-03-04 00:00:00,127.0.0.1,12,"a,b"`],
+    [
+      'JSON lines',
+      JSON.stringify({
+        Short: '007',
+        Long: url,
+        Created: '2024-03-04T00:00:00.0000001Z',
+        clicks: 12,
+        tags: ['a', 'b'],
+      }),
+    ],
+  ])('%s', async (_name, content) => {
+    expect(await read(content)).toEqual([
+      { code: '007', url, createdAt: '2024-03-04T00:00:00.000Z', clicks: 12, tags: ['a', 'b'] },
+    ]);
+  });
+
+  test.each([65_536, 1])('a MySQL dump, read in parts of %i bytes', async (partBytes) => {
+    const dump = String.raw`-- MySQL dump
+/*!40101 SET NAMES utf8mb4 */;
+INSERT INTO ${'`yourls_log`'} VALUES (1,'2024-01-01','tea','https://referrer.example/; INSERT');
+CREATE TABLE ${'`my_url` (`keyword` varchar(100) NOT NULL, `url` text, `title` text, `clicks` int(10), PRIMARY KEY (`keyword`)'});
+INSERT INTO ${'`my_url`'} VALUES ('tea','example.com/tea','It\'s ''tea''; (hot)\r\nnow',3),
+('short','https://example.com/'),('b','https://example.com/b',NULL,0);`;
+    expect(await read(dump, {}, partBytes)).toEqual([
+      { code: 'tea', url: 'https://example.com/tea', title: "It's 'tea'; (hot) now", clicks: 3 },
+      '6 invalid: the row has 2 values for 4 columns',
+      { code: 'b', url: 'https://example.com/b', clicks: 0 },
+    ]);
+  });
+
+  test('restricted links in a PostgreSQL dump of Kutt are disabled, and other tables are ignored', async () => {
+    const dump = `--\n-- PostgreSQL database dump\n\\restrict abc\nCOPY public.users (id, apikey) FROM stdin;\n1\tsecret'\n\\.\n
+COPY public.links (address, banned, password, expire_in, target, visit_count) FROM stdin;
+open\tf\t\\N\t2999-01-01 00:00:00+00\t${url}\t5\nbanned\tt\t\\N\t\\N\t${url}\t\\N\nlocked\tf\t$2a$12$x\t\\N\t${url}\t\\N\n\\.\n`;
+    expect(await read(dump)).toEqual([
+      { code: 'open', url, clicks: 5, expiresAt: '2999-01-01T00:00:00.000Z' },
+      { code: 'banned', url, disabled: true },
+      { code: 'locked', url, disabled: true },
+    ]);
+    expect(await read(dump.slice(0, -4))).toContainEqual(matching('truncated'));
+  });
+
+  test('_redirects', async () => {
+    const rules = `# docs\n/tea  ${url}#top  302!\n/about /team\n/app/* /index.html 200\n/de ${url} 302 Country=de`;
+    expect(await read(rules)).toEqual([
+      { code: 'tea', url: `${url}#top` },
+      matching('--base-url'),
+      matching('wildcard'),
+      matching('condition'),
+    ]);
+    expect((await read(rules, { baseUrl: 'https://example.com' }))[1]).toEqual({
+      code: 'about',
+      url: 'https://example.com/team',
+    });
+  });
+
+  test('an nginx map', async () => {
+    const map = `map $uri $to {\n default "";\n /a ${url}#top; "/b"\n  "${url};x"; # comment\n ~^/c ${url};\n /d $host;\n}\nserver { root /var/www; }`;
+    expect(await read(map)).toEqual([
+      { code: 'a', url: `${url}#top` },
+      { code: 'b', url: `${url};x` },
+      matching('5 skipped'),
+      matching('6 skipped'),
+    ]);
+  });
+});
+
+describe('files as people save them', () => {
+  const expected = [{ code: 'tea', url, title: 'Thé à 5 €', createdAt: '2024-03-25T00:00:00.000Z', clicks: 1234 }];
+  const csv = (separator = ',', date = '2024-03-25', clicks = '1234') =>
+    `${['Code', 'Long_URL ', 'TITLE', 'Date created', 'Clicks'].join(separator)}\n${['tea', `"${url}"`, 'Thé à 5 €', `"${date}"`, `"${clicks}"`].join(separator)}\n`;
+
+  test.each<[string, string | Uint8Array]>([
+    ['semicolons', `sep=;\n${csv(';')}`],
+    ['tabs and CR', csv('\t').replaceAll('\n', '\r')],
+    ['spaces after commas', csv(', ')],
+    [
+      'a BOM, CRLF, title rows and empty rows',
+      `\uFEFFLinks,,\nSource: https://example.com\n\n${csv()},,,\n\n`.replaceAll('\n', '\r\n'),
+    ],
+    ['UTF-16', Buffer.from(`\uFEFF${csv()}`, 'utf16le')],
+    ['UTF-16BE without a BOM', Buffer.from(csv(), 'utf16le').swap16()],
+    ['Windows-1252', Buffer.from(csv().replace('€', '\u0080'), 'latin1')],
+    ...[
+      '25.03.24',
+      '3/25/2024 12:00 AM',
+      '25-Mar-24',
+      'Monday, March 25th, 2024',
+      '45376',
+      '1711324800',
+      '20240325',
+    ].map((date): [string, string] => [date, csv(',', date)]),
+    ...['1,234', '1.234', '1 234,00', '1234.0', '1.234E+03'].map((clicks): [string, string] => [
+      clicks,
+      csv(',', undefined, clicks),
+    ]),
+  ])('%s', async (_name, content) => {
+    expect(await read(content)).toEqual(expected);
+    expect(await read(content, {}, 1)).toEqual(expected);
+  });
+
+  test('a URL and an optional code need no header', async () => {
+    expect(await read('https://example.com/a;tea\nhttps://example.com/b')).toEqual([
+      { url: 'https://example.com/a', code: 'tea' },
+      { url: 'https://example.com/b' },
+    ]);
+  });
+
+  test('a later row decides the date order, and only an ambiguous expiry blocks a link', async () => {
+    const row = (heading: string, ...dates: string[]) =>
+      [`url,${heading}`, ...dates.map((date) => `https://example.com/,${date}`)].join('\n');
+    const many = Array.from({ length: 300 }, () => '03/04/2024');
+    expect((await read(row('created', ...many, '25/04/2024'), {}, 100))[0]).toMatchObject({
+      createdAt: matching('2024-04-03'),
+    });
+    expect(await read(row('created', '03/04/2024'))).toEqual([{ url: 'https://example.com/' }]);
+    expect(await read(row('expires', '03/04/2999'))).toEqual([matching('--date-order')]);
+    expect(await read(row('expires', '03/04/2999'), { dateOrder: 'mdy' })).toMatchObject([
+      { expiresAt: matching('2999-03-04') },
+    ]);
+  });
+
+  test('a bad row does not affect the others', async () => {
+    const lines = [
+      'code,url,notes',
+      `a,"${url}","two\nlines"`,
+      'b,"https://example.com/',
+      `c,"${url}",`,
+      `d,${'x'.repeat(200_000)}`,
+      `e,${url},x`,
+      'f,,',
+      `g,"${url}"`,
+    ];
+    expect(await read(lines.join('\n'))).toEqual([
+      { code: 'a', url, notes: 'two\nlines' },
+      matching('4 invalid: a quoted cell'),
+      { code: 'c', url },
+      matching('6 invalid: the row is longer'),
+      matching('7 invalid: the row has 4 cells'),
+      matching('8 invalid: the row has no destination'),
+      { code: 'g', url },
+    ]);
+  });
+
+  test('unknown columns and encodings name the option that resolves them', async () => {
+    const german = 'Kürzel,Ziel\ntea,https://example.com/';
+    await expect(read(german)).rejects.toMatchObject({ option: 'columns', message: matching('"Ziel"') });
+    await expect(read(german, { columns: { url: 'Ziel', code: 'typo' } })).rejects.toThrow('no column "typo"');
+    expect(await read(german, { columns: { url: 'ziel', code: '1' } })).toEqual([
+      { code: 'tea', url: 'https://example.com/' },
+    ]);
+    const russian = Buffer.from('url,title\nhttps://example.com/,\u00D7\u00E0\u00E9\n', 'latin1');
+    await expect(read(russian)).rejects.toMatchObject({ option: 'encoding' });
+    expect(await read(russian, { encoding: 'windows-1251' })).toMatchObject([{ title: 'Чай' }]);
+  });
+});
+
+describe('workbooks', () => {
+  function zip(files: Record<string, string>): Buffer {
+    const [entries, directory]: [Buffer[], Buffer[]] = [[], []];
+    const numbers = (...values: number[]) => Buffer.from(Uint32Array.from(values).buffer);
+    for (const [name, text] of Object.entries(files)) {
+      const data = deflateRawSync(text);
+      const common = Buffer.concat([
+        Buffer.of(20, 0, 0, 0, 8, 0),
+        numbers(0, crc32(text), data.length, text.length, name.length),
+      ]);
+      directory.push(
+        numbers(0x0201_4b50),
+        Buffer.of(20, 0),
+        common,
+        Buffer.alloc(10),
+        numbers(Buffer.concat(entries).length),
+        Buffer.from(name),
+      );
+      entries.push(numbers(0x0403_4b50), common, Buffer.from(name), data);
+    }
+    const counts = Object.keys(files).length * 0x1_0001;
+    const end = numbers(0x0605_4b50, 0, counts, Buffer.concat(directory).length, Buffer.concat(entries).length);
+    return Buffer.concat([...entries, ...directory, end, Buffer.alloc(2)]);
+  }
+  const text = (at: string, value: string) => `<c r="${at}" t="inlineStr"><is><t>${value}</t></is></c>`;
+  const workbook = (rows: string) =>
+    zip({
+      'xl/workbook.xml':
+        '<workbook xmlns:r="r"><sheets><sheet name="Links" sheetId="1" r:id="rId1"/></sheets></workbook>',
+      'xl/_rels/workbook.xml.rels':
+        '<Relationships><Relationship Id="rId1" Type="http://schemas.openxmlformats.org/officeDocument/2006/relationships/worksheet" Target="worksheets/sheet1.xml"/></Relationships>',
+      'xl/worksheets/sheet1.xml': `<worksheet><sheetData>${rows}</sheetData></worksheet>`,
+    });
+
+  test('rows keep their numbers', async () => {
+    const rows = `<row r="2">${text('B2', 'Slug')}${text('C2', 'URL')}</row><row r="3"><c r="B3"><v>42</v></c>${text('C3', url)}</row><row r="5">${text('B5', 'x')}</row>`;
+    expect(await read(workbook(rows))).toEqual([{ code: '42', url }, matching('5 invalid')]);
+  });
+
+  test('a workbook that would exhaust memory is rejected', async () => {
+    await expect(read(workbook(`<row r="900000">${text('XFD900000', 'x')}</row>`))).rejects.toThrow('2,000,000 cells');
+    await expect(read(workbook(' '.repeat(51_000_000)))).rejects.toThrow('48 MiB');
+    await expect(read(zip({ 'a.txt': 'a' }))).rejects.toThrow('not a readable XLSX');
+  });
+});

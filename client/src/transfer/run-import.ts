@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+// Sends the links of a file to the cluster in batches and reports what happened to each row. Batches are sent in order,
+// so the first row with a code wins, while the next batch is being parsed.
+import type { ImportedLink, ImportResult, Methods } from '../api.gen.ts';
+import type { LinkRow } from './link-rows.ts';
+
+export type RowStatus = ImportResult['status'];
+
+export interface RowReport {
+  readonly line: number;
+  readonly status: RowStatus;
+  /** The code in the cluster, if the link exists there; otherwise the code in the file. */
+  readonly code: string | undefined;
+  readonly message: string;
+}
+
+export interface ImportOptions {
+  readonly onConflict: 'skip' | 'fail' | 'rename';
+  readonly dryRun: boolean;
+  /** Called after each batch with its rows that need attention. */
+  readonly onBatch: (reports: readonly RowReport[], summary: ImportSummary) => Promise<void> | void;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface ImportSummary {
+  readonly counts: Record<RowStatus, number>;
+  /** The number of links for each host of the source, all of which go to the default domain. */
+  readonly hosts: Map<string, number>;
+  /** Whether `onConflict: 'fail'` stopped the import. */
+  isStopped: boolean;
+}
+
+const batchMaxLinks = 1000;
+/** In characters, each of which takes at most six bytes of a 4 MiB request. */
+const batchMaxLength = 600_000;
+const hostsMax = 100;
+/** A dry run stores nothing, so it remembers this many codes to find duplicates in the file. */
+const dryRunCodesMax = 200_000;
+
+export async function runImport(
+  api: Pick<Methods, 'importLinks'>,
+  rows: AsyncIterable<readonly LinkRow[]>,
+  { onConflict, dryRun, onBatch, signal }: ImportOptions,
+): Promise<ImportSummary> {
+  const counts = { created: 0, exists: 0, renamed: 0, conflict: 0, skipped: 0, invalid: 0 };
+  const summary: ImportSummary = { counts, hosts: new Map(), isStopped: false };
+  const planned = new Map<string, string>();
+  const send = async (batch: readonly LinkRow[]): Promise<void> => {
+    const links = batch.flatMap(({ link }) => link ?? []);
+    const { results } =
+      links.length === 0 ? { results: [] } : await api.importLinks({ body: { links, onConflict, dryRun } }, { signal });
+    const remaining = results.values();
+    const reports: RowReport[] = [];
+    for (const row of batch) {
+      let result = row.link === undefined ? row : remaining.next().value;
+      if (result === undefined || summary.isStopped) break;
+      if (dryRun && row.link !== undefined) result = asIfWritten(planned, row.link, result, onConflict);
+      counts[result.status]++;
+      summary.isStopped = result.status === 'conflict' && onConflict === 'fail';
+      reports.push(...reportOf(row, result, summary));
+    }
+    await onBatch(reports, summary);
+  };
+  let sent = Promise.resolve();
+  try {
+    for await (const batch of batchesOf(rows)) {
+      await sent;
+      if (summary.isStopped) break;
+      sent = send(batch);
+      // The next `await` reports a failure.
+      sent.catch(() => {});
+    }
+  } finally {
+    await sent;
+  }
+  return summary;
+}
+
+async function* batchesOf(rows: AsyncIterable<readonly LinkRow[]>): AsyncGenerator<readonly LinkRow[]> {
+  let batch: LinkRow[] = [];
+  let length = 0;
+  for await (const some of rows) {
+    for (const row of some) {
+      length += JSON.stringify(row.link ?? null).length;
+      if (batch.push(row) < batchMaxLinks && length < batchMaxLength) continue;
+      yield batch;
+      [batch, length] = [[], 0];
+    }
+  }
+  if (batch.length > 0) yield batch;
+}
+
+function asIfWritten(
+  planned: Map<string, string>,
+  { url }: ImportedLink,
+  result: ImportResult,
+  policy: ImportOptions['onConflict'],
+): ImportResult {
+  if (result.status !== 'created' || result.code === undefined) return result;
+  const earlier = planned.get(result.code);
+  if (earlier === undefined && planned.size < dryRunCodesMax) planned.set(result.code, url);
+  if (earlier === undefined) return result;
+  if (earlier === url) return { ...result, status: 'exists' };
+  return {
+    ...result,
+    status: policy === 'rename' ? 'renamed' : 'conflict',
+    message: 'an earlier row has the same code',
+  };
+}
+
+function reportOf(
+  row: LinkRow,
+  { status, code, message }: ImportResult,
+  { hosts }: ImportSummary,
+): readonly RowReport[] {
+  const isImported = row.link !== undefined && (status === 'created' || status === 'exists' || status === 'renamed');
+  const { host, warnings = [] } = isImported ? row : {};
+  if (host !== undefined && (hosts.has(host) || hosts.size < hostsMax)) hosts.set(host, (hosts.get(host) ?? 0) + 1);
+  const messages = [message ?? [], warnings].flat();
+  return messages.length === 0
+    ? []
+    : [{ line: row.line, status, code: code ?? row.link?.code, message: messages.join('; ') }];
+}

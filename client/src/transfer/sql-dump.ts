@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads the link table of a YOURLS or Kutt dump from MySQL, PostgreSQL or SQLite. Nothing is executed. Other tables
+// hold users and API keys, so their values never appear in a row or a message.
+import { fieldsOf, mapColumns } from './columns.ts';
+import type { Mapping } from './columns.ts';
+import { ImportError } from './source.ts';
+import type { SourceRow } from './source.ts';
+
+const tokenMaxLength = 4 * 1024 * 1024;
+const yourlsColumns = ['keyword', 'url', 'title', 'timestamp', 'ip', 'clicks'];
+const escapes: Readonly<Record<string, string>> = { 0: '\0', b: '\b', n: '\n', r: '\r', t: '\t', Z: '\u001A' };
+const unescaped = (text: string): string => text.replaceAll(/\\(.)/gs, (_, one: string) => escapes[one] ?? one);
+
+/** An unterminated string or comment matches up to the end of the buffer, which then waits for more text. */
+const common = String.raw`\s+|(?:--|#|\\)[^\n]*|/\*[^]*?(?:\*/|$)|${'`[^`]*`?'}|"[^"]*"?|[\w$+-]+(?:\.\d+)?|[^]`;
+const tokens = {
+  mysql: new RegExp(String.raw`'[^'\\]*(?:(?:''|\\[^]?)[^'\\]*)*'?|${common}`, 'y'),
+  standard: new RegExp(`'[^']*(?:''[^']*)*'?|${common}`, 'y'),
+  copy: /[^\n]*\n?/y,
+};
+
+export async function* readSqlDump(chunks: AsyncIterable<string>): AsyncGenerator<readonly SourceRow[]> {
+  let dump: Dump | undefined;
+  for await (const chunk of chunks) {
+    // Only MySQL treats a backslash in a string as an escape.
+    dump ??= new Dump(/PostgreSQL|^PRAGMA |^COPY /m.test(chunk) ? 'standard' : 'mysql');
+    yield dump.push(chunk, false);
+  }
+  yield dump?.push('', true) ?? [];
+  if (dump?.hasLinkTable !== true)
+    throw new ImportError('the SQL dump has no YOURLS table (keyword, url) or Kutt table (address, target)');
+}
+
+class Dump {
+  hasLinkTable = false;
+  readonly #dialect: 'mysql' | 'standard';
+  readonly #columnsByTable = new Map<string, readonly string[]>();
+  #buffer = '';
+  #line = 1;
+  #rows: SourceRow[] = [];
+  /** The tokens of the current statement, up to its values. */
+  #head: string[] = [];
+  #mode: 'head' | 'values' | 'copy' = 'head';
+  /** Undefined for a table without links. */
+  #table: { readonly mapping: Mapping; readonly width: number } | undefined;
+  #tuple: { readonly line: number; readonly cells: string[] } | undefined;
+  #depth = 0;
+
+  constructor(dialect: 'mysql' | 'standard') {
+    this.#dialect = dialect;
+  }
+
+  push(chunk: string, isLast: boolean): readonly SourceRow[] {
+    const buffer = this.#buffer + chunk;
+    let at = 0;
+    while (at < buffer.length) {
+      const pattern = tokens[this.#mode === 'copy' ? 'copy' : this.#dialect];
+      pattern.lastIndex = at;
+      const token = pattern.exec(buffer)?.[0] ?? '';
+      // A number such as 1.5 needs two more characters to be recognized.
+      if (!isLast && at + token.length >= buffer.length - 1) break;
+      this.#take(token);
+      for (let i = token.indexOf('\n'); i !== -1; i = token.indexOf('\n', i + 1)) this.#line++;
+      at += token.length;
+    }
+    this.#buffer = buffer.slice(at);
+    if (this.#buffer.length > tokenMaxLength)
+      throw new ImportError(`line ${this.#line} has a value of more than 4 MiB; dump only the table of links`);
+    if (isLast && this.#table !== undefined && (this.#tuple !== undefined || this.#mode === 'copy'))
+      this.#rows.push({ line: this.#line, problem: 'the dump ends in the middle of the links; it may be truncated' });
+    return this.#rows.splice(0);
+  }
+
+  #take(token: string): void {
+    if (this.#mode === 'copy') return this.#takeCopyLine(token.replace(/\r?\n$/, ''));
+    if (/^(?:\s|--|#|\\|\/\*)/.test(token)) return;
+    if (token === ';') return this.#endStatement();
+    if (this.#mode === 'values') return this.#takeValue(token);
+    if (/^values$/i.test(token) && /^(?:insert|replace)$/i.test(this.#head[0] ?? '')) this.#open('values');
+    else if (this.#head.length < 2000) this.#head.push(token.replaceAll(/^[`"]|[`"]$/g, '').slice(0, 100));
+  }
+
+  #endStatement(): void {
+    const verb = this.#mode === 'head' ? this.#head[0]?.toLowerCase() : undefined;
+    [this.#mode, this.#table, this.#tuple, this.#depth] = ['head', undefined, undefined, 0];
+    if (verb === 'copy') this.#open('copy');
+    if (verb === 'create' && this.#columnsByTable.size < 1000) {
+      const { name, columns } = this.#declared();
+      if (this.#head.some((word) => /^table$/i.test(word))) this.#columnsByTable.set(name, columns);
+    }
+    this.#head = [];
+  }
+
+  /** The table's name precedes the parenthesis, and each item of the list begins with the name of a column. */
+  #declared(): { readonly name: string; readonly columns: readonly string[] } {
+    const opening = this.#head.includes('(') ? this.#head.indexOf('(') : this.#head.length;
+    let depth = 0;
+    const columns = this.#head.slice(opening).filter((token, i, all) => {
+      const isName = depth === 1 && (i === 1 || all[i - 1] === ',');
+      depth += Number(token === '(') - Number(token === ')');
+      return isName && !/^(?:primary|key|unique|index|constraint|foreign|fulltext|check)$/i.test(token);
+    });
+    return { name: this.#head[opening - 1] ?? '', columns: columns.map((column) => column.toLowerCase()) };
+  }
+
+  #open(mode: 'values' | 'copy'): void {
+    const { name, columns: listed } = this.#declared();
+    const implied = /(?:^|_)url$/i.test(name) ? yourlsColumns : [];
+    const columns = listed.length > 0 ? listed : (this.#columnsByTable.get(name) ?? implied);
+    const has = (...names: string[]): boolean => names.every((one) => columns.includes(one));
+    const hasLinks = has('keyword', 'url') || has('address', 'target');
+    this.#table = hasLinks ? { mapping: mapColumns(columns), width: columns.length } : undefined;
+    this.hasLinkTable ||= hasLinks;
+    this.#mode = mode;
+  }
+
+  #takeCopyLine(line: string): void {
+    if (line === '\\.') this.#mode = 'head';
+    else if (line !== '' && this.#table !== undefined)
+      this.#add(
+        this.#line,
+        line.split('\t').map((cell) => (cell === '\\N' ? '' : unescaped(cell))),
+      );
+  }
+
+  #takeValue(token: string): void {
+    if (this.#table === undefined) return;
+    this.#depth += Number(token === '(') - Number(token === ')');
+    const tuple = (this.#tuple ??= token === '(' ? { line: this.#line, cells: [''] } : undefined);
+    if (tuple === undefined || token === '(') return;
+    if (this.#depth === 0) {
+      this.#add(tuple.line, tuple.cells);
+      this.#tuple = undefined;
+    } else if (this.#depth === 1 && token === ',' && tuple.cells.length <= this.#table.width) tuple.cells.push('');
+    else if (this.#depth === 1) tuple.cells[tuple.cells.length - 1] = this.#valueOf(token);
+  }
+
+  #valueOf(token: string): string {
+    if (!token.startsWith("'")) return /^null$/i.test(token) ? '' : token.replace(/^"(.*)"$/s, '$1');
+    const text = token.slice(1, -1);
+    if (this.#dialect === 'standard') return text.replaceAll("''", "'");
+    return text.replaceAll(/''|\\./gs, (match) => (match === "''" ? "'" : unescaped(match)));
+  }
+
+  #add(line: number, cells: readonly string[]): void {
+    const { mapping = {}, width } = this.#table ?? {};
+    const problem = `the row has ${cells.length} values for ${width} columns`;
+    this.#rows.push(cells.length === width ? { line, fields: fieldsOf(cells, mapping) } : { line, problem });
+  }
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads the worksheets of an XLSX file, after checking that they fit in memory.
+import type { TableRow } from './csv.ts';
+import { ImportError } from './source.ts';
+import type { ImportFile, ReadWorkbook } from './source.ts';
+
+const fileMaxBytes = 10 * 1024 * 1024;
+const unpackedMaxBytes = 48 * 1024 * 1024;
+/** The library allocates every cell up to the last row and column that are used. */
+const cellsMax = 2_000_000;
+
+export async function readSheets(file: ImportFile, read: ReadWorkbook): Promise<readonly (readonly TableRow[])[]> {
+  if (file.size > fileMaxBytes) throw tooLarge('is larger than 10 MiB');
+  const parts: Uint8Array<ArrayBuffer>[] = [];
+  for await (const part of file.read()) parts.push(new Uint8Array(part));
+  const blob = new Blob(parts);
+  try {
+    await checkSize(blob);
+    const sheets = await read(blob);
+    return sheets.map(({ data }) => data.map((row, i) => ({ line: i + 1, cells: row.map(textOf) })));
+  } catch (error) {
+    if (error instanceof ImportError) throw error;
+    throw new ImportError('the file is a ZIP archive, but not a readable XLSX workbook; save it as XLSX or CSV');
+  }
+}
+
+function textOf(value: unknown): string {
+  if (value instanceof Date) return new Date(Math.round(value.getTime() / 1000) * 1000).toISOString();
+  return typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean' ? String(value) : '';
+}
+
+/** Unpacks each entry of the archive without keeping it, because the declared sizes may be false. */
+async function checkSize(blob: Blob): Promise<void> {
+  let [bytes, cells] = [0, 0];
+  for (const { start, end, isCompressed } of entriesOf(new DataView(await blob.arrayBuffer()))) {
+    const stream = blob.slice(start, end).stream();
+    const reader = (isCompressed ? stream.pipeThrough(new DecompressionStream('deflate-raw')) : stream).getReader();
+    const decoder = new TextDecoder();
+    let [rows, columns, tail] = [0, 0, ''];
+    for (let part = await reader.read(); !part.done; part = await reader.read()) {
+      const chunk = part.value as Uint8Array;
+      bytes += chunk.length;
+      if (bytes > unpackedMaxBytes) throw tooLarge('unpacks to more than 48 MiB');
+      const text = tail + decoder.decode(chunk, { stream: true });
+      for (const [, letters = '', row] of text.matchAll(/ r=["']([A-Z]{0,7})(\d{1,15})["']/g)) {
+        rows = Math.max(rows, Number(row));
+        columns = Math.max(columns, 1, columnNumber(letters));
+      }
+      tail = text.slice(-32);
+    }
+    cells += rows * columns;
+    if (cells > cellsMax) throw tooLarge('spans more than 2,000,000 cells');
+  }
+}
+
+function columnNumber(letters: string): number {
+  return letters.split('').reduce((number, letter) => number * 26 + Number.parseInt(letter, 36) - 9, 0);
+}
+
+/** Lists the data ranges in the ZIP central directory (PKWARE APPNOTE 4.3.12). @throws RangeError if it is damaged */
+function* entriesOf(zip: DataView): Generator<{ start: number; end: number; isCompressed: boolean }> {
+  const [u16, u32] = [(at: number) => zip.getUint16(at, true), (at: number) => zip.getUint32(at, true)];
+  let end = zip.byteLength - 22;
+  while (u32(end) !== 0x0605_4b50) end--;
+  for (let at = u32(end + 16); u32(at) === 0x0201_4b50; at += 46 + u16(at + 28) + u16(at + 30) + u16(at + 32)) {
+    const header = u32(at + 42);
+    const start = header + 30 + u16(header + 26) + u16(header + 28);
+    yield { start, end: start + u32(at + 20), isCompressed: u16(at + 10) !== 0 };
+  }
+}
+
+function tooLarge(problem: string): ImportError {
+  return new ImportError(`the workbook ${problem}; save it as CSV, which has no size limit`);
+}

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+// Connects the client's import and export to the browser's files.
+import { exportLinks } from '@shortlink/client/transfer/export-links.ts';
+import type { ExportFormat } from '@shortlink/client/transfer/export-links.ts';
+import { openImport } from '@shortlink/client/transfer/open-import.ts';
+import type { OpenImport } from '@shortlink/client/transfer/open-import.ts';
+import type { ReadOptions } from '@shortlink/client/transfer/source.ts';
+import readXlsxFile from 'read-excel-file/universal';
+import { api } from '../state/api.ts';
+
+export type FileSettings = Omit<ReadOptions, 'readWorkbook'>;
+
+const partBytes = 64 * 1024;
+
+export async function openFile(file: File, settings: FileSettings): Promise<OpenImport> {
+  async function* read(): AsyncGenerator<Uint8Array> {
+    for (let at = 0; at < file.size; at += partBytes)
+      yield new Uint8Array(await file.slice(at, at + partBytes).arrayBuffer());
+  }
+  const readWorkbook: ReadOptions['readWorkbook'] = async (blob) => readXlsxFile(blob, { parseNumber: (text) => text });
+  return openImport({ name: file.name, size: file.size, read }, { ...settings, readWorkbook });
+}
+
+/** Downloads all links, and returns how many of them the format omits. */
+export async function downloadLinks(format: ExportFormat, onProgress: (links: number) => void): Promise<number> {
+  const parts: Blob[] = [];
+  let [links, omitted] = [0, 0];
+  for await (const page of exportLinks(api, format)) {
+    parts.push(new Blob([page.text]));
+    omitted += page.omitted.length;
+    onProgress((links += page.links));
+  }
+  const anchor = document.createElement('a');
+  anchor.href = URL.createObjectURL(new Blob(parts));
+  anchor.download = { ndjson: 'links.ndjson', csv: 'links.csv', 'shlink-csv': 'links-shlink.csv' }[format];
+  anchor.click();
+  setTimeout(() => URL.revokeObjectURL(anchor.href), 60_000);
+  return omitted;
+}

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+// Previews a file, imports it and shows the report.
+import type { LinkRow } from '@shortlink/client/transfer/link-rows.ts';
+import type { OpenImport } from '@shortlink/client/transfer/open-import.ts';
+import { runImport } from '@shortlink/client/transfer/run-import.ts';
+import type { ImportOptions, ImportSummary, RowReport } from '@shortlink/client/transfer/run-import.ts';
+import type { VNode } from 'preact';
+import { useEffect, useMemo, useState } from 'preact/hooks';
+import { api } from '../state/api.ts';
+import { useSubmit } from '../state/use-submit.ts';
+import { capitalize } from '../text/format.ts';
+import { Button } from '../ui/button.tsx';
+import { Table } from '../ui/layout.tsx';
+import { ErrorNotice, Notice } from '../ui/states.tsx';
+import { openFile } from './files.ts';
+import type { FileSettings } from './files.ts';
+import { ImportSettings, Select } from './import-settings.tsx';
+
+interface Preview {
+  readonly opened?: OpenImport | undefined;
+  readonly rows?: readonly LinkRow[];
+  readonly error?: unknown;
+}
+
+interface Progress {
+  readonly bytes: number;
+  readonly reports: readonly RowReport[];
+  readonly summary: ImportSummary;
+}
+
+const previewRows = 5;
+const reportsMax = 200;
+
+export function ImportForm({ file }: { readonly file: File }): VNode {
+  const [settings, setSettings] = useState<FileSettings>({});
+  const [onConflict, setOnConflict] = useState<ImportOptions['onConflict']>('skip');
+  const [progress, setProgress] = useState<Progress>();
+  const { opened, rows, error: readError } = usePreview(file, settings);
+  const leaving = useMemo(() => new AbortController(), []);
+  useEffect(() => () => leaving.abort(), []);
+  const { submit, isBusy, error } = useSubmit(async () => {
+    let [bytes, reports] = [0, [] as readonly RowReport[]];
+    const onBatch: ImportOptions['onBatch'] = (more, summary) => {
+      reports = [...reports, ...more].slice(0, reportsMax);
+      setProgress({ bytes, reports, summary });
+    };
+    const links = (await openFile(file, settings)).links((read) => (bytes = read));
+    await runImport(api, links, { onConflict, dryRun: false, onBatch, signal: leaving.signal });
+  });
+  return (
+    <form class="stack" onSubmit={submit}>
+      <fieldset class="import-settings" disabled={isBusy}>
+        <ImportSettings layout={opened?.layout} settings={settings} onChange={setSettings} />
+        <Select<ImportOptions['onConflict']>
+          label="If a code is in use"
+          value={onConflict}
+          options={[
+            ['skip', 'Skip the link'],
+            ['rename', 'Add a suffix'],
+            ['fail', 'Stop'],
+          ]}
+          onChange={setOnConflict}
+        />
+      </fieldset>
+      {opened?.notices.map((notice) => (
+        <Notice key={notice} tone="warn">
+          {forConsole(notice)}
+        </Notice>
+      ))}
+      {rows && <PreviewTable rows={rows} />}
+      <ErrorNotice error={readError ?? error} />
+      <div>
+        <Button variant="primary" icon="upload" disabled={rows === undefined} isBusy={isBusy}>
+          Import links
+        </Button>
+      </div>
+      {isBusy && <progress aria-label="Import progress" max={file.size} value={progress?.bytes ?? 0} />}
+      {progress && <Report {...progress} />}
+    </form>
+  );
+}
+
+function usePreview(file: File, settings: FileSettings): Preview {
+  const [preview, setPreview] = useState<Preview>({});
+  useEffect(() => {
+    let isCurrent = true;
+    const load = async (): Promise<Preview> => {
+      let opened: OpenImport | undefined;
+      try {
+        opened = await openFile(file, settings);
+        const rows: LinkRow[] = [];
+        for await (const some of opened.links()) if (rows.push(...some.slice(0, previewRows)) >= previewRows) break;
+        return { opened, rows: rows.slice(0, previewRows) };
+      } catch (error) {
+        return { opened, error };
+      }
+    };
+    void load().then((result) => isCurrent && setPreview(result));
+    return () => void (isCurrent = false);
+  }, [file, settings]);
+  return preview;
+}
+
+function PreviewTable({ rows }: { readonly rows: readonly LinkRow[] }): VNode {
+  return (
+    <section class="import-rows" aria-label="Preview">
+      <Table
+        rows={rows.map((row, id) => ({ id, row }))}
+        columns={{
+          Line: ({ row }) => row.line,
+          Code: ({ row: { link } }) => link && (link.code ?? <span class="muted">Generated</span>),
+          Destination: ({ row }) =>
+            row.link === undefined ? <span class="muted">{forConsole(row.message)}</span> : row.link.url,
+          Title: ({ row }) => row.link?.title,
+          Created: ({ row }) => row.link?.createdAt?.slice(0, 10),
+          Clicks: ({ row }) => row.link?.clicks,
+        }}
+      />
+    </section>
+  );
+}
+
+function Report({ reports, summary: { counts, hosts, isStopped } }: Progress): VNode {
+  const totals = Object.entries(counts).filter(([status, count]) => count > 0 || status === 'created');
+  return (
+    <>
+      <Notice tone={counts.invalid + counts.conflict > 0 ? 'warn' : 'good'}>
+        {totals.map(([status, count]) => `${count.toLocaleString()} ${status}`).join(', ')}.
+        {isStopped && ' Stopped at the first conflict.'}
+        {hosts.size > 0 && ` Links from ${[...hosts.keys()].join(', ')} use the default domain.`}
+        {reports.length === reportsMax && ` The first ${reportsMax} messages follow; shortlink import prints all.`}
+      </Notice>
+      {reports.length > 0 && (
+        <section class="import-rows" aria-label="Report">
+          <Table
+            rows={reports.map((report, id) => ({ id, ...report }))}
+            columns={{
+              Line: ({ line }) => line,
+              Result: ({ status }) => capitalize(status),
+              Code: ({ code }) => code,
+              Details: ({ message }) => forConsole(message),
+            }}
+          />
+        </section>
+      )}
+    </>
+  );
+}
+
+/** Messages name the flags of the CLI, which are settings here. */
+function forConsole(message: string): string {
+  const setting = (_: string, flag: string): string =>
+    `set the ${flag.replace('-url', ' URL').replace('-', ' ')} above`;
+  return capitalize(message.replaceAll(/(?:pass|check) --(date-order|encoding|base-url)[^;]*/g, setting));
+}

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { ExportFormat } from '@shortlink/client/transfer/export-links.ts';
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import { canEdit } from '../state/session.ts';
+import { plural } from '../text/format.ts';
+import { Button } from '../ui/button.tsx';
+import { Icon } from '../ui/icon.tsx';
+import { Card, PageHeader } from '../ui/layout.tsx';
+import { downloadLinks } from './files.ts';
+import { ImportForm } from './import-form.tsx';
+
+export function TransferPage(): VNode {
+  return (
+    <>
+      <PageHeader title="Import and export" subtitle="Bring links from another shortener, or download yours." />
+      {canEdit() && <ImportCard />}
+      <ExportCard />
+    </>
+  );
+}
+
+function ImportCard(): VNode {
+  const [chosen, setChosen] = useState<{ readonly file: File; readonly key: number }>();
+  const choose = (files: FileList | null | undefined): void => {
+    if (files?.[0] !== undefined) setChosen({ file: files[0], key: (chosen?.key ?? 0) + 1 });
+  };
+  return (
+    <Card title="Import">
+      <label
+        class="drop-zone"
+        onDragOver={(event) => event.preventDefault()}
+        onDrop={(event) => {
+          event.preventDefault();
+          choose(event.dataTransfer?.files);
+        }}
+      >
+        <Icon name="upload" />
+        <strong>{chosen?.file.name ?? 'Drop a file here, or choose one'}</strong>
+        <small>CSV, XLSX, a YOURLS or Kutt SQL dump, JSON lines, _redirects or an nginx map</small>
+        <input
+          type="file"
+          onChange={({ currentTarget }) => {
+            choose(currentTarget.files);
+            // Choosing the same file again must read its new content.
+            currentTarget.value = '';
+          }}
+        />
+      </label>
+      {chosen && <ImportForm key={chosen.key} file={chosen.file} />}
+    </Card>
+  );
+}
+
+function ExportCard(): VNode {
+  const [status, setStatus] = useState('NDJSON and CSV keep every field, and can be imported again.');
+  const download = async (format: ExportFormat): Promise<void> => {
+    const omitted = await downloadLinks(format, (links) => setStatus(`Exported ${plural(links, 'link')}.`));
+    if (omitted > 0) setStatus((text) => `${text} Omitted ${plural(omitted, 'disabled or expiring link')}.`);
+  };
+  return (
+    <Card title="Export">
+      <div class="badges">
+        <Button icon="download" onClick={async () => download('csv')}>
+          CSV
+        </Button>
+        <Button icon="download" onClick={async () => download('ndjson')}>
+          NDJSON
+        </Button>
+        <Button icon="download" onClick={async () => download('shlink-csv')}>
+          CSV for Shlink
+        </Button>
+      </div>
+      <p class="muted" role="status">
+        {status}
+      </p>
+    </Card>
+  );
+}

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runs `shortlink import`, and prints its report while it proceeds, so that memory does not grow with the file.
+import { createReadStream, createWriteStream } from 'node:fs';
+import { mkdtemp, rm, stat } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { openImport } from '@shortlink/client/transfer/open-import.ts';
+import { runImport } from '@shortlink/client/transfer/run-import.ts';
+import type { ImportOptions, ImportSummary, RowReport } from '@shortlink/client/transfer/run-import.ts';
+import { ImportError } from '@shortlink/client/transfer/source.ts';
+import type { ImportFile, ReadOptions } from '@shortlink/client/transfer/source.ts';
+import { CliError, systemFailure } from '@shortlink/common/cli/exit-codes.ts';
+import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
+import type { Io } from '@shortlink/common/cli/io.ts';
+import { jsonLine, visibleText } from '@shortlink/common/cli/visible-text.ts';
+import { clientOf } from './api-client.ts';
+import type { Api } from './api-client.ts';
+
+interface Importing extends Omit<ReadOptions, 'readWorkbook'>, Pick<ImportOptions, 'onConflict' | 'dryRun'> {
+  readonly path: string;
+  readonly isJson: boolean;
+}
+
+const hints: Readonly<Partial<Record<keyof ReadOptions, string>>> = {
+  columns: '; pass --columns url=COLUMN,code=COLUMN with headings or column numbers',
+  encoding: '; pass --encoding',
+};
+
+/** @throws CliError */
+export async function importFile(io: Io, api: Api, importing: Importing): Promise<void> {
+  const { path } = importing;
+  try {
+    const summary = await withFile(path, async (file) => run(io, api, file, importing));
+    if (summary.isStopped) throw new CliError('conflict', 'stopped at the first conflict; earlier rows were processed');
+    if (summary.counts.invalid > 0)
+      throw new CliError('usage', `${summary.counts.invalid} invalid rows were not imported`);
+  } catch (error) {
+    if (error instanceof ImportError)
+      throw new CliError('usage', `${path}: ${error.message}${hints[error.option ?? 'format'] ?? ''}`, {
+        cause: error,
+      });
+    const reason = error instanceof CliError ? undefined : systemFailure(error);
+    throw reason === undefined ? error : new CliError('failed', `${path} cannot be read: ${reason}`, { cause: error });
+  } finally {
+    clearProgress(io);
+  }
+}
+
+/** A pipe can be read only once, so it is copied to a temporary file. */
+async function withFile<T>(path: string, use: (file: ImportFile) => Promise<T>): Promise<T> {
+  const fileAt = async (at: string): Promise<ImportFile> => ({
+    name: basename(path),
+    size: (await stat(at)).size,
+    read: () => createReadStream(at),
+  });
+  if (path !== '-' && (await stat(path)).isFile()) return use(await fileAt(path));
+  const folder = await mkdtemp(join(tmpdir(), 'shortlink-import-'));
+  try {
+    await pipeline(path === '-' ? process.stdin : createReadStream(path), createWriteStream(join(folder, 'input')));
+    return await use(await fileAt(join(folder, 'input')));
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+}
+
+const readWorkbook: ReadOptions['readWorkbook'] = async (blob) =>
+  (await import('read-excel-file/universal')).default(blob, { parseNumber: (text) => text });
+
+async function run(io: Io, api: Api, file: ImportFile, importing: Importing): Promise<ImportSummary> {
+  const { onConflict, dryRun, isJson } = importing;
+  const { format, notices, layout, links } = await openImport(file, { ...importing, readWorkbook });
+  let [bytesRead, reported] = [0, 0];
+  const print = (report: RowReport): void => {
+    const { line, status, code, message } = report;
+    if (isJson) io.out(`${reported++ === 0 ? '{"rows": [' : ','}${jsonLine(report)}`);
+    else io.out(visibleText(`line ${line}: ${status}${code === undefined ? '' : ` ${code}`}: ${message}`));
+  };
+  const onBatch: ImportOptions['onBatch'] = async (reports, { counts }) => {
+    clearProgress(io);
+    for (const report of reports) print(report);
+    await io.outTaken?.();
+    const rows = Object.values(counts).reduce((sum, count) => sum + count);
+    showProgress(
+      io,
+      `${rows} rows, KiB`,
+      Math.ceil(bytesRead / 1024),
+      format === 'xlsx' ? 0 : Math.ceil(file.size / 1024),
+    );
+  };
+  const summary = await runImport(
+    clientOf(api),
+    links((bytes) => (bytesRead = bytes)),
+    { onConflict, dryRun, onBatch },
+  );
+  clearProgress(io);
+  const used = Object.values(layout?.mapping ?? {});
+  const ignored = layout?.headings.filter((heading, i) => heading !== '' && !used.includes(i)) ?? [];
+  const all = [
+    ...notices,
+    ...(ignored.length === 0 ? [] : [`ignored columns: ${ignored.slice(0, 30).join(', ')}`]),
+    ...Array.from(
+      summary.hosts,
+      ([host, count]) => `${host} is not a configured domain; its links (${count}) use the default domain`,
+    ),
+  ];
+  if (isJson)
+    io.out(
+      `${reported === 0 ? '{"rows": [' : ''}], ${jsonLine({ format, dryRun, ...summary.counts, notices: all }).slice(1)}`,
+    );
+  else {
+    for (const notice of all) io.out(visibleText(`note: ${notice}`));
+    const counts = Object.entries(summary.counts).filter(([status, count]) => count > 0 || status === 'created');
+    io.out(
+      `${dryRun ? 'dry run, nothing was changed: ' : ''}${counts.map(([status, count]) => `${count} ${status}`).join(', ')}`,
+    );
+  }
+  return summary;
+}

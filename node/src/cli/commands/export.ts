@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+// `shortlink export`: writes all links to a file or to standard output.
+import { createWriteStream } from 'node:fs';
+import { rename, rm, stat } from 'node:fs/promises';
+import { pipeline } from 'node:stream/promises';
+import { exportFormats, exportLinks } from '@shortlink/client/transfer/export-links.ts';
+import { utf8 } from '@shortlink/common/bytes.ts';
+import { command } from '@shortlink/common/cli/command.ts';
+import { CliError, systemFailure } from '@shortlink/common/cli/exit-codes.ts';
+import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
+import { clientOf } from '../client/api-client.ts';
+import { apiOf, clientFlags } from '../client/client-flags.ts';
+
+export const exportCommand = command({
+  path: ['export'],
+  summary: 'Export all links',
+  details: [
+    'shortlink import reads every format. shlink-csv omits disabled and expiring links, because Shlink would import them without those restrictions.',
+  ],
+  args: [],
+  flags: {
+    format: {
+      kind: 'enum',
+      values: ['auto', ...exportFormats],
+      default: 'auto',
+      help: 'auto is csv if --out ends in .csv, and otherwise ndjson.',
+    },
+    out: { kind: 'string', verbatim: true, unit: 'FILE', help: 'Write to this file instead of standard output.' },
+    api: clientFlags.api,
+    token: clientFlags.token,
+    timeout: { ...clientFlags.timeout, default: 60_000, help: 'Timeout for each page, including retries.' },
+  },
+  run: async ({ flags, io }) => {
+    const { out = '-' } = flags;
+    const format = flags.format === 'auto' ? (/\.csv$/i.test(out) ? 'csv' : 'ndjson') : flags.format;
+    let count = 0;
+    async function* texts(): AsyncGenerator<string> {
+      for await (const { text, links, omitted } of exportLinks(clientOf(apiOf(flags)), format)) {
+        clearProgress(io);
+        for (const code of omitted) io.err(`shortlink: omitted ${code}, which is disabled or expires`);
+        yield text;
+        showProgress(io, `${(count += links)} links`, 0, 0);
+      }
+      clearProgress(io);
+    }
+    if (out !== '-') {
+      await writeWhole(out, texts());
+      return io.err(`exported ${count} links to ${out}`);
+    }
+    for await (const text of texts()) {
+      io.outBytes(utf8(text));
+      await io.outTaken?.();
+      if (io.isOutputGone()) return;
+    }
+  },
+});
+
+/** A failed export leaves neither a truncated file nor a damaged earlier one. Devices and pipes are written directly. */
+async function writeWhole(path: string, texts: AsyncIterable<string>): Promise<void> {
+  const isRegular = (await stat(path).catch(() => undefined))?.isFile() ?? true;
+  const part = isRegular ? `${path}.${process.pid}.part` : path;
+  try {
+    await pipeline(texts, createWriteStream(part, { flush: isRegular }));
+    if (isRegular) await rename(part, path);
+  } catch (error) {
+    if (isRegular) await rm(part, { force: true });
+    const reason = error instanceof CliError ? undefined : systemFailure(error);
+    throw reason === undefined
+      ? error
+      : new CliError('failed', `${path} cannot be written: ${reason}`, { cause: error });
+  }
+}

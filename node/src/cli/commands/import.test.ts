@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { adminToken, apiToken, startApi } from '../../servers/testing/api-fixture.ts';
+import { runCli } from '../testing/fake-io.ts';
+
+async function start() {
+  const api = await startApi();
+  const folder = mkdtempSync(join(tmpdir(), 'shortlink-import-'));
+  onTestFinished(async () => {
+    rmSync(folder, { recursive: true });
+    await api.server.close();
+    expect(api.errors).toEqual([]);
+  });
+  const cli = async (...args: string[]) => runCli(args, { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: apiToken });
+  const importText = async (text: string, ...args: string[]) => {
+    writeFileSync(join(folder, 'input'), text);
+    return cli('import', join(folder, 'input'), ...args);
+  };
+  const report = async (text: string, ...args: string[]) =>
+    JSON.parse((await importText(text, '--output', 'json', ...args)).out) as Record<string, unknown>;
+  const exported = async (format: string) => {
+    await cli('export', '--format', format, '--out', join(folder, 'output'));
+    return readFileSync(join(folder, 'output'), 'utf8');
+  };
+  const get = async (code: string) => api.ask('GET', `/api/v1/links/${code}`);
+  return { ...api, importText, report, exported, get };
+}
+
+const csv = `short url,url,title,tags,notes,created,expires,clicks,password
+old.test/tea,https://example.com/tea,=1+1,a|b,"'-x\ny",2020-01-02,2040-01-01,7,
+old.test/zoo,https://example.com/zoo,,,,,,,secret
+,https://example.com/generated,,,,,,,
+old.test/late,https://example.com/,,,,,2021-01-01,,
+old.test/bad,javascript:alert(1),,,,,,,
+old.test/tea,https://example.com/other,,,,,,,`;
+
+test('imports the valid rows, reports the others, and changes nothing when it is repeated', async () => {
+  const { importText, report, get, ask, exported } = await start();
+  const counts = { created: 3, skipped: 1, invalid: 1, conflict: 1 };
+  expect(await report(csv, '--dry-run')).toMatchObject(counts);
+  expect(await exported('ndjson')).toBe('');
+
+  const { exitCode, out } = await importText(csv);
+  expect(exitCode).toBe(2);
+  expect(out).toMatch(
+    /line 4: created zoo: imported as disabled[^]*line 7: invalid bad: the URL has the scheme[^]*line 8: conflict tea/,
+  );
+  expect(out).toContain('old.test is not a configured domain; its links (2) use the default domain');
+  expect((await get('tea')).body).toMatchObject({
+    title: '=1+1',
+    tags: ['a', 'b'],
+    createdAt: '2020-01-02T00:00:00.000Z',
+  });
+  expect((await get('tea')).body).not.toHaveProperty('origin');
+  expect((await get('zoo')).body).toMatchObject({ disabled: true });
+
+  const before = await exported('ndjson');
+  expect(await report(csv)).toMatchObject({ ...counts, created: 0, exists: 3 });
+  expect(await exported('ndjson')).toBe(before);
+  expect((await ask('GET', '/api/v1/clicks?code=tea')).body).toMatchObject({ total: 7 });
+  const ranking = (await ask('GET', '/api/v1/links:search?sort=clicks')).body as { links: unknown[] };
+  expect(ranking.links[0]).toMatchObject({ code: 'tea', clicks: 7 });
+});
+
+test('a conflict stops the import, or gets the same new code in every run', async () => {
+  const { importText, report, get, ask } = await start();
+  await ask('POST', '/api/v1/links', { body: { code: 'gone', url: 'https://example.com/' } });
+  await ask('DELETE', '/api/v1/links/gone');
+  const text = 'code,url\nfirst,https://example.com/\ngone,https://example.com/\nlast,https://example.com/';
+  expect((await importText(text, '--on-conflict', 'fail')).exitCode).toBe(4);
+  expect([(await get('first')).status, (await get('last')).status]).toEqual([200, 404]);
+  const renamed = await report(text, '--on-conflict', 'rename');
+  expect(renamed).toMatchObject({
+    renamed: 1,
+    rows: [{ line: 3, code: expect.stringMatching(/^gone-\w{6}$/) as string }],
+  });
+  const [{ code }] = renamed['rows'] as [{ code: string }];
+  expect(await report(text, '--on-conflict', 'rename')).toMatchObject({ exists: 3, rows: [{ code }] });
+});
+
+test.each(['ndjson', 'csv'])('%s round-trips through another cluster', async (format) => {
+  const [source, target] = [await start(), await start()];
+  await source.importText(csv);
+  const text = await source.exported(format);
+  expect(await target.report(text)).toMatchObject({ created: 3, invalid: 0 });
+  expect(await target.exported('ndjson')).toBe(await source.exported('ndjson'));
+});
+
+test('CSV has no formulas, and the format for Shlink omits links that it cannot restrict', async () => {
+  const { importText, exported } = await start();
+  await importText(csv);
+  expect(await exported('csv')).toContain(",'=1+1,");
+  expect((await exported('shlink-csv')).split('\r\n')).toEqual([
+    expect.any(String),
+    expect.stringContaining('generated'),
+    '',
+  ]);
+});
+
+test('an export pages through every shard', async () => {
+  const { report, exported } = await start();
+  const codes = Array.from({ length: 1100 }, (_, i) => `${i < 1050 ? 'a' : 'z'}${i}`);
+  expect(await report(['code,url', ...codes.map((code) => `${code},https://example.com/`)].join('\n'))).toMatchObject({
+    created: 1100,
+  });
+  expect((await exported('ndjson')).match(/(?<="code":")\w+/g)).toEqual(codes.toSorted());
+});
+
+test('members import and export only their own links', async () => {
+  const { importText, ask } = await start();
+  await importText('code,url\nother,https://example.com/');
+  const key = await ask('POST', '/api/v1/api-keys', { token: adminToken, body: { name: 'ann', role: 'member' } });
+  const { token } = key.body as { token: string };
+  const send = async (...links: object[]) => ask('POST', '/api/v1/links:import', { token, body: { links } });
+  const url = 'https://example.com/';
+  expect((await send({ code: 'other', url }, { code: 'mine', url })).body).toMatchObject({
+    results: [{ status: 'conflict' }, { status: 'created' }],
+  });
+  expect((await send({ url, creatorId: 'bob' })).status).toBe(403);
+  expect((await ask('GET', '/api/v1/links:export', { token })).body).toMatchObject({
+    links: [{ code: 'mine', creatorId: 'ann' }],
+  });
+});

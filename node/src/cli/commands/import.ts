@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+// `shortlink import`: imports links from the files of other shorteners, spreadsheets and web servers.
+import { fields } from '@shortlink/client/transfer/columns.ts';
+import { importFormats } from '@shortlink/client/transfer/source.ts';
+import { command } from '@shortlink/common/cli/command.ts';
+import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import { ackFlags, apiOf, clientFlags } from '../client/client-flags.ts';
+
+export const importCommand = command({
+  path: ['import'],
+  summary: 'Import links from a CSV, XLSX, SQL, JSON lines, _redirects or nginx map file',
+  details: [
+    'Keeps codes, titles, tags, creation dates and click totals. Existing links are never changed, so the command is safe to run again.',
+    'Rows that need attention are reported with their line numbers. The exit code is 2 if a row was invalid, and 4 if --on-conflict fail stopped the import.',
+  ],
+  args: [{ name: 'file', verbatim: true, help: 'the file, or - for standard input' }],
+  flags: {
+    format: {
+      kind: 'enum',
+      values: ['auto', ...importFormats],
+      default: 'auto',
+      help: 'File format or source product.',
+    },
+    'dry-run': { kind: 'bool', default: false, help: 'Report what would happen without creating links.' },
+    'on-conflict': {
+      kind: 'enum',
+      values: ['skip', 'fail', 'rename'],
+      default: 'skip',
+      help: 'What to do if a code already has another destination.',
+    },
+    columns: {
+      kind: 'list',
+      default: [],
+      maxItems: fields.length,
+      unit: 'FIELD=COLUMN',
+      help: `Headings or column numbers, such as url=Target,code=2. An empty column ignores the field. Fields: ${fields.join(', ')}.`,
+    },
+    encoding: { kind: 'string', help: 'Text encoding, such as windows-1251. Detected by default.' },
+    'date-order': {
+      kind: 'enum',
+      values: ['auto', 'dmy', 'mdy'],
+      default: 'auto',
+      help: 'How to read dates such as 03/04/2024.',
+    },
+    'base-url': {
+      kind: 'string',
+      unit: 'URL',
+      check: (text) => (URL.canParse(text) ? undefined : 'not an absolute URL'),
+      help: 'Base for destinations that are only a path.',
+    },
+    ...ackFlags,
+    ...clientFlags,
+    timeout: { ...clientFlags.timeout, default: 60_000, help: 'Timeout for each batch, including retries.' },
+  },
+  run: async ({ flags, args, io }) => {
+    const { importFile } = await import('../client/import-client.ts');
+    await importFile(io, apiOf(flags), {
+      path: args.file,
+      format: flags.format === 'auto' ? undefined : flags.format,
+      dateOrder: flags['date-order'] === 'auto' ? undefined : flags['date-order'],
+      columns: Object.fromEntries(flags.columns.map(columnOf)),
+      encoding: flags.encoding,
+      baseUrl: flags['base-url'],
+      onConflict: flags['on-conflict'],
+      dryRun: flags['dry-run'],
+      isJson: flags.output === 'json',
+    });
+  },
+});
+
+function columnOf(text: string): readonly [string, string] {
+  const [, name = '', column] = /^([^=]*)=(.*)$/s.exec(text) ?? [];
+  const field = fields.find((one) => one.toLowerCase() === name.trim().toLowerCase());
+  if (field !== undefined && column !== undefined) return [field, column.trim()];
+  throw new CliError('usage', `--columns takes FIELD=COLUMN, not "${text}"; the fields are ${fields.join(', ')}`);
+}

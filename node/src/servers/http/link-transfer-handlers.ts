@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+// Implements the import and export of links.
+import type { linkTransferOperations } from '@shortlink/api/resources/link-transfer.ts';
+import type { ClickService } from '../../services/clicks/clicks.ts';
+import type { LinksService } from '../../services/links/links.ts';
+import type { Handlers } from './handler.ts';
+import { linkJson } from './link-json.ts';
+
+export function linkTransferHandlers(
+  links: LinksService,
+  clicks: ClickService,
+): Handlers<typeof linkTransferOperations> {
+  return {
+    importLinks: async ({ body: { links: rows, ...settings } }, { options }) => {
+      const imported = rows.map(({ createdAt, expiresAt, ...row }) => ({
+        ...row,
+        createdAtMs: createdAt,
+        expiresAtMs: expiresAt,
+      }));
+      return { results: await links.import(imported, { ...options, ...settings }) };
+    },
+    exportLinks: async ({ cursor = '' }, { options }) => {
+      const page = await links.export(cursor, options);
+      const totals = await clicks.totals(page.links, options);
+      const exported = page.links.map((link, i) => {
+        const { revision: _revision, updatedAt: _updatedAt, expiresAt, ...fields } = linkJson(link);
+        return { ...fields, expiresAt: expiresAt ?? undefined, clicks: totals[i] ?? 0 };
+      });
+      return { links: exported, nextCursor: page.next };
+    },
+  };
+}
