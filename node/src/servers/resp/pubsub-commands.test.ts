@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, it, onTestFinished } from 'vitest';
+import { RespClient } from '../../../../e2e/harness/resp-client.ts';
 import { localRooms } from '../../services/rooms/testing/local-rooms.ts';
 import { newAuthenticator } from '../auth/authenticator.ts';
 import { apiToken, pageEntry, pageToken, testTokens } from '../testing/api-fixture.ts';
 import { connectionCommands } from './connection-commands.ts';
 import { pubsubCommands } from './pubsub-commands.ts';
 import { RespServer } from './resp-server.ts';
-import { RespClient } from './testing/resp-client.ts';
 
 async function start() {
   const rooms = localRooms();
