@@ -50,6 +50,8 @@ export class ServiceError extends Error {
   readonly retryAfterMs: number | undefined;
   /** The write is durable on a quorum, but did not reach its acknowledgement level in time. */
   readonly isCommitted: boolean;
+  /** A split or merge has replaced the shard, and nothing was done. The current map names the new shards. */
+  readonly isMoved: boolean;
 
   constructor(
     kind: ErrorKind,
@@ -59,6 +61,7 @@ export class ServiceError extends Error {
       cause?: unknown;
       lacksMajority?: boolean;
       ageMs?: number;
+      isMoved?: boolean;
       retryAfterMs?: number | undefined;
       isCommitted?: boolean;
     } = {},
@@ -68,6 +71,7 @@ export class ServiceError extends Error {
     this.field = options.field;
     this.lacksMajority = options.lacksMajority ?? false;
     this.ageMs = options.ageMs;
+    this.isMoved = options.isMoved ?? false;
     this.retryAfterMs = options.retryAfterMs;
     this.isCommitted = options.isCommitted ?? false;
   }

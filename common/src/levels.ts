@@ -39,6 +39,9 @@ export const recordLevel = 4;
 /** From this level on, the object store keeps a retention window, and the cluster makes backups. */
 export const backupLevel = 4;
 
+/** From this level on, shards can be split and merged, and record the span of their batches. */
+export const successionLevel = 4;
+
 /** From this level on, the cluster map records the machine of each node, and placement treats it as a failure domain. */
 export const machineLevel = 4;
 

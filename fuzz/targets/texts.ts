@@ -127,16 +127,9 @@ const ofNode: readonly Target[] = [
   textTarget('chunk-cursor', [encodeChunkCursor({ shard: 3, after: 'c/1' })], decodeChunkCursor, ['ServiceError']),
   textTarget(
     'list-cursor',
-    [
-      encodeListCursor(
-        sha256,
-        'ada',
-        new Map([
-          [1, 9],
-          [2, 300],
-        ]),
-      ),
-    ],
+    [undefined, Uint8Array.of(1, 2)].map((last) =>
+      encodeListCursor(sha256, 'ada', { places: new Map([[1, Uint8Array.of(0, 0, 0, 0, 0, 0, 1, 44)]]), last }),
+    ),
     (text) => decodeListCursor(sha256, 'ada', text),
     ['ServiceError'],
   ),

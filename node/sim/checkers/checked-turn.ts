@@ -3,6 +3,7 @@ import type { Turn, TurnPhases } from '../../src/engine/host/turn.ts';
 import type { SimProcess } from '../process/sim-process.ts';
 import type { ChunkInvariants } from './chunk-invariants.ts';
 import type { LeaseWatch } from './lease-watch.ts';
+import type { OwnerChecker } from './owners.ts';
 import type { PromiseChecker } from './promises.ts';
 import type { RaftInvariants } from './raft-invariants.ts';
 import type { StateTimeline } from './state-timeline.ts';
@@ -13,12 +14,13 @@ export interface TurnCheckers {
   readonly chunks: ChunkInvariants;
   readonly leases: LeaseWatch;
   readonly timeline: StateTimeline;
+  readonly owners: OwnerChecker;
 }
 
 /** Returns a turn that runs the simulator's checkers after the step and around the apply phase. */
 export function checkedTurn(
   turn: Turn,
-  { invariants, promises, chunks, leases, timeline }: TurnCheckers,
+  { invariants, promises, chunks, leases, timeline, owners }: TurnCheckers,
   process: SimProcess,
 ): Turn {
   return async (phases) => {
@@ -44,6 +46,7 @@ export function checkedTurn(
         invariants.applied(work);
         chunks.applied(work, process.store);
         timeline.applied(work, process.store);
+        owners.applied(work, process.engine.volume.map);
       },
       answer: (work) => phases.answer(work),
     };

@@ -3,6 +3,8 @@ import { equalBytes, toHex } from '@shortlink/common/bytes.ts';
 import type { ClusterId, NodeId, ShardId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import { ContentDigest } from '../../src/core/chunk/rows/content-digest.ts';
+import { isReplaced } from '../../src/core/cluster/cluster-map.ts';
+import type { ClusterMap } from '../../src/core/cluster/cluster-map.ts';
 import type { ChunkObject, ChunkRecord } from '../../src/core/lifecycle/types.ts';
 import type { LifecycleRecords } from '../../src/core/lifecycle/view.ts';
 import { decodeEntry } from '../../src/core/statemachine/entry-codec.ts';
@@ -20,7 +22,7 @@ import type { KvReader } from '../../src/ports/kv-engine.ts';
 import type { MemoryBucket } from '../object-store/memory-bucket.ts';
 import { simCodec } from '../process/sim-codec.ts';
 import type { World } from '../world/world.ts';
-import { newestManifest } from './newest-manifest.ts';
+import { newestManifest, newestPublishedMap } from './newest-manifest.ts';
 import type { Violations } from './violations.ts';
 
 export interface ChunkPromises {
@@ -55,6 +57,7 @@ export interface ChunkInvariantsOptions {
   readonly promises: ChunkPromises;
   /** Of a rebuilt cluster, which may use chunks with the name of another one. */
   readonly clusterId?: ClusterId | undefined;
+  readonly map?: () => ClusterMap | undefined;
 }
 
 /** Reads all records, because no lifecycle version equals it. */
@@ -72,6 +75,7 @@ export class ChunkInvariants {
   readonly #violations: Violations;
   readonly #promises: ChunkPromises;
   readonly #clusterId: ClusterId | undefined;
+  readonly #map: () => ClusterMap | undefined;
   readonly #shards = new Map<ShardId, ShardHistory>();
   /** The slot and lifecycle version that were last checked, by replica. */
   readonly #seen = new WeakMap<Replica, string>();
@@ -80,6 +84,7 @@ export class ChunkInvariants {
 
   constructor(world: World, options: ChunkInvariantsOptions) {
     this.#clusterId = options.clusterId;
+    this.#map = options.map ?? (() => undefined);
     this.#world = world;
     this.#bucket = options.bucket;
     this.#violations = options.violations;
@@ -93,12 +98,17 @@ export class ChunkInvariants {
 
   /** Returns the chunks of all shards. */
   members(): readonly ChunkRecord[] {
-    return [...this.#shards.values()].flatMap(({ records }) => records.chunks);
+    return this.#liveRecords().flatMap(({ chunks }) => chunks);
   }
 
   /** Returns true if a shard refers to this object. */
   isReferred(name: string): boolean {
-    return [...this.#shards.values()].some(({ records }) => namesOf(records).has(name));
+    return this.#liveRecords().some((records) => namesOf(records).has(name));
+  }
+
+  #liveRecords(): readonly LifecycleRecords[] {
+    const map = this.#map();
+    return [...this.#shards].flatMap(([shard, { records }]) => (isReplaced(map, shard) ? [] : [records]));
   }
 
   /** Records that a node has a complete copy on its disk. */
@@ -140,7 +150,10 @@ export class ChunkInvariants {
 
   /** Checks the deletion of an object before it happens. */
   deleting(name: string): void {
+    const published = this.#map()?.retired === undefined ? undefined : newestPublishedMap(this.#bucket, name);
     for (const [shard, { records, garbage }] of this.#shards) {
+      // Neither the cluster nor a rebuild needs this shard any more.
+      if (shard < (published?.nextShardId ?? 0) && isReplaced(published, shard)) continue;
       const place = `shard ${shard}: ${name}`;
       if (namesOf(records).has(name))
         this.#violations.add('referenced objects stay', `${place} is deleted while referred to`);

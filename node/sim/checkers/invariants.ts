@@ -18,6 +18,7 @@ export const invariants = {
   'equal states': 'replicas that have applied the same index have the same state',
   'state hash': 'no replica finds that its state differs from its leader’s',
   revisions: 'a value of a key has one revision',
+  'one owner': 'the ranges of two open shards never overlap',
   // Clients
   linearizability: 'the answers about a link or key have an order that explains all of them',
   durability: 'a link that was acknowledged and never changed leads to the same address for good',

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ClusterId } from '@shortlink/common/ids.ts';
-import { shardManifestPrefix } from '../../src/core/backup/backup-names.ts';
+import { clusterManifestPrefix, shardManifestPrefix } from '../../src/core/backup/backup-names.ts';
 import { decodeDocument } from '../../src/core/backup/manifests.ts';
 import type { ShardManifest } from '../../src/core/backup/manifests.ts';
+import type { ClusterMap } from '../../src/core/cluster/cluster-map.ts';
 import { clusterOfName } from '../../src/core/lifecycle/chunk-names.ts';
 import type { MemoryBucket } from '../object-store/memory-bucket.ts';
 import { simCodec } from '../process/sim-codec.ts';
@@ -26,4 +27,14 @@ export function newestManifest(
   const bytes = name === undefined ? undefined : bucket.get(name);
   if (name === undefined || bytes === undefined) return undefined;
   return decodeDocument(bytes, { kind: 'shard', clusterId, name }, (input) => simCodec.sha256Of(input));
+}
+
+/** Returns the newest published map of the cluster to which an object belongs. */
+export function newestPublishedMap(bucket: MemoryBucket, object: string): ClusterMap | undefined {
+  const clusterId = clusterOfName(object);
+  if (clusterId === undefined) return undefined;
+  const name = bucket.list({ prefix: clusterManifestPrefix(clusterId), limit: listMax }).objects.at(-1)?.name;
+  const bytes = name === undefined ? undefined : bucket.get(name);
+  if (name === undefined || bytes === undefined) return undefined;
+  return decodeDocument(bytes, { kind: 'cluster', clusterId, name }, (input) => simCodec.sha256Of(input)).map;
 }

@@ -16,6 +16,7 @@ import { roomMutants } from './rooms.ts';
 import { salvageMutants } from './salvage.ts';
 import { stateMutants } from './states.ts';
 import { streamMutants } from './streams.ts';
+import { successionMutants } from './successions.ts';
 import { turnMutants } from './turns.ts';
 import { watchMutants } from './watches.ts';
 
@@ -37,6 +38,7 @@ export const mutants: readonly Mutant[] = [
   ...streamMutants,
   ...counterMutants,
   ...stateMutants,
+  ...successionMutants,
   ...backupMutants,
   ...salvageMutants,
 ];

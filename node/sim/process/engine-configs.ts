@@ -75,6 +75,7 @@ export function engineConfig({
     compactBytes: compactBytes ?? 1024 * 1024,
     maxHotBytes,
     drainUploadMs: 0,
+    retiredKeepMs: 8_000,
     removalNoticeMs: 0,
     supportedLevel: newestLevel,
     levelSoakMs: 20_000,

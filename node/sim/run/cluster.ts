@@ -12,6 +12,7 @@ import { checkedTurn } from '../checkers/checked-turn.ts';
 import { ChunkInvariants } from '../checkers/chunk-invariants.ts';
 import { Coverage } from '../checkers/coverage.ts';
 import { LeaseWatch } from '../checkers/lease-watch.ts';
+import { OwnerChecker } from '../checkers/owners.ts';
 import { PromiseChecker } from '../checkers/promises.ts';
 import { RaftInvariants } from '../checkers/raft-invariants.ts';
 import { StateTimeline } from '../checkers/state-timeline.ts';
@@ -60,6 +61,7 @@ export class Cluster {
   readonly network: Network;
   readonly invariants: RaftInvariants;
   readonly promises: PromiseChecker;
+  readonly owners: OwnerChecker;
   readonly chunks: ChunkInvariants;
   /** The bucket survives all nodes. */
   readonly bucket: MemoryBucket;
@@ -81,6 +83,7 @@ export class Cluster {
     this.world = world;
     this.invariants = new RaftInvariants(violations);
     this.promises = new PromiseChecker(violations);
+    this.owners = new OwnerChecker(violations);
     this.chunkEvents = before?.chunkEvents ?? new Map<ChunkEvent, number>();
     this.coverage = before?.coverage ?? new Coverage();
     this.#gateways = before === undefined ? new Map<SimProcess, Gateway>() : before.#gateways;
@@ -90,7 +93,13 @@ export class Cluster {
       before === undefined && profile.isRebuilt && profile.isBackedUp ? checkedBackupStore(violations) : undefined;
     const promises = promisesOf(profile.chunks);
     const { bucket } = this;
-    this.chunks = new ChunkInvariants(world, { bucket, violations, promises, clusterId: successor?.clusterId });
+    this.chunks = new ChunkInvariants(world, {
+      bucket,
+      violations,
+      promises,
+      clusterId: successor?.clusterId,
+      map: () => this.newestMap(),
+    });
     this.bucket.onDelete = (name) => this.chunks.deleting(name);
     this.network = new Network(world, {
       delayUs: profile.delayUs,
@@ -160,6 +169,7 @@ export class Cluster {
       chunks: this.chunks,
       leases,
       timeline: this.timeline,
+      owners: this.owners,
     };
     return {
       tickMs,

@@ -65,11 +65,20 @@ export class Faults {
     while (!this.#isStopped && names.length > 0) {
       await this.#cluster.world.sleep(random.int(2 * this.#profile.faultEveryUs));
       if (this.#isStopped) return;
-      const name = random.pick(names);
-      if (!this.#inject(name)) continue;
-      this.counts.set(name, (this.counts.get(name) ?? 0) + 1);
-      this.#cluster.world.note('fault', name);
+      this.#try(random.pick(names));
     }
+  }
+
+  /** Injects one of the profile's faults out of turn. */
+  injectNow(): void {
+    const { faults } = this.#profile;
+    if (!this.#isStopped && faults.length > 0) this.#try(this.#random.pick(faults));
+  }
+
+  #try(name: FaultName): void {
+    if (!this.#inject(name)) return;
+    this.counts.set(name, (this.counts.get(name) ?? 0) + 1);
+    this.#cluster.world.note('fault', name);
   }
 
   /** Repairs all faults and injects no more. */

@@ -117,6 +117,8 @@ export class Membership {
     const map = this.#cluster.newestMap();
     if (this.#isBusy || map === undefined || map.nodes.some(({ state, isOut }) => state === 'draining' || isOut))
       return false;
+    // Successors are not repaired before they serve.
+    if (map.succession !== undefined) return false;
     return [metaShardId, ...map.shards.map(({ id }) => id)].every((shard) => {
       const planned = shard === metaShardId ? map.meta : (map.shards.find(({ id }) => id === shard)?.replicas ?? []);
       const voters = planned.map(({ id }) => id).toSorted((a, b) => a - b);

@@ -76,6 +76,8 @@ export interface Profile {
   readonly hasCacheUsers: boolean;
   /** Short times in some runs, so that nodes are marked OUT and return. */
   readonly ring: RingSettings;
+  /** True if an administrator splits and merges shards. */
+  readonly hasSplits: boolean;
   /** Clients that watch links and keys. */
   readonly watchers: number;
   /** True if the cluster is formed by an older release: each founder supports the newest feature level only after a restart. */
@@ -147,6 +149,7 @@ export function profileOf(random: SimRandom): Profile {
     hasCounters: random.split('counters').chance(0.4),
     hasStreams,
     hasRooms: random.split('rooms').chance(0.3),
+    hasSplits: false,
     hasStaleReaders: random.split('stale readers').chance(0.5),
     hasCacheUsers: false,
     ring: random.pick([usualRing, hastyRing, hastyRing]),

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { metaShardId } from '@shortlink/common/ids.ts';
-import { recordLevel } from '@shortlink/common/levels.ts';
 import type { ChunkEvent } from '../../src/engine/cold/base/chunk-context.ts';
-import { ShardMachine } from '../../src/engine/machines/shard-machine.ts';
-import { hotRowsOf, storedRowsOf } from '../checkers/hot-tier.ts';
+import { storedRowsOf } from '../checkers/hot-tier.ts';
 import { checkLinearizability } from '../checkers/linearizability.ts';
 import { Violations } from '../checkers/violations.ts';
 import type { Violation } from '../checkers/violations.ts';
@@ -14,6 +11,15 @@ import type { WorldOptions } from '../world/world.ts';
 import { acceptEverything } from './acceptance.ts';
 import { AckWriter } from './ack-writer.ts';
 import { CacheUsers } from './cache-users.ts';
+import {
+  describeCluster,
+  hasLeases,
+  hotReplicas,
+  isCold,
+  isConverged,
+  isServing,
+  recordsHistory,
+} from './cluster-state.ts';
 import { Cluster } from './cluster.ts';
 import type { ClusterOptions } from './cluster.ts';
 import { CounterUsers } from './counter-users.ts';
@@ -26,6 +32,7 @@ import type { FaultName, Profile } from './profile.ts';
 import { loseAndRebuild } from './rebuild.ts';
 import { RoomUsers } from './room-users.ts';
 import { scrubEverything } from './scrub.ts';
+import { Splitter } from './splitter.ts';
 import { StaleReaders } from './stale-readers.ts';
 import { StreamUsers } from './stream-users.ts';
 import { Visitors } from './visitors.ts';
@@ -104,6 +111,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   const watchers = new Watchers({ world, cluster, violations, count: profile.watchers });
   const run: Run = {
     watchers,
+    splitter: new Splitter({ cluster, injectFault: () => faults.injectNow(), isWanted: profile.hasSplits }),
     world,
     cluster,
     ...usersOf(cluster, { profile, history, violations }),
@@ -156,6 +164,7 @@ function drawProfile(options: SimulationOptions, world: World): Profile {
           hasRooms: false,
           hasCounters: false,
           hasStreams: false,
+          hasSplits: false,
         };
   return options.mutation?.profile?.(calm) ?? calm;
 }
@@ -177,6 +186,7 @@ interface Run {
   readonly streams: StreamUsers;
   readonly counters: CounterUsers;
   readonly watchers: Watchers;
+  readonly splitter: Splitter;
   readonly faults: Faults;
   readonly history: History;
   readonly violations: Violations;
@@ -220,17 +230,22 @@ function usersOf(
   return { workload, users, counters, streams };
 }
 
-async function play(run: Run, { faultsFromStart, isUpgraded, isScrubbed, isRebuilt }: Profile): Promise<void> {
+async function play(
+  run: Run,
+  { faultsFromStart, isUpgraded, isScrubbed, isRebuilt, hasSplits }: Profile,
+): Promise<void> {
   const { world, cluster, users, streams, watchers, faults, options } = run;
   for (const node of cluster.founders) node.start();
   const isFormed = (): boolean => isServing(cluster) && (isUpgraded || hasLeases(cluster));
   if (!faultsFromStart) await reach(run, 'formation', formationUs, isFormed);
   for (const some of users) some.start();
   watchers.start();
+  run.splitter.start();
   void faults.run();
   await world.sleep(options.faultyUs);
   if (options.endsWithFaults === true) return;
   faults.stop();
+  run.splitter.stop();
   world.note('phase', 'healing');
   await reach(run, 'recovery', healingUs, () => isServing(cluster) && faults.membership.isSettled());
   await world.sleep(2 * second);
@@ -256,6 +271,7 @@ async function play(run: Run, { faultsFromStart, isUpgraded, isScrubbed, isRebui
     const rebuilt = await loseAndRebuild(cluster, run.clusterOptions, run.workload, async () => {
       streams.writeLast();
       await reach(run, 'last words', 60 * second, isWritten);
+      if (hasSplits) await run.splitter.switchSoon();
     });
     if (rebuilt === undefined) return;
     const after = { ...run, cluster: rebuilt };
@@ -290,53 +306,10 @@ async function reach(run: Run, what: string, withinUs: number, condition: () => 
   }
 }
 
-/** Returns true if each member is ready, and each shard has a leader on which its replicas agree. */
-function isServing(cluster: Cluster): boolean {
-  const map = cluster.newestMap();
-  if (map === undefined) return false;
-  const members = cluster.live.filter((node) => map.nodes.some(({ id }) => id === node.lastNodeId));
-  if (members.length === 0 || !members.every((node) => node.process?.engine.health().ready === true)) return false;
-  return [metaShardId, ...map.shards.map(({ id }) => id)].every((shard) =>
-    cluster.replicasOf(shard).some((replica) => replica.isLeader),
-  );
-}
-
-/** Returns true if all shards are at the level at which replicas have read leases. */
-function hasLeases(cluster: Cluster): boolean {
-  return (cluster.newestMap()?.shards ?? []).every(({ id }) =>
-    cluster.replicasOf(id).every(({ machine }) => machine.hasLeases),
-  );
-}
-
-function isConverged(cluster: Cluster): boolean {
-  const map = cluster.newestMap();
-  return (map?.shards ?? []).every(({ id, replicas }) => {
-    const states = cluster
-      .replicasOf(id)
-      .filter((replica) => replicas.some((planned) => planned.id === replica.key.replicaId));
-    return new Set(states.map(({ machine }) => `${machine.appliedIndex} ${machine.status().stateHash}`)).size <= 1;
-  });
-}
-
-/** Returns true if no replica reports rows in the hot tier. */
-function isCold(cluster: Cluster): boolean {
-  return hotReplicas(cluster, hotRowsOf).length === 0;
-}
-
 /** Checks that the rows of retired generations were deleted from each replica. */
 function checkHotTier({ cluster, violations }: Run): void {
   for (const place of hotReplicas(cluster, storedRowsOf))
     violations.add('hot state is bounded', `${place} rows lie in the hot tier after all generations were retired`);
-}
-
-function hotReplicas(cluster: Cluster, rowsOf: typeof hotRowsOf): string[] {
-  return (cluster.newestMap()?.shards ?? []).flatMap(({ id }) =>
-    cluster.live.flatMap(({ name, process }) => {
-      const replica = process?.engine.host.replicasByShard.get(id);
-      const rows = process === undefined || replica === undefined ? 0 : rowsOf(replica, process.store);
-      return rows === 0 ? [] : [`${name}, shard ${id}: ${rows}`];
-    }),
-  );
 }
 
 /** Reads all acknowledged data through each node. The linearizability check then evaluates the answers. */
@@ -366,27 +339,4 @@ async function sideBySide<T>(items: readonly T[], run: (item: T) => Promise<void
     for (let item = waiting.shift(); item !== undefined; item = waiting.shift()) await run(item);
   };
   await Promise.all(Array.from({ length: readersMax }, worker));
-}
-
-function describeCluster(cluster: Cluster): string {
-  return cluster.nodes
-    .map(({ name, process }) => {
-      if (process === undefined) return `${name} is down`;
-      const { engine } = process;
-      const replicas = [...engine.host.replicasByShard.values()].map((replica) => {
-        const { role, hardState } = replica.status();
-        const { voters, learners } = replica.machine.confState;
-        const { generations, timeMs } = replica.machine.status();
-        const hot = generations.map(({ id, rows }) => `${id}:${rows}`).join('+');
-        return `${replica.shard}/${replica.key.replicaId} ${role} t${hardState.term} ${replica.machine.appliedIndex}/${hardState.commit} [${voters.join()};${learners.join()}] rows ${hot} at ${timeMs}`;
-      });
-      return `\n${name} ${engine.nodeId} at ${process.clock.nowMs()} waits for ${engine.health().waitingFor ?? 'nothing'}, map ${engine.volume.map?.epoch}: ${replicas.join(', ')}`;
-    })
-    .join('');
-}
-
-function recordsHistory(cluster: Cluster): boolean {
-  const isRaised = (shard: number): boolean =>
-    cluster.replicasOf(shard).some(({ machine }) => machine instanceof ShardMachine && machine.level >= recordLevel);
-  return cluster.newestMap()?.shards.every(({ id }) => isRaised(id)) ?? false;
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { createHash } from 'node:crypto';
+import { compareBytes } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { pointId } from '../../src/core/statemachine/rows/point-id.ts';
 import { pointOfCode, pointOfKey } from '../../src/services/watch/changes.ts';
@@ -94,7 +95,9 @@ export class Watchers {
     this.#markedUs[i] = world.nowUs;
     this.marks++;
     const positions = decodeWatchToken(watchedHash(sha256, map.clusterId, interest), token);
-    const parts = interestByShard(map, interest);
+    // The watcher's shards may have been replaced by now.
+    const shards = [...(positions?.keys() ?? [])].flatMap((shard) => cluster.owners.infoOf(shard) ?? []);
+    const parts = interestByShard({ ...map, shards: shards.sort((a, b) => compareBytes(a.start, b.start)) }, interest);
     const expected = new Map<string, string | undefined | { readonly isUnknown: true }>();
     for (const [shard, { index }] of positions ?? [])
       for (const [id, value] of cluster.timeline.stateAt(shard, index))

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+import { successionMarks } from '../checkers/coverage.ts';
 import { productionProfileOf } from '../run/production-profile.ts';
+import { profileOf as denseProfileOf } from '../run/profile.ts';
+import type { Profile } from '../run/profile.ts';
 import { simulate } from '../run/simulation.ts';
 import type { SimulationOptions, SimulationReport } from '../run/simulation.ts';
+import type { SimRandom } from '../world/sim-random.ts';
 
 /** How the seeds of a command run. */
 export interface SeedSettings {
@@ -9,6 +13,8 @@ export interface SeedSettings {
   readonly seconds: number;
   /** True for the pace of production, false for dense work. */
   readonly isProduction: boolean;
+  /** True if every seed splits and merges shards, and not only some. */
+  readonly hasSplits?: boolean;
 }
 
 /** What a seed adds to the summary. Threads can post it. */
@@ -30,17 +36,18 @@ export interface SeedResult {
 
 export async function runSeed(
   seed: number,
-  { seconds, isProduction }: SeedSettings,
+  { seconds, isProduction, hasSplits = false }: SeedSettings,
   onNote?: SimulationOptions['onNote'],
 ): Promise<SeedResult> {
   const startNs = process.hrtime.bigint();
-  const profileOf = isProduction ? productionProfileOf : undefined;
+  const draw = isProduction ? productionProfileOf : denseProfileOf;
+  const profileOf = hasSplits ? (random: SimRandom): Profile => ({ ...draw(random), hasSplits }) : draw;
   const report = await simulate({ seed, faultyUs: seconds * 1_000_000, profileOf, onNote });
   const tookMs = Number((process.hrtime.bigint() - startNs) / 1_000_000n);
   const { simulatedUs, events, operations, marks, violations } = report;
   const faults = [...report.faults.values()].reduce((sum, count) => sum + count, 0);
   const totals = { simulatedUs, events, operations, faults, violations: violations.length, marks };
-  const replay = `npm run -s sim -- --seed ${seed} --seconds ${seconds}${isProduction ? ' --production' : ''} --verbose`;
+  const replay = `npm run -s sim -- --seed ${seed} --seconds ${seconds}${isProduction ? ' --production' : ''}${hasSplits ? ' --splits' : ''} --verbose`;
   const found = violations.map(
     ({ property, message }) => `VIOLATION of ${property} with seed ${seed}\n  ${message}\n  replay: ${replay}\n`,
   );
@@ -54,6 +61,7 @@ export async function runSeed(
 function describe(report: SimulationReport, { simulatedUs, events, faults, operations }: SeedTotals): string {
   const { seed, traceHash, answered, committedEntries, retired } = report;
   const [merged, collected] = (['merged', 'collected'] as const).map((event) => report.chunkEvents.get(event) ?? 0);
+  const successions = successionMarks.reduce((sum, mark) => sum + (report.marks.get(mark) ?? 0), 0);
   const seconds = Math.round(simulatedUs / 1_000_000);
-  return `seed ${seed}: trace ${traceHash}, ${seconds} simulated s, ${events} events, ${faults} faults, ${answered} of ${operations} operations answered, ${report.leased} by leases, ${committedEntries} entries, ${retired} generations retired, ${merged} merges, ${collected} objects deleted`;
+  return `seed ${seed}: trace ${traceHash}, ${seconds} simulated s, ${events} events, ${faults} faults, ${answered} of ${operations} operations answered, ${report.leased} by leases, ${committedEntries} entries, ${retired} generations retired, ${merged} merges, ${collected} objects deleted, ${successions} splits and merges of shards`;
 }

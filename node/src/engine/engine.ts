@@ -131,7 +131,7 @@ export class Engine implements EngineApi, PeerHandler {
     this.#forwarder = forwarder;
     this.#losses = [new LostLeaders(base), lostMajorities, departure];
     this.#maps = maps;
-    this.#admin = new Admin({ ...base, name: config.name, router, ring, driver: member.driver, health, departure });
+    this.#admin = new Admin({ ...base, config, router, ring, driver: member.driver, health, departure });
     this.#barrier = new ReadBarrier({ ...base, lostMajorities });
     this.#input = new PeerInput({ ...base, router, transfers, ring, member, departure, relay: this.relay });
 

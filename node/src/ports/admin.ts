@@ -4,7 +4,7 @@ import type { NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import type { ShardCopy } from '@shortlink/common/salvage/messages.ts';
 import type { CacheCommand } from '../core/cluster/caches.ts';
 import type { ClusterMap } from '../core/cluster/cluster-map.ts';
-import type { OperatorOrder } from '../core/cluster/meta-commands.ts';
+import type { CleanupStep, OperatorOrder, SuccessionPlan } from '../core/cluster/meta-commands.ts';
 import type { RingReport } from './ring-report.ts';
 
 export type AdminRequest = AdminAction & {
@@ -36,6 +36,21 @@ type AdminAction =
   | { readonly type: 'removeNode'; readonly nodeId: NodeId }
   /** Undoes `removeNode` while the node is still a member. */
   | { readonly type: 'cancelRemoveNode'; readonly nodeId: NodeId }
+  /** Checks whether a split or merge can succeed, and begins it. The cluster map shows when it has ended. */
+  | {
+      readonly type: 'beginSuccession';
+      readonly plan: SuccessionPlan;
+      /** Permits a manual split that may separate the keys of a batch. */
+      readonly force?: boolean | undefined;
+      readonly isAutomatic?: boolean | undefined;
+      /** Permits an automatic split between keys, outside the span of recorded batches. */
+      readonly mayCutKeys?: boolean | undefined;
+      readonly reason?: string | undefined;
+    }
+  | { readonly type: 'cancelSuccession' }
+  | { readonly type: 'successionProgress' }
+  /** Used by nodes: records a step in the removal of a retired shard's objects. */
+  | { readonly type: 'cleanUpShard'; readonly shard: ShardId; readonly step: CleanupStep }
   | { readonly type: 'transferLeadership'; readonly shard: ShardId; readonly toNodeId: NodeId };
 
 export interface ReplicaStatus {
@@ -81,7 +96,20 @@ export interface SalvageState {
   readonly divergedShards: readonly ShardId[];
 }
 
+export interface SuccessionProgress {
+  readonly id: ShardId;
+  readonly phase: 'copying' | 'catchingUp' | 'switching';
+  /** A row that changes during the copy counts again. */
+  readonly copiedRows: number;
+  readonly copiedBytes: number;
+  /** A rough total, at least `copiedRows`. */
+  readonly estimatedRows: number;
+}
+
 export type AdminResponse =
+  | { readonly type: 'successionBegun'; readonly id: ShardId }
+  /** `progress` is undefined while no split or merge is running. */
+  | { readonly type: 'successionProgress'; readonly progress: SuccessionProgress | undefined }
   | { readonly type: 'status'; readonly status: NodeStatus }
   | { readonly type: 'ring'; readonly report: RingReport }
   | { readonly type: 'salvage'; readonly state: SalvageState }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Logger } from 'pino';
 import type { DiskSpace } from '../adapters/system/disk-space.ts';
-import { levelOf } from '../core/cluster/cluster-map.ts';
+import { findShard, levelOf } from '../core/cluster/cluster-map.ts';
 import type { EngineEvent, EngineObserver } from '../engine/contract/engine-observer.ts';
 import type { Engine } from '../engine/engine.ts';
 import type { Replica } from '../engine/host/replica.ts';
@@ -122,7 +122,7 @@ export class EngineGauges {
   #publishVoters({ isLeader, isMeta, shard: id }: Replica): void {
     const { volume, nodeId, deps } = this.#engine;
     const shard = String(id);
-    const planned = isMeta ? volume.map?.meta : volume.map?.shards.find((one) => one.id === id)?.replicas;
+    const planned = isMeta ? volume.map?.meta : findShard(volume.map, id)?.replicas;
     if (!isLeader || planned === undefined) return this.#forgetVoters(shard);
     const voters = planned.filter(({ role }) => role === 'voter');
     const connected = voters.filter((one) => one.nodeId === nodeId || deps.peers.isConnected(one.nodeId));

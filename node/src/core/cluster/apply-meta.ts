@@ -5,6 +5,7 @@ import { raiseLevel } from './apply-level.ts';
 import { markBack, markOut, putNode, removeNode, setNodeState } from './apply-nodes.ts';
 import { applyOperatorOrder, takeOperatorEpoch } from './apply-orders.ts';
 import { addReplica, changeReplicas } from './apply-replicas.ts';
+import { abandonSuccession, cleanUpShard, completeSuccession, planSuccession } from './apply-successions.ts';
 import { initialize } from './initialize.ts';
 import type { MetaCommand } from './meta-commands.ts';
 import { refused } from './meta-state.ts';
@@ -40,6 +41,14 @@ export function applyMetaCommand(before: MetaState, command: MetaCommand, timeMs
     case 'assignCache':
     case 'claimCache':
       return applyCacheCommand(state, map, command);
+    case 'planSuccession':
+      return planSuccession(state, map, { ...command, why });
+    case 'completeSuccession':
+      return completeSuccession(state, map, command.id);
+    case 'abandonSuccession':
+      return abandonSuccession(state, map, { ...command, why });
+    case 'cleanUpShard':
+      return cleanUpShard(state, map, command);
     case 'takeOperatorEpoch':
       return takeOperatorEpoch(state, map);
     case 'order':

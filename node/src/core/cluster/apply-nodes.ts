@@ -2,7 +2,7 @@
 // Adds, drains and removes nodes in the cluster map, and marks them OUT or back.
 import type { NodeId } from '@shortlink/common/ids.ts';
 import { firstLevel, levelRefusal } from '@shortlink/common/levels.ts';
-import { isSameDescription, levelOf, takesData } from './cluster-map.ts';
+import { isSameDescription, levelOf, liveShards, takesData } from './cluster-map.ts';
 import type { ClusterMap, NodeDescription, NodeInfo } from './cluster-map.ts';
 import type { MetaCommand } from './meta-commands.ts';
 import { changed, isHeld, noted, refused, unchanged } from './meta-state.ts';
@@ -98,7 +98,9 @@ export function setNodeState(
 
 export function removeNode(state: MetaState, map: ClusterMap, { nodeId, why }: Change): Outcome {
   if (!map.nodes.some((n) => n.id === nodeId)) return unchanged(state, map);
-  const holding = [map.meta, ...map.shards.map((s) => s.replicas)].some((rs) => rs.some((r) => r.nodeId === nodeId));
+  const holding = [map.meta, ...liveShards(map).map((s) => s.replicas)].some((rs) =>
+    rs.some((r) => r.nodeId === nodeId),
+  );
   if (holding) return refused(state, `node ${nodeId} still holds replicas; drain it first`);
   if (map.caches?.some(({ owner }) => owner === nodeId) === true)
     return refused(state, `node ${nodeId} has not handed over its caches yet`);

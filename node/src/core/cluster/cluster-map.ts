@@ -51,6 +51,31 @@ export interface ShardInfo {
   readonly founders: readonly ReplicaInfo[];
   /** The replicas that the meta group plans. The shard's own Raft configuration decides which of them vote. */
   readonly replicas: readonly ReplicaInfo[];
+  /** The shards that this one replaced in a split or merge; undefined for a shard that the cluster was formed with. */
+  readonly predecessors?: readonly ShardId[] | undefined;
+  /** When that split or merge began. */
+  readonly createdAtMs?: number | undefined;
+  /** True if an automatic split made the boundary at `start`. Automatic merges remove no other boundary. */
+  readonly isAutoCut?: boolean | undefined;
+}
+
+/** A running split or merge (docs/spec/splits.md). */
+export interface Succession {
+  /** The ID of the first successor. */
+  readonly id: ShardId;
+  /** The predecessors, which serve until the succession completes. */
+  readonly from: readonly ShardId[];
+  /** The successors, which are being filled. No client request is routed to them yet. */
+  readonly into: readonly ShardInfo[];
+  readonly isAutomatic: boolean;
+  readonly startedAtMs: number;
+}
+
+/** A replaced or abandoned shard whose replicas or objects have not been deleted yet. */
+export interface RetiredShard extends ShardInfo {
+  readonly retiredAtMs: number;
+  /** When the object store first had a cluster map in which this shard does not serve. */
+  readonly unlistedAtMs?: number | undefined;
 }
 
 export interface ClusterPolicy {
@@ -101,6 +126,10 @@ export interface ClusterMap {
   readonly meta: readonly ReplicaInfo[];
   /** Sorted by their ranges, which cover all keys without gaps or overlaps. */
   readonly shards: readonly ShardInfo[];
+  readonly succession?: Succession | undefined;
+  readonly retired?: readonly RetiredShard[] | undefined;
+  /** Shard IDs are never reused. Undefined until the first succession. */
+  readonly nextShardId?: ShardId | undefined;
   /** Undefined until a signed token is denied. */
   readonly deniedTokens?: readonly DeniedTokens[] | undefined;
   /** Sorted by name. Undefined until a cache is created. */
@@ -166,6 +195,25 @@ export function ringMembers(nodes: readonly NodeInfo[]): readonly RingMember[] {
     .map(({ id, zone, weight, machine }) =>
       machine === undefined ? { id, zone, weight } : { id, zone, weight, machine },
     );
+}
+
+/** Returns the shards that serve or are being filled. */
+export function liveShards(map: ClusterMap): readonly ShardInfo[] {
+  return map.succession === undefined ? map.shards : [...map.shards, ...map.succession.into];
+}
+
+/** Returns all shards that may have replicas, including retired ones. */
+export function hostedShards(map: ClusterMap): readonly ShardInfo[] {
+  return map.retired === undefined ? liveShards(map) : [...liveShards(map), ...map.retired];
+}
+
+export function findShard(map: ClusterMap | undefined, shard: ShardId): ShardInfo | undefined {
+  return map && hostedShards(map).find(({ id }) => id === shard);
+}
+
+/** Returns whether a shard that once served has been replaced by a split or merge. */
+export function isReplaced(map: ClusterMap | undefined, shard: ShardId): boolean {
+  return map?.nextShardId !== undefined && !liveShards(map).some(({ id }) => id === shard);
 }
 
 /** Returns the shard that owns a routing key: the last one that starts at or before it. */

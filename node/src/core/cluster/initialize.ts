@@ -35,7 +35,7 @@ export function initialize(state: MetaState, record: FormationRecord): Outcome {
 }
 
 /** A shard whose replicas have not been chosen yet. */
-export type ShardRange = Pick<ShardInfo, 'id' | 'start' | 'end'>;
+export type ShardRange = Pick<ShardInfo, 'id' | 'start' | 'end' | 'predecessors' | 'isAutoCut'>;
 
 /** Does the same as `initialize`, but for given shards. */
 export function found(
@@ -47,11 +47,11 @@ export function found(
   const founders = sortedFounders(record);
   let nextReplicaId = founders.length + 1;
   const spreading = new Spreading(record);
-  const shards = ranges.map(({ id, start, end }): ShardInfo => {
+  const shards = ranges.map(({ id, start, end, predecessors, isAutoCut }): ShardInfo => {
     const replicas = spreading.next().map((node) => {
       return { id: nextReplicaId++, nodeId: node.id, role: 'voter' as const };
     });
-    return { id, start, end, founders: replicas, replicas };
+    return { id, start, end, founders: replicas, replicas, ...(predecessors && { predecessors, isAutoCut }) };
   });
   const map: ClusterMap = { ...foundingMap(record), epoch: 1, ringEpoch: 1, shards };
   return {

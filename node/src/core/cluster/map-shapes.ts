@@ -22,10 +22,13 @@ import type {
   NodeDescription,
   Rebuilt,
   ReplicaInfo,
+  RetiredShard,
+  ShardInfo,
+  Succession,
 } from './cluster-map.ts';
 import { initialShardsMax, streamShardsMax } from './initial-splits.ts';
 import type { InitialShards } from './initial-splits.ts';
-import type { FormationRecord, MetaCommand, MetaMutation, OperatorOrder } from './meta-commands.ts';
+import type { FormationRecord, MetaCommand, MetaMutation, OperatorOrder, SuccessionPlan } from './meta-commands.ts';
 
 const addresses = hasFields<NodeDescription['addresses']>({
   peer: isText,
@@ -55,6 +58,17 @@ const isPolicy = hasFields<ClusterPolicy>({
 
 const cacheDefinition = { name: isText, sizeBytes: isCount, database: isOptional(isCount) };
 const isCache = hasFields<CacheInfo>({ ...cacheDefinition, owner: isText, claim: isText, epoch: isCount });
+const shardFields = {
+  id: isCount,
+  start: isBytes,
+  end: isOptional(isBytes),
+  founders: isListOf(isReplica),
+  replicas: isListOf(isReplica),
+  predecessors: isOptional(isListOf(isCount)),
+  createdAtMs: isOptional(isCount),
+  isAutoCut: isOptional(isFlag),
+};
+const isShard = hasFields<ShardInfo>(shardFields);
 
 export const isClusterMap: Shape<ClusterMap> = hasFields<ClusterMap>({
   version: (value): value is ClusterMap['version'] => value === 2 || value === 3,
@@ -73,15 +87,20 @@ export const isClusterMap: Shape<ClusterMap> = hasFields<ClusterMap>({
       hasFields<DeniedTokens>({ issuer: isText, ids: isListOf(isText), issuedUpToMs: isCount, endsAtMs: isCount }),
     ),
   ),
-  shards: isListOf(
-    hasFields<ClusterMap['shards'][number]>({
+  shards: isListOf(isShard),
+  succession: isOptional(
+    hasFields<Succession>({
       id: isCount,
-      start: isBytes,
-      end: isOptional(isBytes),
-      founders: isListOf(isReplica),
-      replicas: isListOf(isReplica),
+      from: isListOf(isCount),
+      into: isListOf(isShard),
+      isAutomatic: isFlag,
+      startedAtMs: isCount,
     }),
   ),
+  retired: isOptional(
+    isListOf(hasFields<RetiredShard>({ ...shardFields, retiredAtMs: isCount, unlistedAtMs: isOptional(isCount) })),
+  ),
+  nextShardId: isOptional(isCount),
 });
 
 const isShardCount = isWithin(1, initialShardsMax);
@@ -109,6 +128,11 @@ const isOrder = isVariant<'type', OperatorOrder>('type', {
 type FieldsOf<T extends MetaMutation['type']> = Omit<Extract<MetaMutation, { readonly type: T }>, 'type'>;
 const ofReplica = hasFields<FieldsOf<'promoteReplica'>>({ shard: isCount, replicaId: isCount });
 const ownerChange = { name: isText, replaces: isText, nodeId: isText };
+const isPlan = isVariant<'kind', SuccessionPlan>('kind', {
+  split: hasFields<{ readonly shard: number; readonly at: Uint8Array }>({ shard: isCount, at: isBytes }),
+  merge: hasFields<{ readonly shards: readonly number[] }>({ shards: isListOf(isCount) }),
+});
+
 const isMutation = isVariant<'type', MetaMutation>('type', {
   initialize: hasFields<FieldsOf<'initialize'>>({ record: isFormationRecord }),
   putNode: hasFields<FieldsOf<'putNode'>>({
@@ -126,6 +150,13 @@ const isMutation = isVariant<'type', MetaMutation>('type', {
   deleteCache: hasFields<FieldsOf<'deleteCache'>>({ name: isText }),
   assignCache: hasFields<FieldsOf<'assignCache'>>(ownerChange),
   claimCache: hasFields<FieldsOf<'claimCache'>>({ ...ownerChange, claim: isText, keepsContents: isFlag }),
+  planSuccession: hasFields<FieldsOf<'planSuccession'>>({ plan: isPlan, isAutomatic: isFlag }),
+  completeSuccession: hasFields<FieldsOf<'completeSuccession'>>({ id: isCount }),
+  abandonSuccession: hasFields<FieldsOf<'abandonSuccession'>>({ id: isCount }),
+  cleanUpShard: hasFields<FieldsOf<'cleanUpShard'>>({
+    shard: isCount,
+    step: isOneOf('dropReplicas', 'unlisted', 'forget'),
+  }),
   takeOperatorEpoch: hasFields<object>({}),
   order: hasFields<FieldsOf<'order'>>({ operatorEpoch: isCount, order: isOrder }),
   addReplica: hasFields<FieldsOf<'addReplica'>>({ shard: isCount, nodeId: isText }),

@@ -26,6 +26,14 @@ export type OperatorOrder =
   /** Cancels `drain` while the node is still a member. */
   | { readonly type: 'keep'; readonly nodeId: NodeId };
 
+export type SuccessionPlan =
+  /** `at` becomes the first routing key of the second successor. */
+  | { readonly kind: 'split'; readonly shard: ShardId; readonly at: Uint8Array }
+  | { readonly kind: 'merge'; readonly shards: readonly ShardId[] };
+
+/** The steps by which a retired shard disappears: see `RetiredShard`. */
+export type CleanupStep = 'dropReplicas' | 'unlisted' | 'forget';
+
 /** A change of the meta group's state. A command that is late or repeated changes nothing and returns the reason. */
 export type MetaCommand = MetaMutation & {
   /** A reason for the event log, as a text for people. */
@@ -59,6 +67,11 @@ export type MetaMutation =
   /** Ends signed tokens early. `nowMs` is the time at the node that was asked. */
   | { readonly type: 'denyTokens'; readonly ids: readonly string[]; readonly nowMs: number }
   | CacheCommand
+  | { readonly type: 'planSuccession'; readonly plan: SuccessionPlan; readonly isAutomatic: boolean }
+  /** Whichever of these two is applied first decides the succession. */
+  | { readonly type: 'completeSuccession'; readonly id: ShardId }
+  | { readonly type: 'abandonSuccession'; readonly id: ShardId }
+  | { readonly type: 'cleanUpShard'; readonly shard: ShardId; readonly step: CleanupStep }
   | { readonly type: 'takeOperatorEpoch' }
   /** Obeyed only under the current epoch. An operator that takes a later epoch replaces the previous one. */
   | { readonly type: 'order'; readonly operatorEpoch: number; readonly order: OperatorOrder }
@@ -72,5 +85,6 @@ export type MetaResult =
       readonly epoch: number;
       readonly replicaId?: ReplicaId | undefined;
       readonly operatorEpoch?: number | undefined;
+      readonly successionId?: ShardId | undefined;
     }
   | { readonly ok: false; readonly message: string };

@@ -6,8 +6,8 @@ import { metaShardId } from '@shortlink/common/ids.ts';
 import type { RingMember } from '../placement/ring.ts';
 import type { ClusterEvent, EventLog } from './cluster-event.ts';
 import { withEvent } from './cluster-event.ts';
+import { findShard, ringMembers } from './cluster-map.ts';
 import type { ClusterMap, ReplicaInfo } from './cluster-map.ts';
-import { ringMembers } from './cluster-map.ts';
 import type { MetaResult } from './meta-commands.ts';
 
 /** Keeps a node from being marked OUT until `untilMs`. */
@@ -55,7 +55,7 @@ export interface Outcome {
 export type NewEvent = Omit<ClusterEvent, 'id' | 'timeMs' | 'ringEpoch'>;
 
 export function replicasOf(map: ClusterMap, shard: ShardId): readonly ReplicaInfo[] | undefined {
-  return shard === metaShardId ? map.meta : map.shards.find((s) => s.id === shard)?.replicas;
+  return shard === metaShardId ? map.meta : findShard(map, shard)?.replicas;
 }
 
 /**

@@ -3,7 +3,7 @@
 import { assert, InvariantError } from '@shortlink/common/assert.ts';
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { ApplyContext } from './commands/base/apply-context.ts';
-import { specOf } from './commands/table.ts';
+import { isMaintenance, specOf } from './commands/table.ts';
 import type { Command } from './commands/table.ts';
 import { decodeEntry } from './entry-codec.ts';
 import type { EntryContent } from './entry-codec.ts';
@@ -14,6 +14,7 @@ import type { ShardState } from './state/shard-state.ts';
 import { recordStateHash } from './state/state-hash-marks.ts';
 import { formatStateHash, openStateHash } from './state/state-hash.ts';
 import type { StateTx } from './state/state-tx.ts';
+import { standingOf } from './state/succession-state.ts';
 
 /** A committed entry. Empty `data`: a leader's no-op. */
 export interface CommittedEntry {
@@ -61,8 +62,11 @@ function applyContent(
   content: EntryContent,
   { tx, term }: { readonly tx: StateTx; readonly term: number },
 ): CommandResult[] {
-  state.timeMs = Math.max(state.timeMs, content.timeMs);
-  rotateEpochs(state, content.idempotencyWindowMs, tx);
+  // Time stands still in a shard that does not serve: nothing expires, and stale reads do not appear fresh.
+  if (standingOf(state) === 'open') {
+    state.timeMs = Math.max(state.timeMs, content.timeMs);
+    rotateEpochs(state, content.idempotencyWindowMs, tx);
+  }
   tx.prefetch(keysOf(state, content.commands, tx));
   const context: ApplyContext = { state, tx, term, hasher: openStateHash(state.stateHash) };
   const results = content.commands.map((command) => applyCommand(context, command));
@@ -72,6 +76,12 @@ function applyContent(
 
 function applyCommand(context: ApplyContext, command: Command): CommandResult {
   const spec = specOf(command);
+  const standing = standingOf(context.state);
+  if (standing !== 'open' && !isMaintenance(command)) {
+    // A closed shard still recalls, so that `moved` proves that no earlier attempt was applied here.
+    const recalled = standing === 'closed' && 'dedup' in command ? recall(context, command) : undefined;
+    return recalled ?? { kind: 'moved' };
+  }
   if (!('dedup' in command)) return spec.apply(context, command);
   const remembered = recall(context, command);
   if (remembered !== undefined) return remembered;

@@ -75,3 +75,14 @@ export function reportsChange(result: CommandResult, isChanged: (code: string) =
       return false;
   }
 }
+
+/** Returns whether a log entry may close the shard, after which any link can change elsewhere. */
+export function closesShard(data: Uint8Array): boolean {
+  if (data.length === 0) return false;
+  try {
+    return decodeEntryAhead(data).commands.some(({ type }) => type === 'close');
+  } catch (error) {
+    if (error instanceof DecodeError) return false;
+    throw error;
+  }
+}

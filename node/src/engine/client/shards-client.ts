@@ -3,17 +3,18 @@ import { concatBytes, fromUtf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ErrorKind } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
+import { isReplaced, levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { encodeCommand } from '../../core/statemachine/command-codec.ts';
 import { actedAt } from '../../core/statemachine/commands/base/actors.ts';
+import { isMaintenance } from '../../core/statemachine/commands/table.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
 import type { Changes } from '../../core/statemachine/reads/change-log.ts';
 import { decodeReadResult, encodeReadOp } from '../../core/statemachine/reads/read-codec.ts';
 import type { ReadOp, ReadResult } from '../../core/statemachine/reads/reads.ts';
 import { resolutionOf } from '../../core/statemachine/reads/resolution.ts';
 import type { LinkResolution } from '../../core/statemachine/reads/resolution.ts';
-import { linkBeside } from '../../core/statemachine/reads/table.ts';
+import { linkBeside, specOfRead } from '../../core/statemachine/reads/table.ts';
 import type { CommandResult } from '../../core/statemachine/results/command-result.ts';
 import { decodeResult } from '../../core/statemachine/results/result-codec.ts';
 import type { AdminRequest, AdminResponse } from '../../ports/admin.ts';
@@ -32,6 +33,7 @@ import { CachedResolver } from './cached-resolver.ts';
 import { LeasedReader } from './leased-reader.ts';
 import type { LinkCache } from './link-cache.ts';
 import { LocalChanges } from './local-changes.ts';
+import { movedError, ownersOfCommands, ownersOfReads, sendToOwners } from './new-owners.ts';
 import { TieredReader } from './tiered-reader.ts';
 
 export interface ShardsClientOptions {
@@ -59,9 +61,11 @@ interface Reply {
   readonly notes?: AnswerNotes | undefined;
 }
 
-interface Retried extends Omit<ClientRequest, 'timeoutMs'> {
-  /** A part of the write may have been done before. */
-  readonly mayBeDone?: boolean;
+/** The state of one call across its attempts. */
+interface Call {
+  readonly deadlineMs: number;
+  /** Once an attempt of a write may have taken effect, the outcome stays unknown until a later one succeeds. */
+  mayBeDone: boolean;
 }
 
 /**
@@ -106,31 +110,84 @@ export class ShardsClient implements Shards {
   }
 
   changesHere(shard: ShardId, after: number, withOwners: boolean): Changes | undefined {
-    return this.#changes?.after(shard, after, withOwners);
+    return isReplaced(this.#map, shard) ? undefined : this.#changes?.after(shard, after, withOwners);
   }
 
   async write(shard: ShardId, commands: readonly Command[], options: CallOptions): Promise<readonly CommandResult[]> {
+    return this.#write(shard, commands, { deadlineMs: this.#deadline(options), mayBeDone: false });
+  }
+
+  async #write(shard: ShardId, commands: readonly Command[], call: Call): Promise<readonly CommandResult[]> {
     const payload = encodeList(actedAt(levelOf(this.#map), commands), encodeCommand);
-    const deadlineMs = this.#deadline(options);
-    let mayBeDone = false;
     for (let attempt = 0; ; attempt++) {
-      const request = { kind: 'write', shard, payload, mayBeDone } as const;
-      const { payload: answer } = await this.#retryUntil(request, deadlineMs);
+      const newer = this.#mapWithout(shard, () => commands.every(isMaintenance));
+      const owners = newer && ownersOfCommands(newer, commands);
+      // Successors have the idempotency rows of their predecessors, so a command that stays whole is simply resent.
+      if (owners !== undefined) {
+        const mayBeDone = call.mayBeDone || new Set(owners).size > 1;
+        return sendToOwners(commands, owners, async (owner, own) => this.#write(owner, own, { ...call, mayBeDone }));
+      }
+      if (newer !== undefined && !call.mayBeDone) throw movedError(shard);
+      const { payload: answer } = await this.#retryUntil({ kind: 'write', shard, payload }, call);
       const results = decodeList(answer, decodeResult);
-      mayBeDone ||= results.some((result) => result.kind !== 'lookAgain');
-      // What took effect is remembered, so all of it can be asked again until the leader has seen every tier in time.
-      if (results.every((result) => result.kind !== 'lookAgain')) return results;
-      if (this.#options.clock.monotonicMs() + firstBackoffMs >= deadlineMs)
-        throw new ServiceError(
-          mayBeDone ? 'timeout' : 'unavailable',
+      if (!results.some(isUndone)) return results;
+      // SP-I4: the shard was closed permanently before this attempt, and recalls none of the commands.
+      if (newer !== undefined) {
+        if (results.every(isUndone) && commands.every((command) => 'dedup' in command)) throw movedError(shard);
+        throw new ServiceError('timeout', `shard ${shard} was split or merged; the outcome of the write is unknown`);
+      }
+      // What took effect is remembered, so all of it can be sent again.
+      call.mayBeDone ||= !results.every(isUndone);
+      if (results.some(({ kind }) => kind === 'moved')) await this.#awaitSwitch(shard, attempt, call);
+      else
+        await this.#pause(
+          attempt,
+          call,
           'the shard’s chunks changed repeatedly during the request; retry with the same idempotency key',
         );
-      await this.#backoff(attempt);
     }
   }
 
   async read(shard: ShardId, operations: readonly ReadOp[], options: ReadOptions): Promise<readonly ReadResult[]> {
-    const deadlineMs = this.#deadline(options);
+    const call = { deadlineMs: this.#deadline(options), mayBeDone: false };
+    for (let attempt = 0; ; attempt++) {
+      const newer = this.#mapWithout(shard, () => operations.every((one) => specOfRead(one).isMaintenance === true));
+      if (newer !== undefined) {
+        const owners = ownersOfReads(newer, operations);
+        if (owners === undefined) throw movedError(shard);
+        const left = { ...options, timeoutMs: call.deadlineMs - this.#options.clock.monotonicMs() };
+        return sendToOwners(operations, owners, async (owner, own) => this.read(owner, own, left));
+      }
+      const results = await this.#readAt(shard, operations, options, call.deadlineMs);
+      if (!results.some(({ kind }) => kind === 'moved')) return results;
+      await this.#awaitSwitch(shard, attempt, call);
+    }
+  }
+
+  /** Returns the current map if it has replaced the shard, unless the request is about that shard itself. */
+  #mapWithout(shard: ShardId, isAboutShard: () => boolean): ClusterMap | undefined {
+    return isReplaced(this.#map, shard) && !isAboutShard() ? this.#map : undefined;
+  }
+
+  /** Waits briefly for a closed or filling shard to open or be replaced. */
+  async #awaitSwitch(shard: ShardId, attempt: number, call: Call): Promise<void> {
+    if (isReplaced(this.#map, shard)) return;
+    await this.#pause(Math.min(attempt, 2), call, `shard ${shard} is being split or merged; try again`);
+  }
+
+  /** Backs off before another attempt. @throws ServiceError with this message if there is no time for one. */
+  async #pause(attempt: number, { deadlineMs, mayBeDone }: Call, message: string): Promise<void> {
+    if (this.#options.clock.monotonicMs() + firstBackoffMs >= deadlineMs)
+      throw new ServiceError(mayBeDone ? 'timeout' : 'unavailable', message);
+    await this.#backoff(attempt);
+  }
+
+  async #readAt(
+    shard: ShardId,
+    operations: readonly ReadOp[],
+    options: ReadOptions,
+    deadlineMs: number,
+  ): Promise<readonly ReadResult[]> {
     const tiers = this.#tiers;
     const [only] = operations;
     if (options.node !== undefined) return this.#readElsewhere(shard, operations, { ...options, deadlineMs });
@@ -162,7 +219,12 @@ export class ShardsClient implements Shards {
     const tiers = this.#tiers;
     const { linkCache: cache, clock } = this.#options;
     const operations = (): ReadOp[] => codes.map((code) => ({ type: 'link', code }));
-    if (options.consistency !== 'linearizable' || tiers === undefined || cache === undefined)
+    if (
+      options.consistency !== 'linearizable' ||
+      tiers === undefined ||
+      cache === undefined ||
+      isReplaced(this.#map, shard)
+    )
       return (await this.read(shard, operations(), options)).map(resolutionOf);
     const deadlineMs = this.#deadline(options);
     const { consistency } = options;
@@ -172,8 +234,10 @@ export class ShardsClient implements Shards {
         this.read(shard, missing, { consistency, timeoutMs: deadlineMs - clock.monotonicMs() }),
     };
     const resolver = new CachedResolver(cache, reads, shard, codes);
-    const local = await this.#here(shard, deadlineMs, async (view) => resolver.resolve(view));
-    if (local !== undefined) {
+    const local = await this.#here(shard, deadlineMs, async (view) =>
+      view.isClosed === true ? [] : resolver.resolve(view),
+    );
+    if (local?.length === codes.length) {
       return local.map((resolution, i) => {
         const code = codes[i] ?? '';
         if (resolution instanceof Promise)
@@ -181,7 +245,10 @@ export class ShardsClient implements Shards {
         return this.#isChanging(shard, code) ? this.#whenReleased(shard, code, resolution, deadlineMs) : resolution;
       });
     }
-    return (await this.#readElsewhere(shard, operations(), { consistency, deadlineMs })).map(resolutionOf);
+    const forwarded =
+      local === undefined ? await this.#readElsewhere(shard, operations(), { consistency, deadlineMs }) : [];
+    const isAnswered = forwarded.length > 0 && forwarded.every(({ kind }) => kind !== 'moved');
+    return (isAnswered ? forwarded : await reads.anew(operations())).map(resolutionOf);
   }
 
   async admin(request: AdminRequest, options: CallOptions): Promise<AdminResponse> {
@@ -252,30 +319,34 @@ export class ShardsClient implements Shards {
   ): Promise<readonly ReadResult[]> {
     const mode = consistency === 'stale' ? stale : isHot === true ? hot : linearizable;
     const payload = concatBytes(mode, encodeList(operations, encodeReadOp));
-    const { payload: answer, notes } = await this.#retryUntil({ kind: 'read', shard, payload, node }, deadlineMs);
+    const { payload: answer, notes } = await this.#retryUntil(
+      { kind: 'read', shard, payload, node },
+      { deadlineMs, mayBeDone: false },
+    );
     if (notes?.ageMs !== undefined) onAge?.(notes.ageMs);
     return decodeList(answer, decodeReadResult);
   }
 
   /** Retries until the time is over, or the shard turns out to have no majority, or no room. */
-  async #retryUntil({ mayBeDone = false, ...request }: Retried, deadlineMs: number): Promise<Reply> {
-    // Once the outcome of an attempt is unknown, that of the request is, whatever happens to later attempts.
-    let isUnknown = mayBeDone;
+  async #retryUntil(request: Omit<ClientRequest, 'timeoutMs'>, call: Call): Promise<Reply> {
+    const { deadlineMs } = call;
     for (let attempt = 0; ; attempt++) {
       const leftMs = deadlineMs - this.#options.clock.monotonicMs();
       const reply = await this.#submit({ ...request, timeoutMs: Math.max(1, Math.min(leftMs, attemptMaxMs)) });
       if (reply.status === 'ok') return reply;
       const message = fromUtf8(reply.payload);
       if (reply.status === 'refused') throw new ServiceError('invalid', message);
-      isUnknown ||= request.kind === 'write' && reply.status === 'timeout';
+      call.mayBeDone ||= request.kind === 'write' && reply.status === 'timeout';
       const { lacksMajority = false, retryAfterMs } = reply.notes ?? {};
       if (
         lacksMajority ||
         retryAfterMs !== undefined ||
         this.#options.clock.monotonicMs() + firstBackoffMs >= deadlineMs
       ) {
-        const hint = isUnknown ? '; an earlier attempt may have succeeded: retry with the same idempotency key' : '';
-        throw new ServiceError(isUnknown ? 'timeout' : kindOf(reply.status), `${message}${hint}`, {
+        const hint = call.mayBeDone
+          ? '; an earlier attempt may have succeeded: retry with the same idempotency key'
+          : '';
+        throw new ServiceError(call.mayBeDone ? 'timeout' : kindOf(reply.status), `${message}${hint}`, {
           lacksMajority,
           retryAfterMs,
         });
@@ -302,6 +373,10 @@ export class ShardsClient implements Shards {
   #deadline(options: CallOptions): number {
     return this.#options.clock.monotonicMs() + options.timeoutMs;
   }
+}
+
+function isUndone({ kind }: CommandResult): boolean {
+  return kind === 'lookAgain' || kind === 'moved';
 }
 
 function kindOf(status: ForwardStatus): ErrorKind {

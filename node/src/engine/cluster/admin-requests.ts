@@ -5,7 +5,7 @@ import { metaShardId } from '@shortlink/common/ids.ts';
 import { actorLevel, cacheLevel, nodesBelow, releaseFor, signedTokenLevel } from '@shortlink/common/levels.ts';
 import { noCachesYet } from '../../core/cluster/apply-caches.ts';
 import { noDenialsYet } from '../../core/cluster/apply-denials.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
+import { levelOf, liveShards } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { decodeMap, readShape } from '../../core/cluster/map-codec.ts';
 import type { MetaCommand, MetaResult } from '../../core/cluster/meta-commands.ts';
@@ -13,10 +13,13 @@ import { replicasOf } from '../../core/cluster/meta-state.ts';
 import type { AdminRequest, AdminResponse, NodeStatus, ReplicaStatus } from '../../ports/admin.ts';
 import type { LevelReport, RingReport } from '../../ports/ring-report.ts';
 import type { EngineHealth } from '../contract/engine-api.ts';
+import type { EngineConfig } from '../contract/engine-config.ts';
 import type { Departure } from '../host/departure.ts';
 import type { Replica } from '../host/replica.ts';
 import type { Replicas } from '../host/replicas.ts';
 import type { Router } from '../host/router.ts';
+import { ShardCalls } from '../successions/shard-calls.ts';
+import { SuccessionRequests } from '../successions/succession-requests.ts';
 import { readModes } from '../wire/shard-payload.ts';
 import { isRingReport } from './answer-shapes.ts';
 import type { DiskSpaceGuard } from './disk-space-guard.ts';
@@ -27,7 +30,7 @@ import type { Volume } from './volume.ts';
 
 /** The parts of a node that requests of administrators need. */
 export interface AdminParts {
-  readonly name: string;
+  readonly config: Pick<EngineConfig, 'name' | 'maxHotBytes'>;
   readonly volume: Volume;
   readonly replicas: Replicas;
   readonly router: Router;
@@ -53,9 +56,18 @@ const ringTimeoutMs = 1_000;
 
 export class Admin {
   readonly #parts: AdminParts;
+  readonly #successions: SuccessionRequests;
 
   constructor(parts: AdminParts) {
     this.#parts = parts;
+    this.#successions = new SuccessionRequests({
+      room: parts.room,
+      maxHotBytes: parts.config.maxHotBytes,
+      calls: new ShardCalls(parts.router),
+      map: () => parts.volume.map,
+      ringReport: async () => this.#askForRing(),
+      propose: async (command) => this.#send(command),
+    });
   }
 
   async answer(request: AdminRequest): Promise<AdminResponse> {
@@ -107,6 +119,14 @@ export class Admin {
           nodeId: request.nodeId,
           state: 'active',
         });
+      case 'beginSuccession':
+        return this.#successions.begin(request);
+      case 'cancelSuccession':
+        return this.#successions.cancel(request);
+      case 'successionProgress':
+        return this.#successions.progress();
+      case 'cleanUpShard':
+        return this.#propose(request);
       case 'transferLeadership':
         return this.#transfer(request.shard, request.toNodeId);
     }
@@ -194,12 +214,12 @@ export class Admin {
   }
 
   #nodeStatus(): NodeStatus {
-    const { name, volume, replicas, router, health, room } = this.#parts;
+    const { config, volume, replicas, router, health, room } = this.#parts;
     const { nodeId, map } = volume;
-    const shards = [metaShardId, ...(map?.shards.map((shard) => shard.id) ?? [])];
+    const shards = [metaShardId, ...(map === undefined ? [] : liveShards(map)).map((shard) => shard.id)];
     return {
       nodeId,
-      name,
+      name: config.name,
       waitingFor: health().waitingFor,
       map,
       replicas: [...replicas.byShard.values()].map((replica) =>

@@ -13,6 +13,7 @@ const isDone = hasFields<Extract<MetaResult, { readonly ok: true }>>({
   epoch: isCount,
   replicaId: isOptional(isCount),
   operatorEpoch: isOptional(isCount),
+  successionId: isOptional(isCount),
 });
 const isRefused = hasFields<Extract<MetaResult, { readonly ok: false }>>({
   ok: (value): value is false => value === false,

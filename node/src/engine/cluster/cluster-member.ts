@@ -14,6 +14,8 @@ import type { Outbox } from '../host/outbox.ts';
 import type { ReplicaLifecycle } from '../host/replica-lifecycle.ts';
 import type { Replicas } from '../host/replicas.ts';
 import type { Router } from '../host/router.ts';
+import { ShardCalls } from '../successions/shard-calls.ts';
+import { SuccessionDriver } from '../successions/succession-driver.ts';
 import { CacheKeeper } from './cache-keeper.ts';
 import type { DiskSpaceGuard } from './disk-space-guard.ts';
 import type { Formation } from './formation.ts';
@@ -68,6 +70,7 @@ export class ClusterMember {
   readonly #levelKeeper: LevelKeeper;
   readonly #cacheKeeper: CacheKeeper;
   readonly #mapWatch: MapWatch;
+  readonly #successions: SuccessionDriver;
   readonly #supportedLevel: number;
   #isInitializing = false;
 
@@ -103,6 +106,13 @@ export class ClusterMember {
     this.#keeper = new RingKeeper({ ...parts, settings: config.ring });
     this.#levelKeeper = new LevelKeeper({ ...parts, levelSoakMs: config.levelSoakMs });
     this.#cacheKeeper = new CacheKeeper(parts);
+    this.#successions = new SuccessionDriver({
+      ...options,
+      calls: new ShardCalls(options.router),
+      map: () => volume.map,
+      isLeader: () => replicas.leads(metaShardId),
+      propose: async (command) => this.driver.propose(command),
+    });
     this.#mapWatch = new MapWatch(parts);
     this.formation = newFormation(parts);
   }
@@ -116,6 +126,7 @@ export class ClusterMember {
       this.#levelKeeper.attempt(),
       this.#cacheKeeper.attempt(),
       this.driver.attempt(),
+      this.#successions.attempt(),
       this.#initialize(),
     ];
     this.#mapWatch.refresh();

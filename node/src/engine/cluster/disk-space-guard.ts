@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
+import { findShard } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { RingSettings } from '../../core/cluster/liveness.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -84,7 +85,7 @@ export class DiskSpaceGuard {
    */
   of(shard: ShardId): Shortage | undefined {
     if (this.own === undefined && this.#others.size === 0) return undefined;
-    const replicas = this.#options.map()?.shards.find(({ id }) => id === shard)?.replicas ?? [];
+    const replicas = findShard(this.#options.map(), shard)?.replicas ?? [];
     const voters = replicas.filter(({ role }) => role === 'voter');
     const withRoom = voters.filter(({ nodeId }) => this.#shortageOf(nodeId) !== 'rows');
     const able = withRoom.filter(({ nodeId }) => !this.#options.ring.isSilent(nodeId));

@@ -1,6 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ReplicaId, ShardId } from '@shortlink/common/ids.ts';
-import { hasFields, isCount, isFlag, isListOf, isOneOf, isOptional, isVariant } from '@shortlink/common/shape.ts';
+import {
+  hasFields,
+  isCount,
+  isFlag,
+  isListOf,
+  isOneOf,
+  isOptional,
+  isVariant,
+  isWithin,
+} from '@shortlink/common/shape.ts';
 import type { GroupObservation } from '../../core/cluster/group-view.ts';
 import { encodeJson, readShape } from '../../core/cluster/map-codec.ts';
 import { equivalentConfStates } from '../../core/raft/confchange/restore.ts';
@@ -34,6 +43,8 @@ export type GroupOrder =
   /** Asks the leader of the meta group for its report on the ring. */
   | { readonly type: 'ring' }
   | ({ readonly type: 'confChange' } & ConfChangeOrder)
+  /** Slows writes down: see `ProposalPace.throttle`. */
+  | { readonly type: 'throttle'; readonly intervalMs: number }
   | { readonly type: 'transfer'; readonly to: ReplicaId };
 
 export function encodeOrder(order: GroupOrder): Uint8Array {
@@ -77,6 +88,9 @@ export class GroupControl {
           ? answer('ok', new Uint8Array(0))
           : answer('unavailable', explain('another membership change is in progress'));
       }
+      case 'throttle':
+        replica.pace.throttle(this.#clock.monotonicMs(), order.intervalMs);
+        return answer('ok', new Uint8Array(0));
       case 'transfer':
         replica.raw.transferLeader(order.to);
         this.#replicas.activate(replica);
@@ -109,6 +123,7 @@ const isOrder = isVariant<'type', GroupOrder>('type', {
       }),
     ),
   }),
+  throttle: hasFields<{ readonly intervalMs: number }>({ intervalMs: isWithin(0, 1000) }),
   transfer: hasFields<{ readonly to: ReplicaId }>({ to: isCount }),
 });
 

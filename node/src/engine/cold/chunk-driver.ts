@@ -12,6 +12,7 @@ import { CopyDriver } from './copies/copy-driver.ts';
 import { CollectionSchedule } from './maintenance/collection-schedule.ts';
 import { GarbageCollector } from './maintenance/garbage-collector.ts';
 import type { GarbageSettings } from './maintenance/garbage-collector.ts';
+import { RetiredObjects } from './maintenance/retired-objects.ts';
 import { ErasureSchedule } from './merge/erasure-schedule.ts';
 import type { ErasureSettings } from './merge/erasure-schedule.ts';
 import { MergeDriver } from './merge/merge-driver.ts';
@@ -53,6 +54,7 @@ export class ChunkDriver {
   readonly #erasures: ErasureSchedule;
   readonly #merges: MergeDriver;
   readonly #garbage: CollectionSchedule;
+  readonly #retired: RetiredObjects;
   readonly #copies: CopyDriver;
   readonly #backupJobs: BackupJobs | undefined;
   #stopped = false;
@@ -73,6 +75,7 @@ export class ChunkDriver {
     this.collector = new GarbageCollector(context, this.backups, collector);
     const orphansEveryMs = Math.min(orphansEveryMaxMs, collector.orphanMinAgeMs);
     this.#garbage = new CollectionSchedule(context, this.collector, orphansEveryMs);
+    this.#retired = new RetiredObjects(context, collector.minAgeMs);
     this.#copies = new CopyDriver(context);
     this.#backupJobs = backupPorts && new BackupJobs(context, backupPorts);
   }
@@ -91,6 +94,7 @@ export class ChunkDriver {
     const parts = [this.backups, this.#generations, this.#erasures, this.#merges, this.#garbage, this.#copies];
     for (const part of parts) part.stop();
     this.#backupJobs?.stop();
+    this.#retired.stop();
   }
 
   async round(): Promise<void> {
@@ -103,9 +107,12 @@ export class ChunkDriver {
     if (this.#context.supersession.message === undefined) {
       await this.#generations.round(shards, role);
       if (this.#context.mayWrite()) {
-        this.#erasures.round(shards, role);
-        await this.#merges.round(shards, role);
-        this.#garbage.round(shards, role);
+        // A filling shard only uploads.
+        const serving = shards.filter(({ shard }) => role.map.shards.some(({ id }) => id === shard));
+        this.#erasures.round(serving, role);
+        await this.#merges.round(serving, role);
+        this.#garbage.round(serving, role);
+        this.#retired.round(role, this.backups.publishedEpoch);
       }
     }
     await this.#copies.round(shards, role);

@@ -13,6 +13,8 @@ export interface ReadView {
   readonly revision: number;
   readonly generations: readonly { readonly id: number }[];
   readonly chunkSetVersion: number;
+  /** True if the shard is closed or still filling. */
+  readonly isClosed?: boolean | undefined;
 }
 
 export type BarrierOutcome =

@@ -46,6 +46,8 @@ export interface EngineConfig {
   readonly drainUploadMs: number;
   /** How long a node that is being removed stays a member after its last replica has left. */
   readonly removalNoticeMs: number;
+  /** How long the replicas of a shard stay after a split or merge has replaced it; two minutes if undefined. */
+  readonly retiredKeepMs?: number | undefined;
   /** The highest feature level that this program supports. */
   readonly supportedLevel: number;
   /** How long all nodes must support a higher level before the cluster is raised to it. */

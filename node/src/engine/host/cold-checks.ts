@@ -22,6 +22,7 @@ export interface ColdRead {
   readonly payload: Uint8Array;
   /** The answer does not wait for chunks. */
   readonly isHot: boolean;
+  readonly isStale?: boolean;
   readonly deadlineMs: number;
   /** The clock by which reads judge expiry, 0 while it is not trusted. */
   readonly nowMs: () => number;
@@ -44,7 +45,7 @@ export class ColdChecks {
   }
 
   read(replica: Replica, read: ColdRead, answer: Answer): void {
-    const outcome = replica.machine.read(read.payload, read.nowMs(), read.isHot ? 'none' : undefined);
+    const outcome = replica.machine.read(read.payload, read.nowMs(), read.isHot ? 'none' : undefined, read.isStale);
     if (outcome.kind === 'refused') return answer('refused', explain(outcome.message));
     if (outcome.kind === 'answer') return answer('ok', outcome.payload);
     if (this.#waiting >= maxWaiting) return answer(tooMany.status, explain(tooMany.message));
@@ -90,7 +91,7 @@ export class ColdChecks {
       if (answer.kind === 'found') known.overlay.add(query.needs, answer.found);
       if (!replica.healthy) return failed('the replica stopped serving because its state diverged from the leader’s');
       // The state may be newer by now, which is allowed: it includes everything that the read waited for.
-      const outcome = replica.machine.read(read.payload, read.nowMs(), known);
+      const outcome = replica.machine.read(read.payload, read.nowMs(), known, read.isStale);
       if (outcome.kind === 'answer') return { kind: 'complete', payload: outcome.payload };
       if (outcome.kind === 'refused') return { kind: 'failed', status: 'refused', message: outcome.message };
       ({ known, query } = outcome);

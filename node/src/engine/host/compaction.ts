@@ -38,6 +38,11 @@ export function compactLog(replica: Replica, kv: KvEngine, keep: LogLimits): voi
   log.sweep();
 }
 
+/** Returns the limits for a shard that is being split or merged. If the copy falls further behind, it is abandoned. */
+export function whileCopied({ entries, bytes }: LogLimits): LogLimits {
+  return { entries: 8 * entries, bytes: 8 * bytes };
+}
+
 /** Keeps the log after a snapshot that has arrived, while the follower fetches it. */
 export function keepLogAfter(replica: Replica, follower: ReplicaId, { term, index }: SentSnapshot): void {
   const { log, machine } = replica;

@@ -6,7 +6,7 @@ import type { KvEngine, WriteBatch } from '../../ports/kv-engine.ts';
 import type { Peers } from '../../ports/peers.ts';
 import type { EngineObserver } from '../contract/engine-observer.ts';
 import type { ClockGuard } from './clock-guard.ts';
-import { compactLog } from './compaction.ts';
+import { compactLog, whileCopied } from './compaction.ts';
 import type { LogLimits } from './compaction.ts';
 import { DiskProbe } from './disk-probe.ts';
 import type { Outbox } from './outbox.ts';
@@ -163,7 +163,7 @@ export class Host implements TurnPhases {
     for (const { replica, responses } of applies) {
       for (const response of responses) this.#stepAgain(replica, response);
       for (const range of replica.machine.takeDroppedRanges()) kv.deleteRange('state', range);
-      compactLog(replica, kv, keptLog);
+      compactLog(replica, kv, replicas.predecessors.includes(replica.shard) ? whileCopied(keptLog) : keptLog);
     }
   }
 

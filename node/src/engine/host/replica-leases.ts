@@ -74,6 +74,8 @@ export class ReplicaLeases {
   /** The persisted value of `#released`. */
   #saved: LogIndex;
   #isLeaving = false;
+  /** Entries up to this index may close the shard, so the replica takes no lease before it has applied them. */
+  #closingUpTo: LogIndex = 0;
   #shownEndMs = 0;
   /** Why the replica is closed; undefined while it is not. */
   #closedBecause: string | undefined;
@@ -123,9 +125,14 @@ export class ReplicaLeases {
     const first = entries[0];
     if (first === undefined) return;
     this.#forget(this.#changes.cutFrom(first.index));
-    for (const { index, type, data } of entries) {
-      const codes = type === 'normal' ? this.#replica.machine.changedLinks(data) : [];
-      if (codes.length === 0) continue;
+    this.#closingUpTo = Math.min(this.#closingUpTo, first.index - 1);
+    for (const { index, data } of entries.filter(({ type }) => type === 'normal')) {
+      const codes = this.#replica.machine.changedLinks(data);
+      // SP-I3: a successor's changes wait for no lease of this shard, so closing it is a change that ends them all.
+      if (this.#replica.machine.closes(data)) {
+        this.#closingUpTo = index;
+        this.end();
+      } else if (codes.length === 0) continue;
       const places = new Set(codes.map((code) => linkVersions.placeOf(this.#replica.shard, code)));
       for (const place of places) linkVersions.changing(place);
       this.#changes.add({ index, places });
@@ -260,7 +267,8 @@ export class ReplicaLeases {
   }
 
   #takesLeases(): boolean {
-    return this.#tools.hasLeases && !this.#isLeaving && this.#replica.machine.hasLeases;
+    const { hasLeases, isOpen, appliedIndex } = this.#replica.machine;
+    return this.#tools.hasLeases && !this.#isLeaving && hasLeases && isOpen && appliedIndex >= this.#closingUpTo;
   }
 
   /** Becomes the grantor. Replicas may still hold unknown leases from earlier leaders. */

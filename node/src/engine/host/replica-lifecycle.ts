@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
-import type { ClusterMap, ReplicaInfo } from '../../core/cluster/cluster-map.ts';
+import { hostedShards } from '../../core/cluster/cluster-map.ts';
+import type { ClusterMap, ShardInfo } from '../../core/cluster/cluster-map.ts';
 import { foundingMap } from '../../core/cluster/initialize.ts';
 import type { FormationRecord } from '../../core/cluster/meta-commands.ts';
 import type { ConfState } from '../../core/raft/model/types.ts';
 import { shardStateKey } from '../../core/statemachine/rows/keys.ts';
-import { emptyConfState } from '../../core/statemachine/state/shard-state.ts';
+import { emptyConfState, successorState } from '../../core/statemachine/state/shard-state.ts';
 import type { KvEngine } from '../../ports/kv-engine.ts';
 import type { Random } from '../../ports/random.ts';
 import type { EngineObserver } from '../contract/engine-observer.ts';
@@ -83,16 +84,14 @@ export class ReplicaLifecycle {
     // The replicas may be the last copies of their shards.
     if (this.#options.replicas.departure !== undefined) return;
     this.#reconcileShard(metaShardId, { replicas: map.meta, founders: [] });
-    for (const shard of map.shards) this.#reconcileShard(shard.id, shard);
+    const hosted = hostedShards(map);
+    for (const shard of hosted) this.#reconcileShard(shard.id, shard);
     for (const shard of this.#options.replicas.byShard.keys()) {
-      if (shard !== metaShardId && !map.shards.some((s) => s.id === shard)) this.#destroy(shard);
+      if (shard !== metaShardId && !hosted.some((s) => s.id === shard)) this.#destroy(shard);
     }
   }
 
-  #reconcileShard(
-    shard: ShardId,
-    plan: { readonly replicas: readonly ReplicaInfo[]; readonly founders: readonly ReplicaInfo[] },
-  ): void {
+  #reconcileShard(shard: ShardId, plan: Pick<ShardInfo, 'replicas' | 'founders' | 'predecessors'>): void {
     const mine = plan.replicas.find((replica) => replica.nodeId === this.#options.nodeId);
     const here = this.#options.replicas.byShard;
     const running = here.get(shard);
@@ -103,10 +102,10 @@ export class ReplicaLifecycle {
     if (mine.id <= highest) return;
     const founder = plan.founders.some((replica) => replica.id === mine.id);
     const voters = plan.founders.map((replica) => replica.id);
-    this.#create(shard, mine.id, founder ? { ...emptyConfState, voters } : undefined);
+    this.#create(shard, mine.id, founder ? { ...emptyConfState, voters } : undefined, plan.predecessors !== undefined);
   }
 
-  #create(shard: ShardId, replicaId: ReplicaId, founding: ConfState | undefined): void {
+  #create(shard: ShardId, replicaId: ReplicaId, founding: ConfState | undefined, isSuccessor: boolean): void {
     const { kv, observer } = this.#options;
     const batch = kv.batch();
     const slot = allocateSlot(kv, shard, batch);
@@ -115,7 +114,7 @@ export class ReplicaLifecycle {
     const start = founding === undefined ? { index: 0, term: 0 } : foundingEntry;
     const initial = { ...start, confState: founding ?? emptyConfState };
     if (shard === metaShardId) putInitialMetaRow({ ...initial, slot }, batch);
-    else putInitialShardState({ ...initial, scope: { shard, slot } }, batch);
+    else putInitialShardState({ ...initial, scope: { shard, slot } }, batch, isSuccessor ? successorState : {});
     if (founding !== undefined) putFoundingLog(key, batch);
     const record = { shard, replicaId, highestReplicaId: replicaId, slot };
     putReplicaRecord(record, batch);

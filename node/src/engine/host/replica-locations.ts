@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
+import { hostedShards } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap, ReplicaInfo } from '../../core/cluster/cluster-map.ts';
 
 /** Knows the node of each replica: from the cluster map, or from messages that arrived before the map. */
@@ -14,7 +15,7 @@ export class ReplicaLocations {
       for (const replica of replicas) this.#mapped.set(nameOf(shard, replica.id), replica.nodeId);
     };
     add(metaShardId, map.meta);
-    for (const shard of map.shards) add(shard.id, shard.replicas);
+    for (const shard of hostedShards(map)) add(shard.id, shard.replicas);
     // A replica that the map lacks was removed or comes with a newer map, so what was heard of it stays.
     for (const name of this.#heard.keys()) if (this.#mapped.has(name)) this.#heard.delete(name);
   }

@@ -17,6 +17,8 @@ export class Replicas {
   clusterSize = 1;
   /** Set once the node has left Raft for a salvage: see `Departure`. Its replicas are never stepped again. */
   departure: 'survivor' | 'lost' | undefined;
+  /** The shards that a split or merge is copying. */
+  predecessors: readonly ShardId[] = [];
   readonly #peerAddresses: { useNodes(nodes: ClusterMap['nodes']): void };
   #active = new Set<Replica>();
   #onWake: () => void = () => {};
@@ -29,6 +31,7 @@ export class Replicas {
   useMap(map: ClusterMap): void {
     this.mapEpoch = map.epoch;
     this.clusterSize = map.nodes.length;
+    this.predecessors = map.succession?.from ?? [];
     this.places.useMap(map);
     this.#peerAddresses.useNodes(map.nodes);
   }

@@ -204,7 +204,7 @@ export class Router {
     const payload = request.payload.subarray(1);
     const deadlineMs = this.#options.clock.monotonicMs() + request.timeoutMs;
     const execute = (to: Answer): void =>
-      this.#coldChecks.read(replica, { payload, isHot, deadlineMs, nowMs: this.#options.readNowMs }, to);
+      this.#coldChecks.read(replica, { payload, isHot, isStale, deadlineMs, nowMs: this.#options.readNowMs }, to);
     if (isStale) {
       const ageMs = replica.leases.ageMs;
       return execute((status, result) => answer(status, result, { ageMs }));

@@ -75,7 +75,8 @@ function propose(replica: Replica, context: StepContext): void {
       continue;
     }
     const status = raw.basicStatus();
-    const needsAll = replica.isMeta || replica.machine.changedLinks(built.data).length > 0;
+    const { machine } = replica;
+    const needsAll = replica.isMeta || machine.changedLinks(built.data).length > 0 || machine.closes(built.data);
     replica.spares.proposed({ index: status.lastIndex, bytes: built.data.length, needsAll }, context.nowMs);
     context.observer.proposed(built.mutations);
     replica.meter.record(built.routingKeys ?? [], built.data.length, context.nowMs);

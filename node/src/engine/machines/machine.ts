@@ -58,6 +58,8 @@ export interface Machine {
   readonly slot: number;
   /** True when replicas may have read leases, so that changes must be released. */
   readonly hasLeases: boolean;
+  /** False while a split or merge keeps the shard from serving clients. */
+  readonly isOpen: boolean;
   status(): MachineStatus;
   /** Only shards have a size. */
   size?(): ShardSize;
@@ -80,6 +82,8 @@ export interface Machine {
   meetsChange(payload: Uint8Array, isChanging: (code: string) => boolean): boolean;
   /** Returns the codes of the links that an entry changes although visitors may follow them already. */
   changedLinks(data: Uint8Array): readonly string[];
+  /** Returns whether an entry may close the shard for a split or merge. */
+  closes(data: Uint8Array): boolean;
   /**
    * Returns whether answers may tell of a change that is not released. `isChanged` says whether their entry changes a link.
    */
@@ -91,7 +95,7 @@ export interface Machine {
    * Answers a read from the applied state. `nowMs` is the node's clock, or 0 while it is not trusted. `known` has the
    * rows of chunks that an earlier call asked for; with `none` the read asks for no rows of chunks.
    */
-  read(payload: Uint8Array, nowMs: number, known?: KnownCold | 'none'): ReadOutcome;
+  read(payload: Uint8Array, nowMs: number, known?: KnownCold | 'none', isStale?: boolean): ReadOutcome;
   /** Returns what the leader must look up in the chunks before it proposes these requests; undefined when nothing. */
   coldCheck(payload: Uint8Array): ColdCheck | undefined;
   /** Returns commands that the leader should propose by itself now; with `collects` it searches for expired links, too. */

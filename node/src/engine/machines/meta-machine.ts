@@ -48,6 +48,7 @@ interface MetaEntry {
 export class MetaMachine implements Machine {
   readonly slot: number;
   readonly hasLeases = false;
+  readonly isOpen = true;
   #row: MetaRow;
   readonly #onMap: (map: ClusterMap) => void;
 
@@ -167,6 +168,10 @@ export class MetaMachine implements Machine {
 
   changedLinks(): readonly [] {
     return [];
+  }
+
+  closes(): boolean {
+    return false;
   }
 
   tellOfChange(): boolean {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
+import { findShard, levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { KvEngine } from '../../ports/kv-engine.ts';
 import type { Shortage } from '../../ports/peers.ts';
@@ -53,7 +53,8 @@ export function machineOpener(options: MachineOptions): OpenMachine {
       kv,
       scope: { shard, slot },
       random,
-      range: () => options.map()?.shards.find((s) => s.id === shard),
+      map: options.map,
+      range: () => findShard(options.map(), shard),
       linkVersions,
       pulse,
       level: () => levelOf(options.map()),

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { findExpired } from '../../core/statemachine/collect.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
 import type { ShardScope } from '../../core/statemachine/rows/keys.ts';
@@ -6,6 +7,7 @@ import { hasOlderRows } from '../../core/statemachine/state/shard-state.ts';
 import type { ShardState } from '../../core/statemachine/state/shard-state.ts';
 import { newestMarkIndex, newestStateHash } from '../../core/statemachine/state/state-hash-marks.ts';
 import type { StateReader } from '../../core/statemachine/state/state-reader.ts';
+import { standingOf } from '../../core/statemachine/state/succession-state.ts';
 import { RecordSweep } from './record-sweep.ts';
 import { StreamSweep } from './stream-sweep.ts';
 
@@ -14,6 +16,7 @@ interface ChoreOptions {
   readonly scope: ShardScope;
   /** The feature level of the cluster. */
   readonly level: () => number;
+  readonly map?: (() => ClusterMap | undefined) | undefined;
   readonly stateHashIntervalEntries: number;
   readonly hasObjectStore: boolean;
 }
@@ -32,11 +35,13 @@ export class ShardHousekeeping {
     this.#options = options;
   }
 
-  get areUrgent(): boolean {
+  isUrgent(state: ShardState): boolean {
+    if (standingOf(state) !== 'open') return this.#handOver(state, 0).length > 0;
     return this.#sweep.isBusy || this.#recordSweep.isBusy;
   }
 
   due(state: ShardState, nowMs: number, collects: boolean): readonly Command[] {
+    if (standingOf(state) !== 'open') return this.#handOver(state, nowMs);
     const { reader, scope, stateHashIntervalEntries, hasObjectStore } = this.#options;
     const commands: Command[] = collects ? findExpired({ reader, state, ...scope, nowMs, limit: collectLimit }) : [];
     const sweeps = collects && !hasObjectStore && !hasOlderRows(state);
@@ -53,5 +58,16 @@ export class ShardHousekeeping {
     const level = this.#options.level();
     if (level > state.level) commands.push({ type: 'raiseLevel', to: level });
     return commands;
+  }
+
+  /** Opens or reopens the shard once the map shows the outcome of its succession. Every map is committed state. */
+  #handOver({ fill, closure }: ShardState, nowMs: number): readonly Command[] {
+    const map = this.#options.map?.();
+    if (map?.shards.some(({ id }) => id === this.#options.scope.shard) !== true) return [];
+    if (fill !== undefined) return [{ type: 'open', nowMs }];
+    // A map from before the succession was planned does not list it either.
+    const isAbandoned =
+      closure !== undefined && closure.id < (map.nextShardId ?? 0) && closure.id !== map.succession?.id;
+    return isAbandoned ? [{ type: 'reopen', succession: closure.id }] : [];
   }
 }

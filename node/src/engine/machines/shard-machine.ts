@@ -3,10 +3,10 @@ import { assert } from '@shortlink/common/assert.ts';
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { leaseLevel, recordLevel, streamLevel } from '@shortlink/common/levels.ts';
 import type { ShardSize } from '../../core/balance/shard-load.ts';
-import type { ShardInfo } from '../../core/cluster/cluster-map.ts';
+import type { ClusterMap, ShardInfo } from '../../core/cluster/cluster-map.ts';
 import type { ConfState } from '../../core/raft/model/types.ts';
 import { applyEntry } from '../../core/statemachine/apply.ts';
-import { changedLinks, linksBeside, reportsChange } from '../../core/statemachine/changed-links.ts';
+import { changedLinks, closesShard, linksBeside, reportsChange } from '../../core/statemachine/changed-links.ts';
 import { planColdCheck, withoutTakenCodes } from '../../core/statemachine/cold-check.ts';
 import { decodeCommand, encodeCommand, isHeavyCommand } from '../../core/statemachine/command-codec.ts';
 import { additionOf } from '../../core/statemachine/commands/additions.ts';
@@ -38,6 +38,7 @@ import { decodeShardState, encodeShardState, initialShardState } from '../../cor
 import type { ShardState } from '../../core/statemachine/state/shard-state.ts';
 import type { StateReader } from '../../core/statemachine/state/state-reader.ts';
 import { StateTx } from '../../core/statemachine/state/state-tx.ts';
+import { standingOf } from '../../core/statemachine/state/succession-state.ts';
 import type { KeyRange, KvEngine, WriteBatch } from '../../ports/kv-engine.ts';
 import type { Shortage } from '../../ports/peers.ts';
 import type { Random } from '../../ports/random.ts';
@@ -61,6 +62,7 @@ import type {
   ReadOutcome,
   Refuse,
 } from './machine.ts';
+import { prepareRequests } from './prepare-requests.ts';
 import { ShardHousekeeping } from './shard-housekeeping.ts';
 import { SizeGauge } from './size-gauge.ts';
 
@@ -72,6 +74,8 @@ export interface ShardMachineOptions {
   readonly range: () => Pick<ShardInfo, 'start' | 'end'> | undefined;
   /** The feature level of the cluster, to which the leader raises the shard. */
   readonly level: () => number;
+  /** The cluster map, from which the leader learns how a split or merge has ended. */
+  readonly map?: (() => ClusterMap | undefined) | undefined;
   readonly idempotencyWindowMs: number;
   readonly stateHashIntervalEntries: number;
   readonly historyMs: number;
@@ -149,6 +153,10 @@ export class ShardMachine implements Machine {
 
   get hasLeases(): boolean {
     return this.#state.level >= leaseLevel;
+  }
+
+  get isOpen(): boolean {
+    return standingOf(this.#state) === 'open';
   }
 
   status(): MachineStatus {
@@ -258,6 +266,10 @@ export class ShardMachine implements Machine {
     return changedLinks(data);
   }
 
+  closes(data: Uint8Array): boolean {
+    return closesShard(data);
+  }
+
   tellOfChange(results: EntryResults, from: number, count: number, isChanged: (code: string) => boolean): boolean {
     const asked = results.slice(from, from + count) as readonly CommandResult[];
     return asked.some((result) => reportsChange(result, isChanged));
@@ -273,7 +285,7 @@ export class ShardMachine implements Machine {
     return encodeList(results.slice(from, from + count) as readonly CommandResult[], encodeResult);
   }
 
-  read(payload: Uint8Array, nowMs: number, known?: KnownCold | 'none'): ReadOutcome {
+  read(payload: Uint8Array, nowMs: number, known?: KnownCold | 'none', isStale = false): ReadOutcome {
     const timeMs = Math.max(this.#state.timeMs, nowMs);
     const { generations, revision, chunkSetVersion: version } = this.#state;
     const { scope } = this.#options;
@@ -282,7 +294,10 @@ export class ShardMachine implements Machine {
       typeof known === 'object' && known.version === version ? known : { version, overlay: new ColdOverlay() };
     const state = { generations, revision, timeMs };
     const log = new ReplicaChanges(this.#options.kv, scope);
-    const context = { reader: this.#reader, state, cold: version === 0 ? undefined : cold.overlay, log, ...scope };
+    // A closed shard has all rows up to some time, which is enough for a stale read. A filling shard does not.
+    const isClosed = isStale ? standingOf(this.#state) === 'filling' : !this.isOpen;
+    const tiers = { reader: this.#reader, cold: version === 0 ? undefined : cold.overlay, ...scope };
+    const context = { ...tiers, state, log, entries: log.entries.bind(log), isClosed };
     const operations = decodeRequest(payload, decodeReadOp);
     if (typeof operations === 'string') return { kind: 'refused', message: operations };
     const results = operations.map((op) => (known === 'none' ? executeHotRead : executeRead)(op, context));
@@ -335,11 +350,12 @@ export class ShardMachine implements Machine {
   view(nowMs: number): ReadView {
     const { revision, generations, timeMs, chunkSetVersion } = this.#state;
     const ids = generations.map(({ id }) => ({ id }));
-    return { slot: this.slot, revision, generations: ids, chunkSetVersion, timeMs: Math.max(timeMs, nowMs) };
+    const view = { slot: this.slot, revision, generations: ids, chunkSetVersion, timeMs: Math.max(timeMs, nowMs) };
+    return this.isOpen ? view : { ...view, isClosed: true };
   }
 
   get hasUrgentHousekeeping(): boolean {
-    return this.#housekeeping.areUrgent;
+    return this.#housekeeping.isUrgent(this.#state);
   }
 
   housekeeping(nowMs: number, collects: boolean): Uint8Array | undefined {
@@ -367,31 +383,4 @@ export function putInitialShardState(
   const { confState, index: appliedIndex, term: appliedTerm } = start;
   const state = { ...initialShardState(confState), ...known, confState, appliedIndex, appliedTerm };
   batch.put('state', shardStateKey(start.scope), encodeShardState(state));
-}
-
-/**
- * Prepares all requests together, which reads the rows of all drawn codes at once. If one fails, prepares them one by
- * one.
- */
-function prepareRequests(
-  requests: readonly (readonly Command[])[],
-  context: PrepareContext,
-  refuse: Refuse,
-): { readonly commands: readonly Command[]; readonly counts: readonly number[] } {
-  const all = prepareCommands(requests.flat(), context);
-  if (all.kind === 'prepared') return { commands: all.commands, counts: requests.map((request) => request.length) };
-  const commands: Command[] = [];
-  const counts = requests.map((request, i) => {
-    const prepared = prepareCommands(request, context);
-    if (prepared.kind === 'prepared') {
-      commands.push(...prepared.commands);
-      return prepared.commands.length;
-    }
-    if (prepared.kind === 'invalid') refuse(i, 'refused', `command ${prepared.command}: ${prepared.problem}`);
-    else if (prepared.kind === 'wrongShard')
-      refuse(i, 'unavailable', 'the cluster map changed, and another shard now owns the key');
-    else refuse(i, 'refused', 'no free code of this length is left in the shard; request a longer code');
-    return 0;
-  });
-  return { commands, counts };
 }

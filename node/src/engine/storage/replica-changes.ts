@@ -56,6 +56,15 @@ export class ReplicaChanges implements ChangeLog {
     return { index: next - 1, revision, isWhole: next > appliedIndex, points: found };
   }
 
+  /** Returns the commands of one page of applied entries, starting at `from`; undefined if they were compacted. */
+  entries(from: number, to: number): readonly (readonly Command[])[] | undefined {
+    const { shard } = this.#scope;
+    const replicaId = readReplicaRecord(this.#reader, shard)?.replicaId;
+    return replicaId === undefined
+      ? undefined
+      : appliedCommands(this.#reader, { shard, replicaId }, from, to)?.commands;
+  }
+
   /** Returns the commands of the entries in (after, last]; undefined if they were compacted or exceed the limit. */
   #commandsBetween(replica: ReplicaKey, after: number, last: number): readonly Command[] | undefined {
     const found: (readonly Command[])[] = [];

@@ -130,6 +130,14 @@ async function propose(dependencies: ServiceDependencies, proposal: Proposal, se
     result = defined((await dependencies.shards.write(shard, [command], left()))[0], 'result of a command');
   } catch (thrown) {
     const error = asServiceError(thrown);
+    // The shard was split between these keys, and has not applied the command.
+    if (error.isMoved && writes.length > 1) {
+      const byShard = Map.groupBy(writes, ({ key }) => shardOfKey(currentMap(dependencies.shards), key));
+      await Promise.all(
+        Array.from(byShard, async ([owner, own]) => propose(dependencies, { shard: owner, writes: own, left }, settle)),
+      );
+      return;
+    }
     for (const { index } of writes) settle(index, { ok: false, error });
     return;
   }

@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-import { assert } from '@shortlink/common/assert.ts';
-import type { Revision, ShardId } from '@shortlink/common/ids.ts';
+import { compareBytes, emptyBytes } from '@shortlink/common/bytes.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { successionLevel } from '@shortlink/common/levels.ts';
+import { levelOf } from '../../core/cluster/cluster-map.ts';
+import type { ShardInfo } from '../../core/cluster/cluster-map.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { QueryOptions, ServiceDependencies } from '../shared/dependencies.ts';
-import { currentMap } from '../shared/find-shard.ts';
+import { currentMap, retryMoved } from '../shared/find-shard.ts';
 import { timeLeft } from '../shared/time-left.ts';
 import { answerBytes } from './answer-size.ts';
+import { creatorPageOf, creatorRead, placeOfLink, positionOfLink } from './creator-places.ts';
 import { checkCreatorId, checkLimit } from './link-fields.ts';
 import { decodeListCursor, encodeListCursor } from './list-cursor.ts';
+import type { ListCursor } from './list-cursor.ts';
 
 export interface ListQuery {
   readonly creatorId: string;
@@ -26,14 +31,14 @@ export interface LinkPage {
 
 /** One shard's part of the list, read page by page. */
 interface Source {
-  readonly shard: ShardId;
+  readonly shard: ShardInfo;
   links: readonly Link[];
   /** How many of `links` are in the page already. */
   taken: number;
-  /** Everything of the shard up to this revision is in this page or an earlier one. */
-  after: Revision;
+  /** Everything of the shard up to this place is in this page or an earlier one. */
+  after: Uint8Array;
   /** Where the shard's next page starts; undefined when there are no links after `links`. */
-  next: Revision | undefined;
+  next: Uint8Array | undefined;
 }
 
 /** A page that is being filled. */
@@ -51,36 +56,44 @@ const sourcePageMin = 16;
 const refillsMax = 16;
 
 /**
- * Lists a creator's links in the order of their creation. Each shard gives its links in the order of their revisions,
- * which is the order of time as well, since a shard's time never falls. These sorted lists are merged by time; links of
- * the same time are in the order of the shards.
+ * Lists a creator's links in the order of their creation. Each shard returns its links in that order, since its time
+ * never falls, and these lists are merged by `positionOfLink`.
  */
 export async function listAcrossShards(
   dependencies: ServiceDependencies,
   query: ListQuery,
   options: QueryOptions,
 ): Promise<LinkPage> {
-  const { creatorId, limit, cursor, maxBytes = Infinity } = query;
-  checkCreatorId(creatorId);
-  checkLimit(limit);
-  const positions =
-    cursor === undefined ? new Map<ShardId, Revision>() : decodeListCursor(dependencies.sha256, creatorId, cursor);
+  checkCreatorId(query.creatorId);
+  checkLimit(query.limit);
+  const left = timeLeft(dependencies.clock, options);
+  return retryMoved(async () => readPage(dependencies, query, left));
+}
+
+async function readPage(
+  dependencies: ServiceDependencies,
+  query: ListQuery,
+  left: () => QueryOptions,
+): Promise<LinkPage> {
+  const { creatorId, limit, maxBytes = Infinity } = query;
+  const cursor: ListCursor =
+    query.cursor === undefined
+      ? { places: new Map(), last: emptyBytes }
+      : decodeListCursor(dependencies.sha256, creatorId, query.cursor);
   const map = currentMap(dependencies.shards);
-  const sources = map.shards.map(({ id: shard }): Source => {
-    const after = positions.get(shard) ?? 0;
+  const sources = map.shards.map((shard): Source => {
+    const after = startOf(shard, cursor);
     return { shard, links: [], taken: 0, after, next: after };
   });
   const pageSize = Math.min(limit, Math.max(sourcePageMin, Math.ceil((2 * limit) / sources.length)));
-  const left = timeLeft(dependencies.clock, options);
   const refill = async (source: Source): Promise<void> => {
-    const operation = { type: 'links', creatorId, afterRevision: source.after, limit: pageSize } as const;
-    const [result] = await dependencies.shards.read(source.shard, [operation], left());
-    assert(result?.kind === 'links', 'a read of links is answered with links');
-    source.links = result.links;
+    const operation = creatorRead(source.shard, creatorId, source.after, pageSize);
+    const { links, next } = creatorPageOf((await dependencies.shards.read(source.shard.id, [operation], left()))[0]);
+    source.links = links;
     source.taken = 0;
-    source.next = result.nextRevision;
+    source.next = next;
     // A page of a shard may be empty and not the last one.
-    if (isWaiting(source)) source.after = result.nextRevision ?? source.after;
+    if (isWaiting(source)) source.after = next ?? source.after;
   };
   const page: OpenPage = { limit, maxBytes, links: [], bytes: 0, isFull: false };
   for (let refills = 0; refills < refillsMax && !page.isFull; refills++) {
@@ -88,8 +101,18 @@ export async function listAcrossShards(
     mergeByTime(sources, page);
     if (sources.every(isEnded)) return { links: page.links, cursor: undefined };
   }
-  const next = new Map(sources.map((source) => [source.shard, source.after]));
-  return { links: page.links, cursor: encodeListCursor(dependencies.sha256, creatorId, next) };
+  const places = new Map(sources.map(({ shard, after }) => [shard.id, after]));
+  const listed = [...page.links.map(positionOfLink), ...(cursor.last === undefined ? [] : [cursor.last])];
+  const last = levelOf(map) < successionLevel ? undefined : listed.sort(compareBytes).at(-1);
+  return { links: page.links, cursor: encodeListCursor(dependencies.sha256, creatorId, { places, last }) };
+}
+
+/** @throws ServiceError invalid if the cursor cannot be translated to a shard that is newer than it. */
+function startOf({ id, predecessors }: ShardInfo, { places, last }: ListCursor): Uint8Array {
+  if (predecessors === undefined) return places.get(id) ?? emptyBytes;
+  if (last !== undefined) return places.get(id) ?? last;
+  const message = `the cursor was issued before feature level ${successionLevel}, and its shard has since been split or merged; restart the list`;
+  throw new ServiceError('invalid', message, { field: 'cursor' });
 }
 
 /** Returns whether the shard must be read again before its next link is known. */
@@ -111,8 +134,7 @@ function mergeByTime(sources: readonly Source[], page: OpenPage): void {
     let first: { readonly source: Source; readonly link: Link } | undefined;
     for (const source of sources) {
       const link = source.links[source.taken];
-      if (link !== undefined && (first === undefined || link.createdAtMs < first.link.createdAtMs))
-        first = { source, link };
+      if (link !== undefined && (first === undefined || isEarlier(link, first.link))) first = { source, link };
     }
     if (first === undefined) return;
     const { source, link } = first;
@@ -122,6 +144,11 @@ function mergeByTime(sources: readonly Source[], page: OpenPage): void {
     page.links.push(link);
     page.isFull = page.links.length === page.limit;
     source.taken++;
-    source.after = isWaiting(source) ? (source.next ?? source.after) : link.createRevision;
+    source.after = isWaiting(source) ? (source.next ?? source.after) : placeOfLink(source.shard, link);
   }
+}
+
+function isEarlier(link: Link, other: Link): boolean {
+  if (link.createdAtMs !== other.createdAtMs) return link.createdAtMs < other.createdAtMs;
+  return compareBytes(positionOfLink(link), positionOfLink(other)) < 0;
 }

@@ -4,48 +4,71 @@ import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { equalBytes, utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import type { Revision, ShardId } from '@shortlink/common/ids.ts';
+import type { ShardId } from '@shortlink/common/ids.ts';
+import { expectVersion } from '../../core/statemachine/rows/wire-fields.ts';
 import { fromBase64Url, toBase64Url } from '../shared/base64url.ts';
 import type { Sha256 } from '../shared/dependencies.ts';
+import { placeOfRevision, revisionAt } from './creator-places.ts';
 
-const version = 1;
+/** Release 0.2 reads only the first version, whose places are revisions. */
+const versions = { revisions: 1, places: 2 };
 const ownerBytes = 4;
 
-/**
- * Makes a cursor of the last revision that was listed of each shard. Opaque to clients: its form may change with any
- * version.
- */
-export function encodeListCursor(sha256: Sha256, creatorId: string, positions: ReadonlyMap<ShardId, Revision>): string {
-  const writer = new ByteWriter().uint8(version).raw(owner(sha256, creatorId)).varint(positions.size);
-  for (const [shard, revision] of positions) writer.varint(shard).varint(revision);
+export interface ListCursor {
+  /** The place up to which each shard has been listed; see `creator-places.ts`. */
+  readonly places: ReadonlyMap<ShardId, Uint8Array>;
+  /**
+   * The highest position listed so far, at which shards continue that a split or merge has created since. Undefined in
+   * a cursor that was issued before `successionLevel`.
+   */
+  readonly last: Uint8Array | undefined;
+}
+
+/** Opaque to clients: the form may change with any version. */
+export function encodeListCursor(sha256: Sha256, creatorId: string, { places, last }: ListCursor): string {
+  const version = last === undefined ? versions.revisions : versions.places;
+  const writer = new ByteWriter().uint8(version).raw(owner(sha256, creatorId)).varint(places.size);
+  for (const [shard, place] of places) {
+    if (last === undefined) writer.varint(shard).varint(revisionAt(place));
+    else writer.varint(shard).bytes(place);
+  }
+  if (last !== undefined) writer.bytes(last);
   return toBase64Url(writer.finish());
 }
 
 /** @throws ServiceError invalid */
-export function decodeListCursor(sha256: Sha256, creatorId: string, cursor: string): Map<ShardId, Revision> {
-  const bytes = fromBase64Url(cursor);
-  const positions = bytes === undefined ? undefined : readPositions(bytes, owner(sha256, creatorId));
-  if (positions === undefined) {
+export function decodeListCursor(sha256: Sha256, creatorId: string, text: string): ListCursor {
+  const bytes = fromBase64Url(text);
+  const cursor = bytes === undefined ? undefined : readCursor(bytes, owner(sha256, creatorId));
+  if (cursor === undefined) {
     throw new ServiceError('invalid', 'invalid cursor; pass the cursor from the previous page of the same list', {
       field: 'cursor',
     });
   }
-  return positions;
+  return cursor;
 }
 
-function readPositions(bytes: Uint8Array, expectedOwner: Uint8Array): Map<ShardId, Revision> | undefined {
+function readCursor(bytes: Uint8Array, expectedOwner: Uint8Array): ListCursor | undefined {
   try {
     const reader = new ByteReader(bytes);
-    if (reader.uint8() !== version || !equalBytes(reader.raw(ownerBytes), expectedOwner)) return undefined;
-    const positions = new Map<ShardId, Revision>();
-    for (let count = reader.varint(); count > 0; count--) positions.set(reader.varint(), reader.varint());
+    const hasPlaces = expectVersion(reader, Object.values(versions), 'cursor') === versions.places;
+    if (!equalBytes(reader.raw(ownerBytes), expectedOwner)) return undefined;
+    const places = new Map<ShardId, Uint8Array>();
+    for (let count = reader.varint(); count > 0; count--)
+      places.set(reader.varint(), hasPlaces ? reader.bytes() : readRevision(reader));
+    const last = hasPlaces ? reader.bytes() : undefined;
     reader.end();
-    // The list goes on with the revision after it.
-    return [...positions.values()].includes(Number.MAX_SAFE_INTEGER) ? undefined : positions;
+    return { places, last };
   } catch (error) {
     if (error instanceof DecodeError) return undefined;
     throw error;
   }
+}
+
+function readRevision(reader: ByteReader): Uint8Array {
+  const revision = reader.varint();
+  if (revision === Number.MAX_SAFE_INTEGER) throw new DecodeError('there is no revision after 2^53 - 1');
+  return placeOfRevision(revision);
 }
 
 /** Ties the cursor to its creator: with another one it would silently skip links. */

@@ -31,3 +31,17 @@ export function shardOfKey(map: ClusterMap, routingKey: Uint8Array): ShardId {
 export function shardOfCommand(map: ClusterMap, command: Command): ShardId {
   return shardOfKey(map, defined(routingKeyOf(command), `routing key of ${command.type}`));
 }
+
+/** Repeats work that reads the map itself whenever a split or merge replaces one of its shards. */
+export async function retryMoved<T>(work: () => Promise<T>): Promise<T> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await work();
+    } catch (error) {
+      if (!(error instanceof ServiceError && error.isMoved) || attempt === movedAttemptsMax) throw error;
+    }
+  }
+}
+
+/** Each attempt fails only if another split or merge completes during it. */
+const movedAttemptsMax = 4;

@@ -3,13 +3,17 @@
 import { assert, defined } from '@shortlink/common/assert.ts';
 import type { Revision, ShardId } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { findShard } from '../../core/cluster/cluster-map.ts';
 import type { Changes } from '../../core/statemachine/reads/change-log.ts';
 import { readOf } from '../../core/statemachine/reads/changed-rows.ts';
 import type { RangePage, ReadOp, ReadResult } from '../../core/statemachine/reads/reads.ts';
 import type { PointRow } from '../../core/statemachine/rows/keys.ts';
+import type { Link } from '../../core/statemachine/rows/link.ts';
 import { pointId } from '../../core/statemachine/rows/point-id.ts';
 import type { Clock, Timers } from '../../ports/clock.ts';
 import type { Shards } from '../../ports/shards.ts';
+import { creatorPageOf, creatorRead, placeOfLink } from '../links/creator-places.ts';
+import type { CreatorPage } from '../links/creator-places.ts';
 import { changeOf } from './changes.ts';
 import type { Change } from './changes.ts';
 import { ColdReads } from './cold-reads.ts';
@@ -123,11 +127,11 @@ export class ShardFeed {
     return page;
   }
 
-  /** Reads the next links of a creator, in the order of their creation. */
-  async linksOf(creatorId: string, afterRevision: Revision): Promise<Extract<ReadResult, { readonly kind: 'links' }>> {
-    const [page] = await this.#ask([{ type: 'links', creatorId, afterRevision, limit: limits.listMaxLinks }]);
-    assert(page?.kind === 'links', 'a read of links is answered with links');
-    return page;
+  /** Reads the next links of a creator, in the order of their creation. `placeOf` gives the `after` that follows a link. */
+  async linksOf(creatorId: string, after: Uint8Array): Promise<CreatorPage & { placeOf(link: Link): Uint8Array }> {
+    const info = findShard(this.#tools.shards.map(), this.shard) ?? {};
+    const [page] = await this.#ask([creatorRead(info, creatorId, after, limits.listMaxLinks)]);
+    return { ...creatorPageOf(page), placeOf: (link) => placeOfLink(info, link) };
   }
 
   /** Reads the next stream names with a prefix. */

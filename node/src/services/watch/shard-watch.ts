@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert } from '@shortlink/common/assert.ts';
-import { utf8 } from '@shortlink/common/bytes.ts';
+import { emptyBytes, utf8 } from '@shortlink/common/bytes.ts';
 import type { PointRow } from '../../core/statemachine/rows/keys.ts';
 import { pointId } from '../../core/statemachine/rows/point-id.ts';
 import { streamHeadKey, streamPointRow } from '../../core/statemachine/rows/stream-keys.ts';
 import { changeOfRow, limitToEvent, pointOfCode } from './changes.ts';
 import type { Change } from './changes.ts';
 import type { ShardInterest } from './interest.ts';
-import { nameAt, placeOfRevision, rangeAfter, revisionAt } from './listing-place.ts';
+import { nameAt, rangeAfter } from './listing-place.ts';
 import type { Subscriber, ShardFeed } from './shard-feed.ts';
 import type { ExactState } from './shared-states.ts';
 import { matchesPattern, prefixOfPattern } from './stream-pattern.ts';
@@ -249,12 +249,14 @@ export class ShardWatch implements Subscriber {
     const place = done - points.length - ranges.length;
     const creatorId = creators[place];
     if (creatorId !== undefined) {
-      const { links, nextRevision } = await this.feed.linksOf(creatorId, revisionAt(after));
+      const page = await this.feed.linksOf(creatorId, after ?? emptyBytes);
+      const { links } = page;
       const changes = limitToEvent(
         links.map((link) => ({ kind: 'link', code: link.code, link, revision: link.revision })),
       );
-      const next = changes.length < links.length ? links[changes.length - 1]?.createRevision : nextRevision;
-      this.#listed(next === undefined ? { done: done + 1, after: undefined } : { done, after: placeOfRevision(next) });
+      const last = links[changes.length - 1];
+      const next = changes.length < links.length ? last && page.placeOf(last) : page.next;
+      this.#listed(next === undefined ? { done: done + 1, after: undefined } : { done, after: next });
       return changes;
     }
     const pattern = streams[place - creators.length];

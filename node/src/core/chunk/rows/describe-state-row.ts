@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { decodeIndexRow } from '../../statemachine/rows/index-row.ts';
-import { getUint64, namespaces } from '../../statemachine/rows/keys.ts';
+import { namespaces, revisionInCreatorIndex } from '../../statemachine/rows/keys.ts';
 import { decodeKvValue } from '../../statemachine/rows/kv-row.ts';
 import { decodeLinkLife } from '../../statemachine/rows/link-row.ts';
 import type { RowFacts } from '../format/chunk-row.ts';
@@ -18,7 +18,11 @@ export function describeStateRow(key: Uint8Array, value: Uint8Array): RowFacts {
     }
     case namespaces.linkByCreator: {
       if (key.length < 1 + 8) throw new DecodeError(`invalid key length ${key.length} in the creator index`);
-      return { revision: getUint64(key, key.length - 8), expiresAtMs: undefined, tombstone: isIndexTombstone(value) };
+      return {
+        revision: revisionInCreatorIndex(key.subarray(1)),
+        expiresAtMs: undefined,
+        tombstone: isIndexTombstone(value),
+      };
     }
     case namespaces.linkByExpiry:
       return { revision: undefined, expiresAtMs: undefined, tombstone: isIndexTombstone(value) };

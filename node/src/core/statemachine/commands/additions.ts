@@ -25,6 +25,7 @@ function additionOfOne(command: Command): Addition | undefined {
     case 'updateLink':
     case 'restoreLink':
     case 'kvPut':
+    case 'inherit':
       return 'rows';
     case 'writeRecord':
       // Replacing a known version must work on a full disk: that is how an API key is revoked.

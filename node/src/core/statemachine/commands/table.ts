@@ -39,6 +39,8 @@ import { changeStream } from './streams/change-stream.ts';
 import { collectStream } from './streams/collect-stream.ts';
 import { freeParts } from './streams/free-parts.ts';
 import { freeRows } from './streams/free-rows.ts';
+import { close, open, reopen } from './successions/hand-over.ts';
+import { inherit } from './successions/inherit.ts';
 
 /** Steps in the life of generations and chunks. */
 const lifecycleCommands = {
@@ -55,6 +57,9 @@ const lifecycleCommands = {
   replace,
   mergeAbandoned,
 };
+
+/** The only commands that a filling or closed shard applies. */
+const maintenanceCommands = { stateHashCheck, raiseLevel, inherit, close, reopen, open, ...lifecycleCommands };
 
 const commands = {
   createLink,
@@ -79,9 +84,7 @@ const commands = {
   freeParts,
   freeRows,
   collectStream,
-  stateHashCheck,
-  raiseLevel,
-  ...lifecycleCommands,
+  ...maintenanceCommands,
 };
 
 type CommandsOf<Table extends Readonly<Record<string, { read(...args: never): unknown }>>> = ReturnType<
@@ -104,6 +107,10 @@ for (const spec of Object.values(specs)) {
 
 export function specOf(command: Command): CommandSpec<Command> {
   return specs[command.type];
+}
+
+export function isMaintenance({ type }: Command): boolean {
+  return type in maintenanceCommands;
 }
 
 export function isHeavy(command: Command): boolean {

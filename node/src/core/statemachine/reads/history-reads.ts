@@ -3,6 +3,7 @@
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { recordLevel } from '@shortlink/common/levels.ts';
+import { linkSuffix } from '../rows/keys.ts';
 import { decodeVersion, encodeVersion } from '../rows/link-history.ts';
 import type { LinkVersion } from '../rows/link-history.ts';
 import { readList, readOptional, readPositive, writeList, writeOptional } from '../rows/wire-fields.ts';
@@ -16,6 +17,7 @@ export const linkHistoryRead: ReadSpec<ReadOpOf<'linkHistory'>> = {
   write: (writer, { code }) => void writer.text(code),
   read: (reader) => ({ type: 'linkHistory', code: reader.text() }),
   linkBeside: ({ code }) => code,
+  routingKey: ({ code }) => linkSuffix(code),
   execute: ({ code }, tiers, { state }) => readHistory(tiers, code, state.timeMs),
 };
 

@@ -23,6 +23,7 @@ export const kvGetRead: ReadSpec<ReadOpOf<'kvGet'>> = {
   write: (writer, { key }) => void writer.bytes(key),
   read: (reader) => ({ type: 'kvGet', key: reader.bytes() }),
   linkBeside: ({ key }) => textOrUndefined(key) ?? false,
+  routingKey: ({ key }) => key,
   execute(operation, tiers, { state }) {
     return { kind: 'kv', row: readKey(tiers, operation.key), shardRevision: state.revision };
   },

@@ -2,13 +2,21 @@
 // Specifies the reads of one link and of a creator's links.
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { fitsUtf8 } from '@shortlink/common/bytes.ts';
-import { firstLevel } from '@shortlink/common/levels.ts';
+import { firstLevel, successionLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { linkSuffix, namespaces } from '../rows/keys.ts';
 import { decodeLinkRow, isExpired } from '../rows/link-row.ts';
 import { readDeadReason, readLink, writeDeadReason, writeLink } from '../rows/link.ts';
-import { readList, readOptionalNumber, readPositive, writeList, writeOptionalNumber } from '../rows/wire-fields.ts';
-import { listLinks } from './list-links.ts';
+import {
+  readList,
+  readOptional,
+  readOptionalNumber,
+  readPositive,
+  writeList,
+  writeOptional,
+  writeOptionalNumber,
+} from '../rows/wire-fields.ts';
+import { listLinks, listLinksByTime } from './list-links.ts';
 import type { ReadSpec, ResultSpec } from './read-spec.ts';
 import type { ReadOpOf, ReadResultOf } from './reads.ts';
 import { getRow } from './tiers.ts';
@@ -19,6 +27,7 @@ export const linkRead: ReadSpec<ReadOpOf<'link'>> = {
   write: (writer, { code }) => void writer.text(code),
   read: (reader) => ({ type: 'link', code: reader.text() }),
   linkBeside: ({ code }) => code,
+  routingKey: ({ code }) => linkSuffix(code),
   execute({ code }, tiers, { state }) {
     const value = getRow(tiers, namespaces.link, linkSuffix(code));
     if (value === undefined) return { kind: 'notFound' };
@@ -66,4 +75,31 @@ export const linksResult: ResultSpec<ReadResultOf<'links'>> = {
     writeOptionalNumber(writer, nextRevision);
   },
   read: (reader) => ({ kind: 'links', links: readList(reader, readLink), nextRevision: readOptionalNumber(reader) }),
+};
+
+export const linksByTimeRead: ReadSpec<ReadOpOf<'linksByTime'>> = {
+  number: 52,
+  level: successionLevel,
+  write: (writer, { creatorId, after, limit }) => void writer.text(creatorId).bytes(after).varint(limit),
+  read(reader) {
+    const creatorId = reader.text();
+    if (!fitsUtf8(creatorId, limits.creatorIdMaxBytes))
+      throw new DecodeError(`creatorId must have at most ${limits.creatorIdMaxBytes} bytes`);
+    return { type: 'linksByTime', creatorId, after: reader.bytes(), limit: readPositive(reader, 'limit') };
+  },
+  linkBeside: () => true,
+  execute: (operation, tiers, { state }) => listLinksByTime(tiers, operation, state.timeMs),
+};
+
+export const linksByTimeResult: ResultSpec<ReadResultOf<'linksByTime'>> = {
+  number: 53,
+  write(writer, { links, next }) {
+    writeList(writer, links, writeLink);
+    writeOptional(writer, next, (position) => writer.bytes(position));
+  },
+  read: (reader) => ({
+    kind: 'linksByTime',
+    links: readList(reader, readLink),
+    next: readOptional(reader, () => reader.bytes()),
+  }),
 };

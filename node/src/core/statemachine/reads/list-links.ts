@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
-import { prefixEnd, utf8 } from '@shortlink/common/bytes.ts';
+import { keyAfter, prefixEnd, utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { decodeIndexRow } from '../rows/index-row.ts';
-import { creatorIndexSuffix, getUint64, linkSuffix, namespaces } from '../rows/keys.ts';
+import { creatorIndexSuffix, creatorTimeSuffix, linkSuffix, namespaces, revisionInCreatorIndex } from '../rows/keys.ts';
 import { decodeLinkRow, isExpired } from '../rows/link-row.ts';
 import type { Link } from '../rows/link.ts';
-import type { ReadOp, ReadResult } from './reads.ts';
+import type { ReadOpOf, ReadResultOf } from './reads.ts';
 import { getRows, scanRows } from './tiers.ts';
 import type { Tiers } from './tiers.ts';
 
@@ -16,40 +16,61 @@ const linksPerRead = 64;
 const indexPageMaxBytes = limits.rangePageMaxBytes;
 
 interface IndexEntry {
-  readonly createRevision: number;
+  readonly key: Uint8Array;
   readonly code: string;
 }
 
-/**
- * Returns one page of a creator's links in the order of their create revisions. It reads at most `limit` index rows, some of
- * which may be out of date, so a page may have fewer links, even none, and still name a next page.
- */
+/** Returns one page of a creator's links in the order of their create revisions. */
 export function listLinks(
   tiers: Tiers,
-  operation: Extract<ReadOp, { readonly type: 'links' }>,
+  { creatorId, afterRevision, limit }: ReadOpOf<'links'>,
   timeMs: number,
-): Extract<ReadResult, { readonly kind: 'links' }> {
-  const { creatorId, afterRevision } = operation;
-  const limit = Math.min(operation.limit, limits.listMaxLinks);
+): ReadResultOf<'links'> {
   const gte = creatorIndexSuffix(utf8(creatorId), afterRevision + 1);
-  const lt = defined(prefixEnd(gte.subarray(0, -8)), 'end of a creator');
-  const page = scanRows(tiers, namespaces.linkByCreator, { gte, lt, limit, maxBytes: indexPageMaxBytes });
+  const { links, last } = readPage(tiers, { gte, limit }, timeMs);
+  return { kind: 'links', links, nextRevision: last && revisionInCreatorIndex(last) };
+}
+
+/** Returns one page of a creator's links in a shard whose index is ordered by time. */
+export function listLinksByTime(
+  tiers: Tiers,
+  { creatorId, after, limit }: ReadOpOf<'linksByTime'>,
+  timeMs: number,
+): ReadResultOf<'linksByTime'> {
+  const creator = utf8(creatorId);
+  const { links, last } = readPage(tiers, { gte: creatorTimeSuffix(creator, keyAfter(after)), limit }, timeMs);
+  return { kind: 'linksByTime', links, next: last?.subarray(1 + creator.length) };
+}
+
+/**
+ * Reads at most `limit` index rows, some of which may be out of date, so a page may have fewer links, even none, and
+ * still have a successor. `last` is the index key after which that begins.
+ */
+function readPage(
+  tiers: Tiers,
+  { gte, limit }: { readonly gte: Uint8Array; readonly limit: number },
+  timeMs: number,
+): { readonly links: readonly Link[]; readonly last: Uint8Array | undefined } {
+  const lt = defined(prefixEnd(gte.subarray(0, 1 + (gte[0] ?? 0))), 'end of a creator');
+  const size = { limit: Math.min(limit, limits.listMaxLinks), maxBytes: indexPageMaxBytes };
+  const page = scanRows(tiers, namespaces.linkByCreator, { gte, lt, ...size });
+
   const links: Link[] = [];
+  let last: Uint8Array | undefined;
   let bytes = 0;
   for (let i = 0; i < page.rows.length; i += linksPerRead) {
     const entries = page.rows.slice(i, i + linksPerRead).flatMap(({ key, value }): IndexEntry[] => {
       const code = decodeIndexRow(value);
-      return code === undefined ? [] : [{ code, createRevision: getUint64(key, key.length - 8) }];
+      return code === undefined ? [] : [{ code, key }];
     });
-    for (const { link, rowBytes } of readLinks(tiers, entries, timeMs)) {
-      if (bytes > limits.rangePageMaxBytes) return { kind: 'links', links, nextRevision: links.at(-1)?.createRevision };
+    for (const { link, key, rowBytes } of readLinks(tiers, entries, timeMs)) {
+      if (bytes > limits.rangePageMaxBytes) return { links, last };
       links.push(link);
+      last = key;
       bytes += rowBytes;
     }
   }
-  const last = page.rows.at(-1);
-  const nextRevision = page.more && last !== undefined ? getUint64(last.key, last.key.length - 8) : undefined;
-  return { kind: 'links', links, nextRevision };
+  return { links, last: page.more ? page.rows.at(-1)?.key : undefined };
 }
 
 /** Returns the links of the index entries, without dead ones and without later links that got the same code. */
@@ -57,17 +78,18 @@ function readLinks(
   tiers: Tiers,
   entries: readonly IndexEntry[],
   timeMs: number,
-): { readonly link: Link; readonly rowBytes: number }[] {
+): { readonly link: Link; readonly key: Uint8Array; readonly rowBytes: number }[] {
   const values = getRows(
     tiers,
     namespaces.link,
     entries.map(({ code }) => linkSuffix(code)),
   );
-  return entries.flatMap(({ code, createRevision }, i) => {
+  return entries.flatMap(({ code, key }, i) => {
     const value = values[i];
     if (value === undefined) return [];
     const row = decodeLinkRow(code, value);
-    if (row.kind === 'dead' || row.link.createRevision !== createRevision || isExpired(row.link, timeMs)) return [];
-    return [{ link: row.link, rowBytes: value.length + code.length }];
+    if (row.kind === 'dead' || row.link.createRevision !== revisionInCreatorIndex(key) || isExpired(row.link, timeMs))
+      return [];
+    return [{ link: row.link, key, rowBytes: value.length + code.length }];
   });
 }

@@ -3,6 +3,7 @@
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
+import type { Command } from '../commands/table.ts';
 import type { HotTier } from '../state/generations.ts';
 import type { ShardState } from '../state/shard-state.ts';
 import type { StateReader } from '../state/state-reader.ts';
@@ -21,6 +22,10 @@ export interface ReadContext {
   readonly cold: ColdOverlay | undefined;
   /** Undefined where nobody asks for changes. */
   readonly log?: ChangeLog | undefined;
+  /** Returns the commands of some applied entries, starting at `from`; undefined if they were compacted. Only on the engine thread. */
+  readonly entries?: ((from: number, to: number) => readonly (readonly Command[])[] | undefined) | undefined;
+  /** True if the shard is filling or closed, so that the reads of clients return `moved`. */
+  readonly isClosed?: boolean | undefined;
 }
 
 export interface ReadSpec<Operation> {
@@ -36,6 +41,10 @@ export interface ReadSpec<Operation> {
    * changes are released (docs/spec/read-leases.md). A transaction changes a link together with the key and streams of the same name.
    */
   linkBeside(operation: Operation): string | boolean;
+  /** The key that selects the shard of a point read. With it, the read follows a split or merge automatically. */
+  routingKey?(operation: Operation): Uint8Array | undefined;
+  /** True for reads that nodes make about the shard itself, which also work while it is filling or closed. */
+  readonly isMaintenance?: boolean;
   /** `executeHot` runs a nested read without the chunks. */
   execute(
     operation: Operation,

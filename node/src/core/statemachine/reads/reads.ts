@@ -2,10 +2,12 @@
 // Defines the reads that a shard answers (a link, a creator's links, a key, a range of keys) and their results.
 import type { Revision } from '@shortlink/common/ids.ts';
 import type { LifecycleView } from '../../lifecycle/view.ts';
+import type { CopiedRow, RowName } from '../rows/copied-row.ts';
 import type { LinkVersion } from '../rows/link-history.ts';
 import type { DeadReason, Link } from '../rows/link.ts';
 import type { RecordRow } from '../rows/record-row.ts';
 import type { StreamHead } from '../rows/stream-head.ts';
+import type { ShardState } from '../state/shard-state.ts';
 import type { ChangedPoint, Changes } from './change-log.ts';
 
 /** Messages of a stream that were appended together; the first one has this number. */
@@ -19,6 +21,8 @@ export interface BatchRow {
 export type ReadOp =
   | { readonly type: 'link'; readonly code: string }
   | { readonly type: 'links'; readonly creatorId: string; readonly afterRevision: Revision; readonly limit: number }
+  /** Replaces `links` in shards with predecessors. `after` is a `creationPosition`, or empty to start at the first link. */
+  | { readonly type: 'linksByTime'; readonly creatorId: string; readonly after: Uint8Array; readonly limit: number }
   /** Links in code order, starting after the code `after`; '' starts at the first. */
   | { readonly type: 'linkRange'; readonly after: string; readonly limit: number }
   | { readonly type: 'linkHistory'; readonly code: string }
@@ -47,6 +51,9 @@ export type ReadOp =
     }
   /** Names of streams after `after` that begin with `prefix`, in their order. */
   | { readonly type: 'streams'; readonly prefix: string; readonly after: string; readonly limit: number }
+  /** The shard's state and, if `after` is given, the rows that the log has touched after that index. */
+  | { readonly type: 'copyState'; readonly after: number | undefined }
+  | { readonly type: 'copyRows'; readonly wanted: readonly WantedRows[] }
   /** Used by nodes, not by clients. */
   | { readonly type: 'lifecycle'; readonly knownVersion: number }
   /**
@@ -66,6 +73,22 @@ export type ReadOp =
       readonly maxBytes: number;
       readonly keysOnly: boolean;
     };
+
+/** Rows to copy: the one with this suffix, or those from this suffix up to `lt`. */
+export interface WantedRows extends RowName {
+  /** A `tail` is read backwards, and ends at the first row that is not newer than `afterRevision`. */
+  readonly kind: 'row' | 'range' | 'tail';
+  readonly lt?: Uint8Array | undefined;
+  readonly afterRevision?: Revision | undefined;
+}
+
+/** What the log entries up to `index` may have written. */
+export interface TouchedByLog {
+  readonly index: number;
+  readonly rows: readonly RowName[];
+  /** Streams with new messages, whose numbers are not in the log. */
+  readonly streams: readonly string[];
+}
 
 export interface KvRow {
   readonly key: Uint8Array;
@@ -112,6 +135,19 @@ export type ReadResult =
     }
   /** `next`: pass it as `after` for the next page; undefined at the end. */
   | { readonly kind: 'streams'; readonly names: readonly string[]; readonly next: string | undefined }
+  /** The shard is closed or still filling. `ShardsClient` never returns this result. */
+  | { readonly kind: 'moved' }
+  /** `touched` is undefined if it was not requested, or if the log has been compacted. */
+  | { readonly kind: 'copyState'; readonly state: ShardState; readonly touched: TouchedByLog | undefined }
+  /** `rest`: what did not fit into this response. `revision` is the shard's. */
+  | {
+      readonly kind: 'copyRows';
+      readonly rows: readonly CopiedRow[];
+      readonly rest: readonly WantedRows[];
+      readonly revision: Revision;
+    }
+  /** `next`: pass it as `after` for the next page, even if this one is empty; undefined at the end. */
+  | { readonly kind: 'linksByTime'; readonly links: readonly Link[]; readonly next: Uint8Array | undefined }
   | { readonly kind: 'lifecycle'; readonly view: LifecycleView }
   | ({ readonly kind: 'changes' } & Changes)
   /** `rows`: undefined when too much has changed. */

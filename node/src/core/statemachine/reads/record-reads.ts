@@ -5,6 +5,7 @@ import { recordLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { namespaces } from '../rows/keys.ts';
 import { decodeRecordRow, recordIdOf, unexpired } from '../rows/record-row.ts';
+import { routingKeyOfRow } from '../rows/row-owner.ts';
 import {
   readList,
   readOptional,
@@ -26,6 +27,7 @@ export const recordRead: ReadSpec<ReadOpOf<'record'>> = {
   write: (writer, { key }) => void writer.bytes(key),
   read: (reader) => ({ type: 'record', key: reader.bytes() }),
   linkBeside: () => false,
+  routingKey: ({ key }) => routingKeyOfRow(namespaces.record, key),
   execute: ({ key }, tiers, { state }) => ({
     kind: 'records',
     records: entriesOf(key, getRow(tiers, namespaces.record, key), state.timeMs),

@@ -12,6 +12,7 @@ export const lifecycleRead: ReadSpec<ReadOpOf<'lifecycle'>> = {
   write: (writer, { knownVersion }) => void writer.varint(knownVersion),
   read: (reader) => ({ type: 'lifecycle', knownVersion: reader.varint() }),
   linkBeside: () => false,
+  isMaintenance: true,
   execute({ knownVersion }, { reader, scope }) {
     const view = readLifecycle(reader, scope, knownVersion);
     return view === undefined ? { kind: 'notFound' } : { kind: 'lifecycle', view };
@@ -34,4 +35,10 @@ export const coldResult: ResultSpec<ReadResultOf<'cold'>> = {
   number: 11,
   write: () => undefined,
   read: () => ({ kind: 'cold' }),
+};
+
+export const movedResult: ResultSpec<ReadResultOf<'moved'>> = {
+  number: 50,
+  write: () => undefined,
+  read: () => ({ kind: 'moved' }),
 };

@@ -35,6 +35,7 @@ export const streamRead: ReadSpec<ReadOpOf<'stream'>> = {
     byShardTime: readFlag(reader),
   }),
   linkBeside: ({ name }) => textOrUndefined(streamPoint(name)) ?? false,
+  routingKey: ({ name }) => streamPoint(name),
   execute: (operation, tiers, { state }) => readStream(tiers, operation, state.timeMs),
 };
 

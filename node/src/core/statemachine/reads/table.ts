@@ -2,19 +2,29 @@
 // Lists all reads and results. To add one, declare its type in `reads.ts`, write its `ReadSpec`, and add a line here.
 import { assert } from '@shortlink/common/assert.ts';
 import { changedRowsRead, changedRowsResult, changesRead, changesResult } from './change-reads.ts';
+import { copyRowsRead, copyRowsResult, copyStateRead, copyStateResult } from './copy-reads.ts';
 import { linkHistoryRead, linkHistoryResult, trashRead, trashResult } from './history-reads.ts';
 import { kvGetRead, kvRangeRead, kvRangeResult, kvResult } from './kv-reads.ts';
 import { linkRangeRead, linkRangeResult } from './link-range-reads.ts';
-import { goneResult, linkRead, linkResult, linksRead, linksResult } from './link-reads.ts';
+import {
+  goneResult,
+  linkRead,
+  linkResult,
+  linksByTimeRead,
+  linksByTimeResult,
+  linksRead,
+  linksResult,
+} from './link-reads.ts';
 import type { ReadSpec, ResultSpec } from './read-spec.ts';
 import type { ReadOp, ReadOpOf, ReadResult, ReadResultOf } from './reads.ts';
 import { recordRangeRead, recordRead, recordsRead, recordsResult } from './record-reads.ts';
-import { coldResult, lifecycleRead, lifecycleResult, notFoundResult } from './shard-reads.ts';
+import { coldResult, lifecycleRead, lifecycleResult, movedResult, notFoundResult } from './shard-reads.ts';
 import { streamRead, streamReadResult, streamsRead, streamsResult } from './stream-reads.ts';
 
 const reads: { readonly [Type in ReadOp['type']]: ReadSpec<ReadOpOf<Type>> } = {
   link: linkRead,
   links: linksRead,
+  linksByTime: linksByTimeRead,
   linkRange: linkRangeRead,
   kvGet: kvGetRead,
   kvRange: kvRangeRead,
@@ -26,6 +36,8 @@ const reads: { readonly [Type in ReadOp['type']]: ReadSpec<ReadOpOf<Type>> } = {
   stream: streamRead,
   streams: streamsRead,
   lifecycle: lifecycleRead,
+  copyState: copyStateRead,
+  copyRows: copyRowsRead,
   changes: changesRead,
   changedRows: changedRowsRead,
 };
@@ -34,6 +46,7 @@ const results: { readonly [Kind in ReadResult['kind']]: ResultSpec<ReadResultOf<
   link: linkResult,
   gone: goneResult,
   links: linksResult,
+  linksByTime: linksByTimeResult,
   linkRange: linkRangeResult,
   kv: kvResult,
   kvRange: kvRangeResult,
@@ -43,6 +56,9 @@ const results: { readonly [Kind in ReadResult['kind']]: ResultSpec<ReadResultOf<
   streamRead: streamReadResult,
   streams: streamsResult,
   lifecycle: lifecycleResult,
+  copyState: copyStateResult,
+  copyRows: copyRowsResult,
+  moved: movedResult,
   notFound: notFoundResult,
   cold: coldResult,
   changes: changesResult,

@@ -56,6 +56,8 @@ export type SingleResult =
   | { readonly kind: 'redraw' }
   /** The leader has not checked the cold tier, or it has changed since: the leader must check again. Not remembered. */
   | { readonly kind: 'lookAgain' }
+  /** Nothing was done, because the shard is closed or still filling. Not remembered. */
+  | { readonly kind: 'moved' }
   | { readonly kind: 'notFound' }
   | { readonly kind: 'versionNotFound' }
   | { readonly kind: 'gone'; readonly reason: DeadReason }

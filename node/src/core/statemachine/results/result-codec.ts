@@ -81,6 +81,7 @@ const codecs: {
     write: (writer, { verdict }) => writer.uint8(hashVerdicts.indexOf(verdict)),
     read: (reader) => ({ kind: 'stateHash', verdict: readName(reader, hashVerdicts) }),
   },
+  moved: withoutFields(50, { kind: 'moved' }),
   lookAgain: withoutFields(15, { kind: 'lookAgain' }),
   lifecycle: {
     number: 16,

@@ -2,9 +2,17 @@
 // Lists the secondary indexes of links and records. Apply maintains them, and a rebuild derives them, from these tables.
 import { utf8 } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
+import type { SuccessionState } from '../state/succession-state.ts';
 import { encodeIndexRow, indexTombstone } from './index-row.ts';
-import { creatorIndexSuffix, expiryIndexSuffix, linkSuffix, namespaces } from './keys.ts';
-import type { Namespace } from './keys.ts';
+import {
+  creationPosition,
+  creatorIndexSuffix,
+  creatorTimeSuffix,
+  expiryIndexSuffix,
+  linkSuffix,
+  namespaces,
+} from './keys.ts';
+import type { CreationPlace, Namespace } from './keys.ts';
 import { isRemoval, latestVersion } from './link-history.ts';
 import type { Link } from './link.ts';
 import { encodeRecordRow, recordKinds, recordTombstone } from './record-row.ts';
@@ -20,29 +28,49 @@ export interface IndexSpec<Source> {
   readonly isRewritten: boolean;
 }
 
-/** The order is part of the state hash. `createLinks` writes the same entries without decoding its links. */
-export const linkIndexes: readonly IndexSpec<Link>[] = [
-  {
+/** Returns the suffix of a link's entry in the creator index of a shard. */
+export function creatorEntryKey(
+  { hasTimeIndex }: SuccessionState,
+  creator: Uint8Array,
+  place: CreationPlace,
+): Uint8Array {
+  return hasTimeIndex === true
+    ? creatorTimeSuffix(creator, creationPosition(place))
+    : creatorIndexSuffix(creator, place.createRevision);
+}
+
+function byCreator(form: SuccessionState): IndexSpec<Link> {
+  return {
     namespace: namespaces.linkByCreator,
-    entryOf: ({ code, creatorId, createRevision }) => ({
-      key: creatorIndexSuffix(utf8(creatorId), createRevision),
-      value: encodeIndexRow(linkSuffix(code)),
-    }),
-    tombstone: () => indexTombstone,
-    isRewritten: false,
-  },
-  {
-    namespace: namespaces.linkByExpiry,
-    entryOf({ code, expiresAtMs }) {
-      if (expiresAtMs === undefined) return undefined;
-      const suffix = linkSuffix(code);
-      return { key: expiryIndexSuffix(expiresAtMs, suffix), value: encodeIndexRow(suffix) };
+    entryOf(link) {
+      const code = linkSuffix(link.code);
+      const place = { createdAtMs: link.createdAtMs, createRevision: link.createRevision, code };
+      return { key: creatorEntryKey(form, utf8(link.creatorId), place), value: encodeIndexRow(code) };
     },
     tombstone: () => indexTombstone,
-    // The leader collects an expired link only if both the link and this entry are hot.
-    isRewritten: true,
+    isRewritten: false,
+  };
+}
+
+const byExpiry: IndexSpec<Link> = {
+  namespace: namespaces.linkByExpiry,
+  entryOf({ code, expiresAtMs }) {
+    if (expiresAtMs === undefined) return undefined;
+    const suffix = linkSuffix(code);
+    return { key: expiryIndexSuffix(expiresAtMs, suffix), value: encodeIndexRow(suffix) };
   },
-];
+  tombstone: () => indexTombstone,
+  // The leader collects an expired link only if both the link and this entry are hot.
+  isRewritten: true,
+};
+
+const withRevisions = [byCreator({}), byExpiry];
+const withTimes = [byCreator({ hasTimeIndex: true }), byExpiry];
+
+/** The order is part of the state hash. `createLinks` writes the same entries without decoding its links. */
+export function linkIndexes({ hasTimeIndex }: SuccessionState): readonly IndexSpec<Link>[] {
+  return hasTimeIndex === true ? withTimes : withRevisions;
+}
 
 export const recordIndexes: readonly IndexSpec<RecordRow & { readonly suffix: Uint8Array }>[] = [
   {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds the keys of all rows of a shard in RocksDB, which decide their order.
 import { assert, assertUnsigned, defined } from '@shortlink/common/assert.ts';
-import { copyBytes, newBytes, prefixEnd, utf8 } from '@shortlink/common/bytes.ts';
+import { concatBytes, copyBytes, newBytes, prefixEnd, utf8 } from '@shortlink/common/bytes.ts';
 import type { Revision, ShardId } from '@shortlink/common/ids.ts';
 
 /**
@@ -146,6 +146,34 @@ export function creatorIndexSuffix(creator: Uint8Array, createRevision: Revision
   suffix.set(creator, 1);
   setUint64(suffix, 1 + creator.length, createRevision);
   return suffix;
+}
+
+/** The fields that order a creator's links in all shards. */
+export interface CreationPlace {
+  readonly createdAtMs: number;
+  readonly createRevision: Revision;
+  readonly code: Uint8Array;
+}
+
+/** time of creation (8) create revision (8) code (…): unique even among the links of several shards. */
+export function creationPosition({ createdAtMs, createRevision, code }: CreationPlace): Uint8Array {
+  const position = newBytes(16 + code.length);
+  setUint64(position, 0, createdAtMs);
+  setUint64(position, 8, createRevision);
+  position.set(code, 16);
+  return position;
+}
+
+/** length (1) creator (…) position (…): the creator index of shards that result from a split or merge. */
+export function creatorTimeSuffix(creator: Uint8Array, position: Uint8Array): Uint8Array {
+  assert(creator.length <= 0xff, 'a creator id has at most 255 bytes');
+  return concatBytes(Uint8Array.of(creator.length), creator, position);
+}
+
+/** Returns the create revision in a suffix of either form of the creator index. */
+export function revisionInCreatorIndex(suffix: Uint8Array): Revision {
+  const afterCreator = 1 + (suffix[0] ?? 0);
+  return getUint64(suffix, suffix.length > afterCreator + 16 ? afterCreator + 8 : suffix.length - 8);
 }
 
 /** expiry (8) code (…): the links that expire first lie first. */

@@ -3,13 +3,15 @@ import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { fromHex, toHex } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
-import { firstLevel, newestLevel } from '@shortlink/common/levels.ts';
+import { firstLevel, newestLevel, successionLevel } from '@shortlink/common/levels.ts';
 import { generationStates } from '../../lifecycle/types.ts';
 import type { GenerationSummary } from '../../lifecycle/view.ts';
 import type { ConfState } from '../../raft/model/types.ts';
 import { firstGeneration } from '../rows/keys.ts';
 import { expectVersion, readFlag, readName, writeFlag } from '../rows/wire-fields.ts';
 import { initialStateHash } from './state-hash.ts';
+import { hasSuccessionState, readSuccessionState, writeSuccessionState } from './succession-state.ts';
+import type { SuccessionState } from './succession-state.ts';
 
 /**
  * A generation in the hot tier; a retired one is no longer listed. `rows` counts its links and keys, tombstones included.
@@ -23,7 +25,7 @@ export type GenerationInfo = GenerationSummary;
  * at `shardStateKey`, written in the same batch as the effects. Mutable: the caller owns one record a replica; apply
  * changes it, and the engine sets `confState`.
  */
-export interface ShardState {
+export interface ShardState extends SuccessionState {
   /** Feature level of the shard. Whatever changes what a command does, or what is written, asks it. */
   level: number;
   appliedIndex: number;
@@ -50,8 +52,8 @@ export interface ShardState {
   confState: ConfState;
 }
 
-/** The version of a row at the first level, which release 0.1 reads, and at higher ones. */
-const versions = { first: 2, withLevel: 3 };
+/** The version of a row at the first level, which release 0.1 reads, at higher ones, and with a `SuccessionState`. */
+const versions = { first: 2, withLevel: 3, withSuccession: 4 };
 
 export const emptyConfState: ConfState = {
   voters: [],
@@ -82,6 +84,9 @@ export function initialShardState(confState: ConfState = emptyConfState): ShardS
   };
 }
 
+/** How the founders of a successor differ from those of any other shard. */
+export const successorState: Partial<ShardState> = { level: successionLevel, fill: [], hasTimeIndex: true };
+
 /** Returns whether rows may lie outside the active generation. */
 export function hasOlderRows({ generations, chunkSetVersion }: ShardState): boolean {
   return generations.length > 1 || chunkSetVersion > 0;
@@ -89,7 +94,9 @@ export function hasOlderRows({ generations, chunkSetVersion }: ShardState): bool
 
 export function encodeShardState(state: ShardState): Uint8Array {
   const writer = new ByteWriter();
-  if (state.level === firstLevel) writer.uint8(versions.first);
+  const isExtended = hasSuccessionState(state);
+  if (isExtended) writer.uint8(versions.withSuccession).varint(state.level);
+  else if (state.level === firstLevel) writer.uint8(versions.first);
   else writer.uint8(versions.withLevel).varint(state.level);
   writer.varint(state.appliedIndex).varint(state.appliedTerm).varint(state.revision).varint(state.timeMs);
   writer.varint(state.generations.length);
@@ -104,13 +111,14 @@ export function encodeShardState(state: ShardState): Uint8Array {
   writeNumbers(writer, state.confState.votersOutgoing);
   writeNumbers(writer, state.confState.learnersNext);
   writeFlag(writer, state.confState.autoLeave);
+  if (isExtended) writeSuccessionState(writer, state);
   return writer.finish();
 }
 
 /** @throws DecodeError */
 export function decodeShardState(bytes: Uint8Array): ShardState {
   const reader = new ByteReader(bytes);
-  const version = expectVersion(reader, [versions.first, versions.withLevel], 'shard state');
+  const version = expectVersion(reader, Object.values(versions), 'shard state');
   const state: ShardState = {
     level: version === versions.first ? firstLevel : readLevel(reader),
     appliedIndex: reader.varint(),
@@ -130,6 +138,7 @@ export function decodeShardState(bytes: Uint8Array): ShardState {
       learnersNext: readNumbers(reader),
       autoLeave: readFlag(reader),
     },
+    ...(version === versions.withSuccession && readSuccessionState(reader)),
   };
   reader.end();
   return state;

@@ -68,6 +68,11 @@ export class BackupSchedule {
     return this.#backups.get(shard)?.window.oldestVersion ?? -1;
   }
 
+  /** The epoch of the newest cluster map that this node has published; 0 if none. */
+  get publishedEpoch(): number {
+    return this.#cluster.publishedEpoch;
+  }
+
   stop(): void {
     for (const work of [...this.#work, this.#checks]) work.stop();
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { shardManifestPrefix } from '../../../core/backup/backup-names.ts';
 import type { CheckpointAges } from '../../../core/backup/checkpoint-plan.ts';
+import { standingOf } from '../../../core/statemachine/state/succession-state.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
 import { CheckpointChecks } from './checkpoint-checks.ts';
@@ -118,6 +119,8 @@ export class ShardBackup {
     const isTaken = await this.#withSnapshot(async (snapshot) => {
       // So the checkpoints of a later leader have higher indexes, and none of this one can follow them.
       if (snapshot.state.appliedTerm !== this.#led.term) return false;
+      // A successor may know of its takeover before it has applied its last rows.
+      if (standingOf(snapshot.state) === 'filling') return false;
       await this.#take(snapshot);
       this.#freshAsOfMs = nowMs;
       await this.#deleteGarbage(snapshot);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
+import { liveShards } from '../../../core/cluster/cluster-map.ts';
 import type { LifecycleRecords, LifecycleView } from '../../../core/lifecycle/view.ts';
 import type { Shards } from '../../../ports/shards.ts';
 
@@ -31,7 +32,8 @@ export class ShardWatch {
    */
   async refresh(): Promise<readonly WatchedShard[]> {
     const map = this.#shards.map();
-    const ids = map?.shards.map(({ id }) => id) ?? [];
+    const ids = map === undefined ? [] : liveShards(map).map(({ id }) => id);
+    for (const shard of this.#seenByShard.keys()) if (!ids.includes(shard)) this.#seenByShard.delete(shard);
     const before = new Map(this.#seenByShard);
     const seen = await Promise.all(ids.map(async (shard) => this.#refreshShard(shard)));
     this.#isAtRest = ids.length > 0 && seen.every((one) => one !== undefined && isAtRest(one, before.get(one.shard)));

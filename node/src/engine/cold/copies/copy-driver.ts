@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId } from '@shortlink/common/ids.ts';
+import { liveShards } from '../../../core/cluster/cluster-map.ts';
 import { planHoldings } from '../../../core/lifecycle/plan-holdings.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
 import { BackgroundWork } from '../base/background-work.ts';
@@ -39,14 +40,14 @@ export class CopyDriver {
       const refused = await this.#report(shard, { type: 'holdings', node: self, holds, drops, placement });
       await this.#drop(drops.filter((name) => refused?.includes(name) === false));
     }
-    const allSeen = shards.length === map.shards.length;
+    const allSeen = liveShards(map).every(({ id }) => shards.some(({ shard }) => shard === id));
     if (allSeen && plan.unknown.length > 0) await this.#dropUnknown(plan.unknown, role);
   }
 
   /** Removes copies that no shard knows. Every shard must confirm that before a copy is removed. */
   async #dropUnknown(names: readonly string[], { self, map, placement }: NodeRole): Promise<void> {
     let unknown = names;
-    for (const { id } of map.shards) {
+    for (const { id } of liveShards(map)) {
       const refused = await this.#report(id, { type: 'holdings', node: self, holds: [], drops: unknown, placement });
       if (refused === undefined) return;
       unknown = unknown.filter((name) => !refused.includes(name));

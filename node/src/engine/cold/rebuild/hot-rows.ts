@@ -20,6 +20,7 @@ import { decodeRecordRow } from '../../../core/statemachine/rows/record-row.ts';
 import { decodeStreamHead } from '../../../core/statemachine/rows/stream-head.ts';
 import { indexRowsOf } from '../../../core/statemachine/rows/stream-index.ts';
 import { nameOfHead } from '../../../core/statemachine/rows/stream-keys.ts';
+import type { SuccessionState } from '../../../core/statemachine/state/succession-state.ts';
 import type { BackupStore } from '../backup/documents.ts';
 import { objectSource } from '../object-store/object-source.ts';
 
@@ -54,7 +55,7 @@ async function* rowsOf({ objects, codec }: BackupStore, part: CheckpointPart, is
 }
 
 /** Returns a row with its key in the new replica, and the index rows that belong to it. */
-export function placedRows(scope: ShardScope, generation: number, row: ChunkRow): ChunkRow[] {
+export function placedRows(scope: ShardScope, generation: number, row: ChunkRow, form: SuccessionState): ChunkRow[] {
   const namespace = row.key[0] as Namespace;
   const suffix = row.key.subarray(1);
   const inGeneration = namespace === namespaces.idempotency ? noGeneration : generation;
@@ -81,7 +82,7 @@ export function placedRows(scope: ShardScope, generation: number, row: ChunkRow)
   };
   if (namespace === namespaces.link) {
     const link = decodeLinkRow(fromUtf8(suffix), row.value);
-    if (link.kind === 'live') addEntries(linkIndexes, link.link);
+    if (link.kind === 'live') addEntries(linkIndexes(form), link.link);
   } else if (namespace === namespaces.record) {
     const record = decodeRecordRow(row.value);
     if (record !== undefined) addEntries(recordIndexes, { ...record, suffix });

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ClusterId } from '@shortlink/common/ids.ts';
+import { successionLevel } from '@shortlink/common/levels.ts';
 import { describeCheckpointRow } from '../../../core/backup/describe-checkpoint-row.ts';
 import type { StoredChunk } from '../../../core/backup/manifests.ts';
 import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
@@ -54,13 +55,14 @@ export async function restoreShard(
   const { info } = target;
   const copies = volumes.copiesOf(info.id, info.replicas);
   const generation = nextGeneration(shard);
+  const form = info.predecessors === undefined ? {} : { level: successionLevel, hasTimeIndex: true };
   const hot = new HotTotals(generation, hotSinceMs(shard));
   const { manifest, checkpoint } = shard;
   if (manifest !== undefined && checkpoint !== undefined) {
     const expected = checkpoint.generations.reduce((sum, { rows }) => sum + rows, 0);
     for await (const rows of hotRows(context.from, manifest, checkpoint)) {
       for (const row of rows) hot.add(row);
-      writeRows(copies, info, (scope) => rows.flatMap((row) => placedRows(scope, generation, row)));
+      writeRows(copies, info, (scope) => rows.flatMap((row) => placedRows(scope, generation, row, form)));
       context.onProgress(
         `rows of shard ${info.id} written`,
         hot.generation.rows,
@@ -71,6 +73,7 @@ export async function restoreShard(
   writeRows(copies, info, (scope) => recordsOf(shard, target, scope));
   const revision = Math.max(hot.maxRevision, target.usedRevision, ...revisionsOf(shard)) + revisionGap;
   const known: Partial<ShardState> = {
+    ...form,
     revision,
     timeMs: timeOf(shard),
     generations: [hot.generation],

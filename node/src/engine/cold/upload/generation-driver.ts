@@ -39,12 +39,14 @@ export class GenerationDriver {
 
   async round(shards: readonly WatchedShard[], role: NodeRole): Promise<void> {
     for (const { shard, view, records } of shards) {
+      // The time of a filling shard stands still, so each of its generations would look old.
+      const isFilling = role.map.succession?.into.some(({ id }) => id === shard) === true;
       const work = planGenerations({
         view,
         records: records.generations,
         isLeader: role.leads.has(shard),
         replica: role.replicas.get(shard)?.replica,
-        policy: this.#policy,
+        policy: isFilling ? { ...this.#policy, sealAfterMs: Infinity } : this.#policy,
         placement: role.placement,
         nowMs: this.#context.clock.nowMs(),
         activeForMs: this.#activeForMs(shard, view),

@@ -45,6 +45,8 @@ export interface CommandSpec<Command> {
    * none for a command that the leader of a shard proposes to its own shard.
    */
   routingKeys(command: Command): readonly Uint8Array[];
+  /** True if the command must not be resent to the successor of a shard that was split or merged. */
+  readonly isBoundToShard?: boolean;
   /** How the leader looks up `rows` in the chunks before it proposes; undefined where apply needs hot rows only. */
   readonly coldCheck: ColdCheckSpec<Command> | undefined;
   /** How the leader draws the codes of new links before it proposes. */

@@ -2,9 +2,11 @@
 import { assert } from '@shortlink/common/assert.ts';
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
+import { successionLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import { readOptional, readOptionalNumber, writeOptional, writeOptionalNumber } from '../../rows/wire-fields.ts';
+import { widenedSpan } from '../../state/succession-state.ts';
 import { nextRevision } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
 import { readColdLookup, coldLookupOf, writeColdLookup } from '../base/cold-lookup.ts';
@@ -86,6 +88,12 @@ function operationsProblem(operations: readonly KvOperation[]): string | undefin
  * A batch of deletes that find nothing has no effect and keeps the shard's revision.
  */
 function apply(context: ApplyContext, { operations }: KvBatch): CommandResult {
+  const { state } = context;
+  if (state.level >= successionLevel && operations.length > 1)
+    state.batchSpan = widenedSpan(
+      state.batchSpan,
+      operations.map(({ key }) => key),
+    );
   let changes = false;
   for (const [operation, { key, value, ifRevision, cold }] of operations.entries()) {
     const found = findPair(context, key, cold);

@@ -143,7 +143,7 @@ function apply(context: ApplyContext, command: CreateLink): CommandResult {
   const isFree = found.kind === 'absent' || (found.kind === 'dead' && command.reuseDeadCodes);
   if (!isFree) return command.generated ? { kind: 'redraw' } : { kind: 'taken', dead: found.kind === 'dead' };
   if (found.kind === 'dead' && found.expired !== undefined)
-    updateIndexes(context, linkIndexes, found.expired, undefined);
+    updateIndexes(context, linkIndexes(context.state), found.expired, undefined);
   const revision = nextRevision(context);
   const plain = freshLink({ code, url, creatorId, createdAtMs: context.state.timeMs, expiresAtMs, revision });
   const link = withAttributeChanges(plain, command.attributes);

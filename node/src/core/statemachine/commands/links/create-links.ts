@@ -5,7 +5,8 @@ import { codeAt, codesProblem, drawnCodes } from '../../codes/code-list.ts';
 import { routingPoint } from '../../codes/routing-point.ts';
 import type { CommandResult, LinkNotCreated } from '../../results/command-result.ts';
 import { encodeIndexRow } from '../../rows/index-row.ts';
-import { creatorIndexSuffix, expiryIndexSuffix, namespaces } from '../../rows/keys.ts';
+import { creatorEntryKey } from '../../rows/indexes.ts';
+import { expiryIndexSuffix, namespaces } from '../../rows/keys.ts';
 import { encodeNewLink } from '../../rows/link-row.ts';
 import { linkCountProblem, NewLinkReader, newLinkRowsProblem } from '../../rows/new-link-rows.ts';
 import { readOptional, readOptionalNumber, writeOptional, writeOptionalNumber } from '../../rows/wire-fields.ts';
@@ -131,7 +132,8 @@ function apply(context: ApplyContext, command: CreateLinks): CommandResult {
     const revision = nextRevision(context);
     const indexRow = encodeIndexRow(code);
     rows.put(namespaces.link, code, encodeNewLink(link, revision, timeMs));
-    rows.put(namespaces.linkByCreator, creatorIndexSuffix(link.creatorId, revision), indexRow);
+    const place = { createdAtMs: timeMs, createRevision: revision, code };
+    rows.put(namespaces.linkByCreator, creatorEntryKey(context.state, link.creatorId, place), indexRow);
     if (link.expiresAtMs !== undefined)
       rows.put(namespaces.linkByExpiry, expiryIndexSuffix(link.expiresAtMs, code), indexRow);
   }

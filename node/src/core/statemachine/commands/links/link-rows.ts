@@ -67,7 +67,7 @@ export function linkRowOf(code: string): PointRow {
 /** `before`: the version whose index entries exist, if any. */
 export function putLink(context: ApplyContext, link: Link, before?: Link): void {
   putRow(context, namespaces.link, linkSuffix(link.code), encodeLiveLink(link));
-  updateIndexes(context, linkIndexes, before, link);
+  updateIndexes(context, linkIndexes(context.state), before, link);
 }
 
 /** Replaces a link by its tombstone. Returns the revision of the change. */
@@ -75,7 +75,7 @@ export function tombstoneLink(context: ApplyContext, command: LinkChange, link: 
   const revision = nextRevision(context);
   const tombstone = encodeDeadLink({ reason, timeMs: context.state.timeMs, revision });
   putRow(context, namespaces.link, linkSuffix(link.code), tombstone);
-  updateIndexes(context, linkIndexes, link, undefined);
+  updateIndexes(context, linkIndexes(context.state), link, undefined);
   recordVersion(context, command, { kind: 'live', link }, { action: reason, link });
   return revision;
 }

@@ -47,6 +47,7 @@ const writerMaxBytes = 64;
 
 export const addCounts: CommandSpec<AddCounts> = {
   number: 34,
+  isBoundToShard: true,
   isLowPriority: true,
   write(writer, command) {
     writeBatchId(writer, command);

@@ -64,7 +64,7 @@ async function hotRowsProblem(
   const scope = { shard: manifest.shard, slot: 0 };
   try {
     for await (const rows of hotRows(target, manifest, checkpoint)) {
-      for (const row of rows) placedRows(scope, firstGeneration, row);
+      for (const row of rows) placedRows(scope, firstGeneration, row, {});
       await target.yieldThread();
     }
     return undefined;

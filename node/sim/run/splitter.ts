@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
+import { utf8 } from '@shortlink/common/bytes.ts';
+import { shardOf } from '../../src/core/cluster/cluster-map.ts';
+import type { ClusterMap } from '../../src/core/cluster/cluster-map.ts';
+import type { SuccessionPlan } from '../../src/core/cluster/meta-commands.ts';
+import { encodeCommand } from '../../src/core/statemachine/command-codec.ts';
+import { encodeList } from '../../src/engine/wire/shard-payload.ts';
+import type { AdminRequest } from '../../src/ports/admin.ts';
+import type { SimRandom } from '../world/sim-random.ts';
+import type { Cluster } from './cluster.ts';
+
+export interface SplitterOptions {
+  readonly cluster: Cluster;
+  /** Injects a fault at once. */
+  readonly injectFault: () => void;
+  readonly isWanted: boolean;
+}
+
+const second = 1_000_000;
+const shardsMax = 5;
+/** Between generated codes, between streams, and between the keys that `KeyWriters` write together. */
+const fixedKeys = ['5', 'C', 'S', 'b', 'h', 'k', 'r', 's', 'z', '\u00014', '\u00018', '\u0001c', '\u0002'];
+
+/**
+ * Acts as an administrator who splits and merges shards and sometimes cancels. It aims faults at the moment of the
+ * switch, and delivers old commands again, as a slow network might.
+ */
+export class Splitter {
+  readonly #options: SplitterOptions;
+  readonly #random: SimRandom;
+  #isStopped = false;
+
+  constructor(options: SplitterOptions) {
+    this.#options = options;
+    this.#random = options.cluster.world.random('splitter');
+  }
+
+  start(): void {
+    const { cluster, isWanted } = this.#options;
+    if (!isWanted) return;
+    cluster.owners.onClose = () => {
+      if (!this.#isStopped) cluster.world.after(this.#random.int(second / 20), () => this.#disturbSwitch());
+    };
+    void this.#run();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  /** Begins a split or merge, and resolves at some moment around its completion. */
+  async switchSoon(): Promise<void> {
+    const { world, owners } = this.#options.cluster;
+    const { promise: closed, resolve } = Promise.withResolvers<void>();
+    owners.onClose = resolve;
+    this.#begin();
+    await Promise.race([closed, world.sleep(20 * second)]);
+    await world.sleep(this.#random.int(2 * second));
+  }
+
+  /** The request may be rejected. */
+  #begin(): void {
+    const map = this.#options.cluster.newestMap();
+    if (map !== undefined) this.#send({ type: 'beginSuccession', plan: this.#plan(map), force: true });
+  }
+
+  async #run(): Promise<void> {
+    const { cluster } = this.#options;
+    for (;;) {
+      await cluster.world.sleep(this.#random.between(second / 2, 8 * second));
+      if (this.#isStopped) return;
+      this.#resend();
+      if (cluster.newestMap()?.succession === undefined) this.#begin();
+      else if (this.#random.chance(0.1)) this.#send({ type: 'cancelSuccession' });
+    }
+  }
+
+  #plan(map: ClusterMap): SuccessionPlan {
+    const random = this.#random;
+    const { shards } = map;
+    if (shards.length > 1 && random.chance(shards.length / shardsMax - 0.1)) {
+      const left = random.int(shards.length - 1);
+      return { kind: 'merge', shards: shards.slice(left, left + 2).map(({ id }) => id) };
+    }
+    const at = utf8(random.pick(fixedKeys));
+    return { kind: 'split', shard: defined(shardOf(map, at), 'shard').id, at };
+  }
+
+  #disturbSwitch(): void {
+    const choice = this.#random.int(10);
+    if (choice < 3) this.#options.injectFault();
+    else if (choice === 3) this.#send({ type: 'cancelSuccession' });
+  }
+
+  #resend(): void {
+    const { live, owners } = this.#options.cluster;
+    for (const { shard, command } of this.#random.shuffle(owners.sent).slice(0, live.length === 0 ? 0 : 8)) {
+      const payload = encodeList([command], encodeCommand);
+      const { process } = this.#random.pick(live);
+      if (process === undefined) continue;
+      const submit = (): void => process.engine.submit({ kind: 'write', shard, payload, timeoutMs: 1000 }, () => {});
+      this.#options.cluster.world.after(0, submit, process);
+    }
+  }
+
+  #send(request: AdminRequest): void {
+    const { cluster } = this.#options;
+    const gateway = cluster.gatewayOf(this.#random.pick(cluster.nodes));
+    void gateway
+      ?.arrival()
+      .then(async () => gateway.admin(request))
+      .then(
+        (response) => cluster.world.note(request.type, JSON.stringify(response)),
+        () => {},
+      );
+  }
+}

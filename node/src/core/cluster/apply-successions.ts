@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+// Records splits and merges in the cluster map. A succession ends with exactly one entry of the meta group, which
+// either completes or abandons it, so all nodes agree on the owner of each key (SP-I1).
+import { defined } from '@shortlink/common/assert.ts';
+import { compareBytes } from '@shortlink/common/bytes.ts';
+import type { ShardId } from '@shortlink/common/ids.ts';
+import type { ClusterMap, ReplicaInfo, ShardInfo } from './cluster-map.ts';
+import type { CleanupStep, SuccessionPlan } from './meta-commands.ts';
+import { changed, refused, unchanged } from './meta-state.ts';
+import type { MetaState, Outcome } from './meta-state.ts';
+import { describeSuccession, predecessorsOf, successionObjection, successorRanges } from './succession-plan.ts';
+
+export function planSuccession(
+  state: MetaState,
+  map: ClusterMap,
+  { plan, isAutomatic, why }: { readonly plan: SuccessionPlan; readonly isAutomatic: boolean; readonly why: string },
+): Outcome {
+  const objection = successionObjection(map, plan);
+  if (objection !== undefined) return refused(state, objection);
+  const predecessors = predecessorsOf(map, plan);
+  const from = predecessors.map((shard) => shard.id);
+  const nodes = defined(predecessors[0], 'predecessor').replicas.map(({ nodeId }) => nodeId);
+  const id = map.nextShardId ?? Math.max(...map.shards.map((shard) => shard.id)) + 1;
+  let { nextReplicaId } = state;
+  const into = successorRanges(map, plan, isAutomatic).map((range, i): ShardInfo => {
+    // The first founder campaigns first, so rotating the list spreads the leaders.
+    const first = (id + i) % nodes.length;
+    const replicas = [...nodes.slice(first), ...nodes.slice(0, first)].map((nodeId): ReplicaInfo => ({
+      id: nextReplicaId++,
+      nodeId,
+      role: 'voter',
+    }));
+    return { id: id + i, ...range, founders: replicas, replicas, predecessors: from, createdAtMs: state.timeMs };
+  });
+  const succession = { id, from, into, isAutomatic, startedAtMs: state.timeMs };
+  const next = { ...map, succession, nextShardId: id + into.length };
+  const event = { kind: 'successionPlanned', shard: id, reason: `${describeSuccession(succession)}: ${why}` } as const;
+  const planned = changed({ ...state, nextReplicaId }, next, event);
+  return { ...planned, result: { ok: true, epoch: map.epoch + 1, successionId: id } };
+}
+
+/** Replaces the predecessors. They must be closed, and the successors must have all their rows. */
+export function completeSuccession(state: MetaState, map: ClusterMap, id: ShardId): Outcome {
+  const { succession } = map;
+  if (succession?.id !== id) return refused(state, notRunning);
+  const replaced = map.shards.filter((shard) => succession.from.includes(shard.id));
+  const shards = [...map.shards.filter((shard) => !replaced.includes(shard)), ...succession.into].sort((a, b) =>
+    compareBytes(a.start, b.start),
+  );
+  const event = { kind: 'successionCompleted', shard: id, reason: describeSuccession(succession) } as const;
+  return changed(state, ended({ ...map, shards }, replaced, state.timeMs), event);
+}
+
+export function abandonSuccession(
+  state: MetaState,
+  map: ClusterMap,
+  { id, why }: { readonly id: ShardId; readonly why: string },
+): Outcome {
+  const { succession } = map;
+  if (succession?.id !== id) return refused(state, notRunning);
+  const unused = succession.into.map((shard) => ({ ...shard, replicas: [] }));
+  const event = {
+    kind: 'successionAbandoned',
+    shard: id,
+    reason: `${describeSuccession(succession)}: ${why}`,
+  } as const;
+  return changed(state, ended(map, unused, state.timeMs), event);
+}
+
+const notRunning = 'the split or merge has already ended';
+
+function ended(map: ClusterMap, shards: readonly ShardInfo[], retiredAtMs: number): ClusterMap {
+  const retired = [...(map.retired ?? []), ...shards.map((shard) => ({ ...shard, retiredAtMs }))];
+  return { ...map, succession: undefined, retired };
+}
+
+export function cleanUpShard(
+  state: MetaState,
+  map: ClusterMap,
+  { shard, step }: { readonly shard: ShardId; readonly step: CleanupStep },
+): Outcome {
+  const others = map.retired?.filter(({ id }) => id !== shard) ?? [];
+  const before = map.retired?.find(({ id }) => id === shard);
+  if (before === undefined) return unchanged(state, map);
+  const after = {
+    dropReplicas: [{ ...before, replicas: [] }],
+    unlisted: [{ ...before, unlistedAtMs: before.unlistedAtMs ?? state.timeMs }],
+    forget: [],
+  }[step];
+  return changed(state, { ...map, retired: [...others, ...after] }, undefined);
+}

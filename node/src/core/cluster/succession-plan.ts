@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+// Decides whether the cluster map permits a split or merge, and which ranges result from it.
+import { defined } from '@shortlink/common/assert.ts';
+import { compareBytes, equalBytes, textOrUndefined, toHex } from '@shortlink/common/bytes.ts';
+import type { ShardId } from '@shortlink/common/ids.ts';
+import { releaseFor, successionLevel } from '@shortlink/common/levels.ts';
+import { limits } from '@shortlink/common/limits.ts';
+import { levelOf, takesData } from './cluster-map.ts';
+import type { ClusterMap, ShardInfo, Succession } from './cluster-map.ts';
+import { initialShardsMax } from './initial-splits.ts';
+import type { SuccessionPlan } from './meta-commands.ts';
+
+export type SuccessorRange = Pick<ShardInfo, 'start' | 'end' | 'isAutoCut'>;
+
+/** Returns the shards that the plan replaces, in key order. Unknown IDs are omitted. */
+export function predecessorsOf(map: ClusterMap, plan: SuccessionPlan): readonly ShardInfo[] {
+  const ids = idsOf(plan);
+  return map.shards.filter(({ id }) => ids.includes(id));
+}
+
+function idsOf(plan: SuccessionPlan): readonly ShardId[] {
+  return plan.kind === 'split' ? [plan.shard] : plan.shards;
+}
+
+/** Returns the ranges that replace those of the predecessors. The plan must have no objection. */
+export function successorRanges(
+  map: ClusterMap,
+  plan: SuccessionPlan,
+  isAutomatic: boolean,
+): readonly SuccessorRange[] {
+  const from = predecessorsOf(map, plan);
+  const { start, isAutoCut } = defined(from[0], 'predecessor');
+  const { end } = defined(from.at(-1), 'predecessor');
+  if (plan.kind === 'merge') return [{ start, end, isAutoCut }];
+  return [
+    { start, end: plan.at, isAutoCut },
+    { start: plan.at, end, isAutoCut: isAutomatic },
+  ];
+}
+
+/** Returns why a split or merge cannot begin under this map; undefined if it can. */
+export function successionObjection(map: ClusterMap, plan: SuccessionPlan): string | undefined {
+  const level = levelOf(map);
+  if (level < successionLevel)
+    return `splits and merges require feature level ${successionLevel}, but the cluster is at level ${level}; upgrade all nodes to ${releaseFor(successionLevel)} and raise the level`;
+  if (map.succession !== undefined)
+    return `the ${describeSuccession(map.succession)} is still running; wait for it or cancel it`;
+  const from = predecessorsOf(map, plan);
+  const unknown = idsOf(plan).find((id) => !from.some((shard) => shard.id === id));
+  if (unknown !== undefined) return `shard ${unknown} not found`;
+  const objection =
+    plan.kind === 'split' ? splitObjection(map, defined(from[0], 'shard'), plan.at) : mergeObjection(plan.shards, from);
+  return objection ?? from.map((shard) => placementObjection(map, shard)).find((one) => one !== undefined);
+}
+
+function splitObjection(map: ClusterMap, { id, start, end }: ShardInfo, at: Uint8Array): string | undefined {
+  if (map.shards.length >= initialShardsMax) return `the cluster already has the maximum of ${initialShardsMax} shards`;
+  if (at.length > limits.kvKeyMaxBytes) return `the split key must have at most ${limits.kvKeyMaxBytes} bytes`;
+  if (compareBytes(start, at) < 0 && (end === undefined || compareBytes(at, end) < 0)) return undefined;
+  const upper = end === undefined ? '' : ` and before ${describeKey(end)}`;
+  return `key ${describeKey(at)} is not inside the range of shard ${id}; choose a key after ${describeKey(start)}${upper}`;
+}
+
+function mergeObjection(ids: readonly ShardId[], [left, right]: readonly ShardInfo[]): string | undefined {
+  if (ids.length !== 2 || left === undefined || right === undefined) return 'a merge requires two different shards';
+  const areAdjacent = left.end !== undefined && equalBytes(left.end, right.start);
+  return areAdjacent ? undefined : `shards ${left.id} and ${right.id} are not adjacent`;
+}
+
+/** Successors are placed on the nodes of a predecessor, so those must be staying. */
+export function placementObjection(map: ClusterMap, { id, replicas }: ShardInfo): string | undefined {
+  for (const { nodeId, role } of replicas) {
+    const node = map.nodes.find((one) => one.id === nodeId);
+    if (node === undefined || !takesData(node))
+      return `node ${node?.name ?? nodeId}, which hosts shard ${id}, is ${node?.isOut === true ? 'OUT' : 'being removed'}`;
+    if (role === 'learner') return `a replica of shard ${id} is moving to node ${node.name}; wait until it is a voter`;
+  }
+  return undefined;
+}
+
+/** Returns, for example, "split of shard 1 into 2 and 3". */
+export function describeSuccession({ from, into }: Pick<Succession, 'from' | 'into'>): string {
+  const what = from.length === 1 ? 'split of shard' : 'merge of shards';
+  return `${what} ${from.join(' and ')} into ${into.map(({ id }) => id).join(' and ')}`;
+}
+
+/** Quotes a printable key, and writes any other in hexadecimal. */
+export function describeKey(key: Uint8Array): string {
+  const text = textOrUndefined(key);
+  return text === undefined || /\p{Cc}/u.test(text) ? `0x${toHex(key)}` : JSON.stringify(text);
+}

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+import { utf8 } from '@shortlink/common/bytes.ts';
+import { describe, expect, it } from 'vitest';
+import { decodeCommand, encodeCommand } from '../../command-codec.ts';
+import { namespaces } from '../../rows/keys.ts';
+import { encodeKvValue } from '../../rows/kv-row.ts';
+import { decodeShardState, encodeShardState, successorState } from '../../state/shard-state.ts';
+import { standingOf } from '../../state/succession-state.ts';
+import { createLink, kvPut } from '../../testing/commands.ts';
+import { TestShard } from '../../testing/test-shard.ts';
+import type { Command } from '../table.ts';
+import type { Inherit } from './inherit.ts';
+
+const value = encodeKvValue({ value: utf8('v'), createRevision: 7, revision: 7, version: 1 });
+
+function inherit(sequence: number, key: string): Inherit {
+  const progress = { from: 1, sequence, index: 9, revision: 7, place: utf8(key), rows: 1, bytes: 9, timeMs: 5000 };
+  const rows = [{ namespace: namespaces.kv, suffix: utf8(key), value }];
+  return { type: 'inherit', progress, revision: 7, batchSpan: { least: utf8('a'), greatest: utf8('b') }, rows };
+}
+
+function successor(): TestShard {
+  const shard = new TestShard();
+  Object.assign(shard.state, successorState);
+  return shard;
+}
+
+describe('a successor', () => {
+  it('applies only the next inherit of the sequence, and none after it has opened', () => {
+    const shard = successor();
+    const kinds = [inherit(2, 'early'), inherit(1, 'a'), inherit(1, 'again')].map((one) => shard.apply(one).kind);
+    expect(kinds).toEqual(['moved', 'nothing', 'moved']);
+    shard.apply({ type: 'open', nowMs: 0 });
+    expect(shard.apply(inherit(2, 'late'))).toEqual({ kind: 'moved' });
+    const keys = ['early', 'a', 'again', 'late'];
+    expect(keys.map((key) => shard.apply(kvPut(key, 'x')))).toMatchObject(
+      keys.map((key) => ({ existed: key === 'a' })),
+    );
+  });
+
+  it('rejects clients without remembering it, and keeps its time until it opens', () => {
+    const shard = successor();
+    const put = kvPut('k', 'v');
+    shard.apply(inherit(1, 'a'));
+    expect(shard.apply(put)).toEqual({ kind: 'moved' });
+    expect(shard.state.timeMs).toBe(5000);
+    shard.apply({ type: 'open', nowMs: 0 });
+    expect(shard.apply(put)).toEqual({ kind: 'kv', revision: 8, existed: false });
+  });
+
+  it('encodes its commands and state', () => {
+    const shard = successor();
+    const commands: Command[] = [
+      inherit(1, 'a'),
+      { type: 'close', succession: 4 },
+      { type: 'reopen', succession: 4 },
+      { type: 'open', nowMs: 9 },
+    ];
+    for (const command of commands) {
+      expect(decodeCommand(encodeCommand(command))).toEqual(command);
+      shard.apply(command);
+      expect(decodeShardState(encodeShardState(shard.state))).toEqual(shard.state);
+    }
+  });
+});
+
+describe('a closed shard', () => {
+  it('recalls earlier responses and rejects everything else', () => {
+    const shard = new TestShard();
+    const create = createLink('a');
+    const first = shard.apply(create);
+    shard.apply({ type: 'close', succession: 2 });
+    expect([shard.apply(create), shard.apply(createLink('b'))]).toEqual([first, { kind: 'moved' }]);
+  });
+
+  it('ignores a delayed close or reopen of an earlier succession', () => {
+    const shard = new TestShard();
+    const steps = [
+      ['close', 2],
+      ['reopen', 2],
+      ['close', 2],
+      ['close', 4],
+      ['reopen', 2],
+    ] as const;
+    const standings = steps.map(([type, succession]) => {
+      shard.apply({ type, succession });
+      return standingOf(shard.state);
+    });
+    expect(standings).toEqual(['closed', 'open', 'open', 'closed', 'closed']);
+  });
+});

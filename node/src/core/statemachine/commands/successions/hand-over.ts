@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+// The commands that move ownership from predecessors to successors. All of them may be delayed or repeated.
+import type { ShardId } from '@shortlink/common/ids.ts';
+import type { CommandSpec } from '../base/command-spec.ts';
+
+/** Stops a predecessor from serving, so that its last changes can be copied. */
+export interface Close {
+  readonly type: 'close';
+  readonly succession: ShardId;
+}
+
+/** Undoes `close`. Proposed only after the meta group has committed that the succession is abandoned. */
+export interface Reopen {
+  readonly type: 'reopen';
+  readonly succession: ShardId;
+}
+
+/** Lets a successor serve. Proposed only after the meta group has committed that the succession is complete. */
+export interface Open {
+  readonly type: 'open';
+  /** The proposer's clock; 0 if it is not trusted. */
+  readonly nowMs: number;
+}
+
+const withoutRows = { problem: () => undefined, rows: () => [], routingKeys: () => [], coldCheck: undefined };
+
+export const close: CommandSpec<Close> = {
+  ...withoutRows,
+  number: 51,
+  write: (writer, { succession }) => void writer.varint(succession),
+  read: (reader) => ({ type: 'close', succession: reader.varint() }),
+  apply({ state }, { succession: id }) {
+    if (state.fill === undefined && id > (state.closure?.id ?? 0)) state.closure = { id, isClosed: true };
+    return { kind: 'nothing' };
+  },
+};
+
+export const reopen: CommandSpec<Reopen> = {
+  ...withoutRows,
+  number: 52,
+  write: (writer, { succession }) => void writer.varint(succession),
+  read: (reader) => ({ type: 'reopen', succession: reader.varint() }),
+  apply({ state }, { succession: id }) {
+    if (state.closure?.id === id) state.closure = { id, isClosed: false };
+    return { kind: 'nothing' };
+  },
+};
+
+export const open: CommandSpec<Open> = {
+  ...withoutRows,
+  number: 53,
+  write: (writer, { nowMs }) => void writer.varint(nowMs),
+  read: (reader) => ({ type: 'open', nowMs: reader.varint() }),
+  apply({ state }, { nowMs }) {
+    if (state.fill === undefined) return { kind: 'nothing' };
+    // Above the time of every inherited link, so that new links sort after them.
+    state.timeMs = Math.max(nowMs, ...state.fill.map(({ timeMs }) => timeMs + 1));
+    // The inherited idempotency rows stay for a whole window from now.
+    state.idempotencyEpochs = [state.timeMs, ...state.idempotencyEpochs];
+    state.fill = undefined;
+    return { kind: 'nothing' };
+  },
+};

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+// Writes a predecessor's row into a successor, together with the index rows that follow from it. Only the hot tier is
+// consulted for the previous version, so a chunk may keep a stale index row, which readers tolerate.
+import { defined } from '@shortlink/common/assert.ts';
+import { equalBytes, fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
+import type { CopiedRow } from '../../rows/copied-row.ts';
+import { linkIndexes, recordIndexes } from '../../rows/indexes.ts';
+import { idempotencyKey, namespaces } from '../../rows/keys.ts';
+import { decodeKvValue, encodeKvValue } from '../../rows/kv-row.ts';
+import { decodeLinkRow } from '../../rows/link-row.ts';
+import type { Link } from '../../rows/link.ts';
+import { isPartsName } from '../../rows/message-parts.ts';
+import { decodeRecordRow, recordTombstone } from '../../rows/record-row.ts';
+import type { RecordRow } from '../../rows/record-row.ts';
+import { decodeStreamHead } from '../../rows/stream-head.ts';
+import { indexRowsOf } from '../../rows/stream-index.ts';
+import { nameOfHead } from '../../rows/stream-keys.ts';
+import { findRow, putEffect, putRow, removeRow } from '../base/apply-context.ts';
+import type { ApplyContext } from '../base/apply-context.ts';
+import { updateIndexes } from '../base/update-indexes.ts';
+
+export function inheritRow(context: ApplyContext, { namespace, suffix, value }: CopiedRow): void {
+  const { state, tx } = context;
+  if (namespace === namespaces.idempotency) {
+    const epoch = defined(state.idempotencyEpochs[0], 'idempotency epoch');
+    if (value !== undefined) putEffect(context, idempotencyKey(tx.scope, epoch, suffix), value);
+    return;
+  }
+  const found = findRow(context, namespace, suffix, undefined);
+  const before = found === 'lookAgain' ? undefined : found.value;
+  if (value !== undefined) putRow(context, namespace, suffix, value);
+  // A link row is never removed, so a missing one never existed.
+  else if (namespace !== namespaces.link) removeRow(context, namespace, suffix, recordTombstone(state.revision));
+
+  if (namespace === namespaces.link && value !== undefined)
+    updateIndexes(context, linkIndexes(state), liveLink(suffix, before), liveLink(suffix, value));
+  else if (namespace === namespaces.record)
+    updateIndexes(context, recordIndexes, recordOf(suffix, before), recordOf(suffix, value));
+  else if (namespace === namespaces.stream) indexStream(context, nameOfHead(suffix), before, value);
+}
+
+function liveLink(suffix: Uint8Array, value: Uint8Array | undefined): Link | undefined {
+  const row = value && decodeLinkRow(fromUtf8(suffix), value);
+  return row?.kind === 'live' ? row.link : undefined;
+}
+
+function recordOf(suffix: Uint8Array, value: Uint8Array | undefined): (RecordRow & { suffix: Uint8Array }) | undefined {
+  const record = decodeRecordRow(value);
+  return record && { ...record, suffix };
+}
+
+function indexStream(
+  context: ApplyContext,
+  name: string | undefined,
+  before: Uint8Array | undefined,
+  after: Uint8Array | undefined,
+): void {
+  if (name === undefined) return;
+  const { revision } = context.state;
+  const entries = nameEntries(name, after);
+  for (const key of [utf8(name), ...nameEntries(name, before).map((entry) => entry.key)])
+    if (!entries.some((entry) => equalBytes(entry.key, key)))
+      removeRow(context, namespaces.streamByName, key, recordTombstone(revision));
+  for (const { key, value } of entries)
+    putRow(
+      context,
+      namespaces.streamByName,
+      key,
+      encodeKvValue({ value, createRevision: revision, revision, version: 1 }),
+    );
+}
+
+/** A deleted hidden stream keeps its entry, through which its remaining parts are found. */
+function nameEntries(name: string, row: Uint8Array | undefined): ReturnType<typeof indexRowsOf> {
+  const value = row && decodeKvValue(row).value;
+  const head = value && decodeStreamHead(value);
+  return head === undefined || (head.isDeleted && !isPartsName(name)) ? [] : indexRowsOf(name, head);
+}

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Revision } from '@shortlink/common/ids.ts';
+import type { CommandResult } from '../../results/command-result.ts';
+import { readCopiedRow, writeCopiedRow } from '../../rows/copied-row.ts';
+import type { CopiedRow } from '../../rows/copied-row.ts';
+import { namespaces } from '../../rows/keys.ts';
+import { readList, writeList } from '../../rows/wire-fields.ts';
+import {
+  readBatchSpan,
+  readFillProgress,
+  widenedSpan,
+  writeBatchSpan,
+  writeFillProgress,
+} from '../../state/succession-state.ts';
+import type { BatchSpan, FillProgress } from '../../state/succession-state.ts';
+import type { ApplyContext } from '../base/apply-context.ts';
+import type { CommandSpec } from '../base/command-spec.ts';
+import { numberProblem } from '../base/field-problems.ts';
+import { inheritRow } from './inherit-row.ts';
+
+/**
+ * Copies rows of a predecessor into a filling shard. It takes effect only as the next command of its sequence, and only
+ * before the shard opens, so a delayed or repeated one changes nothing (SP-I2).
+ */
+export interface Inherit {
+  readonly type: 'inherit';
+  /** The progress after this command. The first command for each predecessor precedes all rows. */
+  readonly progress: FillProgress;
+  /** The predecessor's revision, which is at least that of every row. */
+  readonly revision: Revision;
+  readonly batchSpan: BatchSpan | undefined;
+  readonly rows: readonly CopiedRow[];
+}
+
+export const inherit: CommandSpec<Inherit> = {
+  number: 50,
+  write(writer, { progress, revision, batchSpan, rows }) {
+    writeFillProgress(writer.varint(revision), progress);
+    writeBatchSpan(writer, batchSpan);
+    writeList(writer, rows, writeCopiedRow);
+  },
+  read: (reader) => ({
+    type: 'inherit',
+    revision: reader.varint(),
+    progress: readFillProgress(reader),
+    batchSpan: readBatchSpan(reader),
+    rows: readList(reader, readCopiedRow),
+  }),
+  problem: ({ progress }) =>
+    numberProblem('sequence', progress.sequence, 1) ?? numberProblem('timeMs', progress.timeMs, 1),
+  rows: ({ rows }) =>
+    rows.flatMap(({ namespace, suffix }) => (namespace === namespaces.idempotency ? [] : [{ namespace, suffix }])),
+  isHeavy: () => true,
+  routingKeys: () => [],
+  coldCheck: undefined,
+  apply,
+};
+
+function apply(context: ApplyContext, { progress, revision, batchSpan, rows }: Inherit): CommandResult {
+  const { state } = context;
+  const { fill } = state;
+  if (fill === undefined) return { kind: 'moved' };
+  const before = fill.find(({ from }) => from === progress.from);
+  if (progress.sequence !== (before?.sequence ?? 0) + 1) return { kind: 'moved' };
+  if (before === undefined) {
+    // The shard's time stays here until it opens. Merges of chunks apply time limits up to the start of the oldest hot
+    // generation, and a later time could expire a stream whose refreshed head has not been copied yet.
+    state.timeMs = fill.length === 0 ? progress.timeMs : Math.min(state.timeMs, progress.timeMs);
+    if (fill.length === 0) state.idempotencyEpochs = [state.timeMs];
+  }
+  state.fill = [...fill.filter((one) => one !== before), progress];
+  state.revision = Math.max(state.revision, revision);
+  if (batchSpan !== undefined) state.batchSpan = widenedSpan(state.batchSpan, [batchSpan.least, batchSpan.greatest]);
+  for (const row of rows) inheritRow(context, row);
+  return { kind: 'nothing' };
+}

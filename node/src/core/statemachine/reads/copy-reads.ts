@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+// Specifies the reads through which a split or merge copies a shard.
+import type { ByteReader } from '@shortlink/common/byte-reader.ts';
+import { DecodeError } from '@shortlink/common/byte-reader.ts';
+import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import { successionLevel } from '@shortlink/common/levels.ts';
+import { specOf } from '../commands/table.ts';
+import { readCopiedRow, readRowName, writeCopiedRow, writeRowName } from '../rows/copied-row.ts';
+import type { RowName } from '../rows/copied-row.ts';
+import { namespaces, shardStateKey } from '../rows/keys.ts';
+import {
+  readList,
+  readName,
+  readOptional,
+  readOptionalNumber,
+  writeList,
+  writeOptional,
+  writeOptionalNumber,
+} from '../rows/wire-fields.ts';
+import { decodeShardState, encodeShardState } from '../state/shard-state.ts';
+import { readCopies } from './read-copies.ts';
+import type { ReadContext, ReadSpec, ResultSpec } from './read-spec.ts';
+import type { ReadOpOf, ReadResultOf, TouchedByLog, WantedRows } from './reads.ts';
+
+const wantedKinds = ['row', 'range', 'tail'] as const;
+
+/** A response ends with the page of the log that reaches this many rows. */
+const touchedMaxRows = 2000;
+
+export const copyStateRead: ReadSpec<ReadOpOf<'copyState'>> = {
+  number: 50,
+  level: successionLevel,
+  write: (writer, { after }) => writeOptionalNumber(writer, after),
+  read: (reader) => ({ type: 'copyState', after: readOptionalNumber(reader) }),
+  // The response waits for the release of `close`, by which every read lease of the shard has ended (SP-I3).
+  linkBeside: ({ after }) => after !== undefined,
+  isMaintenance: true,
+  execute({ after }, { reader, scope }, { entries }) {
+    const row = reader.get(shardStateKey(scope));
+    if (row === undefined) return { kind: 'notFound' };
+    const state = decodeShardState(row);
+    const touched = after === undefined ? undefined : touchedAfter(after, state.appliedIndex, entries);
+    return { kind: 'copyState', state, touched };
+  },
+};
+
+function touchedAfter(after: number, applied: number, entries: ReadContext['entries']): TouchedByLog | undefined {
+  if (after >= applied) return { index: after, rows: [], streams: [] };
+  const page = entries?.(after + 1, applied);
+  if (page === undefined) return undefined;
+  const rows: RowName[] = [];
+  const streams = new Set<string>();
+  let index = after;
+  for (const commands of page) {
+    if (rows.length >= touchedMaxRows) break;
+    for (const command of commands) {
+      const spec = specOf(command);
+      for (const row of spec.rows(command)) rows.push(row);
+      for (const { name } of spec.appends?.(command) ?? []) streams.add(name);
+      if ('dedup' in command) rows.push({ namespace: namespaces.idempotency, suffix: command.dedup.key });
+    }
+    index++;
+  }
+  return { index, rows, streams: [...streams] };
+}
+
+export const copyStateResult: ResultSpec<ReadResultOf<'copyState'>> = {
+  number: 51,
+  write(writer, { state, touched }) {
+    writeOptional(writer.bytes(encodeShardState(state)), touched, ({ index, rows, streams }) => {
+      writeList(writer.varint(index), rows, writeRowName);
+      writeList(writer, streams, (_, name) => void writer.text(name));
+    });
+  },
+  read: (reader) => ({
+    kind: 'copyState',
+    state: decodeShardState(reader.bytes()),
+    touched: readOptional(reader, () => ({
+      index: reader.varint(),
+      rows: readList(reader, readRowName),
+      streams: readList(reader, () => reader.text()),
+    })),
+  }),
+};
+
+export const copyRowsRead: ReadSpec<ReadOpOf<'copyRows'>> = {
+  number: 51,
+  level: successionLevel,
+  write: (writer, { wanted }) => writeList(writer, wanted, writeWanted),
+  read: (reader) => ({ type: 'copyRows', wanted: readList(reader, readWanted) }),
+  linkBeside: () => false,
+  isMaintenance: true,
+  execute({ wanted }, tiers) {
+    const row = tiers.reader.get(shardStateKey(tiers.scope));
+    return row === undefined ? { kind: 'notFound' } : readCopies(tiers, decodeShardState(row), wanted);
+  },
+};
+
+export const copyRowsResult: ResultSpec<ReadResultOf<'copyRows'>> = {
+  number: 52,
+  write(writer, { rows, rest, revision }) {
+    writeList(writer.varint(revision), rows, writeCopiedRow);
+    writeList(writer, rest, writeWanted);
+  },
+  read: (reader) => ({
+    kind: 'copyRows',
+    revision: reader.varint(),
+    rows: readList(reader, readCopiedRow),
+    rest: readList(reader, readWanted),
+  }),
+};
+
+function writeWanted(writer: ByteWriter, wanted: WantedRows): void {
+  writeRowName(writer.uint8(wantedKinds.indexOf(wanted.kind)), wanted);
+  writeOptional(writer, wanted.lt, (lt) => writer.bytes(lt));
+  writeOptionalNumber(writer, wanted.afterRevision);
+}
+
+function readWanted(reader: ByteReader): WantedRows {
+  const kind = readName(reader, wantedKinds);
+  const name = readRowName(reader);
+  if (kind === 'tail' && name.namespace !== namespaces.stream) throw new DecodeError('only streams have a tail');
+  return { kind, ...name, lt: readOptional(reader, () => reader.bytes()), afterRevision: readOptionalNumber(reader) };
+}

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+// Defines the rows that a split or merge copies, and the order in which it scans them.
+import type { ByteReader } from '@shortlink/common/byte-reader.ts';
+import { DecodeError } from '@shortlink/common/byte-reader.ts';
+import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import { concatBytes } from '@shortlink/common/bytes.ts';
+import { namespaces, pointNamespaces } from './keys.ts';
+import { readOptional, writeOptional } from './wire-fields.ts';
+
+/**
+ * Links precede their history, which must not end up in an older generation (`PointRow.isCompanion`). Idempotency rows
+ * are short-lived, so they come last. Index rows are derived by the successor.
+ */
+export const copiedNamespaces = [...pointNamespaces, namespaces.idempotency] as const;
+export type CopiedNamespace = (typeof copiedNamespaces)[number];
+
+/** Names a row. The suffix of an idempotency row is its idempotency key, without the epoch. */
+export interface RowName {
+  readonly namespace: CopiedNamespace;
+  readonly suffix: Uint8Array;
+}
+
+export interface CopiedRow extends RowName {
+  /** Undefined if the row does not exist. */
+  readonly value: Uint8Array | undefined;
+}
+
+/** Returns a row's place in the scan: the position of its namespace in `copiedNamespaces`, then its suffix. */
+export function placeOfRow({ namespace, suffix }: RowName): Uint8Array {
+  return concatBytes(Uint8Array.of(copiedNamespaces.indexOf(namespace)), suffix);
+}
+
+/** Returns the row at which the scan continues; undefined once it is complete. */
+export function rowAtPlace(place: Uint8Array): RowName | undefined {
+  const namespace = copiedNamespaces[place[0] ?? 0];
+  return namespace === undefined ? undefined : { namespace, suffix: place.subarray(1) };
+}
+
+export function placeAfterNamespace(namespace: CopiedNamespace): Uint8Array {
+  return Uint8Array.of(copiedNamespaces.indexOf(namespace) + 1);
+}
+
+export function writeRowName(writer: ByteWriter, { namespace, suffix }: RowName): void {
+  writer.uint8(namespace).bytes(suffix);
+}
+
+/** @throws DecodeError */
+export function readRowName(reader: ByteReader): RowName {
+  const number = reader.uint8();
+  const namespace = copiedNamespaces.find((one) => one === number);
+  if (namespace === undefined) throw new DecodeError(`rows of namespace ${number} are not copied`);
+  return { namespace, suffix: reader.bytes() };
+}
+
+export function writeCopiedRow(writer: ByteWriter, row: CopiedRow): void {
+  writeRowName(writer, row);
+  writeOptional(writer, row.value, (value) => writer.bytes(value));
+}
+
+/** @throws DecodeError */
+export function readCopiedRow(reader: ByteReader): CopiedRow {
+  const { namespace, suffix } = readRowName(reader);
+  return { namespace, suffix, value: readOptional(reader, () => reader.bytes()) };
+}

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+// Decides which successor of a shard inherits a row.
+import { emptyBytes } from '@shortlink/common/bytes.ts';
+import type { CodeRange } from '../codes/code-space.ts';
+import type { HotScan } from '../state/generations.ts';
+import type { CopiedNamespace } from './copied-row.ts';
+import { namespaces } from './keys.ts';
+import { recordKinds, recordRoutingKey } from './record-row.ts';
+
+/** Record kinds that belong to no key. Every successor inherits all records of these kinds. */
+const sharedRecordKinds: readonly number[] = [recordKinds.countWriter];
+
+/** Returns the routing key of a row; undefined for a row that every successor needs. */
+export function routingKeyOfRow(namespace: CopiedNamespace, suffix: Uint8Array): Uint8Array | undefined {
+  switch (namespace) {
+    case namespaces.link:
+    case namespaces.kv:
+      return suffix;
+    case namespaces.record:
+      return sharedRecordKinds.includes(suffix[0] ?? 0) ? undefined : recordRoutingKey(suffix);
+    case namespaces.stream:
+      return suffix.subarray(0, suffix.indexOf(0));
+    // An idempotency row does not tell which shard its retry will reach.
+    case namespaces.idempotency:
+      return undefined;
+  }
+}
+
+/** Returns bounds that include the suffixes of all rows that a range owns, and possibly others. */
+export function suffixBounds(namespace: CopiedNamespace, { start, end }: CodeRange): Pick<HotScan, 'gte' | 'lt'> {
+  if (namespace === namespaces.link || namespace === namespaces.kv) return { gte: start, lt: end };
+  // A NUL follows the routing key of a stream, so its rows can sort after an end that has one too.
+  if (namespace === namespaces.stream) return { gte: start, lt: end?.includes(0) === true ? undefined : end };
+  return { gte: emptyBytes, lt: undefined };
+}

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+// The part of a shard's state that splits and merges use (docs/spec/splits.md).
+import type { ByteReader } from '@shortlink/common/byte-reader.ts';
+import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import { compareBytes, copyBytes, prefixEnd } from '@shortlink/common/bytes.ts';
+import type { Revision, ShardId } from '@shortlink/common/ids.ts';
+import { readFlag, readList, readOptional, writeFlag, writeList, writeOptional } from '../rows/wire-fields.ts';
+
+/** Only an open shard executes the commands and reads of clients. */
+export type Standing = 'open' | 'filling' | 'closed';
+
+/** How far the rows of one predecessor have been copied. */
+export interface FillProgress {
+  readonly from: ShardId;
+  /** The number of `inherit` commands applied, which makes each one conditional on the previous one. */
+  readonly sequence: number;
+  /** Rows before `place` include every change up to this index of the predecessor's log. */
+  readonly index: number;
+  /** At most the predecessor's revision at `index`. */
+  readonly revision: Revision;
+  /** Where the scan of the predecessor continues; see `copied-row.ts`. */
+  readonly place: Uint8Array;
+  readonly rows: number;
+  readonly bytes: number;
+  /** The predecessor's shard time. */
+  readonly timeMs: number;
+}
+
+/** Bounds, both inclusive, of all keys that were written in batches of several keys. */
+export interface BatchSpan {
+  readonly least: Uint8Array;
+  readonly greatest: Uint8Array;
+}
+
+export interface SuccessionState {
+  /** Defined from a successor's creation until it opens. */
+  fill?: readonly FillProgress[] | undefined;
+  /** The latest succession for which the shard was closed, and whether it still is. */
+  closure?: { readonly id: ShardId; readonly isClosed: boolean } | undefined;
+  /** True in successors, whose creator index is ordered by time: the revisions of two predecessors may collide. */
+  hasTimeIndex?: boolean | undefined;
+  batchSpan?: BatchSpan | undefined;
+}
+
+export function standingOf({ fill, closure }: SuccessionState): Standing {
+  if (fill !== undefined) return 'filling';
+  return closure?.isClosed === true ? 'closed' : 'open';
+}
+
+export function hasSuccessionState({ fill, closure, hasTimeIndex, batchSpan }: SuccessionState): boolean {
+  return fill !== undefined || closure !== undefined || hasTimeIndex === true || batchSpan !== undefined;
+}
+
+/** The state row is rewritten with every batch of entries, so long keys are rounded outwards. */
+const boundMaxBytes = 64;
+
+/** Returns a span that also covers these keys. */
+export function widenedSpan(span: BatchSpan | undefined, keys: readonly Uint8Array[]): BatchSpan | undefined {
+  let widened = span;
+  for (const key of keys) {
+    const low = key.subarray(0, boundMaxBytes);
+    const high = key.length > boundMaxBytes ? (prefixEnd(low) ?? key) : key;
+    const { least, greatest } = widened ?? { least: copyBytes(low), greatest: copyBytes(high) };
+    widened = {
+      least: compareBytes(low, least) < 0 ? copyBytes(low) : least,
+      greatest: compareBytes(high, greatest) > 0 ? copyBytes(high) : greatest,
+    };
+  }
+  return widened;
+}
+
+export function writeSuccessionState(writer: ByteWriter, state: SuccessionState): void {
+  writeOptional(writer, state.fill, (fill) => writeList(writer, fill, writeFillProgress));
+  writeOptional(writer, state.closure, ({ id, isClosed }) => writeFlag(writer.varint(id), isClosed));
+  writeFlag(writer, state.hasTimeIndex === true);
+  writeBatchSpan(writer, state.batchSpan);
+}
+
+/** @throws DecodeError */
+export function readSuccessionState(reader: ByteReader): SuccessionState {
+  return {
+    fill: readOptional(reader, () => readList(reader, readFillProgress)),
+    closure: readOptional(reader, () => ({ id: reader.varint(), isClosed: readFlag(reader) })),
+    hasTimeIndex: readFlag(reader) ? true : undefined,
+    batchSpan: readBatchSpan(reader),
+  };
+}
+
+export function writeFillProgress(writer: ByteWriter, progress: FillProgress): void {
+  const { from, sequence, index, revision, place, rows, bytes, timeMs } = progress;
+  writer.varint(from).varint(sequence).varint(index).varint(revision).bytes(place);
+  writer.varint(rows).varint(bytes).varint(timeMs);
+}
+
+/** @throws DecodeError */
+export function readFillProgress(reader: ByteReader): FillProgress {
+  return {
+    from: reader.varint(),
+    sequence: reader.varint(),
+    index: reader.varint(),
+    revision: reader.varint(),
+    place: copyBytes(reader.bytes()),
+    rows: reader.varint(),
+    bytes: reader.varint(),
+    timeMs: reader.varint(),
+  };
+}
+
+export function writeBatchSpan(writer: ByteWriter, span: BatchSpan | undefined): void {
+  writeOptional(writer, span, ({ least, greatest }) => writer.bytes(least).bytes(greatest));
+}
+
+/** @throws DecodeError */
+export function readBatchSpan(reader: ByteReader): BatchSpan | undefined {
+  return readOptional(reader, () => ({ least: copyBytes(reader.bytes()), greatest: copyBytes(reader.bytes()) }));
+}

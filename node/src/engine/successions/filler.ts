@@ -1,0 +1,224 @@
+// SPDX-License-Identifier: Apache-2.0
+// A filler copies one predecessor into one successor while the predecessor serves. It scans all tiers page by page.
+// Between pages it reads which rows the predecessor's log has touched, and copies again those that the scan has passed.
+// Its place and log index are stored in the successor with each page, so any node can resume from them.
+import { defined } from '@shortlink/common/assert.ts';
+import { compareBytes, concatBytes, emptyBytes, fromUtf8 } from '@shortlink/common/bytes.ts';
+import type { Revision, ShardId } from '@shortlink/common/ids.ts';
+import { RetainedRows } from '../../core/chunk/rows/retained-rows.ts';
+import type { ShardInfo } from '../../core/cluster/cluster-map.ts';
+import { inRange } from '../../core/statemachine/codes/code-space.ts';
+import { copyMaxRows } from '../../core/statemachine/reads/read-copies.ts';
+import type { WantedRows } from '../../core/statemachine/reads/reads.ts';
+import { placeAfterNamespace, placeOfRow, rowAtPlace } from '../../core/statemachine/rows/copied-row.ts';
+import type { CopiedRow, RowName } from '../../core/statemachine/rows/copied-row.ts';
+import { namespaces } from '../../core/statemachine/rows/keys.ts';
+import { decodeKvValue } from '../../core/statemachine/rows/kv-row.ts';
+import { historySuffix } from '../../core/statemachine/rows/link-history.ts';
+import { latin1 } from '../../core/statemachine/rows/point-id.ts';
+import { routingKeyOfRow, suffixBounds } from '../../core/statemachine/rows/row-owner.ts';
+import { streamBatchKey } from '../../core/statemachine/rows/stream-keys.ts';
+import type { ShardState } from '../../core/statemachine/state/shard-state.ts';
+import type { FillProgress } from '../../core/statemachine/state/succession-state.ts';
+import type { ShardCalls } from './shard-calls.ts';
+import { StepError } from './shard-calls.ts';
+
+/** The outcome of one round. */
+export interface Round {
+  /** True once the scan is complete, so that only changes remain. */
+  readonly isScanned: boolean;
+  /** The rows and bytes that had changed since the previous round. */
+  readonly changedRows: number;
+  readonly changedBytes: number;
+  /** The succession for which the predecessor is closed, if the successor now has everything up to that point. */
+  readonly finalFor: ShardId | undefined;
+}
+
+/** What the log has touched, and the predecessor's state at or after `index`. */
+interface Backlog {
+  readonly state: ShardState;
+  readonly index: number;
+  readonly size: number;
+  readonly wanted: readonly WantedRows[];
+}
+
+/** Bounds the memory of a round. */
+const backlogMaxRows = 50_000;
+const logReadsMax = 200;
+/** Bounds a request, which must fit into one message. */
+const wantedMax = copyMaxRows;
+
+export class Filler {
+  readonly #calls: ShardCalls;
+  readonly #from: ShardId;
+  readonly #into: ShardInfo;
+  readonly #onProgress: () => void;
+  #progress: FillProgress;
+  #source: ShardState;
+  /** Omits what a merge of chunks would drop. It remembers the head of the stream that is being scanned. */
+  readonly #retained: RetainedRows;
+
+  private constructor({ calls, from, into, onProgress }: FillerOptions, progress: FillProgress, source: ShardState) {
+    this.#calls = calls;
+    this.#from = from;
+    this.#into = into;
+    this.#onProgress = onProgress;
+    this.#progress = progress;
+    this.#source = source;
+    this.#retained = new RetainedRows(source.timeMs);
+  }
+
+  /** Resumes from the progress in the successor, or begins. After any `StepError`, the filler must be replaced. */
+  static async open(options: FillerOptions): Promise<Filler> {
+    const { calls, from, into } = options;
+    const { state: target } = await calls.read(into.id, { type: 'copyState', after: undefined });
+    const { state: source } = await calls.read(from, { type: 'copyState', after: undefined });
+    if (source.fill !== undefined) throw new StepError(`shard ${from} has not opened yet`);
+    const stored = target.fill?.find((progress) => progress.from === from);
+    const { appliedIndex: index, revision } = source;
+    const start = { from, sequence: 0, index, revision, place: emptyBytes, rows: 0, bytes: 0, timeMs: 0 };
+    const filler = new Filler(options, stored ?? start, source);
+    if (stored === undefined) await filler.#inherit([], revision, {});
+    return filler;
+  }
+
+  /** Copies the changes since the previous round, and then continues the scan. */
+  async round(): Promise<Round> {
+    const { state, index, size, wanted } = await this.#readBacklog();
+    this.#source = state;
+    const bytesBefore = this.#progress.bytes;
+    const isWhole = index >= state.appliedIndex;
+    const reached = { index, revision: isWhole ? state.revision : this.#progress.revision };
+    const wasScanned = rowAtPlace(this.#progress.place) === undefined;
+    await this.#copyChanges(wanted, reached, wasScanned);
+    const changedBytes = this.#progress.bytes - bytesBefore;
+    // The scan gets as many entries as the changes, so that it also advances under load.
+    for (let pages = 0; pages <= wanted.length / copyMaxRows; pages++) await this.#copyPage(reached);
+    const isFinal = wasScanned && isWhole && state.closure?.isClosed === true;
+    return {
+      isScanned: wasScanned,
+      changedRows: isWhole ? size : backlogMaxRows,
+      changedBytes,
+      finalFor: isFinal ? state.closure?.id : undefined,
+    };
+  }
+
+  async #readBacklog(): Promise<Backlog> {
+    const rows = new Map<string, RowName>();
+    const streams = new Set<string>();
+    for (let after = this.#progress.index, reads = 1; ; reads++) {
+      const { state, touched } = await this.#calls.read(this.#from, { type: 'copyState', after });
+      if (touched === undefined)
+        throw new StepError(
+          `the log of shard ${this.#from} was compacted before it was copied; raise raft.compactBytes and raft.compactEntries`,
+          true,
+        );
+      for (const row of touched.rows.flatMap(withHistory)) rows.set(latin1(placeOfRow(row)), row);
+      for (const name of touched.streams) streams.add(name);
+      after = touched.index;
+      const size = rows.size + streams.size;
+      if (after < state.appliedIndex && size < backlogMaxRows && reads < logReadsMax) continue;
+      const changed = [...rows.keys()].sort().map((id) => defined(rows.get(id), 'row'));
+      const wanted = [
+        ...changed.filter((row) => this.#isCopied(row)).map((row): WantedRows => ({ kind: 'row', ...row })),
+        ...[...streams].flatMap((name) => this.#tailOf(name)),
+      ];
+      return { state, index: after, size, wanted };
+    }
+  }
+
+  /** Returns whether the scan has passed a row of this successor. A later row must wait: its removal would be missed. */
+  #isCopied(row: RowName): boolean {
+    // Idempotency rows are scanned by epoch, and never removed individually.
+    const name = row.namespace === namespaces.idempotency ? { ...row, suffix: emptyBytes } : row;
+    return this.#owns(row) && compareBytes(placeOfRow(name), this.#progress.place) < 0;
+  }
+
+  #owns({ namespace, suffix }: RowName): boolean {
+    const key = routingKeyOfRow(namespace, suffix);
+    return key === undefined || inRange(this.#into, key);
+  }
+
+  /** Returns the new messages of a stream, as far as the scan has passed them. */
+  #tailOf(name: string): readonly WantedRows[] {
+    const first = { namespace: namespaces.stream, suffix: streamBatchKey(name, 0) };
+    if (!this.#isCopied(first)) return [];
+    const end = { ...first, suffix: streamBatchKey(name, Number.MAX_SAFE_INTEGER) };
+    const lt = this.#isCopied(end) ? end.suffix : this.#progress.place.subarray(1);
+    return [{ kind: 'tail', ...first, lt, afterRevision: this.#progress.revision }];
+  }
+
+  /** @param mustRecord whether to record `reached` even if there are no rows, because no page will do so. */
+  async #copyChanges(all: readonly WantedRows[], reached: Partial<FillProgress>, mustRecord: boolean): Promise<void> {
+    if (all.length === 0 && mustRecord && reached.index !== this.#progress.index)
+      await this.#inherit([], this.#source.revision, reached);
+    for (let left = all; left.length > 0;) {
+      const wanted = left.slice(0, wantedMax);
+      const { rows, rest, revision } = await this.#calls.read(this.#from, { type: 'copyRows', wanted });
+      left = [...rest, ...left.slice(wantedMax)];
+      await this.#inherit(rows.map(withoutTombstone), revision, left.length === 0 ? reached : {});
+    }
+  }
+
+  async #copyPage(reached: Partial<FillProgress>): Promise<void> {
+    const next = rowAtPlace(this.#progress.place);
+    if (next === undefined) return;
+    const { namespace } = next;
+    const { gte, lt } = suffixBounds(namespace, this.#into);
+    const suffix = compareBytes(next.suffix, gte) > 0 ? next.suffix : gte;
+    const wanted = [{ kind: 'range', namespace, suffix, lt } as const];
+    const { rows, rest, revision } = await this.#calls.read(this.#from, { type: 'copyRows', wanted });
+    const kept = rows.filter((row) => this.#owns(row)).map((row) => withoutTombstone(this.#remainderOf(row)));
+    const place = rest[0] === undefined ? placeAfterNamespace(namespace) : placeOfRow(rest[0]);
+    await this.#inherit(
+      kept.filter(({ value }) => value !== undefined),
+      revision,
+      { ...reached, place },
+    );
+  }
+
+  #remainderOf(row: CopiedRow): CopiedRow {
+    const { namespace, suffix, value } = row;
+    if (value === undefined || (namespace !== namespaces.stream && namespace !== namespaces.record)) return row;
+    const key = concatBytes(Uint8Array.of(namespace), suffix);
+    return { namespace, suffix, value: this.#retained.remainderOf({ key, value })?.value };
+  }
+
+  async #inherit(rows: readonly CopiedRow[], revision: Revision, reached: Partial<FillProgress>): Promise<void> {
+    const before = this.#progress;
+    const progress = {
+      ...before,
+      ...reached,
+      sequence: before.sequence + 1,
+      rows: before.rows + rows.filter(({ namespace }) => namespace !== namespaces.idempotency).length,
+      bytes: rows.reduce((sum, { suffix, value }) => sum + suffix.length + (value?.length ?? 0), before.bytes),
+      timeMs: Math.max(1, this.#source.timeMs),
+    };
+    const { batchSpan } = this.#source;
+    const result = await this.#calls.write(this.#into.id, { type: 'inherit', progress, revision, batchSpan, rows });
+    if (result?.kind !== 'nothing') throw new StepError(`another node has advanced shard ${this.#into.id}`);
+    this.#progress = progress;
+    this.#onProgress();
+  }
+}
+
+export interface FillerOptions {
+  readonly calls: ShardCalls;
+  readonly from: ShardId;
+  readonly into: ShardInfo;
+  /** Called after each command that the successor has applied. */
+  readonly onProgress: () => void;
+}
+
+/** A link's history must not be in an older generation than the link, so it is copied again with it. */
+function withHistory(row: RowName): readonly RowName[] {
+  if (row.namespace !== namespaces.link) return [row];
+  return [row, { namespace: namespaces.record, suffix: historySuffix(fromUtf8(row.suffix)) }];
+}
+
+/** The tombstone of a link keeps its code from being reused, so it is copied. Other tombstones only hide older tiers. */
+function withoutTombstone(row: CopiedRow): CopiedRow {
+  const { namespace, value } = row;
+  if (value === undefined || namespace === namespaces.link || namespace === namespaces.idempotency) return row;
+  return decodeKvValue(value).value === undefined ? { ...row, value: undefined } : row;
+}

@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+// A split or merge is a succession: new shards are filled through their own logs while the old ones serve. When few
+// changes remain, the predecessors close, the rest is copied, and one entry of the meta group completes the succession.
+// The meta group's leader drives it. The driver keeps no state of its own, so a new leader resumes where the previous
+// one stopped, and two drivers at once are harmless. See docs/spec/splits.md.
+import type { Clock } from '@shortlink/common/clock.ts';
+import type { ClusterMap, Succession } from '../../core/cluster/cluster-map.ts';
+import type { MetaCommand, MetaResult } from '../../core/cluster/meta-commands.ts';
+import { describeSuccession, placementObjection } from '../../core/cluster/succession-plan.ts';
+import type { EngineConfig } from '../contract/engine-config.ts';
+import type { EngineObserver } from '../contract/engine-observer.ts';
+import { Filler } from './filler.ts';
+import type { Round } from './filler.ts';
+import type { ShardCalls } from './shard-calls.ts';
+import { allEnded, StepError } from './shard-calls.ts';
+
+export interface SuccessionDriverOptions {
+  readonly calls: ShardCalls;
+  readonly map: () => ClusterMap | undefined;
+  readonly isLeader: () => boolean;
+  readonly propose: (command: MetaCommand) => Promise<MetaResult | undefined>;
+  readonly clock: Clock;
+  /** The wall clock; 0 while it is not trusted. */
+  readonly readNowMs: () => number;
+  readonly observer: EngineObserver;
+  readonly config: Pick<EngineConfig, 'maxHotBytes' | 'retiredKeepMs'>;
+}
+
+/** The predecessors close only after a round with at most this much to copy, which bounds the pause. */
+const lastRound = { rows: 2000, bytes: 2 * 1024 * 1024 };
+/** During the scan, writes are throttled once a round has more changed rows than this. */
+const backlogRows = 20_000;
+const throttleMs = { least: 10, most: 250 };
+/** How long clients may wait for closed shards before the succession is abandoned. */
+const closedMaxMs = 5000;
+/** How long a succession may make no progress, or chase changes after the scan. */
+const stalledMaxMs = 5 * 60_000;
+/** Longer than requests wait: a retired shard must be able to tell them whether it applied their writes. */
+const defaultRetiredKeepMs = 2 * 60_000;
+
+/** What this node has observed of one succession. Times are monotonic. */
+interface Run {
+  readonly succession: Succession;
+  advancedAtMs: number;
+  scannedAtMs?: number | undefined;
+  closedAtMs?: number | undefined;
+  throttleMs: number;
+}
+
+export class SuccessionDriver {
+  readonly #options: SuccessionDriverOptions;
+  #run: Run | undefined;
+  #isBusy = false;
+
+  constructor(options: SuccessionDriverOptions) {
+    this.#options = options;
+  }
+
+  /** Drives the running succession until it ends or a step fails. Rejects only for defects. */
+  async attempt(): Promise<void> {
+    const { map, isLeader, clock } = this.#options;
+    if (this.#isBusy) return;
+    const succession = isLeader() ? map()?.succession : undefined;
+    if (this.#run?.succession.id !== succession?.id)
+      this.#run = succession && { succession, advancedAtMs: clock.monotonicMs(), throttleMs: 0 };
+    if (!isLeader()) return;
+    this.#isBusy = true;
+    try {
+      await this.#cleanUp();
+      if (this.#run !== undefined) await this.#drive(this.#run);
+    } finally {
+      this.#isBusy = false;
+    }
+  }
+
+  async #drive(run: Run): Promise<void> {
+    const { calls, clock, propose, observer } = this.#options;
+    const { id, from, into } = run.succession;
+    const onProgress = (): void => void (run.advancedAtMs = clock.monotonicMs());
+    try {
+      this.#checkViable(run);
+      const pairs = from.flatMap((source) => into.map((target) => ({ calls, onProgress, from: source, into: target })));
+      const fillers = await allEnded(pairs.map(async (pair) => Filler.open(pair)));
+      while (this.#options.isLeader() && this.#options.map()?.succession?.id === id) {
+        const rounds = await allEnded(fillers.map(async (filler) => filler.round()));
+        if (rounds.every(({ finalFor }) => finalFor === id)) return await this.#complete(run.succession);
+        this.#checkViable(run);
+        await this.#afterRound(run, rounds);
+      }
+    } catch (error) {
+      if (!(error instanceof StepError)) throw error;
+      const overdue = this.#overdue(run);
+      if (!error.isFinal && overdue === undefined) return;
+      const reason = error.isFinal ? error.message : `${overdue}: ${error.message}`;
+      observer.log('warn', 'abandoning a split or merge', { succession: id, reason });
+      await propose({ type: 'abandonSuccession', id, reason });
+    }
+  }
+
+  /** @throws StepError if the succession must be abandoned. */
+  #checkViable(run: Run): void {
+    const map = this.#options.map();
+    const misplaced = map && run.succession.into.map((shard) => placementObjection(map, shard)).find(Boolean);
+    if (misplaced !== undefined) throw new StepError(misplaced, true);
+    const { scannedAtMs = Infinity } = run;
+    if (this.#options.clock.monotonicMs() - scannedAtMs > stalledMaxMs)
+      throw new StepError('writes arrive faster than they can be copied', true);
+  }
+
+  /** Returns which time limit has passed, if any. */
+  #overdue({ closedAtMs = Infinity, advancedAtMs }: Run): string | undefined {
+    const nowMs = this.#options.clock.monotonicMs();
+    if (nowMs - closedAtMs > closedMaxMs) return `the switch took more than ${closedMaxMs / 1000} seconds`;
+    return nowMs - advancedAtMs > stalledMaxMs ? `no progress for ${stalledMaxMs / 60_000} minutes` : undefined;
+  }
+
+  /** Closes the predecessors if little is left to copy, and throttles them if too much is. */
+  async #afterRound(run: Run, rounds: readonly Round[]): Promise<void> {
+    const { calls, clock } = this.#options;
+    const { id, from } = run.succession;
+    const isScanned = rounds.every((round) => round.isScanned);
+    if (isScanned) run.scannedAtMs ??= clock.monotonicMs();
+    const isShort = rounds.every(
+      ({ changedRows, changedBytes }) => changedRows <= lastRound.rows && changedBytes <= lastRound.bytes,
+    );
+    if (isScanned && isShort) {
+      run.closedAtMs ??= clock.monotonicMs();
+      await allEnded(from.map(async (shard) => calls.write(shard, { type: 'close', succession: id })));
+      return;
+    }
+    const isBehind = isScanned || rounds.some(({ changedRows }) => changedRows > backlogRows);
+    run.throttleMs = isBehind
+      ? Math.min(throttleMs.most, Math.max(throttleMs.least, 2 * run.throttleMs))
+      : Math.floor(run.throttleMs / 2);
+    if (run.throttleMs >= throttleMs.least)
+      await allEnded(from.map(async (shard) => calls.throttle(shard, run.throttleMs)));
+  }
+
+  async #complete(succession: Succession): Promise<void> {
+    const { calls, propose, observer, readNowMs } = this.#options;
+    const result = await propose({ type: 'completeSuccession', id: succession.id });
+    if (result?.ok !== true) return;
+    observer.log('info', `completed the ${describeSuccession(succession)}`, {});
+    // This only shortens the pause: each successor's leader also opens it once it has the new map.
+    await Promise.allSettled(
+      succession.into.map(async ({ id }) => calls.write(id, { type: 'open', nowMs: readNowMs() })),
+    );
+  }
+
+  /** Drops the replicas of retired shards. With an object store, `RetiredObjects` does the rest. */
+  async #cleanUp(): Promise<void> {
+    const { map, propose, readNowMs, config } = this.#options;
+    const { maxHotBytes, retiredKeepMs = defaultRetiredKeepMs } = config;
+    for (const { id: shard, replicas, retiredAtMs } of map()?.retired ?? []) {
+      if (replicas.length > 0 && readNowMs() < retiredAtMs + retiredKeepMs) continue;
+      if (maxHotBytes === undefined) await propose({ type: 'cleanUpShard', shard, step: 'forget' });
+      else if (replicas.length > 0) await propose({ type: 'cleanUpShard', shard, step: 'dropReplicas' });
+    }
+  }
+}

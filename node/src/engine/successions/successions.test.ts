@@ -1,0 +1,367 @@
+// SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
+import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
+import type { ShardId } from '@shortlink/common/ids.ts';
+import { describe, expect, it } from 'vitest';
+import { MemoryBucket } from '../../../sim/object-store/memory-bucket.ts';
+import type { SuccessionPlan } from '../../core/cluster/meta-commands.ts';
+import { padShard } from '../../core/lifecycle/chunk-names.ts';
+import { decodeCommand } from '../../core/statemachine/command-codec.ts';
+import type { Command } from '../../core/statemachine/commands/table.ts';
+import type { ReadOp } from '../../core/statemachine/reads/reads.ts';
+import { recordSuffix } from '../../core/statemachine/rows/record-row.ts';
+import {
+  createLink,
+  dedup,
+  deleteLink,
+  kvBatch,
+  kvDelete,
+  kvPut,
+  kvWrites,
+  linkOf,
+  operation,
+  updateLink,
+} from '../../core/statemachine/testing/commands.ts';
+import { appendStream } from '../../core/statemachine/testing/stream-commands.ts';
+import { newKvWriteMany } from '../../services/kv/write-many.ts';
+import { placeOfRevision } from '../../services/links/creator-places.ts';
+import { listAcrossShards } from '../../services/links/link-pages.ts';
+import { encodeListCursor } from '../../services/links/list-cursor.ts';
+import { listAllStreams } from '../../services/streams/list-streams.ts';
+import { ClusterManifests } from '../cold/backup/cluster-manifests.ts';
+import { rebuildContext, rebuildInMemory } from '../cold/rebuild/testing/rebuild-in-memory.ts';
+import { decodeList } from '../wire/shard-payload.ts';
+import { linearizable, splitAt, SuccessionCluster, timeout } from './testing/succession-cluster.ts';
+
+const withStore = { sealAfterBytes: 1, config: { maxHotBytes: 1 << 30 } };
+const names = ['a', 'b', 'y', 'z'];
+const streamOf = (name: string): string => `events{${name}}`;
+
+async function populate(cluster: SuccessionCluster): Promise<void> {
+  const expiresAtMs = cluster.chunks.cluster.nowMs + 86_400_000;
+  await cluster.write(
+    ...names.flatMap((name): Command[] => [
+      createLink(`${name}-live`, { expiresAtMs }),
+      createLink(`${name}-dead`),
+      kvPut(`${name}-key`, name),
+      kvPut(`${name}-gone`, name),
+      appendStream(streamOf(name), ['one', 'two']),
+      {
+        type: 'writeRecord',
+        dedup: dedup(),
+        key: recordSuffix('apiKey', name),
+        value: utf8(name),
+        expiresAtMs,
+        ifRevision: undefined,
+      },
+    ]),
+  );
+  await cluster.write(
+    ...names.flatMap((name) => [
+      updateLink(`${name}-live`, { url: 'https://example.com/changed' }),
+      deleteLink(`${name}-dead`),
+      kvDelete(`${name}-gone`),
+      appendStream(streamOf(name), ['three']),
+    ]),
+  );
+}
+
+/** Returns everything that clients can read, without the shards' own revisions. */
+async function contents(cluster: SuccessionCluster): Promise<unknown[]> {
+  const points = names.flatMap((name): ReadOp[] => [
+    ...['live', 'dead'].flatMap((kind): ReadOp[] => [
+      { type: 'link', code: `${name}-${kind}` },
+      { type: 'linkHistory', code: `${name}-${kind}` },
+    ]),
+    ...['key', 'gone'].map((kind): ReadOp => ({ type: 'kvGet', key: utf8(`${name}-${kind}`) })),
+    { type: 'stream', name: streamOf(name), from: 1, maxBytes: 100_000 },
+    { type: 'record', key: recordSuffix('apiKey', name) },
+  ]);
+  const found: unknown[] = [];
+  for (const point of points) found.push({ ...(await cluster.read(point)), shardRevision: 0 });
+  const { dependencies, chunks } = cluster;
+  const trash = { type: 'trash', creatorId: undefined, sinceMs: 0, before: undefined, limit: 10 } as const;
+  const pages = await chunks.atRest(
+    Promise.all(cluster.ids.map(async (id) => cluster.shards.read(id, [trash], linearizable))),
+  );
+  found.push(
+    pages.flatMap(([page]) => (page?.kind === 'trash' ? page.removals.map(({ link }) => link.code) : [])).sort(),
+    await chunks.atRest(listAllStreams(dependencies, { prefix: '' }, linearizable)),
+    (await chunks.atRest(listAcrossShards(dependencies, { creatorId: 'ada', limit: 100 }, linearizable))).links,
+  );
+  return found;
+}
+
+async function valueOf(cluster: SuccessionCluster, key: string): Promise<string | undefined> {
+  const result = await cluster.read({ type: 'kvGet', key: utf8(key) });
+  return result?.kind === 'kv' && result.row !== undefined ? fromUtf8(result.row.value) : undefined;
+}
+
+describe.each([
+  { tier: 'hot', options: {} },
+  { tier: 'cold', options: withStore },
+])('a succession of $tier rows', ({ tier, options }) => {
+  it('keeps links, tombstones, history, keys, streams and records through a split and a merge', async () => {
+    const cluster = await SuccessionCluster.start(options);
+    await populate(cluster);
+    if (tier === 'cold') await cluster.makeCold();
+    const before = await contents(cluster);
+    expect(before.slice(-3)).toMatchObject([{ length: 4 }, { names: { length: 4 } }, { length: 4 }]);
+
+    await cluster.complete(splitAt(1, 'm'));
+    expect(cluster.ids).toEqual([2, 3]);
+    expect(await contents(cluster)).toEqual(before);
+    if (tier === 'cold') await cluster.makeCold();
+    await cluster.complete({ kind: 'merge', shards: [3, 2] });
+    expect(cluster.ids).toEqual([4]);
+    expect(await contents(cluster)).toEqual(before);
+    expect(await cluster.write(createLink('z-dead'))).toEqual([{ kind: 'taken', dead: true }]);
+  });
+
+  it('copies changes behind the scan, including deletions and new messages', async () => {
+    const cluster = await SuccessionCluster.start(options);
+    await populate(cluster);
+    if (tier === 'cold') await cluster.makeCold();
+    // The driver's `close` is held back, so that these writes follow the whole scan.
+    const { router } = cluster.node.engine;
+    const route = router.route.bind(router);
+    const held: (() => void)[] = [];
+    router.route = (request, answer) => {
+      const isWrite = request.kind === 'write' && request.shard === 1;
+      if (isWrite && decodeList(request.payload, decodeCommand)[0]?.type === 'close')
+        held.push(() => route(request, answer));
+      else route(request, answer);
+    };
+    await cluster.begin(splitAt(1, 'm'));
+    await cluster.chunks.untilAtRest('the scan', () => held.length > 0);
+    expect(await cluster.admin({ type: 'successionProgress' })).toMatchObject({
+      progress: { id: 2, phase: 'catchingUp' },
+    });
+    await cluster.write(kvDelete('a-key'), kvPut('z-key', 'new'), deleteLink('b-live'), createLink('y-new'));
+    await cluster.write(...Array.from({ length: 70 }, (_, i) => appendStream(streamOf('z'), [`${i}`])));
+    const expected = await contents(cluster);
+    router.route = route;
+    for (const send of held) send();
+    await cluster.untilEnded();
+    expect(cluster.ids).toEqual([2, 3]);
+    expect(await contents(cluster)).toEqual(expected);
+    expect(await valueOf(cluster, 'a-key')).toBeUndefined();
+  });
+});
+
+describe('requests for a replaced shard', () => {
+  it('get the first response again, even after the shard has been deleted', async () => {
+    const cluster = await SuccessionCluster.start({ config: { retiredKeepMs: 0 } });
+    const create = createLink('z-once');
+    const [first] = await cluster.write(create);
+    await cluster.complete(splitAt(1, 'm'));
+    await cluster.chunks.untilAtRest('the cleanup', () => !cluster.node.engine.replicas.byShard.has(1));
+    expect(cluster.map.retired).toEqual([]);
+    expect(await cluster.chunks.atRest(cluster.shards.write(1, [create], timeout))).toEqual([first]);
+    const [next] = await cluster.write(createLink('a-next'));
+    expect(linkOf(defined(next, 'result')).revision).toBeGreaterThan(linkOf(defined(first, 'result')).revision);
+  });
+
+  it('are routed by key if they are point reads, and fail as moved otherwise', async () => {
+    const cluster = await SuccessionCluster.start();
+    await cluster.write(createLink('a1'), createLink('z1'));
+    await cluster.complete(splitAt(1, 'm'));
+    const { chunks, shards } = cluster;
+    const found = await chunks.atRest(shards.resolve(1, ['z1', 'none', 'a1'], linearizable));
+    expect(found).toMatchObject([{ kind: 'found' }, { kind: 'notFound' }, { kind: 'found' }]);
+    const range = shards.read(1, [{ type: 'linkRange', after: '', limit: 10 }], linearizable);
+    await expect(chunks.atRest(range)).rejects.toMatchObject({ isMoved: true });
+  });
+
+  it.each([true, false])(
+    'apply writes on both sides once if the response is lost (committed: %s)',
+    async (isCommitted) => {
+      const cluster = await SuccessionCluster.start();
+      const { router } = cluster.node.engine;
+      const route = router.route.bind(router);
+      let loseResponse = (): void => {};
+      router.route = (request, answer) => {
+        router.route = route;
+        loseResponse = () => answer('timeout', utf8('lost'));
+        if (isCommitted) route(request, () => {});
+      };
+      const requests = ['a', 'z'].map((key) => ({ key: utf8(key), value: utf8(key), ifRevision: 0 }));
+      const answers: boolean[] = [];
+      const written = newKvWriteMany(cluster.dependencies)(requests, timeout, (_, { ok }) => void answers.push(ok));
+      await cluster.complete(splitAt(1, 'm'));
+      loseResponse();
+      await cluster.chunks.atRest(written);
+      expect(answers).toEqual([true, true]);
+      expect([await valueOf(cluster, 'a'), await valueOf(cluster, 'z')]).toEqual(['a', 'z']);
+    },
+  );
+});
+
+describe('the list of a creator', () => {
+  it('returns each link once and in order while its shards merge and split', async () => {
+    const cluster = await SuccessionCluster.start({ config: { initialShards: 2 } });
+    const codes: string[] = [];
+    // Both shards assign the same revisions at the same times.
+    for (let i = 10; i < 22; i++) {
+      codes.push(`0-${i}`, `z-${i}`);
+      await cluster.write(createLink(`0-${i}`), createLink(`z-${i}`));
+    }
+    const listed: string[] = [];
+    let cursor: string | undefined;
+    const readPage = async (limit: number): Promise<void> => {
+      const page = await cluster.chunks.atRest(
+        listAcrossShards(cluster.dependencies, { creatorId: 'ada', limit, cursor }, linearizable),
+      );
+      listed.push(...page.links.map(({ code }) => code));
+      cursor = page.cursor;
+    };
+    for (const plan of [{ kind: 'merge', shards: [1, 2] } as const, splitAt(3, '0-18'), splitAt(5, 'z-20')]) {
+      await readPage(5);
+      await cluster.complete(plan);
+    }
+    await readPage(100);
+    expect(listed).toEqual(codes);
+  });
+
+  it('rejects a cursor of an earlier level once its shard is gone', async () => {
+    const cluster = await SuccessionCluster.start();
+    await cluster.complete(splitAt(1, 'm'));
+    const { dependencies } = cluster;
+    const cursor = encodeListCursor(dependencies.sha256, 'ada', {
+      places: new Map([[1, placeOfRevision(3)]]),
+      last: undefined,
+    });
+    await expect(listAcrossShards(dependencies, { creatorId: 'ada', limit: 5, cursor }, linearizable)).rejects.toThrow(
+      'restart the list',
+    );
+  });
+});
+
+describe('a request to split', () => {
+  async function reasonOf(cluster: SuccessionCluster, plan: SuccessionPlan, flags: object = {}): Promise<string> {
+    const response = await cluster.admin({ type: 'beginSuccession', plan, ...flags });
+    if (response.type === 'successionBegun') await cluster.admin({ type: 'cancelSuccession' });
+    return 'message' in response ? response.message : response.type;
+  }
+
+  it('is rejected with the reason if it cannot succeed', async () => {
+    const cluster = await SuccessionCluster.start({ config: { initialShards: 3 } });
+    await cluster.write(createLink('z1'));
+    expect(await reasonOf(cluster, splitAt(9, 'm'))).toBe('shard 9 not found');
+    expect(await reasonOf(cluster, splitAt(1, 'z'))).toContain('key "z" is not inside the range of shard 1');
+    expect(await reasonOf(cluster, { kind: 'merge', shards: [1, 3] })).toBe('shards 1 and 3 are not adjacent');
+    expect(await reasonOf(cluster, { kind: 'merge', shards: [1, 1] })).toBe('a merge requires two different shards');
+
+    cluster.chunks.cluster.freeBytesByNode.set(0, 10);
+    await cluster.chunks.cluster.run(20);
+    expect(await reasonOf(cluster, splitAt(3, 'z'))).toContain('node n0 has 10 bytes of free disk space');
+    const facts = {
+      chunksHeld: 0,
+      chunkBytes: 0,
+      diskFreeBytes: undefined,
+      chunkProblem: undefined,
+      objectStoreProblem: 'timed out',
+    };
+    cluster.node.engine.setHeartbeatFacts(facts, { total: 0, underReplicated: 0, moving: 0 });
+    await cluster.chunks.cluster.run(20);
+    expect(await reasonOf(cluster, splitAt(3, 'z'))).toBe('the object store is unavailable to node n0: timed out');
+    expect(cluster.map.nextShardId).toBeUndefined();
+  });
+
+  it('is rejected below the feature level', async () => {
+    const cluster = await SuccessionCluster.start({ config: { supportedLevel: 3 } });
+    expect(await reasonOf(cluster, splitAt(1, 'm'))).toContain('require feature level 4');
+  });
+
+  it('needs force between keys unless recorded batches stay on one side', async () => {
+    const cluster = await SuccessionCluster.start();
+    await cluster.write(kvWrites(operation('c', '1'), operation('x', '1')));
+    const automatic = { isAutomatic: true, force: true };
+    expect(await reasonOf(cluster, splitAt(1, 'b'), automatic)).toBe('successionBegun');
+    expect(await reasonOf(cluster, splitAt(1, 'm'))).toMatch(/would separate keys.*--force/);
+
+    await cluster.write(kvBatch(operation('d', '1'), operation('f', '1')));
+    expect(await reasonOf(cluster, splitAt(1, 'm'))).toBe('successionBegun');
+    expect(await reasonOf(cluster, splitAt(1, 'm'), automatic)).toContain('would separate keys');
+    expect(await reasonOf(cluster, splitAt(1, 'm'), { ...automatic, mayCutKeys: true })).toBe('successionBegun');
+    expect(await reasonOf(cluster, splitAt(1, 'f'), { ...automatic, mayCutKeys: true })).toContain('from "d" to "f"');
+    expect(await reasonOf(cluster, splitAt(1, 'f'), { force: true })).toBe('successionBegun');
+
+    await cluster.complete(splitAt(1, 'm'));
+    expect(await reasonOf(cluster, splitAt(defined(cluster.ids[0], 'shard'), 'e'))).toContain('could break batches');
+  });
+});
+
+describe('an interrupted succession', () => {
+  it('reopens a closed shard when it is cancelled', async () => {
+    const cluster = await SuccessionCluster.start();
+    const { driver } = cluster.node.engine.member;
+    const propose = driver.propose.bind(driver);
+    driver.propose = async (command) => (command.type === 'completeSuccession' ? undefined : propose(command));
+    await cluster.begin(splitAt(1, 'm'));
+    const { byShard } = cluster.node.engine.replicas;
+    await cluster.chunks.untilAtRest('the close', () => byShard.get(1)?.machine.isOpen === false);
+    const written = cluster.shards.write(1, [kvPut('k', 'v')], timeout);
+    expect(await cluster.admin({ type: 'cancelSuccession' })).toEqual({ type: 'accepted' });
+    expect(await cluster.chunks.atRest(written)).toMatchObject([{ kind: 'kv' }]);
+    expect([...byShard.keys()]).toEqual([0, 1]);
+    expect(await cluster.admin({ type: 'cancelSuccession' })).toMatchObject({ type: 'refused' });
+  });
+
+  it('resumes after a power failure at any write', { tags: ['slow'] }, async () => {
+    for (let crashAt = 1, hasCrashed = true; hasCrashed; crashAt++) {
+      let left = -1;
+      const cluster = await SuccessionCluster.start({ onStep: (i, nodes) => void (--left === 0 && nodes.crash(i, 0)) });
+      await populate(cluster);
+      const before = await contents(cluster);
+      await cluster.begin(splitAt(1, 'm'));
+      left = crashAt;
+      const { byShard } = cluster.node.engine.replicas;
+      const isDone = (): boolean => [2, 3].every((id) => byShard.get(id)?.machine.isOpen === true);
+      await cluster.chunks.untilAtRest('the crash', () => left <= 0 || isDone());
+      hasCrashed = left <= 0;
+      left = -1;
+      if (hasCrashed) {
+        cluster.chunks.cluster.start(0);
+        cluster.chunks.restarted(0);
+      }
+      await cluster.untilEnded();
+      expect(cluster.ids).toEqual([2, 3]);
+      expect(await contents(cluster)).toEqual(before);
+    }
+  });
+});
+
+describe('the object store', () => {
+  async function rebuilt({ chunks }: SuccessionCluster): Promise<SuccessionCluster> {
+    const bucket = new MemoryBucket();
+    const nowMs = chunks.cluster.nowMs;
+    const context = { ...rebuildContext(chunks.bucket, nowMs), to: rebuildContext(bucket, nowMs).to };
+    const { platters } = await rebuildInMemory(context, 1, { copy: true });
+    return SuccessionCluster.start({ ...withStore, bucket, platters, seed: 9 });
+  }
+
+  it('restores the predecessor until the successors have checkpoints, and then deletes its objects', async () => {
+    const config = { ...withStore.config, retiredKeepMs: 0 };
+    const cluster = await SuccessionCluster.start({ ...withStore, config, collector: { minAgeMs: 3000 } });
+    await populate(cluster);
+    await cluster.makeCold();
+    const before = await contents(cluster);
+    const { chunks } = cluster;
+    const objectsOf = (shard: ShardId): string[] => chunks.objects(`/${padShard(shard)}/`);
+    const readyAtMs = chunks.cluster.nowMs + 3000;
+    await chunks.until('a checkpoint', () => chunks.cluster.nowMs > readyAtMs);
+
+    await cluster.complete(splitAt(1, 'm'));
+    await chunks.atRest(new ClusterManifests(cluster.node.context).publish(cluster.map));
+    const early = await rebuilt(cluster);
+    expect(early.ids).toEqual([1]);
+    expect(await contents(early)).toEqual(before);
+
+    await chunks.until('the cleanup', () => cluster.map.retired?.length === 0);
+    expect(objectsOf(1)).toEqual([]);
+    const late = await rebuilt(cluster);
+    expect(late.ids).toEqual([2, 3]);
+    expect(await contents(late)).toEqual(before);
+  });
+});

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+import { createHash } from 'node:crypto';
+import { assert, defined } from '@shortlink/common/assert.ts';
+import { utf8 } from '@shortlink/common/bytes.ts';
+import type { ShardId } from '@shortlink/common/ids.ts';
+import { newestLevel } from '@shortlink/common/levels.ts';
+import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
+import type { SuccessionPlan } from '../../../core/cluster/meta-commands.ts';
+import type { Command } from '../../../core/statemachine/commands/table.ts';
+import type { ReadOp, ReadResult } from '../../../core/statemachine/reads/reads.ts';
+import { specOfRead } from '../../../core/statemachine/reads/table.ts';
+import type { CommandResult } from '../../../core/statemachine/results/command-result.ts';
+import type { AdminRequest, AdminResponse } from '../../../ports/admin.ts';
+import type { Shards } from '../../../ports/shards.ts';
+import type { ServiceDependencies } from '../../../services/shared/dependencies.ts';
+import { shardOfKey } from '../../../services/shared/find-shard.ts';
+import { proposeCommand } from '../../../services/shared/propose-command.ts';
+import { ShardsClient } from '../../client/shards-client.ts';
+import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
+import type { ChunkClusterOptions, ChunkNode } from '../../cold/testing/chunk-cluster.ts';
+import type { Engine } from '../../engine.ts';
+import type { Replica } from '../../host/replica.ts';
+import { ShardMachine } from '../../machines/shard-machine.ts';
+
+export const timeout = { timeoutMs: 20_000 };
+export const linearizable = { ...timeout, consistency: 'linearizable' } as const;
+
+export function splitAt(shard: ShardId, at: string): SuccessionPlan {
+  return { kind: 'split', shard, at: utf8(at) };
+}
+
+/** A cluster at the newest level, with a client that routes by the current map. */
+export class SuccessionCluster {
+  readonly chunks: ChunkCluster;
+  readonly #clients = new Map<Engine, Shards>();
+
+  private constructor(chunks: ChunkCluster) {
+    this.chunks = chunks;
+  }
+
+  static async start(options: Partial<ChunkClusterOptions> = {}): Promise<SuccessionCluster> {
+    const made = new SuccessionCluster(await ChunkCluster.start({ nodes: 1, ...options }));
+    const wanted = options.config?.supportedLevel ?? newestLevel;
+    const isRaised = ({ machine }: Replica): boolean => !(machine instanceof ShardMachine) || machine.level === wanted;
+    await made.chunks.untilAtRest('the level', () => [...made.node.engine.replicas.byShard.values()].every(isRaised));
+    return made;
+  }
+
+  get node(): ChunkNode {
+    return defined(this.chunks.nodes[0], 'node');
+  }
+
+  get shards(): Shards {
+    const { engine, context, cold: coldTier } = this.node;
+    const shards = this.#clients.get(engine) ?? new ShardsClient({ ...context, engine, coldTier });
+    this.#clients.set(engine, shards);
+    return shards;
+  }
+
+  get map(): ClusterMap {
+    return defined(this.shards.map(), 'map');
+  }
+
+  get ids(): ShardId[] {
+    return this.map.shards.map(({ id }) => id);
+  }
+
+  get dependencies(): ServiceDependencies {
+    const { clock, random } = this.node.context;
+    return { shards: this.shards, clock, random, sha256: (bytes) => createHash('sha256').update(bytes).digest() };
+  }
+
+  /** Sends the commands concurrently, each to its own shard. */
+  async write(...commands: readonly Command[]): Promise<CommandResult[]> {
+    return this.chunks.atRest(
+      Promise.all(commands.map(async (command) => proposeCommand(this.shards, command, timeout))),
+    );
+  }
+
+  /** Sends a point read to the shard that owns it. */
+  async read(operation: ReadOp): Promise<ReadResult | undefined> {
+    const shard = shardOfKey(this.map, defined(specOfRead(operation).routingKey?.(operation), 'routing key'));
+    return (await this.chunks.atRest(this.shards.read(shard, [operation], linearizable)))[0];
+  }
+
+  async admin(request: AdminRequest): Promise<AdminResponse> {
+    return this.chunks.atRest(this.shards.admin(request, timeout));
+  }
+
+  async begin(plan: SuccessionPlan): Promise<ShardId> {
+    const response = await this.admin({ type: 'beginSuccession', plan, force: true });
+    assert(response.type === 'successionBegun', JSON.stringify(response));
+    return response.id;
+  }
+
+  async untilEnded(): Promise<void> {
+    await this.chunks.untilAtRest('the end of the succession', () => this.map.succession === undefined);
+  }
+
+  async complete(plan: SuccessionPlan): Promise<void> {
+    const id = await this.begin(plan);
+    await this.untilEnded();
+    assert(this.ids.includes(id), 'the succession was abandoned');
+  }
+
+  /** Moves the rows of all shards into chunks. */
+  async makeCold(): Promise<void> {
+    const isCold = ({ machine }: Replica): boolean => machine.status().generations.every(({ rows }) => rows === 0);
+    const { byShard } = this.node.engine.replicas;
+    await this.chunks.until('retirement', () => this.ids.every((id) => isCold(defined(byShard.get(id), 'replica'))));
+  }
+}

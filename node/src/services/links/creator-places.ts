@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads a creator's links from either form of the creator index. A place is the position after which a page begins: a
+// create revision in the shards that a cluster was formed with, and a `creationPosition` in their successors.
+import { assert } from '@shortlink/common/assert.ts';
+import { utf8 } from '@shortlink/common/bytes.ts';
+import type { Revision } from '@shortlink/common/ids.ts';
+import type { ShardInfo } from '../../core/cluster/cluster-map.ts';
+import type { ReadOp, ReadResult } from '../../core/statemachine/reads/reads.ts';
+import { creationPosition, getUint64, setUint64 } from '../../core/statemachine/rows/keys.ts';
+import type { Link } from '../../core/statemachine/rows/link.ts';
+
+export interface CreatorPage {
+  readonly links: readonly Link[];
+  /** Undefined at the end. */
+  readonly next: Uint8Array | undefined;
+}
+
+type IndexedShard = Pick<ShardInfo, 'predecessors'>;
+
+const revisionBytes = 8;
+
+/** An empty `after` starts at the first link. */
+export function creatorRead(
+  { predecessors }: IndexedShard,
+  creatorId: string,
+  after: Uint8Array,
+  limit: number,
+): ReadOp {
+  return predecessors === undefined
+    ? { type: 'links', creatorId, afterRevision: revisionAt(after), limit }
+    : { type: 'linksByTime', creatorId, after, limit };
+}
+
+export function creatorPageOf(result: ReadResult | undefined): CreatorPage {
+  if (result?.kind === 'linksByTime') return result;
+  assert(result?.kind === 'links', 'a read of links returns links');
+  const { links, nextRevision } = result;
+  return { links, next: nextRevision === undefined ? undefined : placeOfRevision(nextRevision) };
+}
+
+export function placeOfLink({ predecessors }: IndexedShard, link: Link): Uint8Array {
+  return predecessors === undefined ? placeOfRevision(link.createRevision) : positionOfLink(link);
+}
+
+/** Orders the links of all shards, consistently with both forms of the index. */
+export function positionOfLink({ createdAtMs, createRevision, code }: Link): Uint8Array {
+  return creationPosition({ createdAtMs, createRevision, code: utf8(code) });
+}
+
+export function placeOfRevision(revision: Revision): Uint8Array {
+  const place = new Uint8Array(revisionBytes);
+  setUint64(place, 0, revision);
+  return place;
+}
+
+/** Places come from clients. An invalid one restarts the listing. */
+export function revisionAt(place: Uint8Array | undefined): Revision {
+  const revision = place?.length === revisionBytes ? getUint64(place, 0) : 0;
+  // The listing resumes at the next revision.
+  return revision < Number.MAX_SAFE_INTEGER ? revision : 0;
+}
