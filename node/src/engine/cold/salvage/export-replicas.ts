@@ -2,7 +2,7 @@
 // Writes the replicas of a node that has left Raft to an object store, each as a manifest and a full checkpoint.
 import { defined } from '@shortlink/common/assert.ts';
 import { toHex } from '@shortlink/common/bytes.ts';
-import type { NodeId } from '@shortlink/common/ids.ts';
+import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import { clusterManifestName } from '../../../core/backup/backup-names.ts';
 import { describeCheckpointRow } from '../../../core/backup/describe-checkpoint-row.ts';
 import { documentVersion } from '../../../core/backup/manifests.ts';
@@ -11,6 +11,9 @@ import { defaultChunkParameters } from '../../../core/chunk/format/chunk-paramet
 import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
 import type { ClusterMap, ShardInfo } from '../../../core/cluster/cluster-map.ts';
 import { padNumber, padShard } from '../../../core/lifecycle/chunk-names.ts';
+import { shardStateKey } from '../../../core/statemachine/rows/keys.ts';
+import { decodeShardState } from '../../../core/statemachine/state/shard-state.ts';
+import { standingOf } from '../../../core/statemachine/state/succession-state.ts';
 import type { KvReader } from '../../../ports/kv-engine.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import type { Random } from '../../../ports/random.ts';
@@ -21,6 +24,7 @@ import { placeOf } from '../backup/led-shard.ts';
 import { shardManifest } from '../backup/shard-manifests.ts';
 import { ShardSnapshot } from '../backup/shard-snapshot.ts';
 import { uploadRows } from '../object-store/upload-rows.ts';
+import { restorableMap } from './restorable-map.ts';
 import {
   damageOfReplica,
   getSalvageDocument,
@@ -35,6 +39,8 @@ export interface ExportContext extends SalvageStore {
   readonly random: Random;
   readonly nodeId: NodeId;
   readonly map: ClusterMap;
+  /** The shards that have a checkpoint in the object store. */
+  readonly backedUp: readonly ShardId[];
   readonly onRows: (count: number) => void;
 }
 
@@ -48,18 +54,16 @@ const deleteTimeoutMs = 20_000;
  * @throws ObjectStoreError
  */
 export async function exportReplicas(context: ExportContext): Promise<void> {
-  const { clusterId, nodeId, map, objects } = context;
+  const { clusterId, nodeId, objects } = context;
   const name = survivorPrefix(clusterId, nodeId) + survivorFile;
   const earlier = await getSalvageDocument(context, 'survivor', name);
   if (earlier !== undefined) {
     if (!(earlier instanceof Error) && (await firstDamage(context, earlier.replicas)) === undefined) return;
     await objects.delete(name, { timeoutMs: deleteTimeoutMs });
   }
+  const map = restorableMap(context.map, (shard) => context.backedUp.includes(shard) || isUsable(context, shard));
   const replicas: SalvagedReplica[] = [];
-  for (const info of map.shards) {
-    const replica = await exportReplica(context, info);
-    if (replica !== undefined) replicas.push(replica);
-  }
+  for (const info of map.shards) if (isUsable(context, info.id)) replicas.push(await exportReplica(context, info));
   const damage = await firstDamage(context, replicas);
   if (damage !== undefined) throw new ObjectStoreError('invalid', `the object store returned other data for ${damage}`);
   const manifest = { kind: 'cluster', version: documentVersion, clusterId, map } as const;
@@ -76,15 +80,21 @@ async function firstDamage(store: SalvageStore, replicas: readonly SalvagedRepli
   return undefined;
 }
 
-/** Returns undefined if the node has no replica of the shard, or one that is empty or has diverged. */
-async function exportReplica(context: ExportContext, info: ShardInfo): Promise<SalvagedReplica | undefined> {
+/** Returns false if the node has no replica of the shard, or one that is empty, incomplete or diverged. */
+function isUsable({ reader }: ExportContext, shard: ShardId): boolean {
+  const record = readReplicaRecord(reader, shard);
+  if (record?.replicaId === undefined || record.diverged === true) return false;
+  const row = defined(reader.get('state', shardStateKey({ shard, slot: record.slot })), 'state of a replica');
+  const state = decodeShardState(row);
+  return state.appliedIndex > 0 && standingOf(state) !== 'filling';
+}
+
+async function exportReplica(context: ExportContext, info: ShardInfo): Promise<SalvagedReplica> {
   const { reader, clusterId, map } = context;
-  const record = readReplicaRecord(reader, info.id);
-  if (record?.replicaId === undefined || record.diverged === true) return undefined;
-  const snapshot = defined(ShardSnapshot.open(reader, { shard: info.id, slot: record.slot }), 'rows of a replica');
+  const { slot } = defined(readReplicaRecord(reader, info.id), 'record of a replica');
+  const snapshot = defined(ShardSnapshot.open(reader, { shard: info.id, slot }), 'rows of a replica');
   try {
-    const { appliedIndex, generations, idempotencyEpochs, timeMs } = snapshot.state;
-    if (appliedIndex === 0) return undefined;
+    const { generations, idempotencyEpochs, timeMs } = snapshot.state;
     const parts: CheckpointPart[] = [];
     for (const { id } of generations.toReversed()) {
       const part = await uploadGeneration(context, snapshot, id);

@@ -3,6 +3,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { describe, expect, it } from 'vitest';
 import { markDiverged } from '../../host/mark-diverged.ts';
+import { splitAt, SuccessionCluster } from '../../successions/testing/succession-cluster.ts';
 import { create, engineAt, read, write } from '../../testing/engine-client.ts';
 import { rebuildContext, rebuildInMemory } from '../rebuild/testing/rebuild-in-memory.ts';
 import { ChunkCluster } from '../testing/chunk-cluster.ts';
@@ -121,6 +122,27 @@ describe('a salvage', () => {
       checkpoints: [{ shard: 1 }],
     });
     expect(await restored(chunks, 'backed-up', 'later')).toEqual(['backed-up']);
+  });
+
+  it.each([
+    ['the successors of a split', true],
+    ['the predecessor if the survivor’s successors are still being filled (SV-I5)', false],
+  ])('restores %s', async (_, isCurrent) => {
+    const split = await SuccessionCluster.start({ nodes: 3 });
+    const { chunks } = split;
+    await split.write(create('a', 'https://x/'), create('z', 'https://x/'));
+    const survivor = [1, 2].find((i) => !engineAt(chunks.cluster, i).replicas.leads(1)) ?? 1;
+    const { replicas, volume } = engineAt(chunks.cluster, survivor);
+    const deliver = replicas.deliver.bind(replicas);
+    replicas.deliver = (shard, message) => (isCurrent || shard <= 1 ? deliver(shard, message) : undefined);
+    await split.complete(splitAt(1, 'm'));
+    await chunks.untilAtRest('the new map', () => volume.map?.shards.length === 2);
+    await chunks.cluster.run(3);
+    loseAllBut(chunks, survivor);
+    await salvage(chunks, [survivor]);
+    const { report } = await rebuildInMemory(rebuildContext(chunks.bucket, chunks.cluster.nowMs, 999), 1);
+    expect(report.problems).toEqual([]);
+    expect(report.shards.map(({ checkpointRows }) => checkpointRows)).toEqual(isCurrent ? [1, 1] : [2]);
   });
 
   it('changes nothing while a lost node is connected, a quorum is left, or the destination fails (SV-I3)', async () => {

@@ -16,7 +16,7 @@ import type { ExportContext } from './export-replicas.ts';
 import { getSalvageDocument, markName, putSalvageDocument } from './salvage-documents.ts';
 import type { SalvageStore } from './salvage-documents.ts';
 
-export interface SalvageContext extends Omit<ExportContext, 'clusterId' | 'nodeId' | 'map'> {
+export interface SalvageContext extends Omit<ExportContext, 'clusterId' | 'nodeId' | 'map' | 'backedUp'> {
   readonly engine: Pick<EngineApi, 'admin'>;
   /** @throws if data written to `objects` could be lost */
   readonly checkDestination: () => Promise<void>;
@@ -47,7 +47,9 @@ export async function salvageNode(
     await salvageState(engine, request.survivorNodeIds);
     // Applying the logs may have changed the map, or shown that a replica has diverged.
     state = await salvageState(engine);
-    await exportReplicas({ ...store, nodeId: state.nodeId, map: defined(state.map, 'map of a member') });
+    const map = defined(state.map, 'map of a member');
+    const backedUp = (await newestCheckpoints(store, map)).map(({ shard }) => shard);
+    await exportReplicas({ ...store, nodeId: state.nodeId, map, backedUp });
   }
   return { replicas: state.replicas, divergedShards: state.divergedShards, checkpoints };
 }
