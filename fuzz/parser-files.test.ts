@@ -22,6 +22,7 @@ const excused: Readonly<Record<string, string>> = {
   'node/src/engine/machines/meta-machine.ts': byEngine,
   'node/src/engine/storage/directory.ts': ownState,
   'node/src/servers/grpc/raw-service.ts': 'the decoder of protobuf, and the kind of its errors',
+  'node/src/services/admin/backup-record.ts': 'JSON that only nodes write, to a replicated record',
 };
 
 const parsers = new Set(

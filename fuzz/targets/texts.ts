@@ -13,6 +13,7 @@ import { parseTokenId } from '@shortlink/common/token-id.ts';
 import { CredentialsFile } from '../../node/src/adapters/object-store/s3-credentials.ts';
 import { queryTerms } from '../../node/src/adapters/search/terms.ts';
 import { TrustedProxies } from '../../node/src/adapters/visitors/trusted-proxies.ts';
+import { parseRestoreTime } from '../../node/src/cli/object-store/restore-time.ts';
 import { loadConfig } from '../../node/src/config/load.ts';
 import { options } from '../../node/src/config/options.ts';
 import { readSignedToken, signToken } from '../../node/src/servers/auth/signed-token.ts';
@@ -124,6 +125,7 @@ const ofNode: readonly Target[] = [
     parseDestination(text, { schemes: new Set(['https', 'mailto']), ownHosts: new Set(['go.example']) }),
   ),
   textTarget('timestamp', ['2026-02-28T23:59:59.123Z', '2026-01-01 00:00:00+02:00'], parseTimestamp),
+  textTarget('restore-time', ['2026-02-28T23:59Z', '2026-01-01 00:00:00,5 +0200'], parseRestoreTime),
   textTarget('chunk-cursor', [encodeChunkCursor({ shard: 3, after: 'c/1' })], decodeChunkCursor, ['ServiceError']),
   textTarget(
     'list-cursor',

@@ -5,8 +5,17 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
-import { connect } from '../../../client/src/index.ts';
-import type { Api } from '../../../client/src/index.ts';
+import { create } from '@bufbuild/protobuf';
+import { ChannelCredentials, Client } from '@grpc/grpc-js';
+import {
+  AdminService,
+  CreateBackupRequestSchema,
+  GetBackupStatusRequestSchema,
+  VerifyBackupRequestSchema,
+} from '@shortlink/proto/admin.ts';
+import type { BackupJob } from '@shortlink/proto/admin.ts';
+import { serviceClient } from '@shortlink/proto/grpc-service.ts';
+import type { ServiceClient } from '@shortlink/proto/grpc-service.ts';
 import { visitPatiently } from '../../../e2e/harness/links-api.ts';
 import { shortlink } from '../../../e2e/harness/program.ts';
 import { TestCluster } from '../../../e2e/harness/test-cluster.ts';
@@ -50,7 +59,9 @@ export async function benchBackup(
   const settings = [...stores, ...others, 'backup.intervalMs=0', 'backup.verifyIntervalMs=0'];
   const { basePort } = plan;
   const cluster = await startCluster(processes, { folder: join(plan.folder, 'source'), nodes: 3, basePort, settings });
-  const { api } = connect({ nodes: cluster.nodes.map((node) => node.api), timeoutMs: 60_000 });
+  const client = new Client(cluster.node(0).grpc, ChannelCredentials.createInsecure());
+  processes.add(async () => client.close());
+  const admin = serviceClient(AdminService, client);
   const steps: Step[] = [];
   const step = async (name: string, pids: readonly number[], work: () => Promise<unknown>): Promise<void> => {
     const measured = await measureStep(name, pids, work);
@@ -63,14 +74,14 @@ export async function benchBackup(
       sample.push(...(await seedLinks(cluster.node(0), Math.min(seedStep, plan.links - done), done + 1)).slice(-10));
   });
   await step('upload the backlog', cluster.pids(), async () => untilRetired(cluster.node(0)));
-  await step('first backup', cluster.pids(), async () =>
-    finish(api, await api.createBackup({ body: { name: 'first' } })),
+  for (const name of ['first', 'second'])
+    await step(`${name} backup`, cluster.pids(), async () =>
+      finish(admin, await admin.createBackup(create(CreateBackupRequestSchema, { name }))),
+    );
+  await step('verification', cluster.pids(), async () =>
+    finish(admin, await admin.verifyBackup(create(VerifyBackupRequestSchema))),
   );
-  await step('second backup', cluster.pids(), async () =>
-    finish(api, await api.createBackup({ body: { name: 'second' } })),
-  );
-  await step('verification', cluster.pids(), async () => finish(api, await api.verifyBackup({ name: 'second' })));
-  const { last } = await api.getBackupStatus();
+  const { last } = await admin.getBackupStatus(create(GetBackupStatusRequestSchema));
   await cluster.kill();
   const data = join(plan.folder, 'restored');
   const set = [...others, `objectStore.url=${urlOf('objectStore.url')}-restored`].flatMap((one) => ['--set', one]);
@@ -86,10 +97,15 @@ export async function benchBackup(
   return { steps, text: `${head}\n\n${render(steps)}` };
 }
 
-async function finish(api: Api.Methods, { id }: Api.BackupJob): Promise<void> {
+async function finish(
+  admin: ServiceClient<typeof AdminService>,
+  queued: { readonly job?: BackupJob | undefined },
+): Promise<void> {
   for (;;) {
     await sleep(sampleMs);
-    const job = (await api.getBackupStatus()).jobs.find((one) => one.id === id);
+    const job = (await admin.getBackupStatus(create(GetBackupStatusRequestSchema))).jobs.find(
+      ({ id }) => id === queued.job?.id,
+    );
     if (job?.state === 'done') return;
     if (job === undefined || job.state === 'failed') throw new Error(`a backup job failed: ${job?.message}`);
   }

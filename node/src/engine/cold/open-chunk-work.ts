@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId } from '@shortlink/common/ids.ts';
+import { noWindow } from '../../core/backup/retention-window.ts';
+import type { RetentionWindow } from '../../core/backup/retention-window.ts';
 import type { ChunkCodec } from '../../core/chunk/format/chunk-codec.ts';
 import type { Backups } from '../../ports/backups.ts';
 import type { ChunkFiles } from '../../ports/chunk-files.ts';
@@ -13,8 +15,6 @@ import { ShardsClient } from '../client/shards-client.ts';
 import type { EngineApi } from '../contract/engine-api.ts';
 import type { BackupPorts } from './backup/jobs/backup-ports.ts';
 import { BackupRequests } from './backup/jobs/backup-requests.ts';
-import { noWindow } from './backup/retention-window.ts';
-import type { RetentionWindow } from './backup/retention-window.ts';
 import { BytePacer } from './base/byte-pacer.ts';
 import type { ChunkContext, ChunkObserver } from './base/chunk-context.ts';
 import { ChunkDriver } from './chunk-driver.ts';

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { limits } from '@shortlink/common/limits.ts';
+import { retentionMs, splitAtAnchor } from '../../../core/backup/retention-window.ts';
 import type { ListedManifest } from '../../../core/backup/thin-manifests.ts';
 import { thinManifests } from '../../../core/backup/thin-manifests.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
 import { listSequence } from './documents.ts';
-import { retentionMs, splitAtAnchor } from './retention-window.ts';
 
 const deleteTimeoutMs = 20_000;
 /** Old manifests are deleted each time so many new ones have been published. */

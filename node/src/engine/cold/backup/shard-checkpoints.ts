@@ -19,6 +19,7 @@ import type { AgeRule, CheckpointAges } from '../../../core/backup/checkpoint-pl
 import { describeCheckpointRow } from '../../../core/backup/describe-checkpoint-row.ts';
 import { documentVersion } from '../../../core/backup/manifests.ts';
 import type { CheckpointManifest, CheckpointPart } from '../../../core/backup/manifests.ts';
+import { windowMsAt } from '../../../core/backup/retention-window.ts';
 import { defaultChunkParameters } from '../../../core/chunk/format/chunk-parameters.ts';
 import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
@@ -29,7 +30,6 @@ import { generationRowsNow } from './checkpoint-rows.ts';
 import { getDocument, listSequence, putDocument } from './documents.ts';
 import { placeOf } from './led-shard.ts';
 import type { LedShard } from './led-shard.ts';
-import { windowMsAt } from './retention-window.ts';
 import type { ShardSnapshot } from './shard-snapshot.ts';
 import { touchedRows } from './touched-rows.ts';
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+import { windowMsAt } from '../../../core/backup/retention-window.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
 import { restorableSinceMs } from './restorable-range.ts';
-import { windowMsAt } from './retention-window.ts';
 
 /** Finding the start lists every checkpoint. Once it is known, it only follows the clock. */
 const refreshMs = { known: 60 * 60_000, unknown: 2000 };

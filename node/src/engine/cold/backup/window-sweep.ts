@@ -6,12 +6,12 @@ import {
   shardManifestPrefix,
 } from '../../../core/backup/backup-names.ts';
 import type { CheckpointManifest } from '../../../core/backup/manifests.ts';
+import { retentionMs, splitAtAnchor } from '../../../core/backup/retention-window.ts';
 import type { ListedManifest } from '../../../core/backup/thin-manifests.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
 import { documentOrDamage } from './damage.ts';
 import { listObjects, listSequence } from './documents.ts';
 import { Recurrence } from './recurrence.ts';
-import { retentionMs, splitAtAnchor } from './retention-window.ts';
 import type { ShardCheckpoints } from './shard-checkpoints.ts';
 
 const deleteTimeoutMs = 20_000;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId, NodeId } from '@shortlink/common/ids.ts';
+import type { RetentionWindow } from '../../../core/backup/retention-window.ts';
 import type { ChunkCodec } from '../../../core/chunk/format/chunk-codec.ts';
 import type { Placement } from '../../../core/lifecycle/types.ts';
 import type { Ring } from '../../../core/placement/ring.ts';
@@ -11,7 +12,6 @@ import type { KvReader } from '../../../ports/kv-engine.ts';
 import type { ObjectStore } from '../../../ports/object-store.ts';
 import type { Random } from '../../../ports/random.ts';
 import type { Shards } from '../../../ports/shards.ts';
-import type { RetentionWindow } from '../backup/retention-window.ts';
 import type { Pacing } from '../object-store/paced-source.ts';
 import type { StoreClock } from '../object-store/store-clock.ts';
 import type { Supersession } from '../object-store/supersession.ts';

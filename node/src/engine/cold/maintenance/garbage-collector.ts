@@ -2,6 +2,7 @@
 import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { sequenceOfName, shardManifestName, shardManifestPrefix } from '../../../core/backup/backup-names.ts';
+import { windowMsAt } from '../../../core/backup/retention-window.ts';
 import { chunkPrefix } from '../../../core/lifecycle/chunk-names.ts';
 import { objectStatuses } from '../../../core/lifecycle/object-status.ts';
 import type { FullLifecycle } from '../../../core/lifecycle/object-status.ts';
@@ -11,7 +12,6 @@ import { confirmedGarbage, garbageWait } from '../../../core/lifecycle/when-to-d
 import type { GarbageWait } from '../../../core/lifecycle/when-to-delete.ts';
 import type { ObjectInfo } from '../../../ports/object-store.ts';
 import { documentOrDamage } from '../backup/damage.ts';
-import { windowMsAt } from '../backup/retention-window.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
 import { readLifecycleNow } from '../base/read-lifecycle-now.ts';
 

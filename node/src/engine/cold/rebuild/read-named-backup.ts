@@ -3,8 +3,8 @@
 import { latestBackup } from '@shortlink/common/backup-name.ts';
 import type { ClusterId } from '@shortlink/common/ids.ts';
 import type { BackupManifest } from '../../../core/backup/manifests.ts';
+import { backupsIn, listBackups, readBackupManifest } from '../backup/catalog.ts';
 import { damageOfBytes } from '../backup/damage.ts';
-import { backupsIn, listBackups, readBackupManifest } from '../backup/jobs/catalog.ts';
 import { ObjectMissingError } from '../object-store/object-source.ts';
 import { rebuiltOf } from './count-rebuilds.ts';
 import { assertSupported } from './read-backup.ts';

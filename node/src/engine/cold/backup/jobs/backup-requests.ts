@@ -6,16 +6,16 @@ import { backupManifestName } from '../../../../core/backup/backup-names.ts';
 import { backupProblem } from '../../../../core/backup/backup-policy.ts';
 import { pendingJobs, pendingJobsMax, withJob } from '../../../../core/backup/backup-state.ts';
 import type { BackupJob, BackupState } from '../../../../core/backup/backup-state.ts';
+import { windowMsAt } from '../../../../core/backup/retention-window.ts';
 import type { ClusterMap } from '../../../../core/cluster/cluster-map.ts';
 import type { BackupList, BackupRequest, BackupStatus, Backups } from '../../../../ports/backups.ts';
 import { ObjectStoreError } from '../../../../ports/object-store.ts';
 import type { CallOptions } from '../../../../ports/shards.ts';
 import type { ChunkContext } from '../../base/chunk-context.ts';
+import { listBackups } from '../catalog.ts';
 import type { BackupStore } from '../documents.ts';
-import { windowMsAt } from '../retention-window.ts';
 import { WindowStart } from '../window-start.ts';
 import type { BackupPorts } from './backup-ports.ts';
-import { listBackups } from './catalog.ts';
 import { SharedState } from './shared-state.ts';
 
 type Configured = BackupPorts & { readonly state: SharedState };

@@ -10,12 +10,12 @@ import type { BackupManifest } from '../../../../core/backup/manifests.ts';
 import { clusterPrefix, nameInCluster } from '../../../../core/lifecycle/chunk-names.ts';
 import { copyObject } from '../../object-store/copy-object.ts';
 import { ObjectMissingError } from '../../object-store/object-source.ts';
+import { readBackupManifest } from '../catalog.ts';
 import { damageIn, damageOfBytes } from '../damage.ts';
 import { listObjects, putDocument } from '../documents.ts';
 import { BackupError } from './backup-ports.ts';
 import type { JobRun } from './backup-ports.ts';
 import { backupSource } from './backup-source.ts';
-import { readBackupManifest } from './catalog.ts';
 
 const deleteTimeoutMs = 20_000;
 

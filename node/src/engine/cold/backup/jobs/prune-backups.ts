@@ -7,10 +7,10 @@ import { backupManifestName, isRowsObjectOf } from '../../../../core/backup/back
 import type { BackupSummary } from '../../../../core/backup/backup-state.ts';
 import { clusterPrefix } from '../../../../core/lifecycle/chunk-names.ts';
 import { StoreClock } from '../../object-store/store-clock.ts';
+import { backupsIn, readBackupManifest } from '../catalog.ts';
 import { listObjects } from '../documents.ts';
 import { BackupError } from './backup-ports.ts';
 import type { JobRun } from './backup-ports.ts';
-import { backupsIn, readBackupManifest } from './catalog.ts';
 
 const timeoutMs = 30_000;
 /** Deletions between two confirmations that this node still runs the job. */

@@ -9,10 +9,10 @@ import type { BackupState, DamagedObject } from '../../../../core/backup/backup-
 import { firstGeneration } from '../../../../core/statemachine/rows/keys.ts';
 import { ObjectMissingError, isDamage } from '../../object-store/object-source.ts';
 import { hotRows, placedRows } from '../../rebuild/hot-rows.ts';
+import { readBackupManifest } from '../catalog.ts';
 import { damageOf } from '../damage.ts';
 import { BackupError } from './backup-ports.ts';
 import type { BackupObserver, JobRun } from './backup-ports.ts';
-import { readBackupManifest } from './catalog.ts';
 
 const problemMaxLength = 300;
 

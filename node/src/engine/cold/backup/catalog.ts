@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the manifests of the backups in a backup store.
-import { summaryOf } from '../../../../core/backup/backup-contents.ts';
-import { backupManifestName, backupOfName, backupsPrefix } from '../../../../core/backup/backup-names.ts';
-import type { BackupSummary, DamagedObject } from '../../../../core/backup/backup-state.ts';
-import type { BackupManifest } from '../../../../core/backup/manifests.ts';
-import type { BackupList } from '../../../../ports/backups.ts';
-import { ObjectMissingError } from '../../object-store/object-source.ts';
-import { documentOrDamage } from '../damage.ts';
-import { listObjects } from '../documents.ts';
-import type { BackupStore } from '../documents.ts';
+import { summaryOf } from '../../../core/backup/backup-contents.ts';
+import { backupManifestName, backupOfName, backupsPrefix } from '../../../core/backup/backup-names.ts';
+import type { BackupSummary, DamagedObject } from '../../../core/backup/backup-state.ts';
+import type { BackupManifest } from '../../../core/backup/manifests.ts';
+import type { BackupList } from '../../../ports/backups.ts';
+import { ObjectMissingError } from '../object-store/object-source.ts';
+import { documentOrDamage } from './damage.ts';
+import { listObjects } from './documents.ts';
+import type { BackupStore } from './documents.ts';
 
 interface ListedBackup {
   readonly name: string;

@@ -3,9 +3,9 @@
 // what that is. The anchor of a sequence of documents is the newest one that is older than the window, and a restore to
 // the start of the window needs exactly the anchors and the objects that they name. Everything before them is deleted.
 import { backupLevel } from '@shortlink/common/levels.ts';
-import type { ListedManifest } from '../../../core/backup/thin-manifests.ts';
-import { levelOf } from '../../../core/cluster/cluster-map.ts';
-import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
+import { levelOf } from '../cluster/cluster-map.ts';
+import type { ClusterMap } from '../cluster/cluster-map.ts';
+import type { ListedManifest } from './thin-manifests.ts';
 
 export interface RetentionWindow {
   /** 0: there is no window. */
