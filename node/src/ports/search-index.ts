@@ -51,7 +51,7 @@ export interface IndexUpdate {
   readonly removedCodes: readonly string[];
 }
 
-/** After any method has thrown, the index must be discarded. */
+/** After `update` or `commit` has thrown, the index must be closed. */
 export interface SearchIndex {
   readonly linkCount: number;
   /** True once old links were evicted to stay within the size limit. */
@@ -82,6 +82,8 @@ export interface SearchIndex {
 export interface SearchStorage {
   /** Opens or creates the index. @throws Error if it is damaged, or was built from another `source`. */
   open(source: string): SearchIndex;
+  /** Returns true if an error of the index means that it cannot be opened again and must be deleted. */
+  isUnusable(error: unknown): boolean;
   /** Deletes the index, which must be closed. */
   remove(): void;
   /** False while the remaining disk space is needed for primary data. */

@@ -2,7 +2,7 @@
 // Runs the thread that maintains and queries the search index.
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { SqliteIndex } from '../adapters/search/sqlite-index.ts';
+import { isUnusableIndex, SqliteIndex } from '../adapters/search/sqlite-index.ts';
 import { dataDirPaths, removeSearchIndex } from '../adapters/system/data-dir.ts';
 import { diskSpace } from '../adapters/system/disk-space.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
@@ -26,6 +26,7 @@ const storage: SearchStorage = {
     mkdirSync(paths.search, { recursive: true, mode: 0o700 });
     return new SqliteIndex(join(paths.search, 'index.db'), source, config.search.maxLinks);
   },
+  isUnusable: isUnusableIndex,
   remove: () => {
     try {
       removeSearchIndex(paths);
@@ -39,14 +40,15 @@ const storage: SearchStorage = {
   hasSpace: () => shortageOf(diskSpace(config.data.dir), config) === undefined,
 };
 
-function onDiscard(error: unknown): void {
+function onFailure(error: unknown, isDiscarded: boolean): void {
+  if (!isDiscarded) return logger.warn({ err: error }, 'the search index failed; its data is kept');
   metrics.add('shortlink_node_search_index_discards_total', 1);
   logger.warn({ err: error }, 'the search index is unusable and will be rebuilt');
 }
 
 root.run(async () => {
   const { engine, shards } = connectShards(shares, root.data);
-  const indexer = new Indexer({ shards, clock: systemClock, timers: systemTimers, storage, onDiscard });
+  const indexer = new Indexer({ shards, clock: systemClock, timers: systemTimers, storage, onFailure });
   parts.defer(() => indexer.stop());
   root.reportMetrics(reportIntervalMs, () => {
     metrics.set('shortlink_node_search_index_links', indexer.linkCount);

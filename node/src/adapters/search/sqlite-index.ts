@@ -29,6 +29,19 @@ interface Entry {
 /** Sorts after every code. */
 const afterAllCodes = '\u{10FFFF}';
 
+class ForeignIndexError extends Error {
+  override readonly name = 'ForeignIndexError';
+}
+
+/** SQLITE_CORRUPT and SQLITE_NOTADB (https://sqlite.org/rescode.html). The low byte of an extended code is its primary code. */
+const corruptionCodes = new Set([11, 26]);
+
+/** Returns true if the file is corrupt or was built for something else. Other failures, such as a full disk, leave it usable. */
+export function isUnusableIndex(error: unknown): boolean {
+  if (error instanceof ForeignIndexError) return true;
+  return error instanceof Error && 'errcode' in error && corruptionCodes.has(Number(error.errcode) & 0xff);
+}
+
 export class SqliteIndex implements SearchIndex {
   linkCount: number;
   readonly #db: DatabaseSync;
@@ -144,9 +157,10 @@ export class SqliteIndex implements SearchIndex {
       this.#db.exec(`BEGIN; ${schema}`);
       this.#sql('INSERT INTO meta VALUES (?, 0, NULL)').run(identity);
     }
-    const meta = this.#sql('SELECT * FROM meta').get();
+    const hasMeta = this.#sql("SELECT 1 FROM sqlite_schema WHERE name = 'meta'").get() !== undefined;
+    const meta = hasMeta ? this.#sql('SELECT * FROM meta').get() : undefined;
     if (meta?.['identity'] === identity) return meta;
-    throw new Error(`the index was built for "${String(meta?.['identity'])}", expected "${identity}"`);
+    throw new ForeignIndexError(`the index was built for "${String(meta?.['identity'])}", expected "${identity}"`);
   }
 
   #insert({ link, terms }: Entry): void {

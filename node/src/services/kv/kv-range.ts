@@ -6,9 +6,10 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { ShardInfo } from '../../core/cluster/cluster-map.ts';
 import type { KvRow } from '../../core/statemachine/reads/reads.ts';
+import type { Shards } from '../../ports/shards.ts';
 import { fromBase64Url, toBase64Url } from '../shared/base64url.ts';
 import type { QueryOptions, ServiceDependencies } from '../shared/dependencies.ts';
-import { currentMap } from '../shared/find-shard.ts';
+import { currentMap, retryMoved } from '../shared/find-shard.ts';
 import { timeLeft } from '../shared/time-left.ts';
 
 /** Keys in [gte, lt). */
@@ -48,10 +49,14 @@ export async function rangePage(
   options: QueryOptions,
 ): Promise<KvPage> {
   checkQuery(query);
+  const left = timeLeft(clock, options);
+  return retryMoved(async () => readPage(shards, query, left));
+}
+
+async function readPage(shards: Shards, query: KvPageQuery, left: () => QueryOptions): Promise<KvPage> {
   const range = afterCursor(query);
   const rows: KvRow[] = [];
   let bytes = 0;
-  const left = timeLeft(clock, options);
   const inRange = shardsOfRange(currentMap(shards).shards, range);
   for (const shard of range.reverse ? inRange.reverse() : inRange) {
     const limit = query.limit - rows.length;

@@ -10,7 +10,7 @@ import { expiryIndexSuffix, getUint64 } from '../../core/statemachine/rows/keys.
 import type { LinkVersion } from '../../core/statemachine/rows/link-history.ts';
 import { fromBase64Url, toBase64Url } from '../shared/base64url.ts';
 import type { QueryOptions, ServiceDependencies } from '../shared/dependencies.ts';
-import { currentMap } from '../shared/find-shard.ts';
+import { currentMap, retryMoved } from '../shared/find-shard.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { timeLeft } from '../shared/time-left.ts';
 import { checkCreatorId, checkLimit } from './link-fields.ts';
@@ -53,11 +53,8 @@ export async function listTrash(
   const left = timeLeft(context.clock, options);
   const removals: LinkVersion[] = [];
   for (let round = 0; removals.length <= limit; round++) {
-    const page = await readRound(
-      context,
-      { type: 'trash', creatorId, sinceMs, before, limit: Math.max(limit + 1, readMinLinks) },
-      left(),
-    );
+    const operation = { type: 'trash', creatorId, sinceMs, before, limit: Math.max(limit + 1, readMinLinks) } as const;
+    const page = await retryMoved(async () => readRound(context, operation, left()));
     removals.push(...page.removals);
     before = page.next;
     if (before === undefined) break;

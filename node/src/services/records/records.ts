@@ -13,7 +13,7 @@ import type { CommandResult } from '../../core/statemachine/results/command-resu
 import { recordKeyProblem, recordRoutingKey, recordSuffix } from '../../core/statemachine/rows/record-row.ts';
 import type { RecordKind } from '../../core/statemachine/rows/record-row.ts';
 import type { MutationOptions, QueryOptions, ServiceDependencies } from '../shared/dependencies.ts';
-import { currentMap, shardOfKey } from '../shared/find-shard.ts';
+import { currentMap, retryMoved, shardOfKey } from '../shared/find-shard.ts';
 import { requestDedup } from '../shared/idempotency-keys.ts';
 import { proposeCommand } from '../shared/propose-command.ts';
 import { requireLevel } from '../shared/require-level.ts';
@@ -88,12 +88,21 @@ const scanMinRows = 256;
 export async function listRecords(
   { shards, clock }: Pick<ServiceDependencies, 'shards' | 'clock'>,
   kind: RecordKind,
-  { after = '', limit }: RecordQuery,
+  query: RecordQuery,
   options: QueryOptions,
+): Promise<readonly RecordEntry[]> {
+  const left = timeLeft(clock, options);
+  return retryMoved(async () => readRecords(shards, kind, query, left));
+}
+
+async function readRecords(
+  shards: ServiceDependencies['shards'],
+  kind: RecordKind,
+  { after = '', limit }: RecordQuery,
+  left: () => QueryOptions,
 ): Promise<readonly RecordEntry[]> {
   const map = currentMap(shards);
   if (levelOf(map) < recordLevel) return [];
-  const left = timeLeft(clock, options);
   const first = shardOfKey(map, recordRoutingKey(recordSuffix(kind, after)));
   const entries: RecordEntry[] = [];
   for (const shard of map.shards.slice(map.shards.findIndex(({ id }) => id === first))) {

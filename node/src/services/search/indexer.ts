@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Owns the search index of a node: keeps it current, answers queries, and rebuilds it after a failure.
+// Owns the search index of a node: keeps it current, answers queries, and rebuilds it if it is corrupt.
+import type { ShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { CancelTimer, Clock, Timers } from '../../ports/clock.ts';
 import type { SearchEndpoint, SearchIndex, SearchStorage } from '../../ports/search-index.ts';
@@ -15,13 +16,13 @@ export interface IndexerDependencies {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly storage: SearchStorage;
-  /** Called with the reason when the index is deleted. The next query rebuilds it. */
-  readonly onDiscard: (error: unknown) => void;
+  /** Called when the index fails. If it was discarded, the next query rebuilds it. */
+  readonly onFailure: (error: unknown, isDiscarded: boolean) => void;
 }
 
 interface OpenIndex {
   readonly index: SearchIndex;
-  readonly runners: readonly FeedRunner[];
+  readonly runners: Map<ShardId, FeedRunner>;
 }
 
 const catchUpMaxMs = 2000;
@@ -44,7 +45,8 @@ export class Indexer {
   }
 
   get isComplete(): boolean {
-    return this.#open?.index.isTruncated === false && this.#open.runners.every((runner) => runner.isFollowing);
+    const open = this.#open;
+    return open?.index.isTruncated === false && [...open.runners.values()].every((runner) => runner.isFollowing);
   }
 
   readonly query: SearchEndpoint = async (bytes, timeoutMs) => {
@@ -58,23 +60,27 @@ export class Indexer {
 
   stop(): void {
     this.#isStopped = true;
-    this.#commit();
+    this.#write(({ index }) => index.commit());
     this.#close();
   }
 
   async #attempt(request: IndexRequest, waitMs: number): Promise<IndexResponse | undefined> {
     const map = this.#dependencies.shards.map();
     if (map === undefined || this.#isStopped) return undefined;
+    this.#write((open) => this.#followShards(open), map);
+    const open = this.#open;
+    if (open === undefined) return undefined;
+    const { index, runners } = open;
+    const caughtUp = await Promise.all([...runners.values()].map(async (runner) => runner.catchUp(waitMs)));
+    // Only links that are already in the index get their clicks.
+    if (request.byClicks === true && this.#open === open) caughtUp.push(await this.#rank(index, waitMs / 2));
+    if (this.#open !== open) return undefined;
     try {
-      this.#open ??= this.#start(map);
-      const { index, runners } = this.#open;
-      const caughtUp = await Promise.all(runners.map(async (runner) => runner.catchUp(waitMs)));
-      // Only links that are already in the index get their clicks.
-      if (request.byClicks === true && this.#isOpen(index)) caughtUp.push(await this.#rank(index, waitMs / 2));
-      if (!this.#isOpen(index)) return undefined;
       return { ...resultsOf(index, request), complete: caughtUp.every(Boolean) && !index.isTruncated };
     } catch (error) {
-      this.#discard(error);
+      // A query changes nothing, so its failure alone is no reason to close the index.
+      if (this.#dependencies.storage.isUnusable(error)) this.#fail(error);
+      else this.#dependencies.onFailure(error, false);
       return undefined;
     }
   }
@@ -85,53 +91,68 @@ export class Indexer {
       ...dependencies,
       index,
       hasSpace: () => storage.hasSpace(),
-      onFailure: (error) => this.#discard(error),
+      onFailure: (error) => this.#fail(error),
     });
     return this.#ranking.refresh(waitMs);
   }
 
-  #isOpen(index: SearchIndex): boolean {
-    return this.#open?.index === index;
+  /** Runs `use` if the index is open. With a map, it opens the index first. */
+  #write(use: (open: OpenIndex) => void, map?: ClusterMap): void {
+    try {
+      if (map !== undefined) this.#open ??= this.#start(map);
+      if (this.#open !== undefined) use(this.#open);
+    } catch (error) {
+      this.#fail(error);
+    }
   }
 
   #start(map: ClusterMap): OpenIndex {
-    const { shards, clock, timers, storage } = this.#dependencies;
-    const index = storage.open(`cluster ${map.clusterId}`);
-    // Reading the progress may fail, and the index must be closed then.
-    this.#open = { index, runners: [] };
-    const feeds = map.shards.map((shard) => new LinkFeed({ shards, clock, index }, shard));
-    const hasSpace = (): boolean => storage.hasSpace();
-    const onFailure = (error: unknown): void => this.#discard(error);
+    const index = this.#dependencies.storage.open(`cluster ${map.clusterId}`);
     this.#scheduleCommit();
-    return { index, runners: feeds.map((feed) => new FeedRunner(feed, { clock, timers, hasSpace, onFailure })) };
+    return { index, runners: new Map() };
+  }
+
+  /** Keeps one feed for each shard. After a split or merge, the old entries stay searchable while the new shards are scanned. */
+  #followShards({ index, runners }: OpenIndex): void {
+    const { shards, clock, timers, storage } = this.#dependencies;
+    const current = shards.map()?.shards ?? [];
+    for (const [id, runner] of runners) {
+      if (current.some((shard) => shard.id === id)) continue;
+      runner.stop();
+      runners.delete(id);
+    }
+    const hasSpace = (): boolean => storage.hasSpace();
+    const onFailure = (error: unknown): void => this.#fail(error);
+    for (const shard of current.filter(({ id }) => !runners.has(id))) {
+      const feed = new LinkFeed({ shards, clock, index }, shard);
+      runners.set(shard.id, new FeedRunner(feed, { clock, timers, hasSpace, onFailure }));
+    }
   }
 
   #scheduleCommit(): void {
     this.#cancelCommit = this.#dependencies.timers.after(commitIntervalMs, () => {
       this.#scheduleCommit();
-      this.#commit();
+      this.#write((open) => {
+        open.index.commit();
+        this.#followShards(open);
+      });
     });
   }
 
-  #commit(): void {
-    try {
-      this.#open?.index.commit();
-    } catch (error) {
-      this.#discard(error);
-    }
-  }
-
-  #discard(error: unknown): void {
-    this.#dependencies.onDiscard(error);
+  /** Closing drops the uncommitted updates. The next query opens the index again, and they are read from the log. */
+  #fail(error: unknown): void {
+    const { storage, onFailure } = this.#dependencies;
+    const isUnusable = storage.isUnusable(error);
+    onFailure(error, isUnusable);
     this.#close();
-    this.#dependencies.storage.remove();
+    if (isUnusable) storage.remove();
   }
 
   #close(): void {
     this.#cancelCommit?.();
     this.#ranking?.stop();
     this.#ranking = undefined;
-    for (const runner of this.#open?.runners ?? []) runner.stop();
+    for (const runner of this.#open?.runners.values() ?? []) runner.stop();
     this.#open?.index.close();
     this.#open = undefined;
   }

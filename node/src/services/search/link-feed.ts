@@ -2,6 +2,7 @@
 // Copies all links of one shard into the search index: a scan of the existing links, interleaved with the changes in the log.
 import { assert } from '@shortlink/common/assert.ts';
 import { fromUtf8 } from '@shortlink/common/bytes.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { ShardInfo } from '../../core/cluster/cluster-map.ts';
 import { namespaces } from '../../core/statemachine/rows/keys.ts';
@@ -92,7 +93,11 @@ export class LinkFeed {
   }
 
   #update(update: Omit<IndexUpdate, 'shard'>): void {
-    this.#dependencies.index.update({ shard: this.#shard, ...update });
+    const { shards, index } = this.#dependencies;
+    // A slow read from a shard that has since been split must not overwrite what its successors have indexed.
+    if (shards.map()?.shards.some(({ id }) => id === this.#shard) !== true)
+      throw new ServiceError('unavailable', `shard ${this.#shard} has been split or merged`);
+    index.update({ shard: this.#shard, ...update });
     this.#progress = update.progress;
   }
 }

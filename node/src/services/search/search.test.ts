@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { SqliteIndex } from '../../adapters/search/sqlite-index.ts';
+import { isUnusableIndex, SqliteIndex } from '../../adapters/search/sqlite-index.ts';
 import type { NewLink } from '../links/link-fields.ts';
 import { newLinksService } from '../links/links.ts';
 import { fakeDependencies, FakeShards } from '../testing/fake-shards.ts';
@@ -20,10 +20,11 @@ function setUp(maxLinks = 10_000) {
   const time = new FakeTime();
   const storage = {
     open: vi.fn<(source: string) => SqliteIndex>((source) => new SqliteIndex(':memory:', source, maxLinks)),
+    isUnusable: isUnusableIndex,
     remove: vi.fn<() => void>(),
     hasSpace: (): boolean => true,
   };
-  const indexer = new Indexer({ ...dependencies, timers: time, storage, onDiscard: () => {} });
+  const indexer = new Indexer({ ...dependencies, timers: time, storage, onFailure: () => {} });
   onTestFinished(() => indexer.stop());
   const router = newIndexRouter(dependencies, { local: indexer.query, nodes: [], remote: () => indexer.query });
   const search = newSearchService(dependencies, router);
@@ -156,11 +157,24 @@ test.each(['progress', 'update', 'find'] as const)('a failure in %s rebuilds the
   await create('a');
   const damaged = new SqliteIndex(':memory:', '', 10);
   damaged[method] = () => {
-    throw new Error('database disk image is malformed');
+    throw Object.assign(new Error('database disk image is malformed'), { errcode: 11 });
   };
   storage.open.mockReturnValueOnce(damaged);
   expect(await find()).toEqual({ codes: ['a'], complete: true });
   expect(storage.remove).toHaveBeenCalledOnce();
+});
+
+test.each(['find', 'update'] as const)('an index whose %s fails without corruption is kept', async (method) => {
+  const { create, find, storage } = setUp();
+  await create('a');
+  const index = new SqliteIndex(':memory:', '', 10);
+  vi.spyOn(index, method).mockImplementationOnce(() => {
+    throw Object.assign(new Error('database or disk is full'), { errcode: 13 });
+  });
+  storage.open.mockReturnValueOnce(index);
+  expect(await find()).toEqual({ codes: ['a'], complete: true });
+  expect(storage.remove).not.toHaveBeenCalled();
+  expect(storage.open).toHaveBeenCalledTimes(method === 'find' ? 1 : 2);
 });
 
 test('errors name their cause', async () => {

@@ -4,7 +4,7 @@ import { assert } from '@shortlink/common/assert.ts';
 import { compareBytes, utf8 } from '@shortlink/common/bytes.ts';
 import { isReservedName } from '../../core/statemachine/rows/stream-index.ts';
 import type { QueryOptions, ServiceDependencies } from '../shared/dependencies.ts';
-import { currentMap } from '../shared/find-shard.ts';
+import { currentMap, retryMoved } from '../shared/find-shard.ts';
 
 export interface StreamNames {
   readonly names: readonly string[];
@@ -22,12 +22,14 @@ export async function listAllStreams(
 ): Promise<StreamNames> {
   if (isReservedName(prefix)) return { names: [], cursor: undefined };
   const operation = { type: 'streams', prefix, after: cursor, limit: pageSize } as const;
-  const parts = await Promise.all(
-    currentMap(shards).shards.map(async ({ id }) => {
-      const [part] = await shards.read(id, [operation], options);
-      assert(part?.kind === 'streams', 'a read of names is answered with them');
-      return part;
-    }),
+  const parts = await retryMoved(async () =>
+    Promise.all(
+      currentMap(shards).shards.map(async ({ id }) => {
+        const [part] = await shards.read(id, [operation], options);
+        assert(part?.kind === 'streams', 'a read of names is answered with them');
+        return part;
+      }),
+    ),
   );
   // A shard's names beyond the end of its page are unknown, so stop at the earliest page end.
   const ends = parts.flatMap(({ next }) => next ?? []).sort(byBytes);

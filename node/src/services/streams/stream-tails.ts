@@ -6,7 +6,7 @@ import type { StreamHead } from '../../core/statemachine/rows/stream-head.ts';
 import { streamHeadKey, streamPoint, streamPointRow } from '../../core/statemachine/rows/stream-keys.ts';
 import type { CancelTimer, Timers } from '../../ports/clock.ts';
 import type { Shards } from '../../ports/shards.ts';
-import { currentMap, shardOfKey } from '../shared/find-shard.ts';
+import { currentMap, retryMoved, shardOfKey } from '../shared/find-shard.ts';
 import type { Subscriber, ShardFeed } from '../watch/shard-feed.ts';
 import type { ShardFeeds } from '../watch/shard-feeds.ts';
 import { pageFrom } from './stream-page.ts';
@@ -94,13 +94,15 @@ function isAgeing(head: StreamHead): boolean {
 /** State shared by all readers of a stream. */
 class StreamTail implements Subscriber {
   readonly started: Promise<void>;
-  readonly feed: ShardFeed;
   readers = 0;
   version = 0;
   readonly waiting = new Set<() => void>();
   readonly #name: string;
   readonly #tools: Tools;
-  readonly #shard: ShardId;
+  #feed: ShardFeed;
+  /** True from a move to another shard until its feed has started. Changes in between are not noted. */
+  #hasMoved = false;
+  #isClosed = false;
   readonly #interest;
   readonly #pages = new Map<number, KeptPage>();
   /** Cancels the delay that follows a notification. */
@@ -111,11 +113,40 @@ class StreamTail implements Subscriber {
   constructor(name: string, tools: Tools) {
     this.#name = name;
     this.#tools = tools;
-    this.#shard = shardOfKey(currentMap(tools.shards), streamPoint(name));
     this.#interest = { points: [streamPointRow(streamHeadKey(name))], ranges: [] };
-    this.feed = tools.feeds.use(this.#shard);
-    this.feed.follow(this.#interest, this);
-    this.started = this.feed.confirm(Number.MAX_SAFE_INTEGER);
+    this.#feed = this.#subscribe();
+    this.started = this.confirm(Number.MAX_SAFE_INTEGER);
+  }
+
+  /** Confirms that no change was missed. After a split or merge, it first moves to the stream's new shard. */
+  async confirm(maxAgeMs: number): Promise<void> {
+    await retryMoved(async () => {
+      if (this.#isClosed) return;
+      if (this.#feed.shard !== this.#shard) {
+        this.#unsubscribe();
+        this.#feed = this.#subscribe();
+        this.#hasMoved = true;
+      }
+      await this.#feed.confirm(maxAgeMs);
+    });
+    if (!this.#hasMoved || this.#isClosed) return;
+    this.#hasMoved = false;
+    this.#tell();
+  }
+
+  get #shard(): ShardId {
+    return shardOfKey(currentMap(this.#tools.shards), streamPoint(this.#name));
+  }
+
+  #subscribe(): ShardFeed {
+    const feed = this.#tools.feeds.use(this.#shard);
+    feed.follow(this.#interest, this);
+    return feed;
+  }
+
+  #unsubscribe(): void {
+    this.#feed.unfollow(this.#interest, this);
+    this.#tools.feeds.leave(this.#feed.shard);
   }
 
   note(): void {
@@ -124,7 +155,9 @@ class StreamTail implements Subscriber {
   }
 
   lose(): void {
-    this.#tell();
+    // If this fails, the readers confirm again when their wait times out.
+    if (this.#feed.isRetired) this.confirm(Number.MAX_SAFE_INTEGER).catch(() => {});
+    else this.#tell();
   }
 
   #tell(): void {
@@ -188,8 +221,8 @@ class StreamTail implements Subscriber {
   close(): void {
     this.#forgetPages();
     this.#endPause?.();
-    this.feed.unfollow(this.#interest, this);
-    this.#tools.feeds.leave(this.#shard);
+    this.#isClosed = true;
+    this.#unsubscribe();
   }
 }
 
@@ -229,7 +262,7 @@ class Reader implements FollowedStream {
     cancel();
     this.#tail.waiting.delete(this.#wake);
     const wasQuiet = this.#version === this.#tail.version;
-    if (wasQuiet && !this.#isClosed) await this.#tail.feed.confirm(confirmedMaxAgeMs);
+    if (wasQuiet && !this.#isClosed) await this.#tail.confirm(confirmedMaxAgeMs);
   }
 
   close(): void {

@@ -12,8 +12,13 @@ export function memorySearch(dependencies: ServiceDependencies): SearchService {
   const { query } = new Indexer({
     ...dependencies,
     timers: new FakeTime(),
-    storage: { open: (source) => new SqliteIndex(':memory:', source, 10_000), remove: () => {}, hasSpace: () => true },
-    onDiscard: (error) => {
+    storage: {
+      open: (source) => new SqliteIndex(':memory:', source, 10_000),
+      isUnusable: () => false,
+      remove: () => {},
+      hasSpace: () => true,
+    },
+    onFailure: (error) => {
       throw error;
     },
   });

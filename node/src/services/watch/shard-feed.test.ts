@@ -52,6 +52,7 @@ it('asks another node for changes while the replica here is behind what it has r
   const changesHere = () => ({ index: 0, revision: 0, isWhole: true, points: [] });
   const behind: Shards = Object.assign(Object.create(shards) as Shards, {
     read: shards.read.bind(shards),
+    map: shards.map.bind(shards),
     changesHere,
   });
   const feed = new ShardFeed(1, { shards: behind, clock: time, timers: time });

@@ -35,7 +35,7 @@ export interface FeedTools {
 export interface Subscriber {
   /** Reports that a watched item may have changed after an index. */
   note(id: string, point: PointRow, after: number): void;
-  /** Reports that anything may have changed: the log was compacted, or a link's creator is unknown. */
+  /** Reports that anything may have changed: the log was compacted, a link's creator is unknown, or the feed is retired. */
   lose(): void;
 }
 
@@ -65,6 +65,7 @@ export class ShardFeed {
   /** The highest revision read so far. Responses can arrive out of order. */
   #readRevision: Revision = 0;
   #isWhole = false;
+  #isRetired = false;
   #confirmedMs = Number.NEGATIVE_INFINITY;
   #polledMs = Number.NEGATIVE_INFINITY;
 
@@ -88,6 +89,11 @@ export class ShardFeed {
   /** False while later changes are known to exist, so the rows read so far are not consistent at any one index. */
   get isWhole(): boolean {
     return this.#isWhole && this.#revision >= this.#readRevision;
+  }
+
+  /** True once the shard has been split or merged. The feed reports no further changes, and subscribers must move on. */
+  get isRetired(): boolean {
+    return this.#isRetired;
   }
 
   follow(interest: ShardInterest, follower: Subscriber): void {
@@ -173,6 +179,7 @@ export class ShardFeed {
 
   /** Notifies subscribers of newly applied entries. Polls another node if the local replica is missing or lagging. */
   look(): void {
+    if (this.#checkRetired()) return;
     for (let i = 0; i < looksMax && this.#position !== undefined; i++) {
       const withOwners = this.#followers.hasCreators;
       const changes = this.#tools.shards.changesHere(this.shard, this.#position, withOwners);
@@ -180,6 +187,15 @@ export class ShardFeed {
       this.#advance(changes);
       if (changes.isWhole) return;
     }
+  }
+
+  #checkRetired(): boolean {
+    if (this.#isRetired || this.#tools.shards.map()?.shards.some(({ id }) => id === this.shard) !== false)
+      return this.#isRetired;
+    this.#isRetired = true;
+    // Subscribers may unsubscribe when they are notified.
+    for (const follower of Array.from(this.#followers.members)) follower.lose();
+    return true;
   }
 
   #lookElsewhere(): void {

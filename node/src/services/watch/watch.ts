@@ -22,7 +22,10 @@ export type WatchEvent =
 
 export interface WatchOptions {
   readonly tools: FeedTools & { readonly random: Random };
+  /** Opens one part for each current shard. Called again after a split or merge. */
   readonly parts: (wake: () => void) => readonly ShardWatch[];
+  /** Releases the feed of a closed part. */
+  readonly leave: (part: ShardWatch) => void;
   readonly token: (parts: readonly ShardWatch[]) => string;
   /** The client's token is not valid for this watch. */
   readonly beginsWithReset: boolean;
@@ -52,7 +55,7 @@ const maxBackoffMs = 1000;
 /** Produces one client's events on demand, until it is closed. */
 export class Watch {
   readonly #options: WatchOptions;
-  readonly #parts: readonly ShardWatch[];
+  #parts: readonly ShardWatch[];
   #isResetDue: boolean;
   #isNowDue: boolean;
   /** Whether the client has a token that would resume without a reset. */
@@ -107,7 +110,7 @@ export class Watch {
       return event;
     } catch (error) {
       if (!(error instanceof ServiceError) || error.kind === 'internal') throw error;
-      if (this.#nowMs - this.#markedMs > markMaxPauseMs) throw error;
+      if (this.#nowMs - this.#markedMs > markMaxPauseMs && !this.#hasRetiredPart) throw error;
       return undefined;
     }
   }
@@ -116,9 +119,32 @@ export class Watch {
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    for (const part of this.#parts) part.close();
+    this.#closeParts();
     this.#options.onClose();
     this.#wake();
+  }
+
+  #closeParts(): void {
+    for (const part of this.#parts) {
+      part.close();
+      this.#options.leave(part);
+    }
+  }
+
+  get #hasRetiredPart(): boolean {
+    return this.#parts.some(({ feed }) => feed.isRetired);
+  }
+
+  /** Log indexes of the old shard mean nothing in its successors, so a client that has received anything starts again. */
+  #moveToSuccessors(): void {
+    this.#closeParts();
+    this.#parts = this.#options.parts(() => this.#wake());
+    this.#pauses.clear();
+    this.#exactAt = undefined;
+    this.#lateMs = undefined;
+    this.#isResetDue ||= this.#hasToken;
+    this.#hasToken = false;
+    this.#isMarkDue = true;
   }
 
   get #nowMs(): number {
@@ -127,6 +153,7 @@ export class Watch {
 
   /** The time until the next scheduled work, unless a change arrives first. */
   get #idleMs(): number {
+    if (this.#hasRetiredPart) return 0;
     if (this.#isNowDue) return this.#pauseOf(undefined) - this.#nowMs;
     if (this.#isResetDue || this.#exactAt !== undefined || this.#nextPart !== undefined) return 0;
     const waiting = this.#parts.filter((part) => !part.isExact);
@@ -147,6 +174,7 @@ export class Watch {
   }
 
   async #work(): Promise<WatchEvent | undefined> {
+    if (this.#hasRetiredPart) this.#moveToSuccessors();
     if (this.#isResetDue) {
       this.#isResetDue = false;
       return { type: 'reset' };

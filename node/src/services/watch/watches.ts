@@ -47,23 +47,24 @@ class Watches implements WatchService {
     const { shards, sha256 } = this.#dependencies;
     const map = currentMap(shards);
     const hash = watchedHash(sha256, map.clusterId, interest);
-    const parts = interestByShard(map, interest);
     const known = token === undefined ? undefined : decodeWatchToken(hash, token);
     // A token lists all of its shards. If one has since been split, the client may hold deleted keys and needs a reset.
-    const positions = [...parts.keys()].every((shard) => known?.has(shard)) ? known : undefined;
+    let positions = [...interestByShard(map, interest).keys()].every((shard) => known?.has(shard)) ? known : undefined;
+    const beginsWithReset = token !== undefined && token !== fromNow && positions === undefined;
     const watch = new Watch({
       tools: this.#dependencies,
-      parts: (wake) =>
-        [...parts].map(
+      parts: (wake) => {
+        const parts = [...interestByShard(currentMap(shards), interest)].map(
           ([shard, part]) => new ShardWatch(this.#feeds.use(shard), part, positions?.get(shard) ?? notBegun, wake),
-        ),
-      token: (watched) => encodeWatchToken(hash, new Map(watched.map(({ feed, position }) => [feed.shard, position]))),
-      beginsWithReset: token !== undefined && token !== fromNow && positions === undefined,
-      beginsWithMark: token === fromNow,
-      onClose: () => {
-        this.count--;
-        for (const shard of parts.keys()) this.#feeds.leave(shard);
+        );
+        positions = undefined;
+        return parts;
       },
+      leave: ({ feed }) => this.#feeds.leave(feed.shard),
+      token: (watched) => encodeWatchToken(hash, new Map(watched.map(({ feed, position }) => [feed.shard, position]))),
+      beginsWithReset,
+      beginsWithMark: token === fromNow,
+      onClose: () => this.count--,
     });
     this.count++;
     return watch;

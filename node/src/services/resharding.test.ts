@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+// Checks the services that hold on to the list of shards, when one of those shards is replaced.
+import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import type { ShardId } from '@shortlink/common/ids.ts';
+import { expect, it, onTestFinished } from 'vitest';
+import { SqliteIndex } from '../adapters/search/sqlite-index.ts';
+import { rangePage } from './kv/kv-range.ts';
+import { newKvService } from './kv/kv.ts';
+import { newLinksService } from './links/links.ts';
+import { listRecords } from './records/records.ts';
+import { newIndexRouter } from './search/index-router.ts';
+import { Indexer } from './search/indexer.ts';
+import { listAllStreams } from './streams/list-streams.ts';
+import { fakeDependencies, FakeShards } from './testing/fake-shards.ts';
+import { FakeTime } from './watch/testing/fake-time.ts';
+import { newWatchService } from './watch/watches.ts';
+
+const options = { timeoutMs: 5000, consistency: 'linearizable' } as const;
+const successor = 9;
+
+/** Two shards, of which the upper one can be succeeded by a shard with the same rows. */
+class ReplacedShards extends FakeShards {
+  isReplaced = false;
+  /** Replaces the shard when the next read of it arrives. */
+  isReplacedOnRead = false;
+
+  override map() {
+    const map = super.map();
+    const renamed = (id: ShardId): ShardId => (id === 2 && this.isReplaced ? successor : id);
+    return map && { ...map, shards: map.shards.map((shard) => ({ ...shard, id: renamed(shard.id) })) };
+  }
+
+  override async write(...[shard, ...rest]: Parameters<FakeShards['write']>) {
+    return super.write(this.#stored(shard), ...rest);
+  }
+
+  override async read(...[shard, ...rest]: Parameters<FakeShards['read']>) {
+    this.isReplaced ||= this.isReplacedOnRead && shard === 2;
+    return super.read(this.#stored(shard), ...rest);
+  }
+
+  override changesHere(...[shard, ...rest]: Parameters<FakeShards['changesHere']>) {
+    return shard === 2 && this.isReplaced ? undefined : super.changesHere(this.#stored(shard), ...rest);
+  }
+
+  #stored(shard: ShardId): ShardId {
+    if (shard === 2 && this.isReplaced) throw new ServiceError('unavailable', 'moved', { isMoved: true });
+    return shard === successor ? 2 : shard;
+  }
+}
+
+function setUp() {
+  const shards = new ReplacedShards(['m']);
+  const time = new FakeTime();
+  const dependencies = { ...fakeDependencies(shards), timers: time };
+  const destinations = { schemes: new Set(['https']), ownHosts: new Set<string>() };
+  const links = newLinksService(dependencies, { destinations, codeLength: 8 });
+  const create = async (code: string) => links.create({ code, url: 'https://example.com/' }, options);
+  const put = async (key: string) => newKvService(dependencies).put({ key: utf8(key), value: utf8('v') }, options);
+  return { shards, time, dependencies, links, create, put };
+}
+
+it('listings that meet a replaced shard start again with the new map', async () => {
+  const { shards, dependencies, links, create, put } = setUp();
+  for (const name of ['a', 'z']) await Promise.all([put(name), create(name)]);
+  await links.delete('z', options);
+  const meetingReplacement = async <T>(list: () => Promise<T>): Promise<T> => {
+    Object.assign(shards, { isReplaced: false, isReplacedOnRead: true });
+    return list().finally(() => expect(shards.isReplaced).toBe(true));
+  };
+  const range = { reverse: false, keysOnly: true, limit: 10 };
+  const { rows } = await meetingReplacement(async () => rangePage(dependencies, range, options));
+  expect(rows.map(({ key }) => fromUtf8(key))).toEqual(['a', 'z']);
+  expect((await meetingReplacement(async () => links.trash({ limit: 10 }, options))).removals).toHaveLength(1);
+  expect((await meetingReplacement(async () => listAllStreams(dependencies, { prefix: '' }, options))).names).toEqual(
+    [],
+  );
+  expect(await meetingReplacement(async () => listRecords(dependencies, 'apiKey', { limit: 10 }, options))).toEqual([]);
+});
+
+it('an idle watch resets when its shard is replaced, and then follows the new one', async () => {
+  const { shards, time, dependencies, put } = setUp();
+  await put('y');
+  const watch = newWatchService({ ...dependencies, clock: time }).open({
+    codes: [],
+    keys: [],
+    ranges: [{ gte: utf8('x'), lt: undefined }],
+  });
+  const seen: string[] = [];
+  const reading = (async () => {
+    for (let event = await watch.next(); event !== undefined; event = await watch.next())
+      if (event.type !== 'changes') seen.push(event.type);
+      else seen.push(...event.changes.map((change) => (change.kind === 'key' ? fromUtf8(change.key) : change.kind)));
+  })();
+  await time.pass(100);
+  shards.isReplaced = true;
+  await time.pass(100);
+  await put('z');
+  await time.pass(100);
+  watch.close();
+  await reading;
+  expect(seen).toEqual(['y', 'mark', 'reset', 'y', 'mark', 'z', 'mark']);
+});
+
+it('the search index keeps its links and follows the new shard', async () => {
+  const { shards, dependencies, links, create } = setUp();
+  const storage = {
+    open: (source: string) => new SqliteIndex(':memory:', source, 100),
+    isUnusable: () => false,
+    remove: () => {},
+    hasSpace: () => true,
+  };
+  const indexer = new Indexer({ ...dependencies, storage, onFailure: (error) => expect.fail(String(error)) });
+  onTestFinished(() => indexer.stop());
+  const query = newIndexRouter(dependencies, { local: indexer.query, nodes: [], remote: () => indexer.query });
+  const find = async () => {
+    const { hits, complete } = await query({ type: 'links', filter: {}, limit: 10 }, options);
+    return { codes: hits.map(({ code }) => code).sort(), complete };
+  };
+  for (const code of ['a', 'x', 'y']) await create(code);
+  await find();
+  await links.delete('x', options);
+  shards.isReplaced = true;
+  await create('z');
+  expect(await find()).toEqual({ codes: ['a', 'y', 'z'], complete: true });
+});
