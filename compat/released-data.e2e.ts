@@ -10,13 +10,7 @@ import { unpackFolder } from './tools/archive.ts';
 import { haveNewestLevel, raiseLevel } from './tools/levels.ts';
 import { openVolumes } from './tools/open-volumes.ts';
 import { askAll } from './tools/questions.ts';
-import type { AnsweredQuestion } from './tools/questions.ts';
-
-interface ReleasedAnswers {
-  readonly clockMs: number;
-  readonly nodes: number;
-  readonly answers: readonly AnsweredQuestion[];
-}
+import type { RecordedAnswers } from './tools/questions.ts';
 
 /** A limit, not a measurement: other work may share the machine. */
 const testTimeoutMs = 10 * 60_000;
@@ -33,7 +27,7 @@ it.each(releases)(
   'nodes on the volumes of %s return the responses of that release, also at the newest feature level',
   async (release) => {
     const folder = join(import.meta.dirname, release, 'volumes');
-    const released = JSON.parse(readFileSync(join(folder, 'answers.json'), 'utf8')) as ReleasedAnswers;
+    const released = JSON.parse(readFileSync(join(folder, 'answers.json'), 'utf8')) as RecordedAnswers;
     const data = mkdtempSync(join(tmpdir(), 'shortlink-released-'));
     const basePort = await freeBasePort(released.nodes);
     const startedAtMs = Date.now();

@@ -377,7 +377,7 @@ spec:
                           default: false
                 shards:
                   type: object
-                  description: How data is partitioned and replicated. Immutable.
+                  description: How data is initially partitioned, and how it is replicated. Immutable; see `balancing`.
                   default: {}
                   x-kubernetes-validations:
                     - rule: self == oldSelf
@@ -407,6 +407,67 @@ spec:
                       default: 3
                       minimum: 1
                       maximum: 7
+                balancing:
+                  type: object
+                  description: When shards split and merge. Leaders and replicas are always balanced by load.
+                  default: {}
+                  properties:
+                    splits:
+                      type: string
+                      description: >-
+                        With `Auto`, shards split by size and write load, and merge again when they are small and quiet.
+                        With `Manual`, only `kubectl shortlink shard` changes them. Requires feature level 4.
+                      default: Manual
+                      enum: [Manual, Auto]
+                    splitSize:
+                      type: string
+                      description: Size of chunks, or of hot rows without an object store, above which a shard splits.
+                      default: 2Gi
+                      maxLength: 20
+                      pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$
+                      x-kubernetes-validations:
+                        - rule: quantity(self).compareTo(quantity('64Ki')) >= 0 && quantity(self).compareTo(quantity('1Ti')) <= 0
+                          message: must be between 64Ki and 1Ti
+                    splitWrites:
+                      type: integer
+                      format: int32
+                      description: >-
+                        Writes per second above which a shard splits automatically, after two windows. Every 4 KiB
+                        written count as one more write.
+                      default: 3000
+                      minimum: 30
+                      maximum: 1000000
+                    splitKeys:
+                      type: boolean
+                      description: >-
+                        Allows automatic splits between the keys of the key-value API. A batch or transaction whose keys
+                        are then in different shards is rejected.
+                      default: false
+                    maxShards:
+                      type: integer
+                      format: int32
+                      description: Automatic splits stop at this number of shards, or at 8 per node if that is fewer.
+                      default: 64
+                      minimum: 1
+                      maximum: 1024
+                    window:
+                      type: string
+                      description: Period over which the load of a shard is averaged.
+                      default: 5m
+                      maxLength: 20
+                      pattern: ^([0-9]+(ms|s|m|h))+$
+                      x-kubernetes-validations:
+                        - rule: duration(self) >= duration('1s') && duration(self) <= duration('24h')
+                          message: must be between 1s and 24h
+                    mergeAfter:
+                      type: string
+                      description: How long two shards must be small and quiet before they merge automatically.
+                      default: 168h
+                      maxLength: 20
+                      pattern: ^([0-9]+(ms|s|m|h))+$
+                      x-kubernetes-validations:
+                        - rule: duration(self) >= duration('1s') && duration(self) <= duration('8760h')
+                          message: must be between 1s and 8760h
                 chunks:
                   type: object
                   description: Upload, replication and caching of cold data. Applies only if `objectStore` is set.
@@ -1811,6 +1872,41 @@ spec:
                         type: integer
                         format: int32
                         description: Number of replicas that are still catching up.
+                      range:
+                        type: string
+                        description: Range of routing keys, for display.
+                        maxLength: 256
+                      size:
+                        type: string
+                        description: Approximate size of hot rows and chunks. Absent if the leader did not respond.
+                        maxLength: 20
+                      writes:
+                        type: integer
+                        format: int64
+                        description: Approximate writes per second, averaged over `spec.balancing.window`.
+                resharding:
+                  type: object
+                  description: Splits and merges of shards.
+                  properties:
+                    operation:
+                      type: string
+                      description: The running split or merge. Absent if there is none.
+                      maxLength: 256
+                    automatic:
+                      type: boolean
+                      description: Whether the cluster began the operation itself.
+                    phase:
+                      type: string
+                      description: '`copying`, `catchingUp` or `switching`.'
+                      maxLength: 32
+                    percent:
+                      type: integer
+                      format: int32
+                      description: Estimated progress.
+                    lastEventID:
+                      type: integer
+                      format: int64
+                      description: ID of the last cluster event that was published as a Kubernetes event.
                 ring:
                   type: object
                   description: The distribution of chunks over the nodes.

@@ -26,6 +26,7 @@ import { benchSearch } from './workloads/search.ts';
 import { benchSeries } from './workloads/series.ts';
 import { benchSize } from './workloads/size.ts';
 import { benchSoak } from './workloads/soak.ts';
+import { benchSplit } from './workloads/split.ts';
 import { benchStoppedFollower } from './workloads/stopped-follower.ts';
 import { benchStreams } from './workloads/streams.ts';
 import { benchTiers } from './workloads/tiers.ts';
@@ -108,6 +109,8 @@ async function reportOf(
       );
     case 'series':
       return benchSeries();
+    case 'split':
+      return benchSplit({ ...plan, links: flags.links, nodes: flags.nodes, settings: flags.set }, processes);
     case 'tiers':
       return benchTiers(plan, processes);
     case 'zipf':

@@ -490,6 +490,22 @@ export interface Methods {
     readonly id: string;
     readonly body: Loose<OperatorEpoch>;
   }, options?: CallOptions) => Promise<void>;
+  /** List shards with their size and load. */
+  readonly listShards: (input?: Record<string, never>, options?: CallOptions) => Promise<ShardListing>;
+  /** Split a shard. Requires feature level 4. Watches of the shard’s keys reset when the split completes. */
+  readonly splitShard: (input: {
+    /** The shard ID. */
+    readonly id: number;
+    readonly body: Loose<Split>;
+  }, options?: CallOptions) => Promise<ReshardingStarted>;
+  /** Merge two adjacent shards. Requires feature level 4. Watches of the shards’ keys reset when the merge completes. */
+  readonly mergeShards: (input: {
+    /** The shard ID. */
+    readonly id: number;
+    readonly body: Loose<Merge>;
+  }, options?: CallOptions) => Promise<ReshardingStarted>;
+  /** Cancel the running split or merge. */
+  readonly cancelResharding: (input?: Record<string, never>, options?: CallOptions) => Promise<void>;
   /** Upload a shard to the object store. */
   readonly uploadShard: (input: {
     /** The shard ID. */
@@ -1069,6 +1085,12 @@ export interface HoldOrder {
   readonly durationMs: number;
 }
 
+export interface HotKey {
+  /** Quoted if it is text, and otherwise in hexadecimal. */
+  readonly key: string;
+  readonly percent: number;
+}
+
 export interface ImportResult {
   /** created: the link was created. exists: a link with this code and destination exists, and was left unchanged. renamed: the code was in use, and the link was created with another. conflict: the code is in use. skipped: the link has expired. invalid: a field was rejected. */
   readonly status: "created" | "exists" | "renamed" | "conflict" | "skipped" | "invalid";
@@ -1227,6 +1249,10 @@ export interface LinkVersion {
   /** The fields that differ from the previous version. */
   readonly changed: ReadonlyArray<string>;
   readonly link: Link;
+}
+
+export interface Merge {
+  readonly withShard: number;
 }
 
 export interface Message {
@@ -1424,6 +1450,30 @@ export interface ReplicaStatus {
   readonly healthy: boolean;
 }
 
+export interface Resharding {
+  /** Identifies the split or merge. It is also the ID of the first new shard. */
+  readonly id: number;
+  readonly description: string;
+  readonly isAutomatic: boolean;
+  /** copying, catchingUp or switching. Absent if the shards did not respond. */
+  readonly phase?: string;
+  /** An estimate of the progress. */
+  readonly percent?: number;
+}
+
+export interface ReshardingEvent {
+  readonly id: number;
+  /** Identifies the split or merge. It is also the ID of the first new shard. */
+  readonly reshardingId: number;
+  readonly kind: "started" | "completed" | "abandoned";
+  readonly message: string;
+}
+
+export interface ReshardingStarted {
+  /** Identifies the split or merge. It is also the ID of the first new shard. */
+  readonly id: number;
+}
+
 export interface Ring {
   readonly leaderNodeId: string;
   readonly epoch: number;
@@ -1579,6 +1629,15 @@ export interface ShardCollection {
   readonly abortedUploads: number;
 }
 
+export interface ShardListing {
+  /** Sorted by key range. */
+  readonly shards: ReadonlyArray<ShardSummary>;
+  /** The running split or merge. */
+  readonly resharding?: Resharding;
+  /** Recent splits and merges, oldest first. */
+  readonly events: ReadonlyArray<ReshardingEvent>;
+}
+
 export interface ShardScrub {
   readonly shard: number;
   readonly checkedObjects: number;
@@ -1588,6 +1647,34 @@ export interface ShardScrub {
   readonly pending: number;
   /** Objects whose names the cluster does not use. They are never touched. */
   readonly foreign: number;
+}
+
+export interface ShardSummary {
+  readonly id: number;
+  /** The key range, for display. The cluster status has the exact bounds. */
+  readonly range: string;
+  /** The name of the leader’s node. Absent, like usage, if no leader responded. */
+  readonly leader?: string;
+  readonly usage?: ShardUsage;
+}
+
+export interface ShardUsage {
+  readonly hotBytes: number;
+  readonly chunkBytes: number;
+  /** The average over balancing.windowMs, or since the leader was elected. */
+  readonly writesPerSecond: number;
+  readonly bytesPerSecond: number;
+  /** Up to three routing keys that each receive at least 5 % of the writes, estimated from a sample. */
+  readonly hotKeys: ReadonlyArray<HotKey>;
+  /** The key that divides recent writes evenly. Quoted if it is text, and otherwise in hexadecimal. */
+  readonly medianKey?: string;
+}
+
+export interface Split {
+  /** The first routing key of the upper shard. By default, the key that divides the data evenly. */
+  readonly atHex?: string;
+  /** Split even between keys that batches may use together. */
+  readonly force?: boolean;
 }
 
 export interface Stream {

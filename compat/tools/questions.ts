@@ -25,6 +25,13 @@ export interface AnsweredQuestion {
   readonly answer: unknown;
 }
 
+/** The content of a release's `answers.json`. */
+export interface RecordedAnswers {
+  readonly clockMs: number;
+  readonly nodes: number;
+  readonly answers: readonly AnsweredQuestion[];
+}
+
 export interface Asked {
   readonly nodes: readonly TestNode[];
   /** The `shortlink` program that runs the commands. */

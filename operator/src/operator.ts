@@ -12,7 +12,6 @@ import { appliedAnnotation, clusterLabel } from './desired/names.ts';
 import { resources } from './desired/resources.ts';
 import { routeTo } from './node-routes.ts';
 import type { OperatorOptions } from './options.ts';
-import type { Step } from './plan/step.ts';
 import type { KubeDiscovery } from './ports/discovery.ts';
 import type { KubeApi, KubeObject, Resource } from './ports/kube-api.ts';
 import type { Logger } from './ports/logger.ts';
@@ -148,9 +147,7 @@ export class Operator {
     // The process must be able to end even if the API server does not answer.
     if (!(await isSettledBefore(own, known))) return;
     const events = this.#newRecorder(api);
-    const reconciler = this.#newReconciler(api, (cluster, step, failure) => {
-      events.record(eventOf(cluster, step, failure));
-    });
+    const reconciler = this.#newReconciler(api, events);
     const controller = new Controller({
       name: controllerName,
       queue: this.#queue,
@@ -178,10 +175,7 @@ export class Operator {
     return new EventRecorder({ api, reporter, fieldManager, clock, random, metrics, logger });
   }
 
-  #newReconciler(
-    api: KubeApi,
-    publishEvent: (cluster: ShortLinkCluster, step: Step, failure: string | undefined) => void,
-  ): Reconciler {
+  #newReconciler(api: KubeApi, events: EventRecorder): Reconciler {
     const { options, clock, random, logger } = this.#parts;
     const expectations = this.#expectations;
     const cachedReads = this.#cachedReads;
@@ -199,7 +193,8 @@ export class Operator {
       expectations,
       epochs: new Epochs(),
       clusterApiOf: (cluster) => this.#connections.of(cluster),
-      publishEvent,
+      publishEvent: (cluster, step, failure) => events.record(eventOf(cluster, step, failure)),
+      publishResharding: (event) => events.record(event),
       defaultImage: options['node.image'],
       defaultPullPolicy: options['node.imagePullPolicy'] || undefined,
       clock,

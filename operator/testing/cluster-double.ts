@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
+import type { ShardListing } from '@shortlink/common/shard-listing.ts';
 import { fenceAnnotation, nodeContainer } from '../src/desired/names.ts';
-import type { NodeReport, ClusterApi, ClusterOrder, UploadReport } from '../src/ports/cluster-api.ts';
+import type { NodeReport, ClusterApi, ClusterOrder, ReshardRequest, UploadReport } from '../src/ports/cluster-api.ts';
 import { ClusterError } from '../src/ports/cluster-api.ts';
 import type { BackupReport } from '../src/ports/recovery-api.ts';
 import { claims } from '../src/reconcile/kube/watched.ts';
@@ -9,11 +10,13 @@ import { ClusterModel, usualLevel } from './cluster-model.ts';
 import type { Pod } from './kinds/workloads.ts';
 import { ScriptedRuntime } from './pod-runtime.ts';
 import type { PodRuntime, ProbeAnswer, StartAnswer } from './pod-runtime.ts';
+import { ReshardingModel } from './resharding-model.ts';
 import type { Core } from './server/core.ts';
 
 /** A cluster whose nodes are the pods of the fake kubelet. The identity of a node is stored on its volume. */
 export class ClusterDouble implements PodRuntime, ClusterApi {
   readonly model = new ClusterModel();
+  readonly resharding = new ReshardingModel();
   readonly scripted = new ScriptedRuntime();
   /** The feature levels that older images support, by their names. */
   readonly oldImages = new Map<string, number>();
@@ -146,6 +149,7 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
       clusterId: 'cluster',
       epoch: mapEpoch,
       ringEpoch: mapEpoch,
+      isResharding: this.resharding.running !== undefined,
       shardReplicas,
       caches: [...this.model.caches.values()],
       nodes: nodes.map(({ id, name, isDraining, liveness }) => {
@@ -175,6 +179,21 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
   async uploads(address: string): Promise<readonly UploadReport[]> {
     this.#at(address);
     return [];
+  }
+
+  async shards(address: string): Promise<ShardListing> {
+    this.#at(address);
+    return this.resharding.listing(this.model);
+  }
+
+  async reshard(address: string, request: ReshardRequest): Promise<number> {
+    this.#at(address);
+    return this.resharding.begin(request);
+  }
+
+  async cancelResharding(address: string): Promise<void> {
+    this.#at(address);
+    this.resharding.end('abandoned');
   }
 
   async takeEpoch(address: string): Promise<number> {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { conditionTable } from '../../operator/src/reconcile/status/condition-table.ts';
 import { eventReason, eventTable, failedEventReason } from '../../operator/src/reconcile/status/event-table.ts';
+import { reshardingEventTable } from '../../operator/src/reconcile/status/resharding-status.ts';
 import { code, page, table } from './base/markdown.ts';
 
 const intro = `The operator reports a cluster's state through conditions and events. View them with \`kubectl get slc NAME -o wide\`,
@@ -38,5 +39,10 @@ export function conditionsPage(): string {
     '## Events',
     eventsIntro,
     table(['reason', 'meaning', 'reason on failure', 'what to check'], events),
+    'The operator also reports the [splits and merges](../operations/shards.md) that the cluster performs.',
+    table(
+      ['reason', 'type', 'meaning'],
+      Object.values(reshardingEventTable).map(({ reason, type, meaning }) => [code(reason), type, meaning]),
+    ),
   ]);
 }

@@ -44,6 +44,8 @@ function schemaAt(path: string): DescribedSchema {
 function inTerms(spec: OptionSpec, value: unknown): unknown {
   if (typeof value !== 'string') return value;
   if (spec.kind === 'bytes') return quantityBytes(value);
+  // Kubernetes capitalizes the values of enumerations.
+  if (spec.kind === 'enum') return value.toLowerCase();
   return spec.kind === 'durationMs' ? durationMs(value) : value;
 }
 
@@ -84,7 +86,7 @@ describe('the options of a node', () => {
         expect(boundsOf(schema, spec)).toEqual({ min: spec.min, max: spec.max });
         break;
       case 'enum':
-        expect(schema.enum).toEqual(spec.values);
+        expect(schema.enum?.map((value) => inTerms(spec, value))).toEqual(spec.values);
         break;
       case 'list':
         expect(schema.maxItems).toBe(spec.maxItems);

@@ -14,6 +14,7 @@ import { linkTransferOperations } from './link-transfer.ts';
 import { linkOperations } from './links.ts';
 import { searchOperations } from './search.ts';
 import { seriesOperations } from './series.ts';
+import { shardOperations } from './shards.ts';
 import { streamOperations } from './streams.ts';
 import { tokenOperations } from './tokens.ts';
 import { topicOperations } from './topics.ts';
@@ -35,6 +36,7 @@ export const operations = {
   ...apiKeyOperations,
   ...sessionOperations,
   ...clusterOperations,
+  ...shardOperations,
   ...chunkOperations,
   ...chunkJobOperations,
   ...backupOperations,

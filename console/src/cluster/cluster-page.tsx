@@ -9,6 +9,7 @@ import { Loaded, Notice } from '../ui/states.tsx';
 import { Backups } from './backups.tsx';
 import { HashRing, nodeColor } from './hash-ring.tsx';
 import { nodeName, pendingWork } from './pending-work.ts';
+import { ShardLoad } from './shard-load.tsx';
 
 interface ClusterProps {
   readonly cluster: Api.Cluster;
@@ -29,6 +30,7 @@ export function ClusterPage({ user }: { readonly user: Api.Session }): VNode {
   const chunks = useQuery('chunks', async (options) =>
     user.role === 'admin' ? (await api.listChunks({ limit: maxDrawnChunks }, options)).shards : [],
   );
+  const load = useQuery('shards', async (options) => (user.role === 'admin' ? api.listShards({}, options) : undefined));
   const self = query.data?.self;
   return (
     <>
@@ -39,7 +41,7 @@ export function ClusterPage({ user }: { readonly user: Api.Session }): VNode {
       <Loaded query={query} subject="the cluster status">
         {(cluster) => (
           <>
-            {query.error === undefined && <Health pending={pendingWork(cluster, chunks.data ?? [])} />}
+            {query.error === undefined && <Health pending={pendingWork(cluster, chunks.data ?? [], load.data)} />}
             <Card title="Nodes">
               <Nodes cluster={cluster} />
             </Card>
@@ -52,6 +54,11 @@ export function ClusterPage({ user }: { readonly user: Api.Session }): VNode {
                 <Shards cluster={cluster} />
               </Card>
             </div>
+            {load.data !== undefined && (
+              <Card title="Ranges and load">
+                <ShardLoad listing={load.data} />
+              </Card>
+            )}
             {user.role === 'admin' && <Backups />}
           </>
         )}

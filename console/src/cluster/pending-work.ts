@@ -17,7 +17,11 @@ export function nodeName({ nodes }: Api.Cluster, id: string): string {
 }
 
 /** Lists what the cluster is waiting for, most urgent first. The list is empty if the cluster is healthy and idle. */
-export function pendingWork(cluster: Api.Cluster, chunks: readonly Api.ShardChunks[]): readonly string[] {
+export function pendingWork(
+  cluster: Api.Cluster,
+  chunks: readonly Api.ShardChunks[],
+  listing?: Api.ShardListing,
+): readonly string[] {
   const { self, shards, nodes } = cluster;
   const leaderless = shards.filter((shard) => shard.leaderNodeId === null).length;
   const learners = shards.flatMap((shard) => shard.replicas).filter(({ role }) => role === 'learner').length;
@@ -27,6 +31,7 @@ export function pendingWork(cluster: Api.Cluster, chunks: readonly Api.ShardChun
     ...ringWork(cluster),
     ...nodes.map(({ name, state }) => state === 'draining' && `${name} is moving its data to other nodes`),
     learners > 0 && `Waiting for ${plural(learners, 'new replica')} to catch up`,
+    listing?.resharding !== undefined && `Waiting for the ${listing.resharding.description}`,
     ...chunks.map(({ shard, generations }) => {
       const step = generations.findLast(({ waitsFor }) => waitsFor.length > 0)?.waitsFor[0]?.step;
       return step !== undefined && `Shard ${shard} is waiting for ${uploadSteps[step] ?? step}`;

@@ -94,6 +94,14 @@ spec:
     url: s3://backups/links
     verifyInterval: 24h
     window: 48h
+  balancing:
+    maxShards: 32
+    mergeAfter: 72h
+    splitKeys: true
+    splitSize: 1Gi
+    splitWrites: 2000
+    splits: Auto
+    window: 10m
   bootstrap:
     fromObjectStore:
       again: true

@@ -35,6 +35,8 @@ function nothing({ kind }: ColdNeed): ColdFound {
       return { kind, isFree: true };
     case 'page':
       return { kind, page: { rows: [], more: false } };
+    case 'sample':
+      return { kind, blocks: [] };
   }
 }
 

@@ -34,6 +34,7 @@ import { roomFollow, roomMembers, roomPublish } from './commands/room.ts';
 import { seriesAdd, seriesConfigure, seriesGet } from './commands/series.ts';
 import { shardTrustCommand } from './commands/shard-trust.ts';
 import { shardUploadCommand } from './commands/shard-upload.ts';
+import { shardCancel, shardList, shardMerge, shardSplit } from './commands/shard.ts';
 import { streamFollow } from './commands/stream-follow.ts';
 import { streamRead } from './commands/stream-read.ts';
 import { streamAppend, streamConfigure, streamDelete, streamGet, streamList, streamTrim } from './commands/stream.ts';
@@ -110,6 +111,10 @@ export const shortlink: Program = {
     clusterRebuildVolumeCommand,
     addNodeCommand,
     removeNodeCommand,
+    shardList,
+    shardSplit,
+    shardMerge,
+    shardCancel,
     shardUploadCommand,
     shardTrustCommand,
     chunkListCommand,

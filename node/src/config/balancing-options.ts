@@ -20,7 +20,7 @@ export const balancingOptions = {
     default: 2 * gib,
     min: 64 * 1024,
     max: 1024 * gib,
-    help: 'Split a shard automatically when its hot rows and chunks together exceed this size.',
+    help: 'Split a shard automatically when its chunks exceed this size, or its hot rows if there is no object store.',
   },
   'balancing.splitWrites': {
     kind: 'int',
@@ -58,6 +58,6 @@ export const balancingOptions = {
     default: 7 * dayMs,
     min: 1000,
     max: 365 * dayMs,
-    help: 'How long two shards must be small and quiet before an automatic split between them is merged again.',
+    help: 'How long two shards must be small and quiet before they merge. Only automatic splits are undone.',
   },
 } as const satisfies OptionTable;

@@ -7,6 +7,8 @@ import type { LeaseMessage } from '../core/lease/lease-message.ts';
 import type { AdminRequest, AdminResponse } from '../ports/admin.ts';
 import type { NodeFacts, PeerFrame, PeerHandler, SnapshotSink } from '../ports/peers.ts';
 import type { ChunkCounts } from '../ports/ring-report.ts';
+import { AutoResharder } from './balance/auto-resharder.ts';
+import { ShardProbe } from './balance/shard-probe.ts';
 import { Relay } from './channel/relay.ts';
 import { Admin } from './cluster/admin-requests.ts';
 import { ClusterMember } from './cluster/cluster-member.ts';
@@ -67,6 +69,7 @@ export class Engine implements EngineApi, PeerHandler {
   readonly #maps: MapFeed;
   readonly #input: PeerInput;
   readonly #admin: Admin;
+  readonly #resharder: AutoResharder;
   #ticks = 0;
   #onTick: (() => void)[] = [];
   #isStopped = false;
@@ -110,7 +113,8 @@ export class Engine implements EngineApi, PeerHandler {
     const departure = new Departure({ ...base, host });
     const lifecycle = new ReplicaLifecycle({ ...base, transfers, openMachine, settings: config.raft });
     const lostMajorities = new LostMajorities({ ...base, electionTicks: config.raft.electionTicks });
-    const router = new Router({ ...base, ring, lostMajorities, control: new GroupControl(replicas, ring, clock) });
+    const control = new GroupControl(replicas, ring, clock, new ShardProbe(base));
+    const router = new Router({ ...base, ring, lostMajorities, control });
     const { disk } = host;
     const member = new ClusterMember({ ...base, config, self, peerAddresses, ring, router, lifecycle, disk });
     const health = healthCheck({ ...base, config, router, lostMajorities, formation: member.formation });
@@ -132,6 +136,7 @@ export class Engine implements EngineApi, PeerHandler {
     this.#losses = [new LostLeaders(base), lostMajorities, departure];
     this.#maps = maps;
     this.#admin = new Admin({ ...base, config, router, ring, driver: member.driver, health, departure });
+    this.#resharder = new AutoResharder({ ...base, config, ring, driver: member.driver, admin: this.#admin });
     this.#barrier = new ReadBarrier({ ...base, lostMajorities });
     this.#input = new PeerInput({ ...base, router, transfers, ring, member, departure, relay: this.relay });
 
@@ -173,7 +178,7 @@ export class Engine implements EngineApi, PeerHandler {
     const { slowTicks, collectTicks } = this.#config;
     const collects = this.#ticks % collectTicks < ticks;
     const isSlowDue = this.#ticks % slowTicks < ticks;
-    if (isSlowDue) this.#inBackground(this.member.attempt());
+    if (isSlowDue) this.#inBackground(Promise.all([this.member.attempt(), this.#resharder.attempt()]));
     const isDue = collects || isSlowDue;
     if (isDue || isHousekeepingUrgent(this.replicas))
       proposeHousekeeping(this.replicas, this.router, { nowMs: this.readNowMs(), collects, isDue });

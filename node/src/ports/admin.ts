@@ -2,6 +2,8 @@
 // Declares the requests of administrators and operators to a node, and its answers.
 import type { NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import type { ShardCopy } from '@shortlink/common/salvage/messages.ts';
+import type { HotKey } from '../core/balance/key-sample.ts';
+import type { ShardLoad } from '../core/balance/shard-load.ts';
 import type { CacheCommand } from '../core/cluster/caches.ts';
 import type { ClusterMap } from '../core/cluster/cluster-map.ts';
 import type { CleanupStep, OperatorOrder, SuccessionPlan } from '../core/cluster/meta-commands.ts';
@@ -36,6 +38,9 @@ type AdminAction =
   | { readonly type: 'removeNode'; readonly nodeId: NodeId }
   /** Undoes `removeNode` while the node is still a member. */
   | { readonly type: 'cancelRemoveNode'; readonly nodeId: NodeId }
+  | { readonly type: 'shardLoads' }
+  /** Asks for the key at which a manual split divides the shard's data. `force` ignores which keys batches may combine. */
+  | { readonly type: 'chooseCut'; readonly shard: ShardId; readonly force: boolean }
   /** Checks whether a split or merge can succeed, and begins it. The cluster map shows when it has ended. */
   | {
       readonly type: 'beginSuccession';
@@ -96,6 +101,16 @@ export interface SalvageState {
   readonly divergedShards: readonly ShardId[];
 }
 
+/** The size and load of a shard, as its leader reports them. */
+export interface LoadReport {
+  readonly shard: ShardId;
+  readonly nodeId: NodeId;
+  readonly load: ShardLoad;
+  readonly hotKeys: readonly HotKey[];
+  /** The key that divides recent writes evenly, if there is one. */
+  readonly medianKey?: Uint8Array | undefined;
+}
+
 export interface SuccessionProgress {
   readonly id: ShardId;
   readonly phase: 'copying' | 'catchingUp' | 'switching';
@@ -107,6 +122,9 @@ export interface SuccessionProgress {
 }
 
 export type AdminResponse =
+  /** Omits shards whose leader did not respond. */
+  | { readonly type: 'shardLoads'; readonly reports: readonly LoadReport[] }
+  | { readonly type: 'cut'; readonly at: Uint8Array }
   | { readonly type: 'successionBegun'; readonly id: ShardId }
   /** `progress` is undefined while no split or merge is running. */
   | { readonly type: 'successionProgress'; readonly progress: SuccessionProgress | undefined }

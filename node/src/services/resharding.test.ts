@@ -67,7 +67,9 @@ it('listings that meet a replaced shard start again with the new map', async () 
   await links.delete('z', options);
   const meetingReplacement = async <T>(list: () => Promise<T>): Promise<T> => {
     Object.assign(shards, { isReplaced: false, isReplacedOnRead: true });
-    return list().finally(() => expect(shards.isReplaced).toBe(true));
+    const result = await list();
+    expect(shards.isReplaced).toBe(true);
+    return result;
   };
   const range = { reverse: false, keysOnly: true, limit: 10 };
   const { rows } = await meetingReplacement(async () => rangePage(dependencies, range, options));

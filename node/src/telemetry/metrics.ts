@@ -9,6 +9,7 @@ import { requestMetrics } from './request-metrics.ts';
 import { ringMetrics } from './ring-metrics.ts';
 import { roomMetrics } from './room-metrics.ts';
 import { searchMetrics } from './search-metrics.ts';
+import { shardMetrics } from './shard-metrics.ts';
 
 const threads = ['main', 'engine', 'redirect', 'live', 'cache', 'chunk', 'cold', 'search', 'clicks'] as const;
 const tiers = ['local', 'cache', 'holder', 'store'] as const;
@@ -339,6 +340,7 @@ export const nodeMetrics = {
     help: 'Peer streams rejected, for example because the peer belongs to another cluster. See the log for the reason.',
   },
   ...ringMetrics,
+  ...shardMetrics,
   shortlink_node_replica_healthy: {
     type: 'gauge',
     merge: 'max',

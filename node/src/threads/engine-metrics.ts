@@ -7,6 +7,7 @@ import type { Engine } from '../engine/engine.ts';
 import type { Replica } from '../engine/host/replica.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { MetricsSink } from '../telemetry/sink.ts';
+import { ShardGauges } from './shard-gauges.ts';
 
 const recorders: { readonly [E in EngineEvent]: (metrics: MetricsSink, times: number) => void } = {
   stateHashMismatch: (m, n) => m.add('shortlink_node_state_hash_mismatches_total', n),
@@ -69,6 +70,7 @@ export class EngineGauges {
   readonly #engine: Engine;
   readonly #metrics: MetricsSink;
   readonly #diskSpace: () => DiskSpace | undefined;
+  readonly #shardGauges: ShardGauges;
   #shards = new Set<string>();
   #peers = new Set<string>();
 
@@ -77,6 +79,7 @@ export class EngineGauges {
     this.#engine = engine;
     this.#metrics = metrics;
     this.#diskSpace = diskSpace;
+    this.#shardGauges = new ShardGauges(engine, metrics);
   }
 
   publish(): void {
@@ -102,6 +105,7 @@ export class EngineGauges {
       reads += replica.reads.waitingCount;
     }
     this.#forget(shards);
+    this.#shardGauges.publish();
     this.#publishPeers();
     this.#publishRing();
     this.#publishMachine();

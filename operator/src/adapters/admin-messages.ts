@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Converts the gRPC answers of the nodes into reports for the operator.
 import { timestampMs } from '@bufbuild/protobuf/wkt';
+import { reshardingEventKinds } from '@shortlink/common/shard-listing.ts';
+import type { ShardListing } from '@shortlink/common/shard-listing.ts';
 import type {
   ClusterMap,
   GetStatusResponse,
   Level,
+  ListShardsResponse,
   Replica,
   ReplicaStatus,
   Ring,
@@ -45,16 +48,8 @@ export function nodeReport({
   };
 }
 
-function mapReport({
-  clusterId,
-  epoch,
-  ringEpoch,
-  shardReplicas,
-  nodes,
-  meta,
-  shards,
-  caches,
-}: ClusterMap): ClusterMapReport {
+function mapReport(map: ClusterMap): ClusterMapReport {
+  const { clusterId, epoch, ringEpoch, shardReplicas, nodes, meta, shards, caches, reshardingId } = map;
   const isDraining = (state: NodeState): boolean => state === NodeState.DRAINING;
   return {
     clusterId,
@@ -64,6 +59,7 @@ function mapReport({
     nodes: nodes.map(({ id, name, zone, state, isOut }) => ({ id, name, zone, isOut, isDraining: isDraining(state) })),
     shards: [mapShard(0, meta), ...shards.map(({ id, replicas }) => mapShard(id, replicas))],
     caches: caches.map(({ name, sizeBytes, database }) => ({ name, sizeBytes: Number(sizeBytes), database })),
+    ...(reshardingId === undefined ? {} : { isResharding: true }),
   };
 }
 
@@ -134,6 +130,35 @@ function livenessOf(state: Liveness): RingNode['liveness'] | undefined {
 
 function numberOf(value: bigint | undefined): number | undefined {
   return value === undefined ? undefined : Number(value);
+}
+
+export function shardListing({ shards, resharding, events }: ListShardsResponse): ShardListing {
+  return {
+    shards: shards.map(({ id, range, leader, usage }) => ({
+      id,
+      range,
+      leader,
+      usage: usage && {
+        hotBytes: Number(usage.hotBytes),
+        chunkBytes: Number(usage.chunkBytes),
+        writesPerSecond: Number(usage.writesPerSecond),
+        bytesPerSecond: Number(usage.bytesPerSecond),
+        hotKeys: usage.hotKeys.map(({ key, percent }) => ({ key, percent })),
+        medianKey: usage.medianKey,
+      },
+    })),
+    resharding: resharding && {
+      id: resharding.id,
+      description: resharding.description,
+      isAutomatic: resharding.isAutomatic,
+      phase: resharding.phase,
+      percent: resharding.percent,
+    },
+    events: events.flatMap(({ id, reshardingId, kind: name, message }) => {
+      const kind = reshardingEventKinds.find((one) => one === name);
+      return kind === undefined ? [] : [{ id: Number(id), reshardingId, kind, message }];
+    }),
+  };
 }
 
 export function uploadReport({ shardId, generations, chunkCount, chunkBytes }: ShardChunks): UploadReport {

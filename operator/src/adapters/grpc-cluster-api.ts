@@ -4,9 +4,11 @@ import { Client, Metadata, status } from '@grpc/grpc-js';
 import type { ChannelCredentials, ChannelOptions, ServiceError } from '@grpc/grpc-js';
 import { defined } from '@shortlink/common/assert.ts';
 import type { SalvageProgress, SalvageRequest } from '@shortlink/common/salvage/messages.ts';
+import type { ShardListing } from '@shortlink/common/shard-listing.ts';
 import {
   AdminService,
   CancelRemoveNodeRequestSchema,
+  CancelReshardingRequestSchema,
   CreateBackupRequestSchema,
   DeleteBackupRequestSchema,
   GetBackupStatusRequestSchema,
@@ -15,9 +17,12 @@ import {
   HastenNodeRequestSchema,
   HoldNodeRequestSchema,
   ListBackupsRequestSchema,
+  ListShardsRequestSchema,
+  MergeShardsRequestSchema,
   RaiseLevelRequestSchema,
   ReleaseNodeRequestSchema,
   RemoveNodeRequestSchema,
+  SplitShardRequestSchema,
   TakeOperatorEpochRequestSchema,
   TransferLeadershipRequestSchema,
   VerifyBackupRequestSchema,
@@ -26,10 +31,10 @@ import { CacheAdminService, DeleteCacheRequestSchema, PutCacheRequestSchema } fr
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import type { ServiceClient } from '@shortlink/proto/grpc-service.ts';
 import { callSalvage } from '@shortlink/proto/salvage.ts';
-import type { NodeReport, ClusterApi, ClusterOrder, UploadReport } from '../ports/cluster-api.ts';
+import type { NodeReport, ClusterApi, ClusterOrder, ReshardRequest, UploadReport } from '../ports/cluster-api.ts';
 import { ClusterError, TokenRejectedError } from '../ports/cluster-api.ts';
 import type { BackupJob, BackupJobKind, BackupList, BackupReport, RecoveryApi } from '../ports/recovery-api.ts';
-import { nodeReport, uploadReport } from './admin-messages.ts';
+import { nodeReport, shardListing, uploadReport } from './admin-messages.ts';
 import { backupJob, backupList, backupReport } from './backup-messages.ts';
 import { UploadOrder } from './upload-order.ts';
 
@@ -127,6 +132,34 @@ export class GrpcClusterApi implements ClusterApi, RecoveryApi {
 
   async salvage(address: string, request: SalvageRequest, signal: AbortSignal): Promise<SalvageProgress> {
     return this.#call(address, signal, async (admin, options) => callSalvage(admin, request, options));
+  }
+
+  async shards(address: string, signal: AbortSignal): Promise<ShardListing> {
+    return this.#call(address, signal, async (admin, options) =>
+      shardListing(await admin.listShards(create(ListShardsRequestSchema), options)),
+    );
+  }
+
+  async reshard(address: string, request: ReshardRequest, signal: AbortSignal): Promise<number> {
+    const { shard: shardId } = request;
+    const { reshardingId } = await this.#call<{ readonly reshardingId: number }>(
+      address,
+      signal,
+      async (admin, options) =>
+        request.kind === 'split'
+          ? admin.splitShard(
+              create(SplitShardRequestSchema, { shardId, at: request.at, force: request.force }),
+              options,
+            )
+          : admin.mergeShards(create(MergeShardsRequestSchema, { shardId, withShardId: request.withShard }), options),
+    );
+    return reshardingId;
+  }
+
+  async cancelResharding(address: string, signal: AbortSignal): Promise<void> {
+    await this.#call(address, signal, async (admin, options) =>
+      admin.cancelResharding(create(CancelReshardingRequestSchema), options),
+    );
   }
 
   async takeEpoch(address: string, signal: AbortSignal): Promise<number> {

@@ -10,6 +10,7 @@ import { reportCommand } from './commands/report.ts';
 import { restartCommand } from './commands/restart.ts';
 import { ringCommand } from './commands/ring.ts';
 import { salvageCommand } from './commands/salvage.ts';
+import { shardCommands } from './commands/shard.ts';
 import { statusCommand } from './commands/status.ts';
 import { uploadCommand } from './commands/upload.ts';
 import { version } from './output/version.ts';
@@ -31,6 +32,7 @@ export function pluginProgram(connect: Connect): Program {
       ...nodeListCommands(connect),
       restartCommand(connect),
       ringCommand(connect),
+      ...shardCommands(connect),
       promoteCommand(connect),
       transferCommand(connect),
       logsCommand(connect),

@@ -45,6 +45,7 @@ function inNodeTerms(option: string, value: unknown): NodeOptionValue | undefine
   if (value === undefined) return undefined;
   if (typeof value !== 'string') return value as NodeOptionValue;
   if (option.endsWith('.pathStyle')) return pathStyles[value];
+  if (option === 'balancing.splits') return value.toLowerCase();
   if (/(?:Bytes|bytesPerSecond)$/.test(option)) return quantityBytes(value);
   return option.endsWith('Ms') ? durationMs(value) : value;
 }

@@ -288,6 +288,56 @@ export const shortLinkClusterSchema: Schema = {
             }
           }
         },
+        "balancing": {
+          "type": "object",
+          "default": {},
+          "properties": {
+            "splits": {
+              "type": "string",
+              "default": "Manual",
+              "enum": [
+                "Manual",
+                "Auto"
+              ]
+            },
+            "splitSize": {
+              "type": "string",
+              "default": "2Gi",
+              "pattern": "^[0-9]+(Ki|Mi|Gi|Ti)?$",
+              "maxLength": 20
+            },
+            "splitWrites": {
+              "type": "integer",
+              "format": "int32",
+              "default": 3000,
+              "minimum": 30,
+              "maximum": 1000000
+            },
+            "splitKeys": {
+              "type": "boolean",
+              "default": false
+            },
+            "maxShards": {
+              "type": "integer",
+              "format": "int32",
+              "default": 64,
+              "minimum": 1,
+              "maximum": 1024
+            },
+            "window": {
+              "type": "string",
+              "default": "5m",
+              "pattern": "^([0-9]+(ms|s|m|h))+$",
+              "maxLength": 20
+            },
+            "mergeAfter": {
+              "type": "string",
+              "default": "168h",
+              "pattern": "^([0-9]+(ms|s|m|h))+$",
+              "maxLength": 20
+            }
+          }
+        },
         "chunks": {
           "type": "object",
           "default": {},
@@ -1660,6 +1710,18 @@ export const shortLinkClusterSchema: Schema = {
               "learners": {
                 "type": "integer",
                 "format": "int32"
+              },
+              "range": {
+                "type": "string",
+                "maxLength": 256
+              },
+              "size": {
+                "type": "string",
+                "maxLength": 20
+              },
+              "writes": {
+                "type": "integer",
+                "format": "int64"
               }
             }
           },
@@ -1667,6 +1729,30 @@ export const shortLinkClusterSchema: Schema = {
           "x-kubernetes-list-map-keys": [
             "id"
           ]
+        },
+        "resharding": {
+          "type": "object",
+          "properties": {
+            "operation": {
+              "type": "string",
+              "maxLength": 256
+            },
+            "automatic": {
+              "type": "boolean"
+            },
+            "phase": {
+              "type": "string",
+              "maxLength": 32
+            },
+            "percent": {
+              "type": "integer",
+              "format": "int32"
+            },
+            "lastEventID": {
+              "type": "integer",
+              "format": "int64"
+            }
+          }
         },
         "ring": {
           "type": "object",

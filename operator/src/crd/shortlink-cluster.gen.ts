@@ -40,8 +40,10 @@ export interface ShortLinkClusterSpec {
   readonly backup?: BackupSpec;
   /** Source of the cluster's initial data. If unset, the cluster starts empty. Immutable. */
   readonly bootstrap?: BootstrapSpec;
-  /** How data is partitioned and replicated. Immutable. */
+  /** How data is initially partitioned, and how it is replicated. Immutable; see `balancing`. */
   readonly shards: ShardsSpec;
+  /** When shards split and merge. Leaders and replicas are always balanced by load. */
+  readonly balancing: BalancingSpec;
   /** Upload, replication and caching of cold data. Applies only if `objectStore` is set. */
   readonly chunks: ChunksSpec;
   /** Failure detection and rebalancing. */
@@ -247,7 +249,7 @@ export interface BootstrapFromObjectStoreSpec {
   readonly again: boolean;
 }
 
-/** How data is partitioned and replicated. Immutable. */
+/** How data is initially partitioned, and how it is replicated. Immutable; see `balancing`. */
 export interface ShardsSpec {
   /** Number of shards. The key space is divided into ranges of equal width. */
   readonly initial: number;
@@ -258,6 +260,33 @@ export interface ShardsSpec {
    * different zones where possible.
    */
   readonly replicas: number;
+}
+
+/** When shards split and merge. Leaders and replicas are always balanced by load. */
+export interface BalancingSpec {
+  /**
+   * With `Auto`, shards split by size and write load, and merge again when they are small and quiet. With `Manual`,
+   * only `kubectl shortlink shard` changes them. Requires feature level 4.
+   */
+  readonly splits: 'Manual' | 'Auto';
+  /** Size of chunks, or of hot rows without an object store, above which a shard splits. */
+  readonly splitSize: string;
+  /**
+   * Writes per second above which a shard splits automatically, after two windows. Every 4 KiB written count as one
+   * more write.
+   */
+  readonly splitWrites: number;
+  /**
+   * Allows automatic splits between the keys of the key-value API. A batch or transaction whose keys are then in
+   * different shards is rejected.
+   */
+  readonly splitKeys: boolean;
+  /** Automatic splits stop at this number of shards, or at 8 per node if that is fewer. */
+  readonly maxShards: number;
+  /** Period over which the load of a shard is averaged. */
+  readonly window: string;
+  /** How long two shards must be small and quiet before they merge automatically. */
+  readonly mergeAfter: string;
 }
 
 /** Upload, replication and caching of cold data. Applies only if `objectStore` is set. */
@@ -883,6 +912,8 @@ export interface ShortLinkClusterStatus {
   readonly shardCount?: number;
   /** Data shards, excluding the meta group. */
   readonly shards?: readonly ShardsItemStatus[];
+  /** Splits and merges of shards. */
+  readonly resharding?: ReshardingStatus;
   /** The distribution of chunks over the nodes. */
   readonly ring?: RingStatus;
   /** Counts of chunks (immutable data files in the object store). */
@@ -948,6 +979,26 @@ export interface ShardsItemStatus {
   readonly voters?: number;
   /** Number of replicas that are still catching up. */
   readonly learners?: number;
+  /** Range of routing keys, for display. */
+  readonly range?: string;
+  /** Approximate size of hot rows and chunks. Absent if the leader did not respond. */
+  readonly size?: string;
+  /** Approximate writes per second, averaged over `spec.balancing.window`. */
+  readonly writes?: number;
+}
+
+/** Splits and merges of shards. */
+export interface ReshardingStatus {
+  /** The running split or merge. Absent if there is none. */
+  readonly operation?: string;
+  /** Whether the cluster began the operation itself. */
+  readonly automatic?: boolean;
+  /** `copying`, `catchingUp` or `switching`. */
+  readonly phase?: string;
+  /** Estimated progress. */
+  readonly percent?: number;
+  /** ID of the last cluster event that was published as a Kubernetes event. */
+  readonly lastEventID?: number;
 }
 
 /** The distribution of chunks over the nodes. */

@@ -23,7 +23,12 @@ export function disruptionProblem(observed: Observed, intent: Intent, ordinal: n
   if (pods !== undefined) return pods;
   if (clusterState === undefined) return 'a node to report the cluster state';
   const node = nodeOf(observed, intent.name, ordinal);
-  return nodesProblem(clusterState, node) ?? shardsProblem(clusterState, node);
+  return nodesProblem(clusterState, node) ?? shardsProblem(clusterState, node) ?? reshardingProblem(clusterState);
+}
+
+/** A drain would make the cluster abandon the copy, and the replicas of the new shards are not covered by the checks above. */
+function reshardingProblem({ isResharding = false }: ClusterState): string | undefined {
+  return isResharding ? 'the running split or merge to finish (kubectl shortlink shard cancel abandons it)' : undefined;
 }
 
 /**

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides whether nodes may leave the cluster, in a scale-down or by `spec.drainedNodes`, and drains them.
+import { sizeText } from '@shortlink/common/size-text.ts';
 import { disruptionProblem, shardName } from './disruption-check.ts';
 import type { Intent } from './intent.ts';
 import { claimOf, isSuperseded, ordinalOf } from './nodes-of-pods.ts';
 import type { ClusterNode, ClusterState, Observed } from './observed.ts';
 import type { Part, Step } from './step.ts';
-import { counted, sizeText } from './texts.ts';
+import { counted } from './texts.ts';
 
 /** Share of its data by which the free space elsewhere must exceed what a leaving node holds. */
 const spareShare = 0.2;

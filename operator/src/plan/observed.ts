@@ -138,6 +138,8 @@ export interface ClusterState {
   readonly nodes: readonly ClusterNode[];
   readonly shards: readonly ClusterShard[];
   readonly caches?: readonly CacheDefinition[] | undefined;
+  /** True while a split or merge is running. */
+  readonly isResharding?: boolean | undefined;
   /** Why the ring moves no data at present; empty when it does. */
   readonly brake: string;
   readonly chunks: { readonly total: number; readonly underReplicated: number; readonly moving: number };

@@ -1,14 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Formats counts and sizes for the messages of a plan.
+// Formats counts for the messages of a plan.
 
 /** `1 node`, `2 nodes`. */
 export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
-}
-
-/** `5.9 KiB`, with two digits only: a message that changed with every byte would be written again at every heartbeat. */
-export function sizeText(bytes: number): string {
-  const exponent = Math.min(4, Math.max(0, Math.floor(Math.log2(Math.max(1, bytes)) / 10)));
-  const unit = ['B', 'KiB', 'MiB', 'GiB', 'TiB'][exponent] ?? 'B';
-  return `${Number((bytes / 1024 ** exponent).toPrecision(2))} ${unit}`;
 }

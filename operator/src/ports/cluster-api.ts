@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { ShardListing, SplitRequest } from '@shortlink/common/shard-listing.ts';
 import type { BackupReport } from './recovery-api.ts';
 
 /** The report of one node about itself and the cluster. */
@@ -28,6 +29,8 @@ export interface ClusterMapReport {
   readonly nodes: readonly MapNode[];
   /** Shard 0 is the meta group. */
   readonly shards: readonly MapShard[];
+  /** True while a split or merge is running. */
+  readonly isResharding?: boolean | undefined;
   readonly caches?: readonly CacheDefinition[] | undefined;
 }
 
@@ -123,6 +126,10 @@ export type ClusterOrder =
   | { readonly kind: 'deleteCache'; readonly name: string }
   | { readonly kind: 'upload' };
 
+export type ReshardRequest =
+  | ({ readonly kind: 'split' } & SplitRequest)
+  | { readonly kind: 'merge'; readonly shard: number; readonly withShard: number };
+
 /**
  * The questions and orders that the nodes of one cluster accept from the operator, such as to drain a node. Every call
  * fails within 5 s, with a ClusterError.
@@ -132,6 +139,10 @@ export interface ClusterApi {
   report(address: string, signal: AbortSignal): Promise<NodeReport>;
   uploads(address: string, signal: AbortSignal): Promise<readonly UploadReport[]>;
   backups(address: string, signal: AbortSignal): Promise<BackupReport>;
+  shards(address: string, signal: AbortSignal): Promise<ShardListing>;
+  /** Begins a split or merge. @returns its ID. */
+  reshard(address: string, request: ReshardRequest, signal: AbortSignal): Promise<number>;
+  cancelResharding(address: string, signal: AbortSignal): Promise<void>;
   /** Puts the caller in charge of the cluster. @returns the epoch for its orders. */
   takeEpoch(address: string, signal: AbortSignal): Promise<number>;
   order(address: string, order: ClusterOrder, epoch: number, signal: AbortSignal): Promise<void>;

@@ -26,12 +26,14 @@ import type { Caches } from './kube/caches.ts';
 import type { PodObject, SecretObject } from './kube/kube-views.ts';
 import { NotOursError } from './kube/ownership.ts';
 import { clusters } from './kube/watched.ts';
+import { askDetails } from './observe/ask-details.ts';
 import { viewCluster } from './observe/view-cluster.ts';
 import type { ClusterView } from './observe/view-cluster.ts';
 import type { WarningReader } from './observe/warnings.ts';
 import type { PodRetries } from './pod-retries.ts';
 import { conditionsWithout } from './status/conditions.ts';
 import { stepText } from './status/event-text.ts';
+import { newReshardingEvents } from './status/resharding-status.ts';
 import { statusOf } from './status/status.ts';
 import { setTestImage } from './test-pod.ts';
 import { uploadStatus } from './uploads/uploads.ts';
@@ -61,6 +63,8 @@ export interface ReconcilerOptions {
   readonly clusterApiOf: (cluster: ShortLinkCluster) => ClusterApi;
   /** Publishes an event about a step that was done or failed. */
   readonly publishEvent: (cluster: ShortLinkCluster, step: Step, failure: string | undefined) => void;
+  /** Publishes an event about a split or merge. */
+  readonly publishResharding: (event: ReturnType<typeof newReshardingEvents>[number]) => void;
   /** Image for clusters whose spec names none. Each cluster keeps the one that it was created with. */
   readonly defaultImage: string;
   /** When it is pulled; undefined when its name decides (pull-policy.ts). */
@@ -143,10 +147,7 @@ export class Reconciler {
       await this.#options.podRetries.after(cached.statefulSet, observed.refusedPods, signal);
       await setTestImage(applier, { key: context.key, pod: cached.testPod, nodes: cached.pods }, signal);
     }
-    const [uploads, backups] = await Promise.all([
-      askAboutStore(cluster, view, async (address) => clusterApi.uploads(address, signal)),
-      askAboutStore(cluster, view, async (address) => clusterApi.backups(address, signal)),
-    ]);
+    const { uploads, backups, listing } = await askDetails(cluster, clusterApi, view.address, signal);
     const ordered = done.step?.action.kind === 'upload' ? due : undefined;
     const status = statusOf({
       cluster,
@@ -158,9 +159,11 @@ export class Reconciler {
       upload: uploadStatus(cluster, { ordered, shards: uploads, nowMs }),
       uploads,
       backups,
+      listing,
       podMonitorProblem: caches.absence(resources.podMonitor),
     });
     await this.#writeStatus(cluster, status, signal);
+    for (const event of newReshardingEvents(cluster, listing)) this.#options.publishResharding(event);
     if (done.cause !== undefined) throw done.cause;
     if (plan.steps.length > 0) return { requeueAfterMs: afterStepMs };
     return { requeueAfterMs: plan.waitingFor === undefined ? steadyMs : whileWaitingMs };
@@ -250,22 +253,6 @@ export class Reconciler {
     // The status of `cluster` has fields that were filled in during this round, and are not stored yet.
     const observed = cached !== undefined && cached.metadata.uid === metadata.uid ? cached : cluster;
     await applier.applyStatus(keyText(key), clusters, { object, observed }, signal);
-  }
-}
-
-/** Returns undefined if no node responds, or if the cluster has no object store. */
-async function askAboutStore<T>(
-  { spec }: ShortLinkCluster,
-  { address }: ClusterView,
-  ask: (address: string) => Promise<T>,
-): Promise<T | undefined> {
-  if (spec.objectStore === undefined || address === undefined) return undefined;
-  try {
-    return await ask(address);
-  } catch (error) {
-    // A KubeError is possible, too: the admin token is read from its Secret.
-    if (error instanceof ClusterError || error instanceof KubeError) return undefined;
-    throw error;
   }
 }
 

@@ -197,6 +197,24 @@ const consensus: Row = {
   ],
 };
 
+const shards: Row = {
+  title: 'Shards',
+  panels: [
+    highest('Writes by shard', 'ops', [`max by (shard) (shortlink_node_shard_writes_per_second{${c}})`, '{{shard}}']),
+    lines('Writes by leader', 'ops', [[`sum by (pod) (shortlink_node_shard_writes_per_second{${c}})`, '{{pod}}']]),
+    highest('Size by shard', 'bytes', [`max by (shard) (shortlink_node_shard_size_bytes{${c}})`, '{{shard}}']),
+    highest(
+      'Key range by shard',
+      'percentunit',
+      [`max by (shard) (shortlink_node_shard_code_share{${c}})`, '{{shard}}'],
+      'The share of all generated link codes that the shard owns.',
+    ),
+    lines('Split or merge progress', 'percentunit', [
+      [`max(shortlink_node_resharding_progress{${c}}) or vector(0)`, 'copied'],
+    ]),
+  ],
+};
+
 const cold: Row = {
   title: 'Cold data',
   panels: [
@@ -278,5 +296,5 @@ export const clusterDashboard: Dashboard = {
       of: 'shortlink_cluster',
     },
   ],
-  rows: [overview, redirects, counts, leases, writes, streams, watches, consensus, cold, operator],
+  rows: [overview, redirects, counts, leases, writes, streams, watches, consensus, shards, cold, operator],
 };

@@ -62,6 +62,8 @@ export async function waitForRetirement(
 }
 
 function pendingOf(shards: readonly ShardChunks[], goals: ReadonlyMap<number, number>): readonly Pending[] {
+  const gone = [...goals.keys()].find((id) => shards.every(({ shard }) => shard !== id));
+  if (gone !== undefined) throw new CliError('conflict', `shard ${gone} was split or merged; repeat the upload`);
   return shards.flatMap(({ shard, generations }) => {
     const goal = goals.get(shard) ?? 0;
     return generations

@@ -63,6 +63,11 @@ export function bestCut(sample: readonly WeightedKey[], keepTogether?: KeySpan):
   return best && { at: best.at, smallerPercent: Math.round((100 * best.smaller) / total) };
 }
 
+/** Returns true if both sides get at least a quarter. A more uneven split is not worth its copy. */
+export function isEven(cut: Cut | undefined): cut is Cut {
+  return cut !== undefined && cut.smallerPercent >= 25;
+}
+
 /** Returns a short key in (lower, upper] that does not divide the span. */
 function cutBetween(lower: Uint8Array, upper: Uint8Array, span: KeySpan | undefined): Uint8Array | undefined {
   const at = separator(lower, upper);

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { planMembership } from '../cluster/membership-plan.ts';
 import { FakeGroups } from '../cluster/testing/fake-groups.ts';
-import { formed, run } from '../cluster/testing/maps.ts';
+import { formed, nodeInfo, run } from '../cluster/testing/maps.ts';
 import { LoadHistory } from './load-history.ts';
 import { testBalancing } from './testing/settings.ts';
 
@@ -89,6 +90,15 @@ describe('balancing by load (P-I16)', () => {
     cluster.run(1, (shard) => (busy.includes(shard) ? 2000 : 0));
     const counts = groups.map.nodes.map(({ id }) => heldBy(id).filter((shard) => busy.includes(shard)).length);
     expect(counts).toEqual([1, 1, 1, 1, 1, 1]);
+  });
+
+  it('moves no replica while a node is held', () => {
+    const groups = new FakeGroups(formed({ nodes: 3, shards: 3 }));
+    groups.settle();
+    groups.state = run(groups.state, { type: 'putNode', node: nodeInfo('n3') });
+    const constraints = { paused: new Set<number>(), full: groups.full, isAnyHeld: true };
+    expect(planMembership(groups.map, groups.observe(), groups.liveness(), constraints)).toEqual([]);
+    expect(groups.plan()).toHaveLength(1);
   });
 
   it('ends for any loads on 10 nodes and 64 shards, where no leader move pays any more', () => {

@@ -4,11 +4,11 @@
 // whole cluster is idle do not age the peaks, so a quiet night moves nothing. This state is not replicated: a new meta
 // group leader starts from the current averages, which only delays splits and merges.
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { loadOf, sizeOf } from './shard-load.ts';
-import type { BalancingSettings, ShardLoad } from './shard-load.ts';
+import { loadOf } from './shard-load.ts';
+import type { BalancingSettings, ShardLoad, ShardSize } from './shard-load.ts';
 
 export interface ShardTrend {
-  readonly sizeBytes: number;
+  readonly size: ShardSize;
   /** The latest average over a whole window, in writes per second. */
   readonly load: number;
   /** How long that average has exceeded `splitWrites`; undefined if it does not. */
@@ -18,7 +18,7 @@ export interface ShardTrend {
 }
 
 interface Entry {
-  sizeBytes: number;
+  size: ShardSize;
   load: number;
   /** The highest load in each recent window, newest first. */
   peaks: number[];
@@ -54,8 +54,8 @@ export class LoadHistory {
   }
 
   trends(nowMs: number): ReadonlyMap<ShardId, ShardTrend> {
-    const trendOf = ({ sizeBytes, load, overloadedSinceMs, quietSinceMs }: Entry): ShardTrend => ({
-      sizeBytes,
+    const trendOf = ({ size, load, overloadedSinceMs, quietSinceMs }: Entry): ShardTrend => ({
+      size,
       load,
       overloadedMs: overloadedSinceMs === undefined ? undefined : nowMs - overloadedSinceMs,
       quietMs: nowMs - quietSinceMs,
@@ -66,14 +66,14 @@ export class LoadHistory {
   #recordShard(shard: ShardId, report: ShardLoad, nowMs: number): void {
     const { splitWrites } = this.#settings;
     const entry = this.#entries.get(shard) ?? {
-      sizeBytes: 0,
+      size: report,
       load: 0,
       peaks: [],
       overloadedSinceMs: undefined,
       quietSinceMs: nowMs,
     };
     this.#entries.set(shard, entry);
-    entry.sizeBytes = sizeOf(report);
+    entry.size = report;
     // After a leader change, the load of the previous leader stays in effect, so a move counts at once.
     if (report.isComplete) entry.load = loadOf(report);
     entry.peaks[0] = Math.max(entry.peaks[0] ?? 0, entry.load);

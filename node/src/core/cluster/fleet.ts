@@ -11,6 +11,8 @@ export interface PlacementConstraints {
   readonly paused: ReadonlySet<ReplicaId>;
   /** Nodes that have had no room for rows on their disks lately (P-I18). */
   readonly full: ReadonlySet<NodeId>;
+  /** True while a node is on hold, as during a rolling update. */
+  readonly isAnyHeld?: boolean | undefined;
   /** The weight of each shard, by its load. Groups that are not listed weigh 1. */
   readonly weights?: ReadonlyMap<ShardId, number> | undefined;
 }

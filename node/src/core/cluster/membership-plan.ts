@@ -51,7 +51,7 @@ export function planMembership(
   const steps = groups.flatMap((group) => planGroup(fleet, group, isBraked) ?? []);
   if (steps.length > 0 || isBraked) return steps;
   const empty = removeEmptyNodes(map);
-  return empty.length > 0 ? empty : balance(fleet, groups);
+  return empty.length > 0 ? empty : balance(fleet, groups, restraints.isAnyHeld === true);
 }
 
 function planGroup(fleet: Fleet, group: GroupView, isBraked: boolean): PlannedAction | undefined {
@@ -195,11 +195,12 @@ function removeEmptyNodes(map: ClusterMap): readonly PlannedAction[] {
     .map((node) => meta({ type: 'removeNode', nodeId: node.id }, `node ${node.id} is drained`));
 }
 
-function balance(fleet: Fleet, groups: readonly GroupView[]): readonly PlannedAction[] {
+function balance(fleet: Fleet, groups: readonly GroupView[], isAnyHeld: boolean): readonly PlannedAction[] {
   const shards = groups.filter(({ shard }) => shard !== metaShardId);
   const leader = balanceLeaders(fleet, shards);
   if (leader !== undefined)
     return [{ action: { type: 'transfer', shard: leader.shard, to: leader.to }, reason: leader.reason }];
+  if (isAnyHeld || fleet.map.succession !== undefined) return [];
   // Replicas are balanced only if each shard has reported, because others may be in the middle of a change.
   const isSettled = groups.length === fleet.map.shards.length + 1 && groups.every((group) => isComplete(fleet, group));
   const replica = isSettled ? (spreadReplicas(fleet, groups) ?? balanceReplicas(fleet, shards)) : undefined;

@@ -10,7 +10,7 @@ import { withoutValue } from './rows/kv-row.ts';
 import type { HotTier } from './state/generations.ts';
 import { readForWrites } from './state/read-for-writes.ts';
 
-type RowNeed = Exclude<ColdNeed, { readonly kind: 'page' }> & Pick<PointRow, 'isCompanion'>;
+type RowNeed = Extract<ColdNeed, { readonly kind: 'row' | 'free' }> & Pick<PointRow, 'isCompanion'>;
 
 export interface ColdCheckPlan {
   /** The rows that no generation has: only chunks know whether they exist. */

@@ -12,6 +12,7 @@ import type { MetaCommand, MetaResult } from '../../core/cluster/meta-commands.t
 import { replicasOf } from '../../core/cluster/meta-state.ts';
 import type { AdminRequest, AdminResponse, NodeStatus, ReplicaStatus } from '../../ports/admin.ts';
 import type { LevelReport, RingReport } from '../../ports/ring-report.ts';
+import { ShardInspector } from '../balance/shard-inspector.ts';
 import type { EngineHealth } from '../contract/engine-api.ts';
 import type { EngineConfig } from '../contract/engine-config.ts';
 import type { Departure } from '../host/departure.ts';
@@ -55,11 +56,13 @@ const notRaised: AdminResponse = {
 const ringTimeoutMs = 1_000;
 
 export class Admin {
+  readonly inspector: ShardInspector;
   readonly #parts: AdminParts;
   readonly #successions: SuccessionRequests;
 
   constructor(parts: AdminParts) {
     this.#parts = parts;
+    this.inspector = new ShardInspector(parts.router);
     this.#successions = new SuccessionRequests({
       room: parts.room,
       maxHotBytes: parts.config.maxHotBytes,
@@ -119,6 +122,10 @@ export class Admin {
           nodeId: request.nodeId,
           state: 'active',
         });
+      case 'shardLoads':
+        return { type: 'shardLoads', reports: await this.inspector.loads(this.#parts.volume.map?.shards ?? []) };
+      case 'chooseCut':
+        return this.inspector.chooseCut(this.#parts.volume.map, request.shard, request.force);
       case 'beginSuccession':
         return this.#successions.begin(request);
       case 'cancelSuccession':

@@ -88,6 +88,7 @@ export class ClusterMember {
         const meta = replicas.byShard.get(metaShardId);
         return meta !== undefined && meta.status().lastIndex > meta.machine.appliedIndex;
       },
+      isAnyHeld: () => ring.isAnyHeld(),
       balancing: config.balancing,
       drainUploadMs: config.drainUploadMs,
       removalNoticeMs: config.removalNoticeMs,

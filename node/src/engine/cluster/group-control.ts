@@ -17,6 +17,9 @@ import { confChangeV2 } from '../../core/raft/model/conf-change.ts';
 import type { ConfChangeSingle } from '../../core/raft/model/conf-change.ts';
 import type { ConfState } from '../../core/raft/model/types.ts';
 import type { Clock } from '../../ports/clock.ts';
+import { isCutQuestion } from '../balance/probe-messages.ts';
+import type { ProbeOrder } from '../balance/probe-messages.ts';
+import type { ShardProbe } from '../balance/shard-probe.ts';
 import type { Replica } from '../host/replica.ts';
 import type { Replicas } from '../host/replicas.ts';
 import { isConfState } from '../snapshots/snapshot-codec.ts';
@@ -45,6 +48,7 @@ export type GroupOrder =
   | ({ readonly type: 'confChange' } & ConfChangeOrder)
   /** Slows writes down: see `ProposalPace.throttle`. */
   | { readonly type: 'throttle'; readonly intervalMs: number }
+  | ProbeOrder
   | { readonly type: 'transfer'; readonly to: ReplicaId };
 
 export function encodeOrder(order: GroupOrder): Uint8Array {
@@ -56,8 +60,10 @@ export class GroupControl {
   readonly #replicas: Replicas;
   readonly #ring: Pick<RingWatch, 'report'>;
   readonly #clock: Clock;
+  readonly #probe: ShardProbe;
 
-  constructor(replicas: Replicas, ring: Pick<RingWatch, 'report'>, clock: Clock) {
+  constructor(replicas: Replicas, ring: Pick<RingWatch, 'report'>, clock: Clock, probe: ShardProbe) {
+    this.#probe = probe;
     this.#replicas = replicas;
     this.#ring = ring;
     this.#clock = clock;
@@ -91,6 +97,9 @@ export class GroupControl {
       case 'throttle':
         replica.pace.throttle(this.#clock.monotonicMs(), order.intervalMs);
         return answer('ok', new Uint8Array(0));
+      case 'load':
+      case 'cut':
+        return this.#probe.execute(replica, order, answer);
       case 'transfer':
         replica.raw.transferLeader(order.to);
         this.#replicas.activate(replica);
@@ -124,6 +133,8 @@ const isOrder = isVariant<'type', GroupOrder>('type', {
     ),
   }),
   throttle: hasFields<{ readonly intervalMs: number }>({ intervalMs: isWithin(0, 1000) }),
+  load: hasFields<object>({}),
+  cut: isCutQuestion,
   transfer: hasFields<{ readonly to: ReplicaId }>({ to: isCount }),
 });
 

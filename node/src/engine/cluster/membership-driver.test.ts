@@ -31,6 +31,7 @@ class Driven {
       router: { call: async (request) => this.#answer(request) },
       room: { wasFull: () => false },
       clock: { nowMs: () => 0, monotonicMs: () => 0 },
+      isAnyHeld: () => false,
       balancing: testBalancing,
       drainUploadMs: 0,
       removalNoticeMs: 0,

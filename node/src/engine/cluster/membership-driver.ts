@@ -2,6 +2,7 @@
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import { LoadHistory } from '../../core/balance/load-history.ts';
+import type { ShardTrend } from '../../core/balance/load-history.ts';
 import type { BalancingSettings } from '../../core/balance/shard-load.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { GroupObservation } from '../../core/cluster/group-view.ts';
@@ -35,6 +36,8 @@ export interface DriverOptions {
   readonly leadership: () => Pick<LeaderView, 'term' | 'liveness'> | undefined;
   /** Returns true while the log of the meta group here has entries that are not applied. */
   readonly hasUnapplied: () => boolean;
+  /** Returns true while a node is on hold, as during a rolling update. */
+  readonly isAnyHeld: () => boolean;
   readonly router: Pick<Router, 'call'>;
   readonly room: Pick<DiskSpaceGuard, 'wasFull'>;
   readonly clock: Clock;
@@ -59,6 +62,7 @@ export class MembershipDriver {
   readonly #commits = new Map<ShardId, number>();
   /** The loads that this node has observed in its current term as the leader. */
   #loads: { readonly term: number; readonly history: LoadHistory } | undefined;
+  #isSettled = false;
   #busy = false;
 
   constructor(options: DriverOptions) {
@@ -90,7 +94,14 @@ export class MembershipDriver {
       const paused = this.#pauses.pausedReplicas(current, known, nowMs);
       const full = new Set(current.nodes.map(({ id }) => id).filter((id) => room.wasFull(id)));
       const weights = this.#recordLoads(current, known, term).weights();
-      for (const planned of planMembership(current, free, heard, { paused, full, weights })) {
+      const plan = planMembership(current, free, heard, {
+        paused,
+        full,
+        weights,
+        isAnyHeld: this.#options.isAnyHeld(),
+      });
+      this.#isSettled = plan.length === 0 && known.length === shards.length;
+      for (const planned of plan) {
         if (await this.#mayRemoveMember(planned)) continue;
         // The router would forward a command to the successor. In this node's own log, Raft drops it or puts it before
         // all that the successor does (P-I12).
@@ -100,6 +111,13 @@ export class MembershipDriver {
     } finally {
       this.#busy = false;
     }
+  }
+
+  /** Returns the size and load of the shards, unless the last round found something to move. */
+  settledTrends(): ReadonlyMap<ShardId, ShardTrend> | undefined {
+    const { leadership, clock } = this.#options;
+    const isCurrent = this.#isSettled && this.#loads?.term === leadership()?.term;
+    return isCurrent ? this.#loads?.history.trends(clock.monotonicMs()) : undefined;
   }
 
   /** Proposes a command to the meta group. Resolves with undefined when its outcome is unknown. */

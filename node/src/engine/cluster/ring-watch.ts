@@ -3,6 +3,7 @@ import type { NodeId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { ClusterLiveness, RingSettings } from '../../core/cluster/liveness.ts';
+import { isHeld } from '../../core/cluster/meta-state.ts';
 import type { MetaState } from '../../core/cluster/meta-state.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { NodeHeartbeat } from '../../ports/peers.ts';
@@ -116,6 +117,12 @@ export class RingWatch {
       chunks: this.#chunkCounts,
       nowMs: this.#options.readNowMs(),
     });
+  }
+
+  /** Returns false on every node but the leader of the meta group. */
+  isAnyHeld(): boolean {
+    const holds = this.view()?.state.holds ?? [];
+    return holds.some(({ nodeId }) => isHeld(holds, nodeId, this.#options.readNowMs()));
   }
 
   /** Returns the feature level of the cluster, and to which one it could be raised. */

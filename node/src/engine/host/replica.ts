@@ -18,8 +18,8 @@ import { GroupLog } from '../storage/group-log.ts';
 import type { WriteRequest } from '../wire/answer.ts';
 import { Acknowledgements } from './acknowledgements.ts';
 import { FollowerSilence } from './follower-silence.ts';
-import { ProposalPace } from './proposal-pace.ts';
 import { isLowPriorityWrite } from './low-priority.ts';
+import { ProposalPace } from './proposal-pace.ts';
 import { ProposalQueue } from './proposal-queue.ts';
 import { ReadTracker } from './read-tracker.ts';
 import { ReplicaLeases } from './replica-leases.ts';
@@ -79,6 +79,7 @@ export class Replica {
   choresIndex: number | undefined = 0;
   /** True from the time at which expired links are to be searched for until it is done. */
   isCollectionDue = false;
+  isClosed = false;
   /** Messages for the next turn. */
   inbox: Message[] = [];
   /** Ticks that the next turn lets pass. */
@@ -221,6 +222,7 @@ export class Replica {
 
   /** Fails all waiting requests. The replica must not be used after this. */
   close(message: string): void {
+    this.isClosed = true;
     this.#dropOffered();
     this.leases.close(message);
     this.reads.failAll(message);

@@ -10,6 +10,7 @@ import type { CommandResult } from '../../core/statemachine/results/command-resu
 import { decodeResult } from '../../core/statemachine/results/result-codec.ts';
 import type { ForwardKind } from '../../ports/peers.ts';
 import { encodeOrder } from '../cluster/group-control.ts';
+import type { GroupOrder } from '../cluster/group-control.ts';
 import type { Router } from '../host/router.ts';
 import { decodeList, encodeList, readModes } from '../wire/shard-payload.ts';
 
@@ -48,7 +49,11 @@ export class ShardCalls {
   }
 
   async throttle(shard: ShardId, intervalMs: number): Promise<void> {
-    await this.#call('control', shard, encodeOrder({ type: 'throttle', intervalMs }));
+    await this.order(shard, { type: 'throttle', intervalMs });
+  }
+
+  async order(shard: ShardId, order: GroupOrder): Promise<Uint8Array> {
+    return this.#call('control', shard, encodeOrder(order));
   }
 
   async #call(kind: ForwardKind, shard: ShardId, payload: Uint8Array): Promise<Uint8Array> {

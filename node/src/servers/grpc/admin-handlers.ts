@@ -28,6 +28,7 @@ import { cacheMessage } from './cache-handlers.ts';
 import type { GrpcContext } from './call-context.ts';
 import type { RawHandlers } from './raw-service.ts';
 import { ringMessage } from './ring-message.ts';
+import { shardHandlers } from './shard-handlers.ts';
 import { unary } from './unary.ts';
 
 /** The calls of the admin service, except those on chunks and backups, which have their own files. */
@@ -37,6 +38,7 @@ export function adminHandlers(
 ): Omit<RawHandlers<typeof AdminContract>, 'upload' | 'getChunks' | 'salvage' | BackupCalls> {
   const { method } = AdminContract;
   return {
+    ...shardHandlers(context, admin.resharding),
     getStatus: unary(context, method.getStatus, async (_request, timeoutMs) => {
       const [status, ring] = await Promise.all([admin.status({ timeoutMs }), admin.ring({ timeoutMs })]);
       return statusMessage(status, ring);
@@ -120,6 +122,7 @@ function mapMessage(map: ClusterMap) {
     })),
     meta: meta.map(replicaMessage),
     caches: cacheStatuses(map).map(cacheMessage),
+    reshardingId: map.succession?.id,
     shards: shards.map(({ id, start, end, replicas }) => {
       return { id, start, ...(end === undefined ? {} : { end }), replicas: replicas.map(replicaMessage) };
     }),

@@ -42,6 +42,7 @@ import type { LiveTarget } from './live-location.ts';
 import { searchHandlers } from './search-handlers.ts';
 import { seriesHandlers } from './series-handlers.ts';
 import { sessionHandlers } from './session-handlers.ts';
+import { shardHandlers } from './shard-handlers.ts';
 import { streamHandlers } from './stream-handlers.ts';
 import { tokenHandlers } from './token-handlers.ts';
 import { topicHandlers } from './topic-handlers.ts';
@@ -86,6 +87,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     ...apiKeyHandlers(services.apiKeys, services.authenticator),
     ...sessionHandlers(services.sessions, services.authenticator),
     ...clusterHandlers(admin),
+    ...shardHandlers(admin.resharding),
     ...chunkHandlers(services.chunks),
     ...chunkJobHandlers(services.maintenance),
     ...backupHandlers(services.backups),

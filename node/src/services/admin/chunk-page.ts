@@ -78,7 +78,10 @@ function shardsFrom(shards: Shards, only: ShardId | undefined, start: ChunkPosit
   const ids = only === undefined ? currentMap(shards).shards.map(({ id }) => id) : [only];
   if (start === undefined) return ids;
   const at = ids.indexOf(start.shard);
-  if (at < 0) throw new ServiceError('invalid', 'the cursor belongs to another shard', { field: 'cursor' });
+  if (at < 0)
+    throw new ServiceError('invalid', 'the cursor belongs to another shard, or its shard was split or merged', {
+      field: 'cursor',
+    });
   return ids.slice(at);
 }
 

@@ -5,13 +5,17 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import { levels, newestLevel } from '@shortlink/common/levels.ts';
 import type { OperatorOrder } from '../../core/cluster/meta-commands.ts';
-import type { AdminRequest, AdminResponse, NodeStatus } from '../../ports/admin.ts';
+import type { AdminRequest, NodeStatus } from '../../ports/admin.ts';
 import type { RingReport } from '../../ports/ring-report.ts';
 import type { CallOptions, Shards } from '../../ports/shards.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
+import { askEngine } from './ask-engine.ts';
+import { newReshardingService } from './resharding.ts';
+import type { ReshardingService } from './resharding.ts';
 
 /** Administration of the cluster, for the operator and the command line. Failures are ServiceErrors. */
 export interface AdminService {
+  readonly resharding: ReshardingService;
   status(options: CallOptions): Promise<NodeStatus>;
   /** The report of the meta group's leader on all nodes; undefined while that leader cannot be reached. */
   ring(options: CallOptions): Promise<RingReport | undefined>;
@@ -32,17 +36,13 @@ export interface AdminService {
 }
 
 export function newAdminService(shards: Shards): AdminService {
-  const ask = async (request: AdminRequest, { timeoutMs, actor }: WriteOptions): Promise<AdminResponse> => {
-    const response = await shards.admin({ ...request, actor: actor?.name }, { timeoutMs });
-    if (response.type === 'refused') throw new ServiceError('preconditionFailed', response.message);
-    if (response.type === 'unavailable') throw new ServiceError('unavailable', response.message);
-    return response;
-  };
+  const ask = async (request: AdminRequest, options: WriteOptions) => askEngine(shards, request, options);
   const order = async (request: AdminRequest, options: WriteOptions): Promise<void> => {
     const response = await ask(request, options);
     assert(response.type === 'accepted', 'an order is accepted or refused');
   };
   return {
+    resharding: newReshardingService(shards),
     status: async (options) => {
       const response = await ask({ type: 'status' }, options);
       assert(response.type === 'status', 'a status request is answered with a status');

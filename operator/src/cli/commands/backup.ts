@@ -6,7 +6,7 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
-import { sizeText } from '../../plan/texts.ts';
+import { sizeText } from '@shortlink/common/size-text.ts';
 import { sleep } from '../../ports/abort.ts';
 import { ClusterError } from '../../ports/cluster-api.ts';
 import type { BackupJob, BackupJobKind } from '../../ports/recovery-api.ts';

@@ -89,6 +89,9 @@ beforeAll(async () => {
     report: async (address, signal) => ({ ...(await clusterApi.report(address, signal)), waitingFor: note }),
     uploads: async (...args) => clusterApi.uploads(...args),
     backups: async (...args) => clusterApi.backups(...args),
+    shards: async (...args) => clusterApi.shards(...args),
+    reshard: async (...args) => clusterApi.reshard(...args),
+    cancelResharding: async (...args) => clusterApi.cancelResharding(...args),
     takeEpoch: async (...args) => clusterApi.takeEpoch(...args),
     order: async (...args) => clusterApi.order(...args),
   };

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { command } from '@shortlink/common/cli/command.ts';
 import { renderPairs, renderTable } from '@shortlink/common/cli/table.ts';
+import { sizeText } from '@shortlink/common/size-text.ts';
 import type { ClusterState } from '../../plan/observed.ts';
-import { sizeText } from '../../plan/texts.ts';
 import { askCluster } from '../cluster/ask-cluster.ts';
 import { findCluster } from '../cluster/find-cluster.ts';
 import { printResult } from '../output/print.ts';

@@ -26,7 +26,7 @@ describe('status', () => {
     expect(out).toMatch(/^step +nothing to do$/m);
     expect(out).toMatch(/^NODE +ID +ZONE +STATE +READY +LEADS/m);
     expect(out).toMatch(/^links-2 +node-\d +zone-a +ALIVE +yes +\d/m);
-    expect(out).toMatch(/^SHARD +LEADER +VOTERS +LEARNERS\n1 +links-\d +3 +0$/m);
+    expect(out).toMatch(/^SHARD +LEADER +VOTERS +LEARNERS +RANGE +SIZE +WRITES\/S\n1 +links-\d +3 +0 .* 120Mi +1200$/m);
     expect(out).toContain('All conditions are healthy.');
   });
 

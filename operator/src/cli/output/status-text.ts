@@ -48,6 +48,8 @@ function summaryOf(view: StatusView): Record<string, string | undefined> {
     id: view.clusterID ?? undefined,
     ring: ring === null ? undefined : ringText(ring),
     chunks: chunks === null ? undefined : `${chunks.total ?? 0}, ${chunks.underReplicated ?? 0} under-replicated`,
+    resharding:
+      view.resharding === null ? undefined : `${view.resharding.operation}, ${view.resharding.percent ?? 0} %`,
     level: levelText(view),
     uploads: uploadText(view),
     'restorable from': view.backup?.earliest,
@@ -137,8 +139,16 @@ function shardsTable({ shards, shardCount, shardsWithoutLeader }: StatusView): s
   );
   const rows = sorted
     .slice(0, shownShards)
-    .map(({ id, leader, voters, learners }) => [String(id), leader ?? 'NONE', cell(voters), cell(learners)]);
-  const table = renderTable(['shard', 'leader', 'voters', 'learners'], rows);
+    .map(({ id, leader, voters, learners, range = '', size = '', writes }) => [
+      String(id),
+      leader ?? 'NONE',
+      cell(voters),
+      cell(learners),
+      range,
+      size,
+      cell(writes),
+    ]);
+  const table = withoutEmptyColumns(['shard', 'leader', 'voters', 'learners', 'range', 'size', 'writes/s'], rows);
   const more = shardCount > rows.length ? [`… ${shardCount - rows.length} more; use --output json to list all`] : [];
   const sick =
     shardsWithoutLeader.length === 0 ? [] : [`${counted(shardsWithoutLeader.length, 'shard')} without a leader`];

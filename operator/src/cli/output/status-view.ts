@@ -37,6 +37,7 @@ export function statusView(cluster: ShortLinkCluster, pods: readonly PodObject[]
     shardCount: status.shardCount ?? shards.length,
     shards,
     shardsWithoutLeader: shards.filter(({ leader }) => leader === undefined).map(({ id }) => id),
+    resharding: status.resharding?.operation === undefined ? null : status.resharding,
     ring: status.ring ?? null,
     chunks: status.chunks ?? null,
     upload: status.upload ?? null,

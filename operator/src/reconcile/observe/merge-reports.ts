@@ -30,6 +30,7 @@ export function mergeReports(
       return clusterNode(node, version === '' ? undefined : version, ring);
     }),
     shards: map.shards.map((shard) => clusterShard(shard, map, reports)),
+    ...(map.isResharding === true ? { isResharding: true } : {}),
     brake: ring.brake,
     ringEpoch: ring.epoch,
     operatorEpoch: ring.operatorEpoch,

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { ShardListing } from '@shortlink/common/shard-listing.ts';
 import { quantityText } from '../../crd/quantity.ts';
 import type {
   NodesItemStatus,
@@ -13,12 +14,15 @@ import { backupStatus } from './backup-status.ts';
 import { conditionsOf } from './conditions.ts';
 import type { Situation } from './conditions.ts';
 import { stepText } from './event-text.ts';
+import { reshardingStatus, shardUsage } from './resharding-status.ts';
 
 export interface StatusInput extends Situation {
   /** Image of new pods. */
   readonly image: string;
   /** The last upload that was ordered. */
   readonly upload: ShortLinkClusterStatus['upload'];
+  /** Undefined if no node reported it. */
+  readonly listing?: ShardListing | undefined;
 }
 
 /**
@@ -26,12 +30,13 @@ export interface StatusInput extends Situation {
  * that are recorded nowhere else.
  */
 export function statusOf(input: StatusInput): ShortLinkClusterStatus {
-  const { cluster, observed, image, upload } = input;
+  const { cluster, observed, image, upload, listing } = input;
   const { metadata, status: before } = cluster;
   const { pods, clusterState } = observed;
   const backup = backupStatus(cluster, input.backups);
   const fenced = pods.filter(({ isFenced }) => isFenced).map(({ name }) => name);
-  const seen = clusterState === undefined ? unknownStatus(before, fenced) : clusterStatus(clusterState, fenced);
+  const seen =
+    clusterState === undefined ? unknownStatus(before, fenced) : clusterStatus(clusterState, fenced, listing);
   return {
     ...(metadata.generation === undefined ? {} : { observedGeneration: metadata.generation }),
     conditions: conditionsOf(input),
@@ -43,6 +48,7 @@ export function statusOf(input: StatusInput): ShortLinkClusterStatus {
     ...pick(before, ['defaultImage', 'defaultImagePullPolicy', 'caBundle']),
     ...seen,
     ...levelStatus(input),
+    ...reshardingStatus(cluster, listing),
     ...(upload === undefined ? {} : { upload }),
     ...(backup === undefined ? {} : { backup }),
     ...planOf(input),
@@ -75,7 +81,7 @@ function unknownStatus(before: ShortLinkClusterStatus | undefined, fenced: reado
   };
 }
 
-function clusterStatus(clusterState: ClusterState, fenced: readonly string[]): Seen {
+function clusterStatus(clusterState: ClusterState, fenced: readonly string[], listing: ShardListing | undefined): Seen {
   const { clusterId, nodes, shards, chunks, ringEpoch, operatorEpoch, brake } = clusterState;
   const version = oldest(nodes.flatMap((node) => node.version ?? []));
   const data = shards.filter(({ id }) => id !== 0);
@@ -88,7 +94,8 @@ function clusterStatus(clusterState: ClusterState, fenced: readonly string[]): S
     shards: data.map(({ id, replicas, leaderNodeId }): ShardsItemStatus => {
       const leader = nodes.find((node) => node.id === leaderNodeId)?.name;
       const learners = replicas.filter(({ isLearner }) => isLearner).length;
-      return { id, ...(leader === undefined ? {} : { leader }), voters: replicas.length - learners, learners };
+      const voters = replicas.length - learners;
+      return { id, ...(leader === undefined ? {} : { leader }), voters, learners, ...shardUsage(listing, id) };
     }),
     ring: { epoch: ringEpoch, balanced, ...(brake === '' ? {} : { held: brake }) },
     chunks: { total: chunks.total, underReplicated: chunks.underReplicated },

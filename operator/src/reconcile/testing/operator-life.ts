@@ -89,6 +89,7 @@ export class OperatorLife {
         },
       }),
       publishEvent: (_cluster, step, failure) => void this.told.push(failure ?? step.reason),
+      publishResharding: ({ reason }) => void this.told.push(reason),
       ...installation,
       clock,
       random,
@@ -123,6 +124,9 @@ function crashable(nodes: ClusterDouble, points: CrashPoints): ClusterApi {
     report: (address) => nodes.report(address),
     uploads: (address) => nodes.uploads(address),
     backups: (address) => nodes.backups(address),
+    shards: (address) => nodes.shards(address),
+    reshard: (address, request) => nodes.reshard(address, request),
+    cancelResharding: (address) => nodes.cancelResharding(address),
     takeEpoch: (address) => points.around('takeEpoch', () => nodes.takeEpoch(address)),
     order: (address, order, epoch) => points.around(order.kind, () => nodes.order(address, order, epoch)),
   };

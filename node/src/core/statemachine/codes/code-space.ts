@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Draws random codes for new links from those that belong to a shard.
-import { compareBytes, toHex } from '@shortlink/common/bytes.ts';
+import { compareBytes, toHex, utf8 } from '@shortlink/common/bytes.ts';
 
 /** Digits of a generated code in the order of their bytes; the same ones that BigInt's radix 36 uses. */
 const radix = 36n;
@@ -35,6 +35,15 @@ export function codeSpace(range: CodeRange, length: number): CodeSpace {
   const count = last > first ? last - first : 0n;
   const small = all > Number.MAX_SAFE_INTEGER ? undefined : { first: Number(first), count: Number(count) };
   return { length, first, count, small };
+}
+
+/** Returns a short key that divides the generated codes of a range about evenly; undefined if it has too few. */
+export function middleCode(range: CodeRange): Uint8Array | undefined {
+  for (let length = 1; length <= halfDigits; length++) {
+    const { first, count } = codeSpace(range, length);
+    if (count >= 8n) return utf8(codeOf(length, first + count / 2n));
+  }
+  return undefined;
 }
 
 /** Counts the codes of `length` digits that lie before `bound` in the order of bytes. */

@@ -8,7 +8,9 @@ export type ColdNeed =
   | { readonly kind: 'row'; readonly namespace: Namespace; readonly suffix: Uint8Array }
   /** Asks whether a key is certainly in no chunk. Filters answer that without reading rows. */
   | { readonly kind: 'free'; readonly namespace: Namespace; readonly suffix: Uint8Array }
-  | { readonly kind: 'page'; readonly namespace: Namespace; readonly scan: HotScan };
+  | { readonly kind: 'page'; readonly namespace: Namespace; readonly scan: HotScan }
+  /** Asks how the bytes of a namespace are distributed over its keys. Reads never need this. */
+  | { readonly kind: 'sample'; readonly namespace: Namespace; readonly everyBytes: number };
 
 /** The answer to a need, in its shape. */
 export type ColdFound =
@@ -17,7 +19,9 @@ export type ColdFound =
   /** False for every key that a chunk has, and for a few in a thousand that no chunk has. */
   | { readonly kind: 'free'; readonly isFree: boolean }
   /** One page of the merged view of all chunks, as `hotScan` gives one of the generations. */
-  | { readonly kind: 'page'; readonly page: HotPage };
+  | { readonly kind: 'page'; readonly page: HotPage }
+  /** The first keys of some blocks, possibly shortened, each with the stored bytes that it represents. */
+  | { readonly kind: 'sample'; readonly blocks: readonly { readonly suffix: Uint8Array; readonly bytes: number }[] };
 
 /** Rounds of questions that one read may need: a listing takes one for each page of its index and one for the links there. */
 export const coldRoundsMax = 64;
@@ -66,6 +70,7 @@ export class ColdOverlay {
 }
 
 function nameOf(need: ColdNeed): string {
+  if (need.kind === 'sample') return `sample ${need.namespace}`;
   if (need.kind !== 'page') return `${need.kind} ${need.namespace} ${toHex(need.suffix)}`;
   const { gte, lt, reverse, limit, maxBytes } = need.scan;
   const end = lt === undefined ? '' : toHex(lt);

@@ -43,6 +43,7 @@ export class MemoryChunks {
     if (need.kind === 'row') return { kind: 'row', value: this.row(runs, need.namespace, need.suffix) };
     if (need.kind === 'free')
       return { kind: 'free', isFree: this.row(runs, need.namespace, need.suffix) === undefined };
+    if (need.kind === 'sample') return { kind: 'sample', blocks: [] };
     const { namespace, scan } = need;
     const chunks = runs.flatMap((run) => run.chunks);
     const pages = chunks.map(({ object }) => pageOf(this.#state(object.name), namespace, scan));

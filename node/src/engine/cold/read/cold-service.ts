@@ -19,10 +19,11 @@ import { stateReader } from '../../storage/state-reader.ts';
 import { ObjectMissingError } from '../object-store/object-source.ts';
 import type { ChunkLibrary } from './chunk-library.ts';
 
-type KeyNeed = Exclude<ColdNeed, { readonly kind: 'page' }>;
+type KeyNeed = Extract<ColdNeed, { readonly kind: 'row' | 'free' }>;
 /** Returns one answer for each key, or undefined where the next run must be asked. */
 type Ask = (reader: ChunkReader, keys: readonly Uint8Array[]) => Promise<(Uint8Array | undefined)[]>;
 type PageNeed = Extract<ColdNeed, { readonly kind: 'page' }>;
+type SampleNeed = Extract<ColdNeed, { readonly kind: 'sample' }>;
 
 /** The most chunk sets to remember. Each shard on a node has one current set and perhaps a few old ones. */
 const setsMax = 4096;
@@ -69,6 +70,7 @@ export class ColdService implements ColdTier {
     for (const need of query.needs) {
       if (need.kind === 'row') found.push({ kind: 'row', value: rows.shift() });
       else if (need.kind === 'free') found.push({ kind: 'free', isFree: perhaps.shift() === undefined });
+      else if (need.kind === 'sample') found.push(await this.#sample(runs, need));
       else found.push({ kind: 'page', page: await this.#page(runs, need) });
     }
     return { kind: 'found', found };
@@ -124,6 +126,24 @@ export class ColdService implements ColdTier {
     const pages: HotPage[] = [];
     for (const run of runs) pages.push(await this.#pageOfRun(run, { gte, lt }, scan));
     return mergePages(pages, scan);
+  }
+
+  /** Reads only the tails of the chunks. */
+  async #sample(runs: readonly ChunkRun[], { namespace, everyBytes }: SampleNeed): Promise<ColdFound> {
+    const range = { gte: Uint8Array.of(namespace), lt: Uint8Array.of(namespace + 1) };
+    const blocks: { suffix: Uint8Array; bytes: number }[] = [];
+    let bytes = 0;
+    for (const chunk of runs.flatMap((run) => run.chunks).filter(({ object }) => isInRange(object, range))) {
+      const tail = await this.#options.library.with(chunk, async (reader) => reader.tail);
+      for (let block = 0; block < tail.index.blockCount; block++) {
+        if (tail.namespaceOf(block) !== namespace) continue;
+        bytes += tail.index.entry(block).storedBytes;
+        if (bytes < everyBytes) continue;
+        blocks.push({ suffix: tail.index.separator(block).slice(1), bytes });
+        bytes = 0;
+      }
+    }
+    return { kind: 'sample', blocks };
   }
 
   /** Reads the chunks of a run in order and stops when the page is full. */

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+// Decides which shards to split or merge automatically. The thresholds are far apart so that the two never alternate:
+// a merged shard has at most a quarter of the size and load that would split it, and new shards must first be quiet for
+// `mergeAfterMs`.
+import type { ShardId } from '@shortlink/common/ids.ts';
+import { sizeText } from '@shortlink/common/size-text.ts';
+import { takesData } from '../cluster/cluster-map.ts';
+import type { ClusterMap } from '../cluster/cluster-map.ts';
+import type { ShardTrend } from './load-history.ts';
+import { sizeOf } from './shard-load.ts';
+import type { BalancingSettings } from './shard-load.ts';
+
+export type ReshardCandidate = { readonly shard: ShardId; readonly reason: string } & (
+  | { readonly kind: 'split'; readonly by: 'load' | 'size' }
+  | { readonly kind: 'merge'; readonly withShard: ShardId }
+);
+
+/** Listing a creator's links reads every shard, so their number should follow that of the nodes. */
+const shardsPerNode = 8;
+const mergeShare = 1 / 4;
+
+/** Returns what is worth trying, most urgent first. A split may still turn out to have no suitable cut. */
+export function reshardCandidates(
+  map: ClusterMap,
+  trends: ReadonlyMap<ShardId, ShardTrend>,
+  settings: BalancingSettings & { readonly hasObjectStore: boolean },
+): readonly ReshardCandidate[] {
+  const shards = map.shards.flatMap(({ id, isAutoCut }) => {
+    const trend = trends.get(id);
+    if (trend === undefined) return [];
+    // A split makes cold rows hot, and so several times larger, until they are uploaded. That must not cause the next split.
+    const sizeBytes = settings.hasObjectStore ? trend.size.chunkBytes : trend.size.hotBytes;
+    return [{ shard: id, isAutoCut, sizeBytes, ...trend }];
+  });
+  if (shards.length < map.shards.length) return [];
+  const overloaded = shards
+    .filter(({ overloadedMs }) => overloadedMs !== undefined && overloadedMs >= settings.windowMs)
+    .toSorted((a, b) => b.load - a.load)
+    .map(
+      ({ shard, load }) =>
+        ({ kind: 'split', by: 'load', shard, reason: `its load is ${Math.round(load)} writes/s` }) as const,
+    );
+  const large = shards
+    .filter(({ sizeBytes }) => sizeBytes > settings.splitSizeBytes)
+    .toSorted((a, b) => b.sizeBytes - a.sizeBytes)
+    .map(
+      ({ shard, sizeBytes }) =>
+        ({ kind: 'split', by: 'size', shard, reason: `its size is ${sizeText(sizeBytes)}` }) as const,
+    );
+  const merges = shards.flatMap((upper, i): readonly ReshardCandidate[] => {
+    const lower = shards[i - 1];
+    if (lower === undefined || upper.isAutoCut !== true) return [];
+    const isSmall = sizeOf(lower.size) + sizeOf(upper.size) < mergeShare * settings.splitSizeBytes;
+    if (!isSmall || Math.min(lower.quietMs, upper.quietMs) < settings.mergeAfterMs) return [];
+    return [{ kind: 'merge', shard: lower.shard, withShard: upper.shard, reason: 'both are small and quiet' }];
+  });
+  const maxShards = Math.min(settings.maxShards, shardsPerNode * map.nodes.filter(takesData).length);
+  return shards.length < maxShards ? [...overloaded, ...large, ...merges] : merges;
+}

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+// Defines the questions about load and cut points that a shard's leader responds to.
+import { hasFields, isBytes, isCount, isListOf, isOneOf, isOptional, isText } from '@shortlink/common/shape.ts';
+import type { Shape } from '@shortlink/common/shape.ts';
+import type { Cut, HotKey, KeySpan } from '../../core/balance/key-sample.ts';
+import type { LoadReport } from '../../ports/admin.ts';
+import { isShardLoad } from '../cluster/answer-shapes.ts';
+
+export interface CutQuestion {
+  readonly by: 'load' | 'size';
+  readonly keepTogether?: KeySpan | undefined;
+}
+
+export type ProbeOrder = { readonly type: 'load' } | ({ readonly type: 'cut' } & CutQuestion);
+
+/** `cut` is undefined if the keys cannot be divided. */
+export interface CutReport {
+  readonly cut?: Cut | undefined;
+}
+
+export const isCutQuestion: Shape<CutQuestion> = hasFields<CutQuestion>({
+  by: isOneOf('load', 'size'),
+  keepTogether: isOptional(hasFields<KeySpan>({ first: isBytes, last: isBytes })),
+});
+
+export const isCutReport: Shape<CutReport> = hasFields<CutReport>({
+  cut: isOptional(hasFields<Cut>({ at: isBytes, smallerPercent: isCount })),
+});
+
+export const isLoadReport: Shape<LoadReport> = hasFields<LoadReport>({
+  shard: isCount,
+  nodeId: isText,
+  load: isShardLoad,
+  hotKeys: isListOf(hasFields<HotKey>({ key: isBytes, percent: isCount })),
+  medianKey: isOptional(isBytes),
+});

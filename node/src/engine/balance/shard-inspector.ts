@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+import { compareBytes } from '@shortlink/common/bytes.ts';
+import type { ShardId } from '@shortlink/common/ids.ts';
+import { successionLevel } from '@shortlink/common/levels.ts';
+import { limits } from '@shortlink/common/limits.ts';
+import { isEven } from '../../core/balance/key-sample.ts';
+import type { Cut, KeySpan } from '../../core/balance/key-sample.ts';
+import { sizeOf } from '../../core/balance/shard-load.ts';
+import { levelOf } from '../../core/cluster/cluster-map.ts';
+import type { ClusterMap, ShardInfo } from '../../core/cluster/cluster-map.ts';
+import { readShape } from '../../core/cluster/map-codec.ts';
+import { successionObjection } from '../../core/cluster/succession-plan.ts';
+import { middleCode } from '../../core/statemachine/codes/code-space.ts';
+import type { AdminResponse, LoadReport } from '../../ports/admin.ts';
+import { encodeOrder } from '../cluster/group-control.ts';
+import type { Router } from '../host/router.ts';
+import { ShardCalls, StepError } from '../successions/shard-calls.ts';
+import { isCutReport, isLoadReport } from './probe-messages.ts';
+import type { CutQuestion } from './probe-messages.ts';
+
+/** Short, so that a leader that hangs does not delay a listing for long. */
+const loadTimeoutMs = 1000;
+/** The rows of a smaller shard say little about the keys that it will receive. */
+const representativeBytes = 64 * 1024;
+
+/** Asks the leaders of shards for their load and for cut points. Works on any node. */
+export class ShardInspector {
+  readonly #router: Router;
+  readonly #calls: ShardCalls;
+
+  constructor(router: Router) {
+    this.#router = router;
+    this.#calls = new ShardCalls(router);
+  }
+
+  /** Omits shards whose leader does not respond, or runs an earlier release. */
+  async loads(shards: readonly ShardInfo[]): Promise<readonly LoadReport[]> {
+    const payload = encodeOrder({ type: 'load' });
+    const replies = await Promise.all(
+      shards.map(async ({ id }) =>
+        this.#router.call({ kind: 'control', shard: id, payload, timeoutMs: loadTimeoutMs }),
+      ),
+    );
+    return replies.flatMap((reply) => (reply && readShape(reply, isLoadReport)) ?? []);
+  }
+
+  /**
+   * Returns the best cut outside the span of recorded batches and, unless `mayCutKeys`, outside the span of all keys.
+   * @throws StepError while the shard cannot tell.
+   */
+  async safeCut(shard: ShardInfo, by: CutQuestion['by'], mayCutKeys: boolean): Promise<Cut | undefined> {
+    const { batchSpan } = (await this.#calls.read(shard.id, { type: 'copyState', after: undefined })).state;
+    const bounds = mayCutKeys
+      ? []
+      : await Promise.all([false, true].map(async (isLast) => this.#outerKey(shard, isLast)));
+    const keys = [...bounds, batchSpan?.least, batchSpan?.greatest]
+      .filter((key) => key !== undefined)
+      .sort(compareBytes);
+    const [first, last] = [keys[0], keys.at(-1)];
+    return this.#cut(shard.id, by, first && last && { first, last });
+  }
+
+  /**
+   * Chooses the key for a manual split. If only a cut between keys is even, it returns that one, so that the split is
+   * checked against the batches, and a rejection explains the conflict.
+   */
+  async chooseCut(map: ClusterMap | undefined, id: ShardId, force: boolean): Promise<AdminResponse> {
+    if (map === undefined) return { type: 'unavailable', message: 'the cluster has not formed yet' };
+    const shard = map.shards.find((one) => one.id === id);
+    if (shard === undefined || levelOf(map) < successionLevel || map.succession !== undefined) {
+      const objection = successionObjection(map, { kind: 'split', shard: id, at: new Uint8Array(0) });
+      return { type: 'refused', message: objection ?? `shard ${id} not found` };
+    }
+    try {
+      const at = await this.#manualCut(shard, force);
+      const message = `shard ${id} has too few different keys to choose a split key; specify one`;
+      return at === undefined ? { type: 'refused', message } : { type: 'cut', at };
+    } catch (error) {
+      if (error instanceof StepError) return { type: 'unavailable', message: `${error.message}; try again` };
+      throw error;
+    }
+  }
+
+  async #manualCut(shard: ShardInfo, force: boolean): Promise<Uint8Array | undefined> {
+    const [report] = await this.loads([shard]);
+    const middle = middleCode(shard);
+    if (report !== undefined && sizeOf(report.load) < representativeBytes && middle !== undefined) return middle;
+    const safe = force ? undefined : await this.safeCut(shard, 'size', false);
+    return isEven(safe) ? safe.at : (await this.#cut(shard.id, 'size', undefined))?.at;
+  }
+
+  /** Returns the first or last key of the key-value API. The end of a long run of deleted keys counts as one. */
+  async #outerKey({ id, start, end }: ShardInfo, reverse: boolean): Promise<Uint8Array | undefined> {
+    const size = { limit: 1, maxBytes: limits.rangePageMaxBytes };
+    const page = await this.#calls.read(id, { type: 'kvRange', gte: start, lt: end, reverse, keysOnly: true, ...size });
+    return page.rows[0]?.key ?? page.skippedTo;
+  }
+
+  async #cut(shard: ShardId, by: CutQuestion['by'], keepTogether: KeySpan | undefined): Promise<Cut | undefined> {
+    const report = readShape(await this.#calls.order(shard, { type: 'cut', by, keepTogether }), isCutReport);
+    return report?.cut;
+  }
+}

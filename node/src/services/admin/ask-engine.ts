@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+import { ServiceError } from '@shortlink/common/errors.ts';
+import type { AdminRequest, AdminResponse } from '../../ports/admin.ts';
+import type { Shards } from '../../ports/shards.ts';
+import type { WriteOptions } from '../shared/dependencies.ts';
+
+/** Sends an admin request. @throws ServiceError if it is rejected, or cannot be executed at the moment */
+export async function askEngine(
+  shards: Shards,
+  request: AdminRequest,
+  { timeoutMs, actor }: WriteOptions,
+): Promise<AdminResponse> {
+  const response = await shards.admin({ ...request, actor: actor?.name }, { timeoutMs });
+  if (response.type === 'refused') throw new ServiceError('preconditionFailed', response.message);
+  if (response.type === 'unavailable') throw new ServiceError('unavailable', response.message);
+  return response;
+}

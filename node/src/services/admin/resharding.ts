@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+// Lists shards with their load, and begins or cancels splits and merges.
+import { assert } from '@shortlink/common/assert.ts';
+import { equalBytes } from '@shortlink/common/bytes.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import type { ShardId } from '@shortlink/common/ids.ts';
+import type {
+  Resharding,
+  ReshardingEvent,
+  ShardListing,
+  ShardSummary,
+  SplitRequest,
+} from '@shortlink/common/shard-listing.ts';
+import type { ClusterEvent, ClusterEventKind } from '../../core/cluster/cluster-event.ts';
+import type { ClusterMap, ShardInfo, Succession } from '../../core/cluster/cluster-map.ts';
+import type { SuccessionPlan } from '../../core/cluster/meta-commands.ts';
+import { describeKey, describeSuccession } from '../../core/cluster/succession-plan.ts';
+import type { AdminRequest, AdminResponse, LoadReport, SuccessionProgress } from '../../ports/admin.ts';
+import type { CallOptions, Shards } from '../../ports/shards.ts';
+import type { WriteOptions } from '../shared/dependencies.ts';
+import { currentMap } from '../shared/find-shard.ts';
+import { askEngine } from './ask-engine.ts';
+
+/** `split` and `merge` return the ID of the operation, also if it was already running. Failures are ServiceErrors. */
+export interface ReshardingService {
+  /** Omits what cannot be found out at the moment, so it also works without a quorum. */
+  list(options: CallOptions): Promise<ShardListing>;
+  split(request: SplitRequest, options: WriteOptions): Promise<ShardId>;
+  merge(shards: readonly [ShardId, ShardId], options: WriteOptions): Promise<ShardId>;
+  cancel(options: WriteOptions): Promise<void>;
+}
+
+/** A listing waits at most this long for its optional parts. */
+const detailMaxMs = 2000;
+
+const eventKinds: Partial<Record<ClusterEventKind, ReshardingEvent['kind']>> = {
+  successionPlanned: 'started',
+  successionCompleted: 'completed',
+  successionAbandoned: 'abandoned',
+};
+
+export function newReshardingService(shards: Shards): ReshardingService {
+  const begin = async (plan: SuccessionPlan, force: boolean, options: WriteOptions): Promise<ShardId> => {
+    const response = await askEngine(shards, { type: 'beginSuccession', plan, force }, options);
+    assert(response.type === 'successionBegun', 'a split or merge begins or is rejected');
+    return response.id;
+  };
+  const chooseCut = async (shard: ShardId, force: boolean, options: WriteOptions): Promise<Uint8Array> => {
+    const response = await askEngine(shards, { type: 'chooseCut', shard, force }, options);
+    assert(response.type === 'cut', 'a request for a cut returns one');
+    return response.at;
+  };
+  return {
+    list: async (options) => list(shards, options),
+    split: async ({ shard, at, force }, options) => {
+      const running = runningFor(currentMap(shards), [shard]);
+      const runningAt = running?.into[1]?.start;
+      if (running !== undefined && runningAt !== undefined && equalBytes(at ?? runningAt, runningAt)) return running.id;
+      return begin({ kind: 'split', shard, at: at ?? (await chooseCut(shard, force, options)) }, force, options);
+    },
+    merge: async (pair, options) =>
+      runningFor(currentMap(shards), pair)?.id ?? begin({ kind: 'merge', shards: pair }, false, options),
+    cancel: async (options) => void (await askEngine(shards, { type: 'cancelSuccession' }, options)),
+  };
+}
+
+/** Returns the running operation if it replaces exactly these shards. */
+function runningFor({ succession }: ClusterMap, shards: readonly ShardId[]): Succession | undefined {
+  const isSame = succession?.from.length === shards.length && succession.from.every((id) => shards.includes(id));
+  return isSame ? succession : undefined;
+}
+
+async function list(shards: Shards, { timeoutMs }: CallOptions): Promise<ShardListing> {
+  const map = currentMap(shards);
+  const ask = async (request: AdminRequest): Promise<AdminResponse | undefined> =>
+    shards.admin(request, { timeoutMs: Math.min(timeoutMs, detailMaxMs) }).catch((error: unknown) => {
+      if (error instanceof ServiceError) return undefined;
+      throw error;
+    });
+  const [loads, progress, ring] = await Promise.all([
+    ask({ type: 'shardLoads' }),
+    ask({ type: 'successionProgress' }),
+    ask({ type: 'ring' }),
+  ]);
+  const reports = loads?.type === 'shardLoads' ? loads.reports : [];
+  const known = progress?.type === 'successionProgress' ? progress.progress : undefined;
+  return {
+    shards: map.shards.map((info) =>
+      summaryOf(
+        map,
+        info,
+        reports.find(({ shard }) => shard === info.id),
+      ),
+    ),
+    resharding: map.succession && reshardingOf(map.succession, known),
+    events: ring?.type === 'ring' ? ring.report.events.flatMap(eventOf) : [],
+  };
+}
+
+function summaryOf(map: ClusterMap, { id, start, end }: ShardInfo, report: LoadReport | undefined): ShardSummary {
+  const range = `[${start.length === 0 ? 'min' : describeKey(start)}, ${end === undefined ? 'max' : describeKey(end)})`;
+  if (report === undefined) return { id, range };
+  const { hotBytes, chunkBytes, writesPerSecond, bytesPerSecond } = report.load;
+  const hotKeys = report.hotKeys.map(({ key, percent }) => ({ key: describeKey(key), percent }));
+  const medianKey = report.medianKey && describeKey(report.medianKey);
+  const leader = map.nodes.find((node) => node.id === report.nodeId)?.name;
+  return { id, range, leader, usage: { hotBytes, chunkBytes, writesPerSecond, bytesPerSecond, hotKeys, medianKey } };
+}
+
+function reshardingOf(succession: Succession, progress: SuccessionProgress | undefined): Resharding {
+  const { id, isAutomatic } = succession;
+  const known = { id, description: describeSuccession(succession), isAutomatic };
+  if (progress?.id !== id) return known;
+  const percent = Math.min(99, Math.floor((100 * progress.copiedRows) / Math.max(1, progress.estimatedRows)));
+  return { ...known, phase: progress.phase, percent };
+}
+
+function eventOf({ id, kind, shard, reason }: ClusterEvent): readonly ReshardingEvent[] {
+  const known = eventKinds[kind];
+  return known === undefined || shard === undefined ? [] : [{ id, reshardingId: shard, kind: known, message: reason }];
+}
