@@ -65,7 +65,7 @@ export function linksOf({ line, fields = {}, problem, skipped }: SourceRow, cont
     expiresAt: expiry === null ? undefined : new Date(expiry).toISOString(),
     disabled: isRestricted(fields, context, warn) || undefined,
   });
-  const clicks = clicksOf(fields.clicks, warn);
+  const clicks = clicksOf(fields.clicks?.normalize('NFKC'), warn);
   return namesOf(fields).map(({ code, host }, i): LinkRow => {
     if (code === '') return { line, status: 'skipped', message: 'the short URL is the root of its domain' };
     // The total belongs to the row, so it is counted once.
@@ -141,7 +141,7 @@ function tagsOf(text: string | undefined): string[] | undefined {
 
 function creationOf(text: string | undefined, order: DateOrder | undefined, warn: Warn): string | undefined {
   if (text === undefined || isNull(text)) return undefined;
-  const ms = parseDate(text, order);
+  const ms = parseDate(text.normalize('NFKC'), order);
   if (typeof ms === 'number' && ms >= 0) return new Date(ms).toISOString();
   return warn(
     `the creation date ${excerpt(text)} was ignored: it ${ms === 'ambiguous' ? dateOrderHint : 'is not a date'}`,

@@ -122,9 +122,10 @@ function formatOf(given: ReadOptions['format'], name: string, start: string): Ex
     return given;
   const content = start.replaceAll(/^[ \t]*#.*$/gm, '').trimStart();
   const [line = ''] = content.split(/[\r\n]/, 1);
-  if (/^\{[ \t]*"/.test(content) || /\.(?:ndjson|jsonl)$/i.test(name)) return 'ndjson';
+  if (/^\{[ \t]*"/.test(content)) return 'ndjson';
   if (/^[[{]\s*[{"]/.test(content))
     throw new ImportError('the file is one JSON document; write one object per line, for example with jq -c ".[]"');
+  if (/\.(?:ndjson|jsonl)$/i.test(name)) return 'ndjson';
   if (
     /^(?:-- |--$|\/\*|(?:INSERT|REPLACE|CREATE|DROP|COPY|SET|PRAGMA|BEGIN|START|LOCK|USE) )/.test(line) ||
     /\.sql$/i.test(name)
