@@ -28,11 +28,18 @@ export async function backupSource(
   });
   const wantedCheckpoints: (readonly [ShardId, number])[] = [];
   for (const { id } of map.shards) wantedCheckpoints.push([id, await committedIndex(run, id)]);
-  if (!isCurrent(run, map)) throw new ServiceError('unavailable', 'the shards changed while the backup started');
+  assertCurrent(run, map);
   await run.save((state) => ({ ...state, wantedCheckpoints }));
   const shards: BackedUpShard[] = [];
   for (const [shard, index] of wantedCheckpoints)
-    shards.push(await waitFor(run, `a checkpoint of shard ${shard}`, async () => storedAt(run, shard, index)));
+    shards.push(
+      await waitFor(run, `a checkpoint of shard ${shard}`, async () => {
+        const stored = await storedAt(run, shard, index);
+        // A shard that a split or merge has replaced may never take another checkpoint.
+        if (stored === undefined) assertCurrent(run, map);
+        return stored;
+      }),
+    );
   return { map, shards };
 }
 
@@ -40,6 +47,10 @@ export async function backupSource(
 function isCurrent({ context }: JobRun, map: ClusterMap): boolean {
   const text = (one: ClusterMap | undefined): string => JSON.stringify([one?.level, one?.shards.map(({ id }) => id)]);
   return text(map) === text(context.shards.map());
+}
+
+function assertCurrent(run: JobRun, map: ClusterMap): void {
+  if (!isCurrent(run, map)) throw new ServiceError('unavailable', 'the shards changed while the backup started');
 }
 
 async function committedIndex({ context }: JobRun, shard: ShardId): Promise<number> {
