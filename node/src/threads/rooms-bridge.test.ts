@@ -51,3 +51,13 @@ it('bounds what waits for a stalled thread, and interrupts its subscribers when 
   await rooms.publish([{ room: 'r', data }]);
   await expect.poll(() => seen.map((types) => types.at(-1))).toEqual(['message', 'message']);
 });
+
+it('also bounds small events with many recipients', async () => {
+  const { rooms, remote, thread } = start();
+  const subscribe = async () => remote.subscribe({ rooms: ['r'], patterns: [] }, () => {});
+  await Promise.all(Array.from({ length: 2000 }, subscribe));
+  thread.isStalled = true;
+  await rooms.publish(Array.from({ length: 1000 }, () => ({ room: 'r', data: new Uint8Array(1) })));
+  await expect.poll(() => thread.held.length).toBeGreaterThan(100);
+  expect(thread.held.length).toBeLessThan(1000);
+});

@@ -38,6 +38,8 @@ export type FromHub =
   | { readonly type: 'event'; readonly ids: number[]; readonly event: RoomEvent };
 
 export const unprocessedMaxBytes = 32 * 1024 * 1024;
+/** What each recipient adds to the size of an event. */
+const recipientBytes = 32;
 
 interface RemoteSubscription {
   unsubscribe: () => void;
@@ -108,6 +110,7 @@ class RoomsServer {
   }
 
   #postEvent(id: number, event: RoomEvent): void {
+    this.#unprocessedBytes += recipientBytes;
     if (this.#last?.event === event) return void this.#last.ids.push(id);
     this.#last = { type: 'event', ids: [id], event };
     this.#unprocessedBytes += sizeOfEvent(event);
@@ -143,7 +146,7 @@ export class RemoteRooms implements Rooms {
     channel.onBatch((batch) => {
       let bytes = 0;
       for (const message of batch) {
-        if (message.type === 'event') bytes += sizeOfEvent(message.event);
+        if (message.type === 'event') bytes += sizeOfEvent(message.event) + recipientBytes * message.ids.length;
         this.#handle(message);
       }
       if (bytes > 0) this.#poster.post({ type: 'processed', bytes });

@@ -119,6 +119,18 @@ describe('RM-I1: loss', () => {
 });
 
 describe('members', () => {
+  it('are known to a node before it announces them', async () => {
+    const { a, b } = await start();
+    const counts: Promise<ReadonlyMap<string, number>>[] = [];
+    const request = { rooms: ['r'], patterns: [] };
+    await a.hub.subscribe(request, ({ type }) => {
+      if (type === 'joined') counts.push(a.hub.census({ of: 'subscribers', rooms: ['r'] }));
+    });
+    await a.join({ rooms: ['other'] });
+    await b.join({ ...request, member: 'bob' });
+    expect(await Promise.all(counts)).toEqual([new Map([['r', 2]])]);
+  });
+
   it('are listed from all nodes, and announced when they join and leave', async () => {
     const { network, a, b, c } = await start();
     const { lines } = await a.join({ rooms: ['r'] });

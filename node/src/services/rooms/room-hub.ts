@@ -173,7 +173,11 @@ export class RoomHub implements Rooms {
     this.#version++;
     this.#options.observer.setSubscriptions(this.#table.size);
     for (const peer of this.#peers.values()) peer.markChanged(rooms, patterns);
-    if (member !== undefined) for (const room of rooms) this.#broadcast({ type, room, member });
+    if (member !== undefined) {
+      // The interest goes first, so that a member list requested after the event reflects it.
+      for (const peer of this.#peers.values()) peer.flush(this.#version);
+      for (const room of rooms) this.#broadcast({ type, room, member });
+    }
     if (this.#isFlushScheduled) return;
     this.#isFlushScheduled = true;
     this.#options.soon(() => {
