@@ -18,8 +18,6 @@ export interface ClusterOptions extends Launch {
   /** Passes --demo. */
   readonly demo?: boolean;
   readonly replicas?: number;
-  /** Serves Redis clients, with a cache as database 0. */
-  readonly hasResp?: boolean;
   /** Node options, as `option=value`. */
   readonly set?: readonly string[];
   /** The data directory. Defaults to a new temporary directory. */

@@ -25,6 +25,7 @@ export function connectionCommands(caches: RespCaches): RespCommands {
     quit: { arity: -1, beforeAuthentication: true, whileSubscribed: true, run: quit },
     ping: { arity: -1, whileSubscribed: true, run: ping },
     echo: { arity: 2, run: (_, [, text = '']) => text },
+    time: { arity: 1, run: time },
     client: { arity: -2, run: client },
     info: { arity: -1, run: info },
     select: { arity: 2, inTransaction: false, run: async (session, args) => select(caches, session, args) },
@@ -81,6 +82,12 @@ function ping({ protocol, subscriptions }: RespSession, [, text, ...rest]: Args)
   return protocol === 2 && subscriptions > 0 ? ['pong', text ?? ''] : (text ?? { status: 'PONG' });
 }
 
+/** Seconds and microseconds. Clients use it to calculate absolute expiry times. */
+function time(): Reply {
+  const nowMs = Date.now();
+  return [String(Math.floor(nowMs / 1000)), String((nowMs % 1000) * 1000)];
+}
+
 const clientArities: ReadonlyMap<string, number> = new Map(
   Object.entries({ id: 2, getname: 2, setname: 3, setinfo: 4 }),
 );
@@ -106,10 +113,11 @@ const infoSections = {
   Cluster: ['cluster_enabled:0'],
 } as const;
 
-function info(_: RespSession, args: Args): Reply {
+function info({ clientCount }: RespSession, args: Args): Reply {
   const wanted = new Set(args.slice(1).map((section) => section.toLowerCase()));
   const wantsAll = wanted.size === 0 || ['all', 'default', 'everything'].some((word) => wanted.has(word));
-  const sections = Object.entries(infoSections).filter(([title]) => wantsAll || wanted.has(title.toLowerCase()));
+  const all = { ...infoSections, Clients: [`connected_clients:${clientCount}`] };
+  const sections = Object.entries(all).filter(([title]) => wantsAll || wanted.has(title.toLowerCase()));
   return { verbatim: sections.map(([title, lines]) => `# ${title}\r\n${lines.join('\r\n')}\r\n`).join('\r\n') };
 }
 

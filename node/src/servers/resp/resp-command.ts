@@ -18,6 +18,8 @@ export interface RespCaches {
 export interface RespSession {
   readonly id: number;
   readonly isAuthenticated: boolean;
+  /** The number of connections to this listener. */
+  readonly clientCount: number;
   protocol: Protocol;
   name: ByteString;
   /** The selected cache: a database number or a name. */

@@ -34,6 +34,7 @@ export interface ConnectionOptions {
   readonly caches: RespCaches;
   readonly authenticator: Authenticator;
   readonly onReply: (isError: boolean) => void;
+  readonly countClients: () => number;
   readonly onError: (error: unknown) => void;
 }
 
@@ -85,6 +86,10 @@ export class RespConnection implements RespSession {
 
   get isAuthenticated(): boolean {
     return this.#principal !== undefined;
+  }
+
+  get clientCount(): number {
+    return this.#options.countClients();
   }
 
   async authenticate(token: ByteString): Promise<boolean> {

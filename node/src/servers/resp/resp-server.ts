@@ -42,7 +42,7 @@ export class RespServer {
     const { commands, tls } = options;
     const onReply = (isError: boolean): void => void (isError ? this.#replies.error++ : this.#replies.ok++);
     this.#options = options;
-    this.#shared = { ...options, table: new CommandTable(commands), onReply };
+    this.#shared = { ...options, table: new CommandTable(commands), onReply, countClients: () => this.connectionCount };
     const settings = { allowHalfOpen: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: keepAliveMs };
     const accept = (socket: Socket): void => this.#accept(socket);
     this.#listener =

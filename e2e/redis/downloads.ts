@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+// Downloads third-party test suites and clients once, into a cache outside the project.
+import { execFile } from 'node:child_process';
+import { existsSync, globSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+
+export type Download = { readonly folder: string } | { readonly why: string };
+
+type Run = (program: string, ...args: readonly string[]) => Promise<{ readonly stdout: string }>;
+
+const cache = process.env['REDIS_SUITES'] ?? join(homedir(), '.cache', 'shortlink', 'redis-suites');
+const timeout = 5 * 60_000;
+
+/** The source of Redis 7.0.15, from Debian 12. */
+export async function redisSource(): Promise<Download> {
+  return download('redis-7.0.15', async (run, folder) => {
+    const query = ['indextargets', '--no-release-info', '--format=$(REPO_URI)', 'Release: bookworm'];
+    const [mirror = ''] = (await run('apt-get', ...query)).stdout.split('\n');
+    if (mirror === '') throw new Error('apt has no Debian 12 repository');
+    const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
+    writeFileSync(
+      join(folder, 'sources.list'),
+      `deb-src [signed-by=${keyring}] ${mirror} bookworm main\n`,
+    );
+    for (const path of ['parts', 'lists/partial', 'cache/archives/partial'])
+      mkdirSync(join(folder, path), { recursive: true });
+    const paths = {
+      'Etc::SourceList': 'sources.list',
+      'Etc::SourceParts': 'parts',
+      'State::Lists': 'lists',
+      Cache: 'cache',
+    };
+    const options = Object.entries(paths).flatMap(([name, path]) => ['-o', `Dir::${name}=${join(folder, path)}`]);
+    await run('apt-get', ...options, 'update');
+    await run('apt-get', ...options, 'source', '--download-only', 'redis');
+    await run('tar', '--strip-components=1', '-xf', 'redis_7.0.15.orig.tar.gz');
+  });
+}
+
+/** The source of redis-py, with the packages that its tests need in `packages`. */
+export async function redisPySource(): Promise<Download> {
+  return download('redis-py-8.1.0', async (run, folder) => {
+    const pip = async (...args: readonly string[]): Promise<unknown> => run('python3', '-m', 'pip', ...args);
+    await pip('download', '--no-deps', '--no-binary=redis', 'redis==8.1.0');
+    await run('tar', '--strip-components=1', '-xf', ...globSync('redis-*.tar.gz', { cwd: folder }));
+    await pip('install', '--target=packages', 'pytest==8.3.4', 'pytest-timeout==2.3.1', 'opentelemetry-sdk==1.39.1');
+  });
+}
+
+const npmPackages = [
+  '@keyv/redis@6.2.0',
+  '@socket.io/redis-adapter@8.3.0',
+  'connect-redis@11.0.0',
+  'express-session@1.19.0',
+  'express@5.3.0',
+  'ioredis@6.2.0',
+  'keyv@6.2.0',
+  'redis@6.4.0',
+  'socket.io-client@4.8.4',
+  'socket.io@4.8.4',
+];
+
+/** A folder with the Node.js clients, and a module that imports them by name. Rename it when a version changes. */
+export async function nodeClients(): Promise<Download> {
+  return download('node-clients-1', async (run, folder) => {
+    writeFileSync(join(folder, 'package.json'), '{}');
+    writeFileSync(join(folder, 'load.mjs'), 'export const load = (name) => import(name);\n');
+    await run('npm', 'install', '--ignore-scripts', '--no-audit', '--no-fund', ...npmPackages);
+  });
+}
+
+async function download(name: string, fill: (run: Run, folder: string) => Promise<void>): Promise<Download> {
+  const folder = join(cache, name);
+  if (existsSync(folder)) return { folder };
+  mkdirSync(cache, { recursive: true });
+  const work = mkdtempSync(`${folder}-`);
+  try {
+    await fill(async (program, ...args) => promisify(execFile)(program, args, { cwd: work, timeout }), work);
+    renameSync(work, folder);
+    return { folder };
+  } catch (error) {
+    rmSync(work, { recursive: true, force: true });
+    return { why: `cannot download ${name}: ${String(error).trim().split('\n').at(-1)}` };
+  }
+}
