@@ -65,7 +65,8 @@ export async function benchBackup(
   const steps: Step[] = [];
   const step = async (name: string, pids: readonly number[], work: () => Promise<unknown>): Promise<void> => {
     const measured = await measureStep(name, pids, work);
-    plan.note(`${name}: ${measured.seconds.toFixed(1)} s`);
+    const [, seconds, cpu, peak] = cellsOf(measured);
+    plan.note(`${name}: ${seconds} s, ${cpu} s of CPU, ${peak} MiB`);
     steps.push(measured);
   };
   const sample: SeededLink[] = [];
@@ -125,13 +126,12 @@ async function measureStep(name: string, pids: readonly number[], work: () => Pr
   return { name, seconds: (performance.now() - startMs) / 1000, cpuSeconds: cpu - startCpu, peakBytes };
 }
 
+function cellsOf(step: Step): string[] {
+  return [step.name, step.seconds.toFixed(1), step.cpuSeconds.toFixed(1), (step.peakBytes / 2 ** 20).toFixed(0)];
+}
+
 function render(steps: readonly Step[]): string {
-  const rows = steps.map((one) => [
-    one.name,
-    one.seconds.toFixed(1),
-    one.cpuSeconds.toFixed(1),
-    (one.peakBytes / 2 ** 20).toFixed(0),
-  ]);
+  const rows = steps.map(cellsOf);
   const ratio = (of: 'seconds' | 'cpuSeconds'): string =>
     ((steps[0]?.[of] ?? 0) / (steps.at(-1)?.[of] ?? 1)).toFixed(1);
   return [
