@@ -3,10 +3,10 @@
 import type { NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import type { ShardCopy } from '@shortlink/common/salvage/messages.ts';
 import type { HotKey } from '../core/balance/key-sample.ts';
-import type { ShardLoad } from '../core/balance/shard-load.ts';
 import type { CacheCommand } from '../core/cluster/caches.ts';
 import type { ClusterMap } from '../core/cluster/cluster-map.ts';
 import type { CleanupStep, OperatorOrder, SuccessionPlan } from '../core/cluster/meta-commands.ts';
+import type { ShardLoad } from '../core/cluster/shard-load.ts';
 import type { RingReport } from './ring-report.ts';
 
 export type AdminRequest = AdminAction & {

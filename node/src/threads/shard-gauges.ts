@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { metaShardId } from '@shortlink/common/ids.ts';
-import { sizeOf } from '../core/balance/shard-load.ts';
+import { sizeOf } from '../core/cluster/shard-load.ts';
 import { codeSpace } from '../core/statemachine/codes/code-space.ts';
 import type { Engine } from '../engine/engine.ts';
 import type { MetricsSink } from '../telemetry/sink.ts';

@@ -201,7 +201,7 @@ const shards: Row = {
   title: 'Shards',
   panels: [
     highest('Writes by shard', 'ops', [`max by (shard) (shortlink_node_shard_writes_per_second{${c}})`, '{{shard}}']),
-    lines('Writes by leader', 'ops', [[`sum by (pod) (shortlink_node_shard_writes_per_second{${c}})`, '{{pod}}']]),
+    highest('Writes by leader', 'ops', [`sum by (pod) (shortlink_node_shard_writes_per_second{${c}})`, '{{pod}}']),
     highest('Size by shard', 'bytes', [`max by (shard) (shortlink_node_shard_size_bytes{${c}})`, '{{shard}}']),
     highest(
       'Key range by shard',

@@ -4,8 +4,8 @@
 // whole cluster is idle do not age the peaks, so a quiet night moves nothing. This state is not replicated: a new meta
 // group leader starts from the current averages, which only delays splits and merges.
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { loadOf } from './shard-load.ts';
-import type { BalancingSettings, ShardLoad, ShardSize } from './shard-load.ts';
+import { loadOf } from '../cluster/shard-load.ts';
+import type { BalancingSettings, ShardLoad, ShardSize } from '../cluster/shard-load.ts';
 
 export interface ShardTrend {
   readonly size: ShardSize;

@@ -3,8 +3,8 @@
 // keeps a uniform sample of their routing keys (reservoir sampling), from which hot keys and cut points are estimated.
 import { compareBytes, copyBytes } from '@shortlink/common/bytes.ts';
 import { seededRandom } from '@shortlink/common/seeded-random.ts';
+import type { WriteRates } from '../cluster/shard-load.ts';
 import type { WeightedKey } from './key-sample.ts';
-import type { WriteRates } from './shard-load.ts';
 
 interface Slice {
   readonly startMs: number;

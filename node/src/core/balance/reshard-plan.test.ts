@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, it } from 'vitest';
+import type { ShardLoad } from '../cluster/shard-load.ts';
 import { formed, mapOf } from '../cluster/testing/maps.ts';
 import { LoadHistory } from './load-history.ts';
 import { reshardCandidates } from './reshard-plan.ts';
-import type { ShardLoad } from './shard-load.ts';
 import { testBalancing } from './testing/settings.ts';
 
 const gib = 2 ** 30;

@@ -6,9 +6,9 @@ import type { ShardId } from '@shortlink/common/ids.ts';
 import { sizeText } from '@shortlink/common/size-text.ts';
 import { takesData } from '../cluster/cluster-map.ts';
 import type { ClusterMap } from '../cluster/cluster-map.ts';
+import { sizeOf } from '../cluster/shard-load.ts';
+import type { BalancingSettings } from '../cluster/shard-load.ts';
 import type { ShardTrend } from './load-history.ts';
-import { sizeOf } from './shard-load.ts';
-import type { BalancingSettings } from './shard-load.ts';
 
 export type ReshardCandidate = { readonly shard: ShardId; readonly reason: string } & (
   | { readonly kind: 'split'; readonly by: 'load' | 'size' }

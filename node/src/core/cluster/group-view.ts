@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides when a learner has caught up and may vote, and which replica could take over the leadership.
 import type { ReplicaId, ShardId } from '@shortlink/common/ids.ts';
-import type { ShardLoad } from '../balance/shard-load.ts';
 import type { ConfState } from '../raft/model/types.ts';
 import type { ReplicaInfo } from './cluster-map.ts';
+import type { ShardLoad } from './shard-load.ts';
 
 /** The state of a group, as its leader reports it. */
 export interface GroupObservation {

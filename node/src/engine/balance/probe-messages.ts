@@ -3,8 +3,8 @@
 import { hasFields, isBytes, isCount, isListOf, isOneOf, isOptional, isText } from '@shortlink/common/shape.ts';
 import type { Shape } from '@shortlink/common/shape.ts';
 import type { Cut, HotKey, KeySpan } from '../../core/balance/key-sample.ts';
+import { isShardLoad } from '../../core/cluster/shard-load.ts';
 import type { LoadReport } from '../../ports/admin.ts';
-import { isShardLoad } from '../cluster/answer-shapes.ts';
 
 export interface CutQuestion {
   readonly by: 'load' | 'size';

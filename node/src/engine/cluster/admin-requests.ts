@@ -12,7 +12,6 @@ import type { MetaCommand, MetaResult } from '../../core/cluster/meta-commands.t
 import { replicasOf } from '../../core/cluster/meta-state.ts';
 import type { AdminRequest, AdminResponse, NodeStatus, ReplicaStatus } from '../../ports/admin.ts';
 import type { LevelReport, RingReport } from '../../ports/ring-report.ts';
-import { ShardInspector } from '../balance/shard-inspector.ts';
 import type { EngineHealth } from '../contract/engine-api.ts';
 import type { EngineConfig } from '../contract/engine-config.ts';
 import type { Departure } from '../host/departure.ts';
@@ -27,6 +26,7 @@ import type { DiskSpaceGuard } from './disk-space-guard.ts';
 import { encodeOrder } from './group-control.ts';
 import type { MembershipDriver } from './membership-driver.ts';
 import type { RingWatch } from './ring-watch.ts';
+import { ShardInspector } from './shard-inspector.ts';
 import type { Volume } from './volume.ts';
 
 /** The parts of a node that requests of administrators need. */

@@ -2,9 +2,9 @@
 // Checks the answers of other nodes to proposals and orders, since an error in the background work would end this node.
 import { hasFields, isCount, isFlag, isListOf, isOptional, isText } from '@shortlink/common/shape.ts';
 import type { Shape } from '@shortlink/common/shape.ts';
-import type { ShardLoad } from '../../core/balance/shard-load.ts';
 import type { GroupObservation } from '../../core/cluster/group-view.ts';
 import type { MetaResult } from '../../core/cluster/meta-commands.ts';
+import { isShardLoad } from '../../core/cluster/shard-load.ts';
 import type { RingReport } from '../../ports/ring-report.ts';
 import { isConfState } from '../snapshots/snapshot-codec.ts';
 
@@ -22,14 +22,6 @@ const isRefused = hasFields<Extract<MetaResult, { readonly ok: false }>>({
 export const isMetaResults: Shape<readonly MetaResult[]> = isListOf(
   (value): value is MetaResult => isDone(value) || isRefused(value),
 );
-
-export const isShardLoad: Shape<ShardLoad> = hasFields<ShardLoad>({
-  hotBytes: isCount,
-  chunkBytes: isCount,
-  writesPerSecond: isCount,
-  bytesPerSecond: isCount,
-  isComplete: isFlag,
-});
 
 export const isObservation: Shape<GroupObservation> = hasFields<GroupObservation>({
   shard: isCount,

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { BalancingSettings } from '../../core/balance/shard-load.ts';
 import type { NodeAddresses } from '../../core/cluster/cluster-map.ts';
 import type { InitialShards } from '../../core/cluster/initial-splits.ts';
 import type { RingSettings } from '../../core/cluster/liveness.ts';
+import type { BalancingSettings } from '../../core/cluster/shard-load.ts';
 import type { RaftSettings } from './raft-settings.ts';
 
 /** A node that the configuration names as a founder of the cluster. */

@@ -3,7 +3,7 @@ import { assert } from '@shortlink/common/assert.ts';
 import type { ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import { LoadMeter } from '../../core/balance/load-meter.ts';
-import type { ShardLoad } from '../../core/balance/shard-load.ts';
+import type { ShardLoad } from '../../core/cluster/shard-load.ts';
 import type { SnapshotTemporarilyUnavailable } from '../../core/raft/log/storage.ts';
 import { decodeConfChangeEntry } from '../../core/raft/model/conf-change-codec.ts';
 import type { ConfState, Entry, Message, Snapshot } from '../../core/raft/model/types.ts';

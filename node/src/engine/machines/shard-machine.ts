@@ -2,8 +2,8 @@
 import { assert } from '@shortlink/common/assert.ts';
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { leaseLevel, recordLevel, streamLevel } from '@shortlink/common/levels.ts';
-import type { ShardSize } from '../../core/balance/shard-load.ts';
 import type { ClusterMap, ShardInfo } from '../../core/cluster/cluster-map.ts';
+import type { ShardSize } from '../../core/cluster/shard-load.ts';
 import type { ConfState } from '../../core/raft/model/types.ts';
 import { applyEntry } from '../../core/statemachine/apply.ts';
 import { changedLinks, closesShard, linksBeside, reportsChange } from '../../core/statemachine/changed-links.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { ShardSize } from '../../core/balance/shard-load.ts';
+import type { ShardSize } from '../../core/cluster/shard-load.ts';
 import { readChunks } from '../../core/statemachine/reads/read-lifecycle.ts';
 import type { ShardScope } from '../../core/statemachine/rows/keys.ts';
 import type { ShardState } from '../../core/statemachine/state/shard-state.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { BalancingSettings } from '../shard-load.ts';
+import type { BalancingSettings } from '../../cluster/shard-load.ts';
 
 /** The defaults of the `balancing.*` options. */
 export const testBalancing: BalancingSettings = {

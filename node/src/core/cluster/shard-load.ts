@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the size and load that a shard's leader reports, and the settings by which the balancer judges them.
+import { hasFields, isCount, isFlag } from '@shortlink/common/shape.ts';
+import type { Shape } from '@shortlink/common/shape.ts';
 
 export interface BalancingSettings {
   readonly splits: 'manual' | 'auto';
@@ -26,6 +28,14 @@ export interface WriteRates {
 }
 
 export type ShardLoad = ShardSize & WriteRates;
+
+export const isShardLoad: Shape<ShardLoad> = hasFields<ShardLoad>({
+  hotBytes: isCount,
+  chunkBytes: isCount,
+  writesPerSecond: isCount,
+  bytesPerSecond: isCount,
+  isComplete: isFlag,
+});
 
 /** Replicating this many bytes costs about as much as one small write. */
 const bytesPerWrite = 4096;

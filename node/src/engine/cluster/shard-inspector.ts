@@ -5,18 +5,18 @@ import { successionLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { isEven } from '../../core/balance/key-sample.ts';
 import type { Cut, KeySpan } from '../../core/balance/key-sample.ts';
-import { sizeOf } from '../../core/balance/shard-load.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap, ShardInfo } from '../../core/cluster/cluster-map.ts';
 import { readShape } from '../../core/cluster/map-codec.ts';
+import { sizeOf } from '../../core/cluster/shard-load.ts';
 import { successionObjection } from '../../core/cluster/succession-plan.ts';
 import { middleCode } from '../../core/statemachine/codes/code-space.ts';
 import type { AdminResponse, LoadReport } from '../../ports/admin.ts';
-import { encodeOrder } from '../cluster/group-control.ts';
+import { isCutReport, isLoadReport } from '../balance/probe-messages.ts';
+import type { CutQuestion } from '../balance/probe-messages.ts';
 import type { Router } from '../host/router.ts';
 import { ShardCalls, StepError } from '../successions/shard-calls.ts';
-import { isCutReport, isLoadReport } from './probe-messages.ts';
-import type { CutQuestion } from './probe-messages.ts';
+import { encodeOrder } from './group-control.ts';
 
 /** Short, so that a leader that hangs does not delay a listing for long. */
 const loadTimeoutMs = 1000;

@@ -5,17 +5,17 @@ import { isEven } from '../../core/balance/key-sample.ts';
 import type { ShardTrend } from '../../core/balance/load-history.ts';
 import { reshardCandidates } from '../../core/balance/reshard-plan.ts';
 import type { ReshardCandidate } from '../../core/balance/reshard-plan.ts';
-import type { BalancingSettings } from '../../core/balance/shard-load.ts';
 import { findShard, levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { SuccessionPlan } from '../../core/cluster/meta-commands.ts';
+import type { BalancingSettings } from '../../core/cluster/shard-load.ts';
 import type { AdminResponse } from '../../ports/admin.ts';
 import type { Clock } from '../../ports/clock.ts';
-import type { Admin } from '../cluster/admin-requests.ts';
-import type { RingWatch } from '../cluster/ring-watch.ts';
 import type { EngineConfig } from '../contract/engine-config.ts';
 import type { EngineObserver } from '../contract/engine-observer.ts';
 import { StepError } from '../successions/shard-calls.ts';
+import type { Admin } from './admin-requests.ts';
+import type { RingWatch } from './ring-watch.ts';
 
 export interface AutoResharderOptions {
   readonly balancing: BalancingSettings;
