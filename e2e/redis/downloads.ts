@@ -20,10 +20,7 @@ export async function redisSource(): Promise<Download> {
     const [mirror = ''] = (await run('apt-get', ...query)).stdout.split('\n');
     if (mirror === '') throw new Error('apt has no Debian 12 repository');
     const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
-    writeFileSync(
-      join(folder, 'sources.list'),
-      `deb-src [signed-by=${keyring}] ${mirror} bookworm main\n`,
-    );
+    writeFileSync(join(folder, 'sources.list'), `deb-src [signed-by=${keyring}] ${mirror} bookworm main\n`);
     for (const path of ['parts', 'lists/partial', 'cache/archives/partial'])
       mkdirSync(join(folder, path), { recursive: true });
     const paths = {
