@@ -69,8 +69,8 @@ export const cacheOperations = {
     ...byName,
     method: 'DELETE',
     summary: 'Delete a cache and its contents',
-    response: { status: 204, description: 'No node serves the cache any more.' },
-    errors: ['notFound', 'preconditionFailed'],
+    response: { status: 204, description: 'No node serves the cache any more, or it did not exist.' },
+    errors: ['preconditionFailed'],
   }),
   scanCache: operation({
     ...byKey,

@@ -36,7 +36,8 @@ describe('caches over HTTP', () => {
     });
     expect((await ask('DELETE', `${path}/keys/a`)).body).toEqual({ existed: true });
     expect((await ask('GET', `${path}/keys/a`)).status).toBe(404);
-    expect((await ask('DELETE', path, { token: adminToken })).status).toBe(204);
+    for (const attempt of ['first', 'repeated'])
+      expect((await ask('DELETE', path, { token: adminToken })).status, attempt).toBe(204);
     expect((await ask('GET', `${path}/keys/a`)).body).toMatchObject({ status: 404, field: 'cache' });
   });
 

@@ -44,7 +44,7 @@ export function preconditionOf(action: Action): string {
     case 'putCache':
       return 'no other cache has its database number';
     case 'deleteCache':
-      return 'the cache exists';
+      return 'the meta group has a leader';
     case 'upload':
       return 'the cluster has an object store';
     default:

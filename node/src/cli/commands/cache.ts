@@ -3,6 +3,7 @@
 import type { Cache } from '@shortlink/client/api.gen.ts';
 import { cacheLimits } from '@shortlink/common/cache-limits.ts';
 import { command } from '@shortlink/common/cli/command.ts';
+import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { formatOption } from '@shortlink/common/option-values.ts';
 import { clientOf } from '../client/api-client.ts';
@@ -53,7 +54,10 @@ export const cacheDelete = command({
   args: [nameArgument],
   flags: clientFlags,
   run: async ({ flags, args, io }) => {
-    await clientOf(apiOf(flags)).deleteCache({ cache: args.name });
+    const client = clientOf(apiOf(flags));
+    if (!(await client.listCaches()).caches.some(({ name }) => name === args.name))
+      throw new CliError('notFound', `cache ${args.name} not found`);
+    await client.deleteCache({ cache: args.name });
     printResult(io, flags.output, { name: args.name }, () => `deleted cache ${args.name}`);
   },
 });

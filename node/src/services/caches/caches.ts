@@ -80,9 +80,12 @@ export class CacheService {
     return statusOf(map, stored);
   }
 
-  /** Resolves once the owner's lease has expired, so that no node serves the contents afterwards. */
+  /**
+   * Resolves once the owner's lease has expired, so that no node serves the contents afterwards. It also succeeds, after the
+   * same wait, if the cache is already gone, because clients retry slow requests through other nodes.
+   */
   async drop(name: string, options: WriteOptions): Promise<void> {
-    await this.#requireCache(name, options);
+    checkName(name);
     await this.#change({ type: 'deleteCache', name }, options);
     await new Promise<void>((resolve) => void this.#dependencies.timers.after(takeoverMs, resolve));
   }

@@ -98,7 +98,7 @@ export const eventTable: Readonly<Record<Action['kind'], { readonly meaning: str
   },
   deleteCache: {
     meaning: 'A cache that `spec.caches` does not list was deleted with its contents.',
-    failed: 'The meta group has no leader, or the cache has already been deleted.',
+    failed: 'The meta group has no leader. The step is retried.',
   },
   upload: {
     meaning: 'The schedule or the upload annotation triggered an upload of all shards.',
