@@ -84,6 +84,8 @@ async function leaveDeposedLeader(run: SalvageRun, random: SimRandom): Promise<S
   return survivor;
 }
 
-function leaderOf({ live }: Cluster, random: SimRandom): SimNode {
-  return live.find(({ process }) => process?.engine.replicas.leads(1) === true) ?? random.pick(live);
+function leaderOf(cluster: Cluster, random: SimRandom): SimNode {
+  const { live } = cluster;
+  const shard = defined(cluster.newestMap()?.shards[0], 'shard').id;
+  return live.find(({ process }) => process?.engine.replicas.leads(shard) === true) ?? random.pick(live);
 }

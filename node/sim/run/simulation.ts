@@ -232,7 +232,7 @@ function usersOf(
 
 async function play(
   run: Run,
-  { faultsFromStart, isUpgraded, isScrubbed, isRebuilt, hasSplits }: Profile,
+  { faultsFromStart, isUpgraded, isScrubbed, isRebuilt, isSalvaged, hasSplits }: Profile,
 ): Promise<void> {
   const { world, cluster, users, streams, watchers, faults, options } = run;
   for (const node of cluster.founders) node.start();
@@ -271,7 +271,8 @@ async function play(
     const rebuilt = await loseAndRebuild(cluster, run.clusterOptions, run.workload, async () => {
       streams.writeLast();
       await reach(run, 'last words', 60 * second, isWritten);
-      if (hasSplits) await run.splitter.switchSoon();
+      // A salvage may lose writes during a switch, which the last checks would report.
+      if (hasSplits && !isSalvaged) await run.splitter.switchSoon();
     });
     if (rebuilt === undefined) return;
     const after = { ...run, cluster: rebuilt };

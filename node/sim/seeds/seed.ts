@@ -41,7 +41,7 @@ export async function runSeed(
 ): Promise<SeedResult> {
   const startNs = process.hrtime.bigint();
   const draw = isProduction ? productionProfileOf : denseProfileOf;
-  const profileOf = hasSplits ? (random: SimRandom): Profile => ({ ...draw(random), hasSplits }) : draw;
+  const profileOf = hasSplits ? (random: SimRandom): Profile => withSplits(draw(random), random) : draw;
   const report = await simulate({ seed, faultyUs: seconds * 1_000_000, profileOf, onNote });
   const tookMs = Number((process.hrtime.bigint() - startNs) / 1_000_000n);
   const { simulatedUs, events, operations, marks, violations } = report;
@@ -56,6 +56,11 @@ export async function runSeed(
     totals,
     report,
   };
+}
+
+/** Most upgrades reach the level for splits too late, so fewer runs have one. */
+function withSplits(profile: Profile, random: SimRandom): Profile {
+  return { ...profile, hasSplits: true, isUpgraded: profile.isUpgraded && random.split('few upgrades').chance(0.3) };
 }
 
 function describe(report: SimulationReport, { simulatedUs, events, faults, operations }: SeedTotals): string {

@@ -19,6 +19,7 @@ import { SuccessionDriver } from '../successions/succession-driver.ts';
 import { CacheKeeper } from './cache-keeper.ts';
 import type { DiskSpaceGuard } from './disk-space-guard.ts';
 import type { Formation } from './formation.ts';
+import { encodeOrder } from './group-control.ts';
 import { Heartbeats } from './heartbeats.ts';
 import { LevelKeeper } from './level-keeper.ts';
 import type { MapFeed } from './map-feed.ts';
@@ -112,6 +113,8 @@ export class ClusterMember {
       calls: new ShardCalls(options.router),
       map: () => volume.map,
       isLeader: () => replicas.leads(metaShardId),
+      throttle: async (shard, intervalMs) =>
+        options.router.call({ kind: 'control', shard, payload: encodeOrder({ type: 'throttle', intervalMs }) }),
       propose: async (command) => this.driver.propose(command),
     });
     this.#mapWatch = new MapWatch(parts);

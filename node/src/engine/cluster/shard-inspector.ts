@@ -97,7 +97,10 @@ export class ShardInspector {
   }
 
   async #cut(shard: ShardId, by: CutQuestion['by'], keepTogether: KeySpan | undefined): Promise<Cut | undefined> {
-    const report = readShape(await this.#calls.order(shard, { type: 'cut', by, keepTogether }), isCutReport);
+    const report = readShape(
+      await this.#calls.order(shard, encodeOrder({ type: 'cut', by, keepTogether })),
+      isCutReport,
+    );
     return report?.cut;
   }
 }

@@ -9,8 +9,6 @@ import type { ReadOp, ReadResult, ReadResultOf } from '../../core/statemachine/r
 import type { CommandResult } from '../../core/statemachine/results/command-result.ts';
 import { decodeResult } from '../../core/statemachine/results/result-codec.ts';
 import type { ForwardKind } from '../../ports/peers.ts';
-import { encodeOrder } from '../cluster/group-control.ts';
-import type { GroupOrder } from '../cluster/group-control.ts';
 import type { Router } from '../host/router.ts';
 import { decodeList, encodeList, readModes } from '../wire/shard-payload.ts';
 
@@ -48,12 +46,9 @@ export class ShardCalls {
     return decodeList(await this.#call('write', shard, encodeList([command], encodeCommand)), decodeResult)[0];
   }
 
-  async throttle(shard: ShardId, intervalMs: number): Promise<void> {
-    await this.order(shard, { type: 'throttle', intervalMs });
-  }
-
-  async order(shard: ShardId, order: GroupOrder): Promise<Uint8Array> {
-    return this.#call('control', shard, encodeOrder(order));
+  /** Sends an encoded `GroupOrder` to the shard's leader. */
+  async order(shard: ShardId, payload: Uint8Array): Promise<Uint8Array> {
+    return this.#call('control', shard, payload);
   }
 
   async #call(kind: ForwardKind, shard: ShardId, payload: Uint8Array): Promise<Uint8Array> {

@@ -4,6 +4,7 @@
 // The meta group's leader drives it. The driver keeps no state of its own, so a new leader resumes where the previous
 // one stopped, and two drivers at once are harmless. See docs/spec/splits.md.
 import type { Clock } from '@shortlink/common/clock.ts';
+import type { ShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap, Succession } from '../../core/cluster/cluster-map.ts';
 import type { MetaCommand, MetaResult } from '../../core/cluster/meta-commands.ts';
 import { describeSuccession, placementObjection } from '../../core/cluster/succession-plan.ts';
@@ -19,6 +20,8 @@ export interface SuccessionDriverOptions {
   readonly map: () => ClusterMap | undefined;
   readonly isLeader: () => boolean;
   readonly propose: (command: MetaCommand) => Promise<MetaResult | undefined>;
+  /** Asks a shard's leader to space its proposals this far apart for a while. */
+  readonly throttle: (shard: ShardId, intervalMs: number) => Promise<unknown>;
   readonly clock: Clock;
   /** The wall clock; 0 while it is not trusted. */
   readonly readNowMs: () => number;
@@ -79,6 +82,7 @@ export class SuccessionDriver {
     const onProgress = (): void => void (run.advancedAtMs = clock.monotonicMs());
     try {
       this.#checkViable(run);
+      await allEnded(from.map(async (shard) => this.#noteIfClosed(run, shard)));
       const pairs = from.flatMap((source) => into.map((target) => ({ calls, onProgress, from: source, into: target })));
       const fillers = await allEnded(pairs.map(async (pair) => Filler.open(pair)));
       while (this.#options.isLeader() && this.#options.map()?.succession?.id === id) {
@@ -95,6 +99,13 @@ export class SuccessionDriver {
       observer.log('warn', 'abandoning a split or merge', { succession: id, reason });
       await propose({ type: 'abandonSuccession', id, reason });
     }
+  }
+
+  /** An earlier leader may have closed the shard. Its clients must not wait for a successor that is unavailable. */
+  async #noteIfClosed(run: Run, shard: ShardId): Promise<void> {
+    const { calls, clock } = this.#options;
+    const { state } = await calls.read(shard, { type: 'copyState', after: undefined });
+    if (state.closure?.id === run.succession.id) run.closedAtMs ??= clock.monotonicMs();
   }
 
   /** @throws StepError if the succession must be abandoned. */
@@ -133,7 +144,7 @@ export class SuccessionDriver {
       ? Math.min(throttleMs.most, Math.max(throttleMs.least, 2 * run.throttleMs))
       : Math.floor(run.throttleMs / 2);
     if (run.throttleMs >= throttleMs.least)
-      await allEnded(from.map(async (shard) => calls.throttle(shard, run.throttleMs)));
+      await allEnded(from.map(async (shard) => this.#options.throttle(shard, run.throttleMs)));
   }
 
   async #complete(succession: Succession): Promise<void> {

@@ -11,8 +11,8 @@ import { describeKey, predecessorsOf, successionObjection } from '../../core/clu
 import { rowAtPlace } from '../../core/statemachine/rows/copied-row.ts';
 import type { ShardState } from '../../core/statemachine/state/shard-state.ts';
 import type { AdminRequest, AdminResponse } from '../../ports/admin.ts';
+import type { Shortage } from '../../ports/peers.ts';
 import type { RingReport } from '../../ports/ring-report.ts';
-import type { DiskSpaceGuard } from '../cluster/disk-space-guard.ts';
 import type { ShardCalls } from './shard-calls.ts';
 import { StepError } from './shard-calls.ts';
 
@@ -21,7 +21,7 @@ export interface SuccessionRequestOptions {
   readonly map: () => ClusterMap | undefined;
   readonly ringReport: () => Promise<RingReport | undefined>;
   readonly propose: (command: MetaCommand) => Promise<MetaResult | undefined>;
-  readonly room: Pick<DiskSpaceGuard, 'of'>;
+  readonly room: { of(shard: ShardId): Shortage | undefined };
   /** Undefined without an object store. */
   readonly maxHotBytes: number | undefined;
 }

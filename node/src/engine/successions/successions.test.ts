@@ -2,6 +2,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
+import { limits } from '@shortlink/common/limits.ts';
 import { describe, expect, it } from 'vitest';
 import { MemoryBucket } from '../../../sim/object-store/memory-bucket.ts';
 import type { SuccessionPlan } from '../../core/cluster/meta-commands.ts';
@@ -23,6 +24,7 @@ import {
   updateLink,
 } from '../../core/statemachine/testing/commands.ts';
 import { appendStream } from '../../core/statemachine/testing/stream-commands.ts';
+import { rangePages } from '../../services/kv/kv-range.ts';
 import { newKvWriteMany } from '../../services/kv/write-many.ts';
 import { placeOfRevision } from '../../services/links/creator-places.ts';
 import { listAcrossShards } from '../../services/links/link-pages.ts';
@@ -146,6 +148,42 @@ describe.each([
     expect(cluster.ids).toEqual([2, 3]);
     expect(await contents(cluster)).toEqual(expected);
     expect(await valueOf(cluster, 'a-key')).toBeUndefined();
+  });
+});
+
+describe('a succession under load', () => {
+  it('copies many pages and large values while clients keep writing', { tags: ['slow'] }, async () => {
+    const cluster = await SuccessionCluster.start({ config: { compactEntries: 1000, compactBytes: 1 << 26 } });
+    const expected = new Map<string, string | undefined>();
+    const keyOf = (i: number): string => `${i % 2 === 0 ? 'a' : 'z'}${i % 6000}`;
+    let written = 0;
+    const writeSome = async (): Promise<void> => {
+      const requests = Array.from({ length: 1500 }, () => {
+        const [key, value] = [keyOf(written), ++written % 7 === 0 ? undefined : `${written}`];
+        expected.set(key, value);
+        return { key: utf8(key), value: value === undefined ? undefined : utf8(value) };
+      });
+      await newKvWriteMany(cluster.dependencies)(requests, timeout, (_, { ok }) => expect(ok).toBe(true));
+    };
+    for (let i = 0; i < 4; i++) await cluster.chunks.atRest(writeSome());
+    for (const key of ['b', 'c', 'y']) {
+      expected.set(key, key.repeat(limits.kvValueMaxBytes));
+      await cluster.write(kvPut(key, key.repeat(limits.kvValueMaxBytes)));
+    }
+
+    await cluster.begin(splitAt(1, 'm'));
+    const load = async (): Promise<void> => {
+      while (cluster.map.succession !== undefined) await writeSome();
+    };
+    await cluster.chunks.atRest(load());
+    expect(cluster.ids).toEqual([2, 3]);
+    const found = new Map<string, string>();
+    const readAll = async (): Promise<void> => {
+      for await (const rows of rangePages(cluster.dependencies, { reverse: false, keysOnly: false }, linearizable))
+        for (const { key, value } of rows) found.set(fromUtf8(key), fromUtf8(value));
+    };
+    await cluster.chunks.atRest(readAll());
+    expect(found).toEqual(new Map([...expected].filter(([, value]) => value !== undefined)));
   });
 });
 
@@ -306,6 +344,24 @@ describe('an interrupted succession', () => {
     expect(await cluster.chunks.atRest(written)).toMatchObject([{ kind: 'kv' }]);
     expect([...byShard.keys()]).toEqual([0, 1]);
     expect(await cluster.admin({ type: 'cancelSuccession' })).toMatchObject({ type: 'refused' });
+  });
+
+  it('is abandoned by a new driver if the shard is closed and a successor does not respond', async () => {
+    const cluster = await SuccessionCluster.start();
+    const { driver } = cluster.node.engine.member;
+    const propose = driver.propose.bind(driver);
+    driver.propose = async (command) => (command.type === 'completeSuccession' ? undefined : propose(command));
+    await cluster.begin(splitAt(1, 'm'));
+    const isOpen = (): boolean | undefined => cluster.node.engine.replicas.byShard.get(1)?.machine.isOpen;
+    await cluster.chunks.untilAtRest('the close', () => isOpen() === false);
+    await cluster.chunks.cluster.stop(0);
+    const { router } = cluster.chunks.cluster.start(0);
+    cluster.chunks.restarted(0);
+    const route = router.route.bind(router);
+    router.route = (request, answer) =>
+      request.shard === 3 ? answer('unavailable', utf8('down')) : route(request, answer);
+    await cluster.chunks.untilAtRest('the reopening', () => isOpen() === true, 150);
+    expect(cluster.ids).toEqual([1]);
   });
 
   it('resumes after a power failure at any write', { tags: ['slow'] }, async () => {

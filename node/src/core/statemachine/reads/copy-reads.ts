@@ -24,8 +24,9 @@ import type { ReadOpOf, ReadResultOf, TouchedByLog, WantedRows } from './reads.t
 
 const wantedKinds = ['row', 'range', 'tail'] as const;
 
-/** A response ends with the page of the log that reaches this many rows. */
+/** A response ends with the entry that reaches one of these limits. */
 const touchedMaxRows = 2000;
+const touchedMaxBytes = 1024 * 1024;
 
 export const copyStateRead: ReadSpec<ReadOpOf<'copyState'>> = {
   number: 50,
@@ -50,12 +51,15 @@ function touchedAfter(after: number, applied: number, entries: ReadContext['entr
   if (page === undefined) return undefined;
   const rows: RowName[] = [];
   const streams = new Set<string>();
-  let index = after;
+  let [index, bytes] = [after, 0];
   for (const commands of page) {
-    if (rows.length >= touchedMaxRows) break;
+    if (rows.length >= touchedMaxRows || bytes >= touchedMaxBytes) break;
     for (const command of commands) {
       const spec = specOf(command);
-      for (const row of spec.rows(command)) rows.push(row);
+      for (const row of spec.rows(command)) {
+        rows.push(row);
+        bytes += row.suffix.length;
+      }
       for (const { name } of spec.appends?.(command) ?? []) streams.add(name);
       if ('dedup' in command) rows.push({ namespace: namespaces.idempotency, suffix: command.dedup.key });
     }

@@ -2,7 +2,6 @@
 // Lists the secondary indexes of links and records. Apply maintains them, and a rebuild derives them, from these tables.
 import { utf8 } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
-import type { SuccessionState } from '../state/succession-state.ts';
 import { encodeIndexRow, indexTombstone } from './index-row.ts';
 import {
   creationPosition,
@@ -28,18 +27,19 @@ export interface IndexSpec<Source> {
   readonly isRewritten: boolean;
 }
 
+/** The part of a shard's state that selects the form of its creator index. */
+export interface IndexForm {
+  readonly hasTimeIndex?: boolean | undefined;
+}
+
 /** Returns the suffix of a link's entry in the creator index of a shard. */
-export function creatorEntryKey(
-  { hasTimeIndex }: SuccessionState,
-  creator: Uint8Array,
-  place: CreationPlace,
-): Uint8Array {
+export function creatorEntryKey({ hasTimeIndex }: IndexForm, creator: Uint8Array, place: CreationPlace): Uint8Array {
   return hasTimeIndex === true
     ? creatorTimeSuffix(creator, creationPosition(place))
     : creatorIndexSuffix(creator, place.createRevision);
 }
 
-function byCreator(form: SuccessionState): IndexSpec<Link> {
+function byCreator(form: IndexForm): IndexSpec<Link> {
   return {
     namespace: namespaces.linkByCreator,
     entryOf(link) {
@@ -68,7 +68,7 @@ const withRevisions = [byCreator({}), byExpiry];
 const withTimes = [byCreator({ hasTimeIndex: true }), byExpiry];
 
 /** The order is part of the state hash. `createLinks` writes the same entries without decoding its links. */
-export function linkIndexes({ hasTimeIndex }: SuccessionState): readonly IndexSpec<Link>[] {
+export function linkIndexes({ hasTimeIndex }: IndexForm): readonly IndexSpec<Link>[] {
   return hasTimeIndex === true ? withTimes : withRevisions;
 }
 

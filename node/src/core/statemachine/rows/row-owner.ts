@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides which successor of a shard inherits a row.
 import { emptyBytes } from '@shortlink/common/bytes.ts';
-import type { CodeRange } from '../codes/code-space.ts';
-import type { HotScan } from '../state/generations.ts';
 import type { CopiedNamespace } from './copied-row.ts';
 import { namespaces } from './keys.ts';
 import { recordKinds, recordRoutingKey } from './record-row.ts';
@@ -27,7 +25,10 @@ export function routingKeyOfRow(namespace: CopiedNamespace, suffix: Uint8Array):
 }
 
 /** Returns bounds that include the suffixes of all rows that a range owns, and possibly others. */
-export function suffixBounds(namespace: CopiedNamespace, { start, end }: CodeRange): Pick<HotScan, 'gte' | 'lt'> {
+export function suffixBounds(
+  namespace: CopiedNamespace,
+  { start, end }: { readonly start: Uint8Array; readonly end: Uint8Array | undefined },
+): { readonly gte: Uint8Array; readonly lt: Uint8Array | undefined } {
   if (namespace === namespaces.link || namespace === namespaces.kv) return { gte: start, lt: end };
   // A NUL follows the routing key of a stream, so its rows can sort after an end that has one too.
   if (namespace === namespaces.stream) return { gte: start, lt: end?.includes(0) === true ? undefined : end };

@@ -10,7 +10,7 @@ import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
 import { mergeRows } from '../../../core/chunk/rows/merge-rows.ts';
 import type { SortedRows } from '../../../core/chunk/rows/merge-rows.ts';
 import { linkIndexes, recordIndexes } from '../../../core/statemachine/rows/indexes.ts';
-import type { IndexSpec } from '../../../core/statemachine/rows/indexes.ts';
+import type { IndexForm, IndexSpec } from '../../../core/statemachine/rows/indexes.ts';
 import { generationKey, getUint64, namespaces, noGeneration } from '../../../core/statemachine/rows/keys.ts';
 import type { Namespace, ShardScope } from '../../../core/statemachine/rows/keys.ts';
 import { decodeKvValue, encodeKvValue } from '../../../core/statemachine/rows/kv-row.ts';
@@ -20,7 +20,6 @@ import { decodeRecordRow } from '../../../core/statemachine/rows/record-row.ts';
 import { decodeStreamHead } from '../../../core/statemachine/rows/stream-head.ts';
 import { indexRowsOf } from '../../../core/statemachine/rows/stream-index.ts';
 import { nameOfHead } from '../../../core/statemachine/rows/stream-keys.ts';
-import type { SuccessionState } from '../../../core/statemachine/state/succession-state.ts';
 import type { BackupStore } from '../backup/documents.ts';
 import { objectSource } from '../object-store/object-source.ts';
 
@@ -55,7 +54,7 @@ async function* rowsOf({ objects, codec }: BackupStore, part: CheckpointPart, is
 }
 
 /** Returns a row with its key in the new replica, and the index rows that belong to it. */
-export function placedRows(scope: ShardScope, generation: number, row: ChunkRow, form: SuccessionState): ChunkRow[] {
+export function placedRows(scope: ShardScope, generation: number, row: ChunkRow, form: IndexForm): ChunkRow[] {
   const namespace = row.key[0] as Namespace;
   const suffix = row.key.subarray(1);
   const inGeneration = namespace === namespaces.idempotency ? noGeneration : generation;
