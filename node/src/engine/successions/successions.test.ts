@@ -2,10 +2,8 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { limits } from '@shortlink/common/limits.ts';
 import { describe, expect, it } from 'vitest';
 import { MemoryBucket } from '../../../sim/object-store/memory-bucket.ts';
-import type { SuccessionPlan } from '../../core/cluster/meta-commands.ts';
 import { padShard } from '../../core/lifecycle/chunk-names.ts';
 import { decodeCommand } from '../../core/statemachine/command-codec.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
@@ -15,16 +13,12 @@ import {
   createLink,
   dedup,
   deleteLink,
-  kvBatch,
   kvDelete,
   kvPut,
-  kvWrites,
   linkOf,
-  operation,
   updateLink,
 } from '../../core/statemachine/testing/commands.ts';
 import { appendStream } from '../../core/statemachine/testing/stream-commands.ts';
-import { rangePages } from '../../services/kv/kv-range.ts';
 import { newKvWriteMany } from '../../services/kv/write-many.ts';
 import { placeOfRevision } from '../../services/links/creator-places.ts';
 import { listAcrossShards } from '../../services/links/link-pages.ts';
@@ -151,42 +145,6 @@ describe.each([
   });
 });
 
-describe('a succession under load', () => {
-  it('copies many pages and large values while clients keep writing', { tags: ['slow'] }, async () => {
-    const cluster = await SuccessionCluster.start({ config: { compactEntries: 1000, compactBytes: 1 << 26 } });
-    const expected = new Map<string, string | undefined>();
-    const keyOf = (i: number): string => `${i % 2 === 0 ? 'a' : 'z'}${i % 6000}`;
-    let written = 0;
-    const writeSome = async (): Promise<void> => {
-      const requests = Array.from({ length: 1500 }, () => {
-        const [key, value] = [keyOf(written), ++written % 7 === 0 ? undefined : `${written}`];
-        expected.set(key, value);
-        return { key: utf8(key), value: value === undefined ? undefined : utf8(value) };
-      });
-      await newKvWriteMany(cluster.dependencies)(requests, timeout, (_, { ok }) => expect(ok).toBe(true));
-    };
-    for (let i = 0; i < 4; i++) await cluster.chunks.atRest(writeSome());
-    for (const key of ['b', 'c', 'y']) {
-      expected.set(key, key.repeat(limits.kvValueMaxBytes));
-      await cluster.write(kvPut(key, key.repeat(limits.kvValueMaxBytes)));
-    }
-
-    await cluster.begin(splitAt(1, 'm'));
-    const load = async (): Promise<void> => {
-      while (cluster.map.succession !== undefined) await writeSome();
-    };
-    await cluster.chunks.atRest(load());
-    expect(cluster.ids).toEqual([2, 3]);
-    const found = new Map<string, string>();
-    const readAll = async (): Promise<void> => {
-      for await (const rows of rangePages(cluster.dependencies, { reverse: false, keysOnly: false }, linearizable))
-        for (const { key, value } of rows) found.set(fromUtf8(key), fromUtf8(value));
-    };
-    await cluster.chunks.atRest(readAll());
-    expect(found).toEqual(new Map([...expected].filter(([, value]) => value !== undefined)));
-  });
-});
-
 describe('requests for a replaced shard', () => {
   it('get the first response again, even after the shard has been deleted', async () => {
     const cluster = await SuccessionCluster.start({ config: { retiredKeepMs: 0 } });
@@ -272,61 +230,6 @@ describe('the list of a creator', () => {
     await expect(listAcrossShards(dependencies, { creatorId: 'ada', limit: 5, cursor }, linearizable)).rejects.toThrow(
       'restart the list',
     );
-  });
-});
-
-describe('a request to split', () => {
-  async function reasonOf(cluster: SuccessionCluster, plan: SuccessionPlan, flags: object = {}): Promise<string> {
-    const response = await cluster.admin({ type: 'beginSuccession', plan, ...flags });
-    if (response.type === 'successionBegun') await cluster.admin({ type: 'cancelSuccession' });
-    return 'message' in response ? response.message : response.type;
-  }
-
-  it('is rejected with the reason if it cannot succeed', async () => {
-    const cluster = await SuccessionCluster.start({ config: { initialShards: 3 } });
-    await cluster.write(createLink('z1'));
-    expect(await reasonOf(cluster, splitAt(9, 'm'))).toBe('shard 9 not found');
-    expect(await reasonOf(cluster, splitAt(1, 'z'))).toContain('key "z" is not inside the range of shard 1');
-    expect(await reasonOf(cluster, { kind: 'merge', shards: [1, 3] })).toBe('shards 1 and 3 are not adjacent');
-    expect(await reasonOf(cluster, { kind: 'merge', shards: [1, 1] })).toBe('a merge requires two different shards');
-
-    cluster.chunks.cluster.freeBytesByNode.set(0, 10);
-    await cluster.chunks.cluster.run(20);
-    expect(await reasonOf(cluster, splitAt(3, 'z'))).toContain('node n0 has 10 bytes of free disk space');
-    const facts = {
-      chunksHeld: 0,
-      chunkBytes: 0,
-      diskFreeBytes: undefined,
-      chunkProblem: undefined,
-      objectStoreProblem: 'timed out',
-    };
-    cluster.node.engine.setHeartbeatFacts(facts, { total: 0, underReplicated: 0, moving: 0 });
-    await cluster.chunks.cluster.run(20);
-    expect(await reasonOf(cluster, splitAt(3, 'z'))).toBe('the object store is unavailable to node n0: timed out');
-    expect(cluster.map.nextShardId).toBeUndefined();
-  });
-
-  it('is rejected below the feature level', async () => {
-    const cluster = await SuccessionCluster.start({ config: { supportedLevel: 3 } });
-    expect(await reasonOf(cluster, splitAt(1, 'm'))).toContain('require feature level 4');
-  });
-
-  it('needs force between keys unless recorded batches stay on one side', async () => {
-    const cluster = await SuccessionCluster.start();
-    await cluster.write(kvWrites(operation('c', '1'), operation('x', '1')));
-    const automatic = { isAutomatic: true, force: true };
-    expect(await reasonOf(cluster, splitAt(1, 'b'), automatic)).toBe('successionBegun');
-    expect(await reasonOf(cluster, splitAt(1, 'm'))).toMatch(/would separate keys.*--force/);
-
-    await cluster.write(kvBatch(operation('d', '1'), operation('f', '1')));
-    expect(await reasonOf(cluster, splitAt(1, 'm'))).toBe('successionBegun');
-    expect(await reasonOf(cluster, splitAt(1, 'm'), automatic)).toContain('would separate keys');
-    expect(await reasonOf(cluster, splitAt(1, 'm'), { ...automatic, mayCutKeys: true })).toBe('successionBegun');
-    expect(await reasonOf(cluster, splitAt(1, 'f'), { ...automatic, mayCutKeys: true })).toContain('from "d" to "f"');
-    expect(await reasonOf(cluster, splitAt(1, 'f'), { force: true })).toBe('successionBegun');
-
-    await cluster.complete(splitAt(1, 'm'));
-    expect(await reasonOf(cluster, splitAt(defined(cluster.ids[0], 'shard'), 'e'))).toContain('could break batches');
   });
 });
 

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
+import { describe, expect, it } from 'vitest';
+import type { SuccessionPlan } from '../../core/cluster/meta-commands.ts';
+import { createLink, kvBatch, kvWrites, operation } from '../../core/statemachine/testing/commands.ts';
+import { splitAt, SuccessionCluster } from './testing/succession-cluster.ts';
+
+describe('a request to split', () => {
+  async function reasonOf(cluster: SuccessionCluster, plan: SuccessionPlan, flags: object = {}): Promise<string> {
+    const response = await cluster.admin({ type: 'beginSuccession', plan, ...flags });
+    if (response.type === 'successionBegun') await cluster.admin({ type: 'cancelSuccession' });
+    return 'message' in response ? response.message : response.type;
+  }
+
+  it('is rejected with the reason if it cannot succeed', async () => {
+    const cluster = await SuccessionCluster.start({ config: { initialShards: 3 } });
+    await cluster.write(createLink('z1'));
+    expect(await reasonOf(cluster, splitAt(9, 'm'))).toBe('shard 9 not found');
+    expect(await reasonOf(cluster, splitAt(1, 'z'))).toContain('key "z" is not inside the range of shard 1');
+    expect(await reasonOf(cluster, { kind: 'merge', shards: [1, 3] })).toBe('shards 1 and 3 are not adjacent');
+    expect(await reasonOf(cluster, { kind: 'merge', shards: [1, 1] })).toBe('a merge requires two different shards');
+
+    cluster.chunks.cluster.freeBytesByNode.set(0, 10);
+    await cluster.chunks.cluster.run(20);
+    expect(await reasonOf(cluster, splitAt(3, 'z'))).toContain('node n0 has 10 bytes of free disk space');
+    const facts = {
+      chunksHeld: 0,
+      chunkBytes: 0,
+      diskFreeBytes: undefined,
+      chunkProblem: undefined,
+      objectStoreProblem: 'timed out',
+    };
+    cluster.node.engine.setHeartbeatFacts(facts, { total: 0, underReplicated: 0, moving: 0 });
+    await cluster.chunks.cluster.run(20);
+    expect(await reasonOf(cluster, splitAt(3, 'z'))).toBe('the object store is unavailable to node n0: timed out');
+    expect(cluster.map.nextShardId).toBeUndefined();
+  });
+
+  it('is rejected below the feature level', async () => {
+    const cluster = await SuccessionCluster.start({ config: { supportedLevel: 3 } });
+    expect(await reasonOf(cluster, splitAt(1, 'm'))).toContain('require feature level 4');
+  });
+
+  it('needs force between keys unless recorded batches stay on one side', async () => {
+    const cluster = await SuccessionCluster.start();
+    await cluster.write(kvWrites(operation('c', '1'), operation('x', '1')));
+    const automatic = { isAutomatic: true, force: true };
+    expect(await reasonOf(cluster, splitAt(1, 'b'), automatic)).toBe('successionBegun');
+    expect(await reasonOf(cluster, splitAt(1, 'm'))).toMatch(/would separate keys.*--force/);
+
+    await cluster.write(kvBatch(operation('d', '1'), operation('f', '1')));
+    expect(await reasonOf(cluster, splitAt(1, 'm'))).toBe('successionBegun');
+    expect(await reasonOf(cluster, splitAt(1, 'm'), automatic)).toContain('would separate keys');
+    expect(await reasonOf(cluster, splitAt(1, 'm'), { ...automatic, mayCutKeys: true })).toBe('successionBegun');
+    expect(await reasonOf(cluster, splitAt(1, 'f'), { ...automatic, mayCutKeys: true })).toContain('from "d" to "f"');
+    expect(await reasonOf(cluster, splitAt(1, 'f'), { force: true })).toBe('successionBegun');
+
+    await cluster.complete(splitAt(1, 'm'));
+    expect(await reasonOf(cluster, splitAt(defined(cluster.ids[0], 'shard'), 'e'))).toContain('could break batches');
+  });
+});
