@@ -51,10 +51,10 @@ async function expectAllLinks(node: TestNode): Promise<void> {
   const urls = new Set<string>();
   for (let cursor = ''; ;) {
     const response = await fetch(`${node.api}/api/v1/links?creatorId=loader&limit=500${cursor}`);
-    const page = (await response.json()) as { links: { url: string }[]; nextCursor?: string | null };
+    const page = (await response.json()) as { links: { url: string }[]; cursor: string | null };
     for (const { url } of page.links) urls.add(url);
-    if (typeof page.nextCursor !== 'string') break;
-    cursor = `&cursor=${encodeURIComponent(page.nextCursor)}`;
+    if (page.cursor === null) break;
+    cursor = `&cursor=${encodeURIComponent(page.cursor)}`;
   }
   expect(urls.size).toBe(linkCount);
   expect((await createLink(node, { url: urlOf(-2) })).status).toBe(201);
