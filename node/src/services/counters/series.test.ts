@@ -202,6 +202,17 @@ describe('reading', () => {
     expect((await series.read('a', {}, options)).partial).toBe('nodeUnreachable');
   });
 
+  it('repeats a read whose shard was split or merged, instead of marking it as partial', async () => {
+    await add('a', 5, { wait: true });
+    const read = shards.read.bind(shards);
+    const moved = new ServiceError('unavailable', 'the shard was split', { isMoved: true });
+    let reads = 0;
+    shards.read = async (...call) => (reads++ % 2 === 0 ? Promise.reject(moved) : read(...call));
+    const totals = new Map([['n', 5]]);
+    expect(await series.read('a', { resolution: 'day' }, options)).toMatchObject({ partial: undefined, totals });
+    await expect(series.setRetention('a', 86_400, options)).resolves.toBeUndefined();
+  });
+
   it('returns the buckets that overlap the range, committed or not', async () => {
     await add('a', 1, { atMs: dayMs - 1, wait: true });
     await add('a', 2, { atMs: dayMs, wait: true });

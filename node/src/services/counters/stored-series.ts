@@ -13,7 +13,7 @@ import {
   seriesRoutingKey,
 } from '../../core/statemachine/rows/series-row.ts';
 import type { ReadOptions, Shards } from '../../ports/shards.ts';
-import { currentMap, shardOfKey } from '../shared/find-shard.ts';
+import { currentMap, retryMoved, shardOfKey } from '../shared/find-shard.ts';
 
 /** Covers the buckets that start in [fromMs, toMs). Both are bucket starts. */
 export interface BucketRange {
@@ -50,8 +50,10 @@ export async function readStoredPage(
     const keyAt = (startMs: number): Uint8Array => bucketKey(series, { resolution: range.resolution, startMs });
     operations.push({ type: 'recordRange', gte: keyAt(range.fromMs), lt: keyAt(range.toMs) });
   }
-  const shard = shardOfKey(currentMap(shards), seriesRoutingKey(series));
-  const results = (await shards.read(shard, [...lastBatch, ...operations, ...lastBatch], options)).map(recordsOf);
+  const results = await retryMoved(async () => {
+    const shard = shardOfKey(currentMap(shards), seriesRoutingKey(series));
+    return (await shards.read(shard, [...lastBatch, ...operations, ...lastBatch], options)).map(recordsOf);
+  });
   const [head, page] = results.slice(lastBatch.length);
   const batchAt = (i: number): number => decodeLastBatch(results.at(i)?.records[0]?.value);
   const lastBatches = new Map(
