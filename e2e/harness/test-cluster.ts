@@ -149,6 +149,14 @@ export class TestCluster implements AsyncDisposable {
     await this.kill();
   }
 
+  /** Sends SIGINT to `shortlink dev`, as Ctrl-C does, and waits until it has stopped its nodes. */
+  async interrupt(): Promise<void> {
+    const dev = this.#dev;
+    if (dev === undefined) throw new Error('the cluster was not started by shortlink dev');
+    dev.kill('SIGINT');
+    await eventually('shortlink dev to exit', () => hasExited(dev), startTimeoutMs);
+  }
+
   /** Kills all nodes at once, and keeps their data. */
   async kill(): Promise<void> {
     process.off('exit', this.#killNow);

@@ -15,7 +15,7 @@ import type { Authenticator } from './servers/auth/authenticator.ts';
 import { OpsServer } from './servers/ops-server.ts';
 import { exposureProblem } from './servers/shared/listen.ts';
 import { shutDown, stopSignal } from './shutdown.ts';
-import type { StopReasons } from './shutdown.ts';
+import type { RunningNode, StopReasons } from './shutdown.ts';
 import { watchEventLoop } from './telemetry/event-loop.ts';
 import { LocalMetrics } from './telemetry/local-metrics.ts';
 import { MetricsHub } from './telemetry/metrics-hub.ts';
@@ -33,7 +33,7 @@ import { startFailure } from './threads/start-failure.ts';
 const secondMs = 1000;
 
 /** Runs one storage node until a signal or its fence ends it. A fatal error ends the process with exit code 1. */
-export async function runNode(given: Config): Promise<void> {
+export async function runNode(given: Config, awaitPeers: RunningNode['awaitPeers']): Promise<void> {
   const logger = newLogger({ level: given.log.level, node: given.node.name, thread: 'main' });
   limitHeapGrowth();
   keepOptimizedCode();
@@ -42,7 +42,8 @@ export async function runNode(given: Config): Promise<void> {
   for (const warning of warnings) logger.warn({}, warning);
   const metrics = new LocalMetrics();
   try {
-    await runBehindFence(config, { logger, metrics, hub: new MetricsHub(metrics), openFiles: limits.openFiles });
+    const hub = new MetricsHub(metrics);
+    await runBehindFence(config, { logger, metrics, hub, openFiles: limits.openFiles, awaitPeers });
   } catch (error) {
     die(logger, startFailure(error));
   }
@@ -68,7 +69,7 @@ async function runBehindFence(config: Config, shared: ProcessParts): Promise<voi
   fence.stop();
 }
 
-interface ProcessParts {
+interface ProcessParts extends Pick<RunningNode, 'awaitPeers'> {
   readonly logger: Logger;
   readonly metrics: LocalMetrics;
   readonly hub: MetricsHub;
@@ -140,7 +141,7 @@ async function runUnfenced(config: Config, shared: ProcessParts, reasons: StopRe
   logger.info({ nodeId, version }, 'node started');
 
   await stop;
-  await shutDown(config, reasons, { ops, engine, listeners, counts: listeners.counts, parts, logger, onFatal });
+  await shutDown(config, reasons, { ...shared, ops, engine, listeners, counts: listeners.counts, parts, onFatal });
 }
 
 /** Probes and metrics must work when clients have taken all connections. @returns a function that ends the limit */

@@ -20,6 +20,7 @@ function stop(shutdown: Readonly<Record<string, number>>, parts = new AsyncDispo
     engine,
     listeners: { ...idle, handOverCaches: async () => {} },
     counts: { beginShutdown: () => {}, close: async () => 0 },
+    awaitPeers: async () => {},
     parts,
     logger: pino({ level: 'silent' }),
     onFatal: (message) => void fatal.push(message),

@@ -13,6 +13,7 @@ const handOverMs = 2000;
 const closeConnectionsMs = 5000;
 const flushCountsMs = 2000;
 const cacheShareOfTimeout = 0.3;
+const peersShareOfTimeout = 0.25;
 
 /**
  * Resolves on SIGTERM or SIGINT. Each is caught once only: when it comes again, Node.js ends the process at once, as it
@@ -38,6 +39,8 @@ export interface RunningNode {
   readonly engine: Pick<EngineWorker, 'drain'>;
   readonly listeners: Pick<ClientListeners, 'drain' | 'handOverCaches'>;
   readonly counts: Pick<CountBuffer, 'beginShutdown' | 'close'>;
+  /** Resolves when the nodes that are stopping together with this one no longer need it for a quorum. */
+  readonly awaitPeers: () => Promise<void>;
   /** Everything that was started. Disposing it stops the parts in the reverse order of their start. */
   readonly parts: AsyncDisposableStack;
   readonly logger: Logger;
@@ -46,7 +49,7 @@ export interface RunningNode {
 
 /** Stops a node in order, as docs/operations/hosts.md describes it. */
 export async function shutDown(config: Config, { signal, fenced }: StopReasons, node: RunningNode): Promise<void> {
-  const { ops, engine, listeners, counts, parts, logger, onFatal } = node;
+  const { ops, engine, listeners, counts, awaitPeers, parts, logger, onFatal } = node;
   await ops.drain();
   // Only failing readiness probes tell the load balancers of a fence, so a fenced node serves until they have noticed.
   // The sender of a signal has told load balancers before.
@@ -64,6 +67,7 @@ export async function shutDown(config: Config, { signal, fenced }: StopReasons, 
   await within(closeConnectionsMs, listeners.drain());
   const unconfirmed = await counts.close(flushCountsMs);
   if (unconfirmed > 0) logger.warn({ unconfirmed }, 'buffered additions to series were not confirmed and may be lost');
+  await within(config.shutdown.timeoutMs * peersShareOfTimeout, awaitPeers());
   await parts.disposeAsync();
   logger.info({}, 'node stopped');
 }

@@ -4,6 +4,7 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { options } from '../../config/options.ts';
 import { withDevLive } from '../dev/live-address.ts';
 import { endWithLauncher } from '../node-process/end-with-launcher.ts';
+import { joinShutdown } from '../node-process/joint-shutdown.ts';
 import { configFlag, readNodeFlags } from '../node-process/node-config.ts';
 
 const ownFlags = {
@@ -32,10 +33,11 @@ export const nodeCommand: Command = {
       io.out('the configuration is valid');
       return;
     }
+    const awaitPeers = joinShutdown();
     endWithLauncher(io);
     const { runNode } = await import('../../main.ts');
     const live = await withDevLive(config, flags.config);
     if (live.warning !== undefined) io.err(`shortlink: ${live.warning}`);
-    await runNode(live.config);
+    await runNode(live.config, awaitPeers);
   },
 };

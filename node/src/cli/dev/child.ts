@@ -3,6 +3,7 @@
 import { spawn } from 'node:child_process';
 import { closeSync, existsSync, fstatSync, openSync, readSync, renameSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import type { ShutdownMessage } from '../node-process/joint-shutdown.ts';
 import { inFolder } from './folders.ts';
 import type { DevNode } from './folders.ts';
 
@@ -18,7 +19,11 @@ export interface Child {
   /** Undefined while it runs. */
   readonly end: () => ChildEnd | undefined;
   readonly ended: Promise<ChildEnd>;
+  /** Resolves when the node has finished its final flush, or has exited. */
+  readonly flushed: Promise<unknown>;
   readonly signal: (name: 'SIGTERM' | 'SIGKILL') => void;
+  /** Does nothing if the node has exited. */
+  readonly send: (message: ShutdownMessage) => void;
 }
 
 /** A larger log is renamed when the node starts, so that each node has at most two. */
@@ -45,7 +50,18 @@ export function startChild(node: DevNode, program: string): Child {
     child.once('error', (error) => finish(error.message));
     child.once('exit', (code, signal) => finish(signal ?? `exit code ${code}`));
   });
-  return { node, logFile, end: () => end, ended, signal: (name) => child.kill(name) };
+  const flushed = new Promise<void>((resolve) => {
+    child.on('message', (message: ShutdownMessage) => message === 'flushed' && resolve());
+  });
+  return {
+    node,
+    logFile,
+    end: () => end,
+    ended,
+    flushed: Promise.race([flushed, ended]),
+    signal: (name) => child.kill(name),
+    send: (message) => child.connected && child.send(message, () => undefined),
+  };
 }
 
 export function nodeArguments({ configFile, flags = [] }: DevNode): readonly string[] {

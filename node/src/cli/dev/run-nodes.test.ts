@@ -55,3 +55,18 @@ test('the launcher goes on when a folder is gone, nodes end and its reader leave
   expect(await ended).toEqual([0, null]);
   expect(said).not.toMatch(/^ +at /m);
 });
+
+test('no node exits until all have flushed their counts', limits, async () => {
+  await vi.waitFor(() => [0, 1, 2].map(pidOf), limits);
+  const ended = once(dev, 'exit');
+  dev.kill('SIGINT');
+  await ended;
+  expect(readFileSync(join(data, 'steps'), 'utf8')).toBe('flush flush flush exit exit exit ');
+});
+
+test('a node that is stopped alone does not wait for the others', limits, async () => {
+  await vi.waitFor(() => [0, 1, 2].map(pidOf), limits);
+  process.kill(pidOf(1), 'SIGTERM');
+  await until(() => said.includes('node1 ended'));
+  expect(said).toContain('node1 ended (exit code 0)');
+});

@@ -137,7 +137,11 @@ async function takesWrites(node: DevNode): Promise<boolean> {
 
 async function stopChildren(children: readonly Child[], force: AbortSignal): Promise<void> {
   const running = children.filter((child) => child.end() === undefined);
+  for (const child of running) child.send('hold');
   for (const child of running) child.signal('SIGTERM');
+  void Promise.all(running.map(async (child) => child.flushed)).then(() => {
+    for (const child of running) child.send('release');
+  });
   await Promise.all(running.map((child) => endWithin(child, force)));
 }
 

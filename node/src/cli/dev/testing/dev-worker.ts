@@ -1,15 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
-// `shortlink dev` with nodes that do nothing but write their pid file. As the program of such a node it runs itself.
-import { writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+// `shortlink dev` with nodes that only write their pid file and log their shutdown. It is also the program of such a node.
+import { appendFileSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { ioOf } from '@shortlink/common/cli/io.ts';
 import { runProgram } from '@shortlink/common/cli/run.ts';
 import { devCommand } from '../../commands/dev.ts';
+import { joinShutdown } from '../../node-process/joint-shutdown.ts';
+
+const slowFlushMs = 200;
 
 const argv = process.argv.slice(2);
 if (argv[0] === 'node') {
-  writeFileSync(join(dirname(argv.at(-1) ?? ''), 'pid'), String(process.pid));
+  const folder = dirname(argv.at(-1) ?? '');
+  const awaitPeers = joinShutdown();
+  const stopped = new Promise((resolve) => process.once('SIGTERM', resolve));
   process.once('disconnect', () => process.exit());
+  writeFileSync(join(folder, 'pid'), String(process.pid));
+  await stopped;
+  if (basename(folder) === 'node0') await sleep(slowFlushMs);
+  appendFileSync(join(folder, '..', 'steps'), 'flush ');
+  await awaitPeers();
+  appendFileSync(join(folder, '..', 'steps'), 'exit ');
+  process.exit();
 } else {
   const program = { name: 'shortlink', version: 'test', headline: '', commands: [devCommand(import.meta.filename)] };
   process.exitCode = await runProgram(program, argv, ioOf(process));

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+// Keeps the quorum while `shortlink dev` stops all nodes at once. A node with nothing to flush would otherwise exit
+// before its peers have committed their buffered counts.
+
+/**
+ * Messages on the IPC channel. `dev` sends `hold` before SIGTERM. A node that has received it sends `flushed` after its
+ * final flush, and keeps its replicas running until `release`.
+ */
+export type ShutdownMessage = 'hold' | 'flushed' | 'release';
+
+/** Returns the function that a node awaits after its final flush. It resolves immediately unless `dev` has sent `hold`. */
+export function joinShutdown(): () => Promise<void> {
+  let isHeld = false;
+  const released = Promise.withResolvers<void>();
+  process.on('message', (message: ShutdownMessage) => {
+    if (message === 'hold') isHeld = true;
+    else if (message === 'release') released.resolve();
+  });
+  return async () => {
+    if (!isHeld) return;
+    // The callback receives the error if `dev` has exited.
+    process.send?.('flushed' satisfies ShutdownMessage, () => undefined);
+    await released.promise;
+  };
+}
