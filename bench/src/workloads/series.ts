@@ -5,6 +5,7 @@ import { randomBytes, randomInt } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
 import { newestLevel } from '@shortlink/common/levels.ts';
 import { seededRandom } from '@shortlink/common/seeded-random.ts';
+import type { ClusterMap } from '../../../node/src/core/cluster/cluster-map.ts';
 import { encodeCommand } from '../../../node/src/core/statemachine/command-codec.ts';
 import { specOf } from '../../../node/src/core/statemachine/commands/table.ts';
 import { pointId } from '../../../node/src/core/statemachine/rows/point-id.ts';
@@ -56,10 +57,11 @@ async function measure(shape: SeriesShape, nextSeries: () => number): Promise<st
       total.bytes += encodeCommand(command).length;
       return { kind: 'nothing' };
     });
-  const map = { epoch: 1, level: newestLevel, shards: [{ id: 1, start: new Uint8Array(0) }] };
+  const shard = { id: 1, start: new Uint8Array(0), end: undefined, founders: [], replicas: [] };
+  const map: Partial<ClusterMap> = { epoch: 1, level: newestLevel, shards: [shard] };
   const flushes: (() => void)[] = [];
   const options = {
-    shards: { map: () => map, write } as unknown as Shards,
+    shards: { map: () => map as ClusterMap, write },
     clock: { nowMs: () => 0, monotonicMs: () => 0 },
     timers: {
       after(_delayMs: number, flush: () => void) {

@@ -27,7 +27,7 @@ import type { Batch } from './shard-queue.ts';
 type DropReason = 'bufferFull' | 'unsupported' | 'shutdown' | 'expired';
 
 export interface CountBufferOptions {
-  readonly shards: Shards;
+  readonly shards: Pick<Shards, 'map' | 'write'>;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;
