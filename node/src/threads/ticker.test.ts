@@ -37,6 +37,16 @@ test('an engine at rest gets two ticks at once, and one after the other when som
   ]);
 });
 
+test('an overdue tick is scheduled without a negative delay, about which Node.js warns', () => {
+  const { engine, ticker } = start();
+  engine.isAtRest = true;
+  vi.advanceTimersByTime(250);
+  using schedule = vi.spyOn(globalThis, 'setTimeout');
+  ticker.hurry();
+  expect(schedule.mock.calls.map(([, delayMs]) => delayMs)).toEqual([0]);
+  ticker.stop();
+});
+
 test('a connection that ends is noticed no later for a rest', () => {
   const { engine, ticker } = start();
   engine.isAtRest = true;

@@ -29,7 +29,7 @@ export class Ticker {
     if (!this.#isResting) return;
     this.#isResting = false;
     clearTimeout(this.#timer);
-    this.#timer = this.#after(this.#tickedAtMs + this.#tickMs - performance.now(), 1);
+    this.#timer = this.#after(Math.max(0, this.#tickedAtMs + this.#tickMs - performance.now()), 1);
   }
 
   stop(): void {
