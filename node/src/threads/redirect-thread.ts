@@ -13,7 +13,7 @@ import { ShardsClient } from '../engine/client/shards-client.ts';
 import { LeaseBoard } from '../engine/contract/lease-board.ts';
 import { LinkVersions } from '../engine/contract/link-versions.ts';
 import { noColdTier } from '../ports/cold-tier.ts';
-import type { OnVisit } from '../servers/redirect/connection.ts';
+import { captureVisits } from '../servers/redirect/capture-visits.ts';
 import { RedirectServer } from '../servers/redirect/redirect-server.ts';
 import { VisitQueue } from '../servers/redirect/visit-queue.ts';
 import { queuesVisits } from '../services/clicks/click-policy.ts';
@@ -36,18 +36,6 @@ function publishCache(cache: LinkCache, sink: MetricsSink): void {
   sink.add('shortlink_node_link_cache_lookups_total', hits, { result: 'hit' });
   sink.add('shortlink_node_link_cache_lookups_total', misses, { result: 'miss' });
   sink.set('shortlink_node_link_cache_bytes', bytes);
-}
-
-/** Returns the function that queues a visit for the clicks thread, once the cluster map allows counting. */
-function captureVisits(engine: RemoteEngine): OnVisit {
-  const queue = new VisitQueue(root.data.visits);
-  const needsAddress = config.redirect.countryFile !== '';
-  let isCounting = false;
-  engine.onMap((map) => (isCounting = queuesVisits(config.clicks.enabled, map)));
-  return (code, link, socket, head) => {
-    if (isCounting && !queue.add(code, link, needsAddress ? (socket.remoteAddress ?? '') : '', head))
-      metrics.add('shortlink_node_visits_dropped_total', 1);
-  };
 }
 
 root.run(async () => {
@@ -73,6 +61,8 @@ root.run(async () => {
   root.reportMetrics(reportIntervalMs, () => {
     if (cache !== undefined) publishCache(cache, metrics);
   });
+  let isCounting = false;
+  engine.onMap((map) => (isCounting = queuesVisits(config.clicks.enabled, map)));
   const server = new RedirectServer({
     resolver: newRedirectService(
       shards,
@@ -89,7 +79,12 @@ root.run(async () => {
     maxConnections: config.redirect.maxConnections,
     limits: { idleTimeoutMs: config.connections.idleTimeoutMs },
     sharesAddress: config.redirect.threads > 1,
-    onVisit: captureVisits(engine),
+    onVisit: captureVisits({
+      queue: new VisitQueue(root.data.visits),
+      metrics,
+      needsAddress: config.redirect.countryFile !== '',
+      isCounting: () => isCounting,
+    }),
     onError: (error) => root.logger.error({ err: error }, 'failed to resolve a redirect'),
   });
   const onRefused = (): void => metrics.add('shortlink_node_redirect_connections_dropped_total', 1);

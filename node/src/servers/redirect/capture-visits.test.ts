@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { expect, onTestFinished, test } from 'vitest';
+import { additionOf } from '../../core/statemachine/commands/additions.ts';
+import { createLink } from '../../core/statemachine/testing/commands.ts';
+import { fullnessFor } from '../../engine/machines/full-shard.ts';
+import { kindCounts } from '../../services/clicks/click-period.ts';
+import { countVisits, linkSeries } from '../../services/clicks/click-series.ts';
+import { CountBuffer } from '../../services/counters/count-buffer.ts';
+import { SeriesReader } from '../../services/counters/series-reader.ts';
+import { newRedirectService } from '../../services/links/redirect.ts';
+import { fakeDependencies, FakeShards } from '../../services/testing/fake-shards.ts';
+import { FakeTime } from '../../services/watch/testing/fake-time.ts';
+import { noMetrics } from '../../telemetry/sink.ts';
+import type { MetricsSink } from '../../telemetry/sink.ts';
+import { captureVisits } from './capture-visits.ts';
+import { RedirectServer } from './redirect-server.ts';
+import { newVisitMemory, VisitQueue } from './visit-queue.ts';
+
+const options = { timeoutMs: 5000, consistency: 'linearizable' } as const;
+
+/** Connects a redirect server to a small count buffer, over a shard that admits writes as the engine does. */
+async function startNode(disk: { shortage: 'rows' | 'streams' | undefined }) {
+  const [shards, time] = [new FakeShards(), new FakeTime()];
+  const write = shards.write.bind(shards);
+  await write(1, [createLink('a')], options);
+  shards.write = async (shard, commands, call) => {
+    const capacity = { generations: [], maxHotBytes: undefined, ...disk };
+    const fullness = fullnessFor(defined(additionOf(commands), 'an addition'), capacity);
+    if (fullness !== undefined) throw new ServiceError('overloaded', fullness.message);
+    return write(shard, commands, call);
+  };
+  const totals = new Map<string, number>();
+  const add: MetricsSink['add'] = (name, value, ..._labels) => void totals.set(name, (totals.get(name) ?? 0) + value);
+  const dependencies = { ...fakeDependencies(shards), metrics: { ...noMetrics, add } };
+  const buffer = new CountBuffer({ ...dependencies, timers: time, maxBytes: 1 });
+  const queue = new VisitQueue(newVisitMemory(64 * 1024));
+  const server = new RedirectServer({
+    ...dependencies,
+    resolver: newRedirectService(shards, options),
+    status: 302,
+    maxAgeSeconds: 0,
+    maxConnections: 10,
+    onError: (error) => expect.fail(String(error)),
+    onVisit: captureVisits({ ...dependencies, queue, needsAddress: false, isCounting: () => true }),
+  });
+  const { port } = await server.listen({ host: '127.0.0.1', port: 0 });
+  onTestFinished(async () => server.close());
+  const visitor = { kind: 'person', hasReferrer: false } as const;
+  let series = '';
+  return {
+    /** Follows the link, counts the visit and flushes. Returns the status. */
+    visit: async (): Promise<number> => {
+      const { status } = await fetch(`http://127.0.0.1:${port}/a`, { redirect: 'manual' });
+      const link = defined(queue.take(), 'a visit');
+      series = linkSeries(link);
+      countVisits(buffer, link, { visitor, atMs: shards.nowMs, count: 1 });
+      await time.pass(2000);
+      return status;
+    },
+    flush: async () => time.pass(2000),
+    dropped: () => totals.get('shortlink_node_counts_dropped_total') ?? 0,
+    stored: async (): Promise<number> => {
+      const [sums] = await new SeriesReader(dependencies, buffer).totals([series], options);
+      return kindCounts(defined(sums, 'the totals')).clicks;
+    },
+  };
+}
+
+test.each(['streams', 'rows'] as const)(
+  'with no disk space for %s, counts are dropped and reported, and redirects succeed',
+  async (shortage) => {
+    const disk: Parameters<typeof startNode>[0] = { shortage };
+    const node = await startNode(disk);
+    for (let i = 0; i < 5; i++) expect(await node.visit()).toBe(302);
+    expect([await node.stored(), node.dropped()]).toEqual([0, 4]);
+
+    disk.shortage = undefined;
+    await node.flush();
+    expect(await node.visit()).toBe(302);
+    expect([await node.stored(), node.dropped()]).toEqual([2, 4]);
+  },
+);
