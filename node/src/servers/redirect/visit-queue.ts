@@ -34,6 +34,11 @@ export function newVisitMemory(bytes: number): SharedArrayBuffer {
   return new SharedArrayBuffer(controlBytes + bytes + recordMaxBytes);
 }
 
+/** Returns where the head starts. V8 copies to shared memory byte by byte unless both sides are aligned to words. */
+function aligned(at: number): number {
+  return (at + 7) & ~7;
+}
+
 /** One thread may call `add`, and one other thread the remaining methods. */
 export class VisitQueue {
   readonly #control: Int32Array;
@@ -61,7 +66,7 @@ export class VisitQueue {
     view.setFloat64(start, link.createRevision, true);
     let at = this.#writeText(code, start + recordHeaderBytes, start + 8);
     at = this.#writeText(link.creatorId, at, start + 10);
-    at = this.#writeText(peerAddress, at, start + 12);
+    at = aligned(this.#writeText(peerAddress, at, start + 12));
     view.setUint16(start + 14, head.end - head.start, true);
     const isWhole = head.start === 0 && head.end === head.bytes.length;
     this.#bytes.set(isWhole ? head.bytes : head.bytes.subarray(head.start, head.end), at);
@@ -80,14 +85,14 @@ export class VisitQueue {
     const start = Atomics.load(this.#control, readAt);
     if (start === Atomics.load(this.#control, writeAt)) return undefined;
     let at = start + recordHeaderBytes;
-    const text = (lengthAt: number, encoding: 'utf8' | 'latin1'): string =>
-      this.#bytes.toString(encoding, at, (at += this.#view.getUint16(start + lengthAt, true)));
+    const text = (lengthAt: number, encoding: 'utf8' | 'latin1', from = at): string =>
+      this.#bytes.toString(encoding, from, (at = from + this.#view.getUint16(start + lengthAt, true)));
     const visit = {
       createRevision: this.#view.getFloat64(start, true),
       code: text(8, 'utf8'),
       creatorId: text(10, 'utf8'),
       peerAddress: text(12, 'utf8'),
-      head: text(14, 'latin1'),
+      head: text(14, 'latin1', aligned(at)),
     };
     Atomics.store(this.#control, readAt, at >= this.#capacity ? 0 : at);
     return visit;
