@@ -11,6 +11,7 @@ import { renderComparisons } from './report/text.ts';
 import { benchBackup } from './workloads/backup.ts';
 import { benchCaches } from './workloads/caches.ts';
 import { benchChunk } from './workloads/chunk.ts';
+import { benchClickCpu } from './workloads/click-cpu.ts';
 import { benchClicks } from './workloads/clicks.ts';
 import { benchCold } from './workloads/cold.ts';
 import { benchFailover } from './workloads/failover.ts';
@@ -115,6 +116,8 @@ async function reportOf(
       return benchTiers(plan, processes);
     case 'zipf':
       return benchZipf(plan, processes);
+    case 'click-cpu':
+      return benchClickCpu();
     case 'clicks':
       return benchClicks({ ...plan, links: flags.links }, processes);
     case 'idle':

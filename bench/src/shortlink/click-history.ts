@@ -11,19 +11,24 @@ const dayMs = 86_400_000;
 const daysPerRequest = 20;
 const agents = [userAgents.chrome, userAgents.android, userAgents.iPad, userAgents.firefox];
 
-/** Gives a link clicks in every hour, from many countries and referrers, and returns the duration of each of its reads. */
-export async function timeHistoryReads(node: TestNode, code: string, reads: number): Promise<readonly number[]> {
-  const firstMs = (Math.floor(Date.now() / dayMs) - historyDays) * dayMs;
-  const visits = Array.from({ length: historyDays * breakdownSize }, (_, i) => {
+/** Returns clicks in every hour, from many countries and referrers. */
+export function historyVisits(firstMs: number) {
+  return Array.from({ length: historyDays * breakdownSize }, (_, i) => {
     const [day, n] = [Math.floor(i / breakdownSize), i % breakdownSize];
     return {
-      at: new Date(firstMs + day * dayMs + (n % 24) * 3_600_000).toISOString(),
+      atMs: firstMs + day * dayMs + (n % 24) * 3_600_000,
       count: 1 + n,
-      userAgent: agents[n % agents.length],
+      userAgent: agents[n % agents.length] ?? '',
       country: String.fromCharCode(65 + (n % 26), 65 + Math.floor(n / 26)),
       referrer: `https://site-${(n + day) % 200}.example/`,
     };
   });
+}
+
+/** Gives a link that history, and returns the duration of each of its reads. */
+export async function timeHistoryReads(node: TestNode, code: string, reads: number): Promise<readonly number[]> {
+  const firstMs = (Math.floor(Date.now() / dayMs) - historyDays) * dayMs;
+  const visits = historyVisits(firstMs).map(({ atMs, ...visit }) => ({ at: new Date(atMs).toISOString(), ...visit }));
   for (let i = 0; i < visits.length; i += daysPerRequest * breakdownSize) {
     const body = { code, visits: visits.slice(i, i + daysPerRequest * breakdownSize) };
     if (!(await sendJson(node, 'POST', 'clicks:import', body))) throw new Error('the import of clicks failed');

@@ -36,7 +36,7 @@ export function clickHandlers(clicks: ClickService): Handlers<typeof clickOperat
   };
 }
 
-function statsJson({ allTime, period, counting, partial }: ClickStats) {
+export function statsJson({ allTime, period, counting, partial }: ClickStats) {
   const { fromMs, toMs, series, countries, devices, browsers, referrers, ...counts } = period;
   return {
     total: allTime.clicks,

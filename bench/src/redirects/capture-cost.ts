@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+// Measures what counting adds to the CPU time of a redirect thread. One server alternates between short rounds with
+// counting off and on, so that both see the same machine load and compiled code. Links come from memory, which makes
+// a redirect as cheap as it can be, and the share of counting as large.
+import { once } from 'node:events';
+import { Worker } from 'node:worker_threads';
+import { systemClock } from '../../../node/src/adapters/system/system-clock.ts';
+import { captureVisits } from '../../../node/src/servers/redirect/capture-visits.ts';
+import { RedirectServer } from '../../../node/src/servers/redirect/redirect-server.ts';
+import { newVisitMemory, VisitQueue } from '../../../node/src/servers/redirect/visit-queue.ts';
+import { noMetrics } from '../../../node/src/telemetry/sink.ts';
+import { interleave } from '../report/rounds.ts';
+
+export interface BrowserThreadData {
+  readonly url: string;
+  readonly connections: number;
+  readonly visitsPerConnection: number;
+  readonly codes: readonly string[];
+  readonly visits: SharedArrayBuffer;
+}
+
+const connections = 64;
+const visitsPerConnection = 4;
+const warmUpRounds = 40;
+const queueBytes = 8 * 1024 * 1024;
+const links = new Map(
+  Array.from(
+    { length: 100 },
+    (_, i) =>
+      [
+        `code${i}`.padEnd(7, 'x'),
+        { kind: 'found', url: `https://example.com/${i}`, expiresAtMs: undefined, createRevision: i, creatorId: 'ann' },
+      ] as const,
+  ),
+);
+
+/** Returns the microseconds of CPU time per redirect in each round: with counting off, on, and off again as a control. */
+export async function measureCapture(rounds: number): Promise<readonly (readonly number[])[]> {
+  const visits = newVisitMemory(queueBytes);
+  let isCounting = false;
+  const server = new RedirectServer({
+    resolver: { now: (code) => links.get(code), groupOf: () => 0, resolve: async () => [] },
+    clock: systemClock,
+    metrics: noMetrics,
+    status: 302,
+    maxAgeSeconds: 0,
+    maxConnections: connections,
+    onError: fail,
+    onVisit: captureVisits({
+      queue: new VisitQueue(visits),
+      metrics: { add: () => fail('the visit queue is full') },
+      needsAddress: true,
+      isCounting: () => isCounting,
+    }),
+  });
+  const { host, port } = await server.listen({ host: '127.0.0.1', port: 0 });
+  const url = `http://${host}:${port}`;
+  const workerData: BrowserThreadData = { url, connections, visitsPerConnection, codes: [...links.keys()], visits };
+  const browser = new Worker(new URL('browser-thread.ts', import.meta.url), { workerData });
+  const contenders = [false, true, false].map((counts) => async () => {
+    isCounting = counts;
+    const before = process.threadCpuUsage();
+    browser.postMessage(undefined, []);
+    await once(browser, 'message');
+    const { user, system } = process.threadCpuUsage(before);
+    return (user + system) / (connections * visitsPerConnection);
+  });
+  try {
+    await interleave(contenders, warmUpRounds);
+    return await interleave(contenders, rounds);
+  } finally {
+    await browser.terminate();
+    await server.close();
+  }
+}
+
+function fail(cause: unknown): never {
+  throw new Error('the measurement is invalid', { cause });
+}

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+// Measures the CPU time of reading two years of one link, from the rows to the JSON text. The rows are in memory.
+import { setImmediate } from 'node:timers/promises';
+import { assert } from '@shortlink/common/assert.ts';
+import { systemTimers } from '../../../node/src/adapters/system/system-timers.ts';
+import type { Link } from '../../../node/src/core/statemachine/rows/link.ts';
+import { statsJson } from '../../../node/src/servers/http/click-handlers.ts';
+import { dayMs } from '../../../node/src/services/clicks/click-series.ts';
+import { ClickService } from '../../../node/src/services/clicks/clicks.ts';
+import { CountBuffer } from '../../../node/src/services/counters/count-buffer.ts';
+import { SeriesReader } from '../../../node/src/services/counters/series-reader.ts';
+import { fakeDependencies, FakeShards } from '../../../node/src/services/testing/fake-shards.ts';
+import { referrerHost } from '../../../node/src/services/visitors/referrer.ts';
+import { classifyUserAgent } from '../../../node/src/services/visitors/user-agent.ts';
+import { noMetrics } from '../../../node/src/telemetry/sink.ts';
+import { historyDays, historyVisits } from './click-history.ts';
+
+const options = { timeoutMs: 60_000 };
+const link = { code: 'history', createRevision: 1, creatorId: 'ann' } as Link;
+
+/** Returns the milliseconds of CPU time of each read, including the garbage collector's and the compiler's threads. */
+export async function measureHistoryReads(reads: number): Promise<readonly number[]> {
+  const dependencies = fakeDependencies(new FakeShards());
+  const counts = new CountBuffer({ ...dependencies, timers: systemTimers, metrics: noMetrics });
+  const seriesReader = new SeriesReader(dependencies, counts);
+  const clicks = new ClickService({ ...dependencies, counts, seriesReader, links: { get: async () => link } }, 'true');
+  const fromMs = dependencies.clock.nowMs() - historyDays * dayMs;
+  let expected = 0;
+  for (const [userAgent, visits] of Map.groupBy(historyVisits(fromMs), (visit) => visit.userAgent)) {
+    const agent = { ...classifyUserAgent(userAgent), hasReferrer: true };
+    const entries = visits.map(({ atMs, count, country, referrer }) => {
+      expected += count;
+      return { atMs, count, visitor: { ...agent, country, referrerHost: referrerHost(referrer) } };
+    });
+    await clicks.import(link.code, entries, options);
+  }
+  assert((await counts.close(options.timeoutMs)) === 0, 'the history is committed');
+
+  const costsMs = [];
+  while (costsMs.length < reads) {
+    await setImmediate();
+    const before = process.cpuUsage();
+    const stats = await clicks.stats({ code: link.code, fromMs, interval: 'day' }, options);
+    JSON.stringify(statsJson(stats));
+    const { user, system } = process.cpuUsage(before);
+    assert(stats.period.clicks === expected, 'the read returns every click');
+    costsMs.push((user + system) / 1000);
+  }
+  return costsMs;
+}
