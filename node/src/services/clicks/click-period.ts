@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns the day buckets of a click series into the statistics of a period.
+import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { BucketScanner } from '../../core/statemachine/rows/bucket-scanner.ts';
 import type { Sums } from '../../core/statemachine/rows/series-row.ts';
+import type { EncodedBucket } from '../counters/series-reader.ts';
 import { dayMs, hourMs, kindSums, sumPrefixes } from './click-series.ts';
 
 export type Interval = 'hour' | 'day';
@@ -66,21 +69,9 @@ export function kindCounts(sums: Sums): KindCounts {
   return { clicks: count('person'), bots: count('bot'), previews: count('preview') };
 }
 
-export function periodStats(
-  { fromMs, toMs, interval }: Period,
-  days: readonly { readonly startMs: number; readonly sums: Sums }[],
-): PeriodStats {
-  const all = addedUp(days.map(({ sums }) => sums));
+export function periodStats(period: Period, days: readonly EncodedBucket[]): PeriodStats {
+  const { all, series } = addedUp(period, days);
   const counts = kindCounts(all);
-
-  const byDay = new Map(days.map(({ startMs, sums }) => [startMs, sums]));
-  const stepMs = interval === 'hour' ? hourMs : dayMs;
-  const series = Array.from({ length: (toMs - fromMs) / stepMs }, (_, i) => {
-    const startMs = fromMs + i * stepMs;
-    const name = interval === 'hour' ? `${sumPrefixes.hour}${i % 24}` : kindSums.person;
-    return { startMs, clicks: byDay.get(startOfDay(startMs))?.get(name) ?? 0 };
-  });
-
   const known = (prefix: string): Share[] =>
     [...all]
       .filter(([name]) => name.startsWith(prefix))
@@ -97,17 +88,27 @@ export function periodStats(
   };
 }
 
-/** A long period has 100,000 sums, so each costs only one lookup. */
-function addedUp(days: readonly Sums[]): Sums {
-  const totals = new Map<string, { count: number }>();
-  for (const sums of days) {
-    for (const [name, count] of sums) {
-      const total = totals.get(name);
-      if (total === undefined) totals.set(name, { count });
-      else total.count += count;
-    }
+function addedUp(
+  { fromMs, toMs, interval }: Period,
+  days: readonly EncodedBucket[],
+): { readonly all: Sums; readonly series: PeriodStats['series'] } {
+  const stepMs = interval === 'hour' ? hourMs : dayMs;
+  const series = Array.from({ length: (toMs - fromMs) / stepMs }, (_, i) => ({
+    startMs: fromMs + i * stepMs,
+    clicks: 0,
+  }));
+  // The names of the sums that make up one day of the series, in order.
+  const pointNames: readonly string[] =
+    interval === 'hour' ? Array.from({ length: 24 }, (_, hour) => `${sumPrefixes.hour}${hour}`) : [kindSums.person];
+  const scanner = new BucketScanner((name) => ({ count: 0, point: pointNames.indexOf(name) }));
+  for (const { startMs, value } of days) {
+    const firstPoint = (startMs - fromMs) / stepMs;
+    scanner.scan(value, (total, count) => {
+      total.count += count;
+      if (total.point !== -1) defined(series[firstPoint + total.point], 'a point in the period').clicks = count;
+    });
   }
-  return new Map([...totals].map(([name, { count }]) => [name, count]));
+  return { all: new Map([...scanner.entries].map(([name, { count }]) => [name, count])), series };
 }
 
 /** Adds the share that makes the list sum up to `total`. */

@@ -42,7 +42,7 @@ export interface ClickStats {
 export interface ClickDependencies extends Pick<ServiceDependencies, 'shards' | 'clock'> {
   readonly links: Pick<LinksService, 'get'>;
   readonly counts: Pick<CountBuffer, 'add'>;
-  readonly seriesReader: Pick<SeriesReader, 'read' | 'totals'>;
+  readonly seriesReader: Pick<SeriesReader, 'readEncoded' | 'totals'>;
 }
 
 const requirement = { level: recordLevel, feature: 'click statistics' };
@@ -64,7 +64,7 @@ export class ClickService {
     await requireLevel(this.#dependencies, requirement, options);
     const { series, imported = 0 } = await this.#seriesOf(query, left);
     const range = { resolution: 'day', fromMs: period.fromMs, toMs: period.toMs } as const;
-    const { totals, buckets, partial } = await seriesReader.read(series, range, { timeoutMs: left().timeoutMs });
+    const { totals, buckets, partial } = await seriesReader.readEncoded(series, range, { timeoutMs: left().timeoutMs });
     const counted = kindCounts(totals);
     return {
       allTime: { ...counted, clicks: counted.clicks + imported },

@@ -11,6 +11,7 @@ import {
   bucketExpiry,
   decodeBucket,
   decodeSeriesHead,
+  encodeBucket,
   seriesHeadKey,
   seriesRoutingKey,
 } from '../../core/statemachine/rows/series-row.ts';
@@ -38,6 +39,15 @@ export interface SeriesValues extends SeriesHead {
   readonly partial: PartialReason | undefined;
 }
 
+export interface EncodedBucket {
+  readonly startMs: number;
+  readonly value: Uint8Array;
+}
+
+interface EncodedValues extends Omit<SeriesValues, 'buckets'> {
+  readonly buckets: readonly EncodedBucket[];
+}
+
 interface Query {
   readonly series: string;
   readonly range: BucketRange | undefined;
@@ -60,7 +70,17 @@ export class SeriesReader {
   }
 
   /** Returns the totals, and the buckets that overlap `range`. Below `recordLevel`, every series is empty. */
-  async read(series: string, range: BucketRange | undefined, { timeoutMs }: CallOptions): Promise<SeriesValues> {
+  async read(series: string, range: BucketRange | undefined, options: CallOptions): Promise<SeriesValues> {
+    const { buckets, ...values } = await this.readEncoded(series, range, options);
+    return { ...values, buckets: buckets.map(({ startMs, value }) => ({ startMs, sums: decodeBucket(value) })) };
+  }
+
+  /** Like `read`, for callers that aggregate the buckets with a `BucketScanner`. */
+  async readEncoded(
+    series: string,
+    range: BucketRange | undefined,
+    { timeoutMs }: CallOptions,
+  ): Promise<EncodedValues> {
     const { shards, clock } = this.#dependencies;
     if (!this.#isSupported()) return { ...decodeSeriesHead(undefined), buckets: [], partial: undefined };
     const query = { series, range: range && wholeBuckets(range), pending: this.#buffer.pendingOf(series) };
@@ -110,19 +130,19 @@ export class SeriesReader {
   async #collect(
     { range, pending }: Query,
     readPage: (rest: BucketRange | undefined) => Promise<StoredPage>,
-  ): Promise<Omit<SeriesValues, 'partial'>> {
-    const buckets = new Map<number, Map<string, number>>();
+  ): Promise<Omit<EncodedValues, 'partial'>> {
+    const buckets = new Map<number, Uint8Array>();
     for (let rest = range; ;) {
       const page = await unambiguousPage(pending, async () => readPage(rest));
       const missing = pending.filter((item) => inclusionOf(item, page) === 'missing').map(({ delta }) => delta);
-      for (const { startMs, value } of page.buckets) buckets.set(startMs, decodeBucket(value));
+      for (const { startMs, value } of page.buckets) buckets.set(startMs, value);
       for (const { caps, buckets: added } of missing)
         for (const { resolution, startMs, sums } of added) {
           if (resolution !== rest?.resolution || startMs < rest.fromMs || startMs >= (page.nextMs ?? rest.toMs))
             continue;
-          const bucket = buckets.get(startMs) ?? new Map<string, number>();
-          buckets.set(startMs, bucket);
+          const bucket = decodeBucket(buckets.get(startMs));
           addSums(bucket, sums, caps);
+          buckets.set(startMs, encodeBucket(bucket));
         }
       if (rest !== undefined && page.nextMs !== undefined) {
         rest = { ...rest, fromMs: page.nextMs };
@@ -134,15 +154,11 @@ export class SeriesReader {
     }
   }
 
-  #retained(
-    buckets: ReadonlyMap<number, Sums>,
-    { resolution }: BucketRange,
-    head: SeriesHead,
-  ): SeriesValues['buckets'] {
+  #retained(buckets: ReadonlyMap<number, Uint8Array>, { resolution }: BucketRange, head: SeriesHead): EncodedBucket[] {
     const nowMs = this.#dependencies.clock.nowMs();
     return [...buckets]
       .filter(([startMs]) => (bucketExpiry({ resolution, startMs }, head.retentionMs) ?? Infinity) > nowMs)
-      .map(([startMs, sums]) => ({ startMs, sums }))
+      .map(([startMs, value]) => ({ startMs, value }))
       .sort((a, b) => a.startMs - b.startMs);
   }
 }

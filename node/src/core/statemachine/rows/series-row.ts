@@ -111,12 +111,17 @@ export function readSums(reader: ByteReader): Map<string, number> {
   if (names === '') return sums;
   for (const name of names.split(separator)) {
     if (name === '') throw new DecodeError('a sum has no name');
-    const first = reader.uint8();
-    const size = (first & 0x3f) + ((first & 0x40) === 0 ? 0 : reader.varint() * 64);
-    if (size > Number.MAX_SAFE_INTEGER) throw new DecodeError('a sum exceeds 2^53 - 1');
-    sums.set(name, (first & 0x80) === 0 ? size : 0 - size);
+    sums.set(name, readAmount(reader));
   }
   return sums;
+}
+
+/** @throws DecodeError */
+export function readAmount(reader: ByteReader): number {
+  const first = reader.uint8();
+  const size = (first & 0x3f) + ((first & 0x40) === 0 ? 0 : reader.varint() * 64);
+  if (size > Number.MAX_SAFE_INTEGER) throw new DecodeError('a sum exceeds 2^53 - 1');
+  return (first & 0x80) === 0 ? size : 0 - size;
 }
 
 export function encodeSeriesHead({ retentionMs, totals }: SeriesHead): Uint8Array {
@@ -142,10 +147,14 @@ export function encodeBucket(sums: Sums): Uint8Array {
 
 /** @throws DecodeError */
 export function decodeBucket(bytes: Uint8Array | undefined): Map<string, number> {
-  if (bytes === undefined) return new Map();
+  return bytes === undefined ? new Map() : readSums(bucketReader(bytes));
+}
+
+/** Returns a reader at the sums of a bucket. @throws DecodeError */
+export function bucketReader(bytes: Uint8Array): ByteReader {
   const reader = new ByteReader(bytes);
   expectVersion(reader, formatVersion, 'series bucket');
-  return readSums(reader);
+  return reader;
 }
 
 export function encodeLastBatch(sequence: number): Uint8Array {
