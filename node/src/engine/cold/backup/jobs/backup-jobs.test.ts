@@ -177,6 +177,17 @@ describe('pruning (M-I11)', () => {
     expect(await run('verify')).toMatchObject({ state: 'done' });
   });
 
+  it('leaves the copies of an interrupted backup, so that a late deletion cannot damage the next one', async () => {
+    const { chunks, bucket, run } = await start({}, small);
+    await run('create', 'first');
+    await run('create', 'second');
+    await addChunk(chunks, 0);
+    const copied = firstNameIn(chunks.bucket, '/chunks/');
+    bucket.put(copied, defined(chunks.bucket.get(copied), 'chunk'), chunks.cluster.nowMs);
+    expect(await run('delete', 'first')).toMatchObject({ state: 'done' });
+    expect(namesIn(bucket)).toContain(copied);
+  });
+
   it('deletes no object while a manifest is unreadable', async () => {
     const { chunks, bucket, run, status } = await start({}, small);
     await addChunk(chunks, 0);

@@ -52,9 +52,12 @@ export async function pruneBackups(run: JobRun, keepMs: number): Promise<void> {
     run,
     expired.map(({ name }) => backupManifestName(name)),
   );
+  // A deletion can arrive late, after a timeout or from a paused former leader, so it must never name an object that a
+  // later backup may use. An older object that the newest backup does not name has left the cluster permanently.
+  const newestMs = own.reduce((newest, { modifiedMs }) => Math.max(newest, modifiedMs), -Infinity);
   const stored: string[] = [];
-  for await (const { name } of listObjects(target, clusterPrefix(clusterId)))
-    if (isRowsObjectOf(clusterId, name)) stored.push(name);
+  for await (const { name, modifiedMs } of listObjects(target, clusterPrefix(clusterId)))
+    if (modifiedMs < newestMs && isRowsObjectOf(clusterId, name)) stored.push(name);
   const unreadable = await deleteUnneeded(run, clusterId, stored);
   const left = older.filter((one) => !expired.includes(one)).map(({ startedAtMs }) => startedAtMs);
   const oldestAtMs = left.length === 0 ? undefined : left.reduce((a, b) => Math.min(a, b));
