@@ -19,6 +19,7 @@ const checkedAtTheEnd: ReadonlySet<Invariant> = new Set([
   'scrub',
   'rebuild',
   'formation guard',
+  'complete backups',
 ]);
 
 /** How a run of a mutant ended. */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Chooses the random settings of chunks for a simulation, such as when rows are uploaded and how many copies are kept.
+import type { RetentionWindow } from '../../src/core/backup/retention-window.ts';
 import { defaultChunkFormat } from '../../src/core/lifecycle/default-format.ts';
 import type { ChunkWorkSettings } from '../../src/engine/cold/open-chunk-work.ts';
 import type { ChunkPromises } from '../checkers/chunk-invariants.ts';
@@ -32,6 +33,7 @@ export function chunkProfileOf(random: SimRandom): ChunkProfile {
       },
       erasures: { rewriteAfterMs: 20_000, searchEveryMs: 10_000 },
       collector: { minAgeMs: gcMinAgeMs, orphanMinAgeMs: gcMinAgeMs },
+      window: windowOf(random.split('retention window')),
       redundancy: random.pick([2, 2, 3]),
       checkpointEveryMs: random.pick([5_000, 20_000]),
       roundMs: 1_000,
@@ -45,6 +47,12 @@ export function chunkProfileOf(random: SimRandom): ChunkProfile {
     },
     maxHotBytes: random.chance(0.5) ? 60_000 : undefined,
   };
+}
+
+/** A window is short enough for objects to leave it during a run. */
+function windowOf(random: SimRandom): RetentionWindow | undefined {
+  if (!random.chance(0.3)) return undefined;
+  return { lengthMs: random.pick([5_000, 15_000]), graceMs: gcMinAgeMs, sweepEveryMs: 5_000 };
 }
 
 /** Returns the guarantees that the checkers expect from a run. */

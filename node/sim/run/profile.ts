@@ -160,7 +160,7 @@ export function profileOf(random: SimRandom): Profile {
     isScrubbed: random.split('scrub').chance(0.4),
     isRebuilt: random.split('rebuild').chance(0.25),
     isSalvaged: random.split('salvage').chance(0.7),
-    isBackedUp: false,
+    isBackedUp: random.split('backup').chance(0.3),
     chunks,
   };
 }
