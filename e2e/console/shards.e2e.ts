@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Api } from '@shortlink/client';
+import { expect, test } from 'vitest';
+import { useSite } from './testing/site.ts';
+import { expectAccessible, expectText } from './testing/steps.ts';
+
+const site = useSite({ authentication: false });
+
+test('the cluster screen shows ranges, hot keys and the progress of a split', async () => {
+  for (let i = 0; i < 20; i++) await site.api.putKey({ key: '<b>visits', body: { value: String(i) } });
+  const page = await site.open('/cluster');
+  await expectText(page, '["i0", max)');
+  await expectText(page, '"<b>visits" (100 %)');
+
+  // A real split of so few rows would end before the page shows it.
+  const resharding = { id: 3, description: 'split of shard 1 into 3 and 4', isAutomatic: true, percent: 40 };
+  const json: Api.ShardListing = { ...(await site.api.listShards()), resharding };
+  await page.route('**/admin/shards', async (route) => route.fulfill({ json }));
+  await expectText(page, 'Waiting for the split of shard 1 into 3 and 4');
+  expect(await page.getByRole('progressbar', { name: 'Automatic split' }).getAttribute('value')).toBe('40');
+  await expectAccessible(page);
+  await page.screenshot({ path: '.reports/console/shards.png', fullPage: true });
+});
