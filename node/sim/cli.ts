@@ -14,7 +14,7 @@ const usage = `npm run -s sim -- [--seeds A..B | --seed N | --minutes N] [--seco
   --minutes N     runs seeds on all cores until N minutes are over, with --production
   --seconds N     simulated seconds with faults, of each seed (default 120; 200 with --production)
   --production    ticks, time-outs and leases of production and about 100 operations a minute, instead of dense work
-  --splits        splits and merges shards while clients work
+  --splits        splits and merges shards in every seed; otherwise only some seeds with --production do
   --marks         fails if one of the marked branches was never taken
   --verbose       prints every event
   --history FILE  writes the clients' history to FILE.link.jsonl and FILE.kv.jsonl (one seed)

@@ -33,6 +33,7 @@ export function productionProfileOf(random: SimRandom): Profile {
     thinkMs: 3_000,
     popularity: { links: 2, editEveryUs: 5_000_000, visitEveryUs: 1_000_000 },
     ring,
+    hasSplits: random.split('splits').chance(0.4),
     hasProductionTicks: true,
     callTimeoutMs: options['request.timeoutMs'].default,
     chunks: drawn.chunks && withRareChunks(drawn.chunks, random),

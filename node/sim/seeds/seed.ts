@@ -13,7 +13,7 @@ export interface SeedSettings {
   readonly seconds: number;
   /** True for the pace of production, false for dense work. */
   readonly isProduction: boolean;
-  /** True if shards are split and merged. */
+  /** True if every seed splits and merges shards. */
   readonly hasSplits?: boolean;
 }
 
