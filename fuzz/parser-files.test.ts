@@ -17,6 +17,7 @@ const excused: Readonly<Record<string, string>> = {
   'node/src/engine/cluster/admin-requests.ts': byShape,
   'node/src/engine/cluster/group-control.ts': byEngine,
   'node/src/engine/cluster/membership-driver.ts': byShape,
+  'node/src/engine/cluster/shard-inspector.ts': 'accepts a response only if it has the expected shape',
   'node/src/engine/cluster/volume.ts': ownState,
   'node/src/engine/host/departure.ts': ownState,
   'node/src/engine/machines/meta-machine.ts': byEngine,

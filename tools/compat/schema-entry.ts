@@ -39,7 +39,10 @@ const known = new Set([...texts, ...limits, ...facts, ...structure]);
  * @throws for unknown keywords, so that none is silently ignored
  */
 export function schemaEntry(schema: JsonSchema, dialect: Dialect): Entry {
-  const strange = Object.keys(schema).filter((keyword) => !known.has(keyword));
+  // Every property name is a string, so this form of propertyNames restricts nothing.
+  const isTrivial = (keyword: string): boolean =>
+    keyword === 'propertyNames' && JSON.stringify(schema[keyword]) === '{"type":"string"}';
+  const strange = Object.keys(schema).filter((keyword) => !known.has(keyword) && !isTrivial(keyword));
   if (strange.length > 0) throw new Error(`unknown keywords of a schema: ${strange.join(', ')}`);
   if (typeof schema['$ref'] === 'string') return dialect.resolve(schema['$ref']);
   const choices = schema['oneOf'] ?? schema['anyOf'];

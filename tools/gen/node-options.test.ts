@@ -21,12 +21,14 @@ const ownOptions = [
   /\.(?:address|tlsAddress|advertise)$/,
   /^tls\./,
   /^auth\./,
-  /^objectStore\.credentialsFile$/,
+  /^(?:objectStore|backup)\.credentialsFile$/,
   /^redirect\.countryFile$/,
   /^raft\.(?:tickMs|electionTicks|heartbeatTicks)$/,
   /^stateHash\./,
   // These matter only with spec.redirect.serveWithoutQuorum, and can be set through the pod template.
   /^redirect\.stale/,
+  // These tune the buffer of counts, and can be set through the pod template.
+  /^counters\./,
   // Pages of any origin may watch: they need a token anyway.
   /^live\.origins$/,
   // The Ingress and HTTPRoute templates route by path, so watches are not redirected.
@@ -72,7 +74,7 @@ describe('the options of a node', () => {
     expect(fields.size).toBe(mapped.length);
   });
 
-  const withAuto = new Set(['objectStore.pathStyle', 'clicks.enabled']);
+  const withAuto = new Set(['objectStore.pathStyle', 'backup.pathStyle', 'clicks.enabled']);
   test.each(mapped.filter(({ name }) => !withAuto.has(name)))('$path is $name', ({ path, name }) => {
     const [schema, spec] = [schemaAt(path), specs[name]];
     if (spec === undefined) throw new Error(`${name} is no option`);

@@ -51,6 +51,8 @@ import { ConsumerGroups } from '../services/topics/consumer-groups.ts';
 import { LagMonitor } from '../services/topics/lag-monitor.ts';
 import type { LagListener } from '../services/topics/lag-monitor.ts';
 import { Topics } from '../services/topics/topics.ts';
+import { newTransferService } from '../services/transfer/transfer.ts';
+import type { TransferService } from '../services/transfer/transfer.ts';
 import { ShardFeeds } from '../services/watch/shard-feeds.ts';
 import { newWatchService } from '../services/watch/watches.ts';
 import type { WatchService } from '../services/watch/watches.ts';
@@ -64,6 +66,7 @@ import { portChannel, soon } from './port-channel.ts';
 export interface Services {
   readonly shards: Shards;
   readonly links: LinksService;
+  readonly transfer: TransferService;
   readonly search: SearchService;
   readonly clicks: ClickService;
   readonly apiKeys: ApiKeys;
@@ -147,6 +150,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     apiKeys: new ApiKeys(dependencies),
     sessions: new Sessions(dependencies),
     kv: newKvService(dependencies),
+    transfer: newTransferService(dependencies, policy),
     changes: newChangeService(dependencies, policy),
     counts,
     seriesReader,

@@ -17,6 +17,7 @@ import type { StreamService } from '../../services/streams/streams.ts';
 import { TtlRefresher } from '../../services/streams/ttl-refresher.ts';
 import type { ConsumerGroups } from '../../services/topics/consumer-groups.ts';
 import type { Topics } from '../../services/topics/topics.ts';
+import type { TransferService } from '../../services/transfer/transfer.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
 import type { StoredCredentials } from '../auth/principal-resolver.ts';
 import type { SignedTokens } from '../auth/principals.ts';
@@ -50,6 +51,7 @@ import { topicHandlers } from './topic-handlers.ts';
 export interface ApiServices extends StoredCredentials {
   readonly authenticator: Authenticator;
   readonly links: LinksService;
+  readonly transfer: TransferService;
   readonly search: SearchService;
   readonly clicks: ClickService;
   readonly kv: KvService;
@@ -74,7 +76,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
   return {
     ...linkHandlers(services.links),
     ...linkHistoryHandlers(services.links),
-    ...linkTransferHandlers(services.links, services.clicks),
+    ...linkTransferHandlers(services.transfer, services.clicks),
     ...searchHandlers(services.search, services.clicks),
     ...clickHandlers(services.clicks),
     ...keyHandlers(services.kv),

@@ -2,12 +2,12 @@
 // Implements the import and export of links.
 import type { linkTransferOperations } from '@shortlink/api/resources/link-transfer.ts';
 import type { ClickService } from '../../services/clicks/clicks.ts';
-import type { LinksService } from '../../services/links/links.ts';
+import type { TransferService } from '../../services/transfer/transfer.ts';
 import type { Handlers } from './handler.ts';
 import { linkJson } from './link-json.ts';
 
 export function linkTransferHandlers(
-  links: LinksService,
+  transfer: TransferService,
   clicks: ClickService,
 ): Handlers<typeof linkTransferOperations> {
   return {
@@ -17,10 +17,10 @@ export function linkTransferHandlers(
         createdAtMs: createdAt,
         expiresAtMs: expiresAt,
       }));
-      return { results: await links.import(imported, { ...options, ...settings }) };
+      return { results: await transfer.import(imported, { ...options, ...settings }) };
     },
     exportLinks: async ({ cursor = '' }, { options }) => {
-      const page = await links.export(cursor, options);
+      const page = await transfer.export(cursor, options);
       const totals = await clicks.totals(page.links, options);
       const exported = page.links.map((link, i) => {
         const { revision: _revision, updatedAt: _updatedAt, expiresAt, ...fields } = linkJson(link);

@@ -28,6 +28,7 @@ import { FakeShards, fakeDependencies } from '../../services/testing/fake-shards
 import { memorySearch } from '../../services/testing/memory-search.ts';
 import { ConsumerGroups } from '../../services/topics/consumer-groups.ts';
 import { Topics } from '../../services/topics/topics.ts';
+import { newTransferService } from '../../services/transfer/transfer.ts';
 import { ShardFeeds } from '../../services/watch/shard-feeds.ts';
 import { newWatchService } from '../../services/watch/watches.ts';
 import { noMetrics } from '../../telemetry/sink.ts';
@@ -112,6 +113,7 @@ export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkMain
     search: memorySearch(dependencies),
     kv: newKvService(dependencies),
     caches: memoryCaches().service,
+    transfer: newTransferService(dependencies, linkPolicy),
     changes: newChangeService(dependencies, linkPolicy),
     counts,
     seriesReader,

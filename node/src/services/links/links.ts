@@ -9,7 +9,6 @@ import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { CommandResult } from '../../core/statemachine/results/command-result.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { CallOptions } from '../../ports/shards.ts';
-import { newChangeService } from '../changes/changes.ts';
 import type { MutationOptions, QueryOptions, ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap, shardOfCode } from '../shared/find-shard.ts';
 import { clientKey } from '../shared/idempotency-keys.ts';
@@ -18,10 +17,6 @@ import { failureOf, gone, notFound } from '../shared/result-errors.ts';
 import { deleteCommand, updateCommand } from './change-links.ts';
 import type { LinkChanges } from './change-links.ts';
 import { requireLevelFor } from './check-attributes.ts';
-import { linksAfter } from './export-links.ts';
-import type { LinkRange } from './export-links.ts';
-import { newImportLinks } from './import-links.ts';
-import type { ImportLinks } from './import-links.ts';
 import { knownCode } from './link-fields.ts';
 import type { LinkPolicy, NewLink, OwnerRestriction } from './link-fields.ts';
 import { linkHistory, restoreLink } from './link-history.ts';
@@ -47,9 +42,6 @@ export interface LinksService {
     options: MutationOptions & OwnerRestriction & { readonly ifRevision?: Revision | undefined },
   ): Promise<Revision>;
   list(query: ListQuery, options: QueryOptions): Promise<LinkPage>;
-  readonly import: ImportLinks;
-  /** Returns a page of all links whose codes follow `after`. */
-  export(after: string, options: CallOptions & OwnerRestriction): Promise<LinkRange>;
   /** Returns the versions of a live, deleted or expired link, newest first. */
   history(code: string, options: QueryOptions & OwnerRestriction): Promise<readonly HistoryEntry[]>;
   restore(code: string, options: RestoreOptions): Promise<Link>;
@@ -93,8 +85,6 @@ export function newLinksService(dependencies: ServiceDependencies, policy: LinkP
       return result.kind === 'deleted' ? result.revision : fail(result);
     },
     list: (query, options) => listAcrossShards(dependencies, query, options),
-    import: newImportLinks({ ...context, createMany, changes: newChangeService(dependencies, policy) }),
-    export: (after, options) => linksAfter(dependencies, after, options),
     history: (code, options) => linkHistory(dependencies, code, options),
     restore: (code, options) => restoreLink(context, code, options),
     trash: (query, options) => listTrash(context, query, options),

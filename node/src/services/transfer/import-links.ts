@@ -12,15 +12,15 @@ import { encodeOrigin } from '@shortlink/common/link-origin.ts';
 import type { LinkOrigin } from '@shortlink/common/link-origin.ts';
 import type { ReadResult } from '../../core/statemachine/reads/reads.ts';
 import type { ChangeService } from '../changes/changes.ts';
+import type { NewLink, OwnerRestriction } from '../links/link-fields.ts';
+import { checkNewLink } from '../links/new-links.ts';
+import type { CreateContext } from '../links/new-links.ts';
+import type { CreateMany } from '../links/propose-links.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { currentMap, shardOfCode } from '../shared/find-shard.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { asServiceError } from '../shared/result-errors.ts';
 import { timeLeft } from '../shared/time-left.ts';
-import type { NewLink, OwnerRestriction } from './link-fields.ts';
-import { checkNewLink } from './new-links.ts';
-import type { CreateContext } from './new-links.ts';
-import type { CreateMany } from './propose-links.ts';
 
 export interface ImportedLink extends NewLink, LinkOrigin {
   readonly disabled?: boolean | undefined;
