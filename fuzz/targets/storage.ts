@@ -21,6 +21,7 @@ import {
 import { answerFromDedupRow, encodeDedupRow } from '../../node/src/core/statemachine/dedup-row.ts';
 import { decodeEntry, encodeEntry } from '../../node/src/core/statemachine/entry-codec.ts';
 import { decodeAttributes, encodeAttributes } from '../../node/src/core/statemachine/rows/attribute-block.ts';
+import { BucketScanner } from '../../node/src/core/statemachine/rows/bucket-scanner.ts';
 import { decodeIndexRow, encodeIndexRow } from '../../node/src/core/statemachine/rows/index-row.ts';
 import { decodeKvValue, encodeKvValue } from '../../node/src/core/statemachine/rows/kv-row.ts';
 import { decodeVersion, encodeVersion } from '../../node/src/core/statemachine/rows/link-history.ts';
@@ -143,6 +144,12 @@ export const targets: readonly Target[] = [
     decode: decodeSeriesHead,
   }),
   codecTarget<Sums>('series-bucket', { values: [sums], encode: encodeBucket, decode: decodeBucket }),
+  {
+    name: 'series-bucket-scan',
+    samples: [encodeBucket(sums)],
+    errors: ['DecodeError'],
+    parse: (bytes) => new BucketScanner(() => ({})).scan(bytes, () => {}),
+  },
   {
     name: 'kv-row',
     samples: [utf8('value'), undefined].map((value) =>

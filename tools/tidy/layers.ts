@@ -105,7 +105,9 @@ export const allowed: Readonly<
   e2e: { values: ['common', 'proto'] },
   // Checks the promises of releases from outside, as a user would.
   compat: { values: ['e2e', 'common', 'proto'] },
-  bench: { values: ['e2e', 'core', 'engine', 'services', 'ports', 'adapters', 'common', 'proto'] },
+  bench: {
+    values: ['e2e', 'core', 'engine', 'services', 'servers', 'telemetry', 'ports', 'adapters', 'common', 'proto'],
+  },
   // Calls every parser directly; as test code it may import all rings.
   fuzz: { values: [] },
   tools: {
@@ -137,6 +139,11 @@ const exceptions: readonly { readonly from: string; readonly to: string; readonl
     reason: 'newMessage is where every message is born, decoded ones too: one shape keeps property access fast',
   },
   {
+    from: 'bench/src/shortlink/history-cost.ts',
+    to: 'node/src/services/testing/fake-shards.ts',
+    reason: 'it measures the CPU time of the read path alone, over rows in memory',
+  },
+  {
     from: 'node/sim/process/sim-codec.ts',
     to: 'node/src/adapters/system/zlib-chunk-codec.ts',
     reason: 'compression and digests are pure functions of their input: another codec would be another chunk format',
@@ -158,12 +165,12 @@ export function layerProblem(file: string, target: Import): string | undefined {
   const from = ringOf(file);
   if (from === undefined || !target.isInside) return undefined;
   const to = ringOf(target.target);
+  if (exceptions.some((one) => one.from === file && one.to === target.target)) return undefined;
   if (/\.test\.ts$|\/testing\//.test(target.target)) return `imports ${target.target}, which only tests may`;
   const rules = allowed[from];
   if (rules === undefined) return `lies in ${from}, which is no ring of tools/tidy/layers.ts`;
   if (to === from || (to !== undefined && rules.values.includes(to))) return undefined;
   if (to !== undefined && target.isTypeOnly && rules.types?.includes(to) === true) return undefined;
-  if (exceptions.some((one) => one.from === file && one.to === target.target)) return undefined;
   const only = to !== undefined && rules.types?.includes(to) === true ? ' other than by "import type"' : '';
   return `imports ${target.target}: ${from} must not import ${to ?? 'that'}${only}`;
 }
