@@ -19,7 +19,7 @@ export class CommandTable {
   readonly #byName = new Map<string, TableEntry>();
 
   constructor(commands: RespCommands) {
-    const command: RespCommand = { arity: -1, run: (_, args) => this.#describe(args) };
+    const command: RespCommand = { arity: -1, inTransaction: false, run: (_, args) => this.#describe(args) };
     this.#entries = [
       // Redis has no range scan, so only the other APIs offer it.
       ...[...cacheCommands]

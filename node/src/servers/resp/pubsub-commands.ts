@@ -44,7 +44,7 @@ export function pubsubCommands(rooms: Rooms): RespCommands {
         return (await rooms.publish([{ room, data: Buffer.from(text, 'latin1') }]))[0] ?? 0;
       },
     },
-    pubsub: { arity: -2, run: async (session, args) => pubsub(rooms, session, args) },
+    pubsub: { arity: -2, inTransaction: false, run: async (session, args) => pubsub(rooms, session, args) },
   };
 }
 

@@ -102,6 +102,9 @@ describe.each([
     expect(committed.at(-1)).toEqual(['+OK', '+PONG', error(/^-ERR value is not an integer/), 'x']);
     const aborted = await client.pipeline(['MULTI', 'DEL a', 'SELECT 1', 'EXEC', 'GET a']);
     expect(aborted.slice(2)).toEqual([error(/not allowed inside a transaction/), error(/^-EXECABORT/), 'x']);
+    // The replies of a transaction are buffered, so commands with large replies could exhaust the heap.
+    const amplified = await client.pipeline(['MULTI', 'COMMAND', 'DISCARD']);
+    expect(amplified[1]).toEqual(error(/not allowed inside a transaction/));
   });
 
   it('replies to the commands before a protocol error, and then closes', async () => {
