@@ -16,9 +16,9 @@ const synonyms = {
   clicks: 'clicks clicksforalltime totalclicks clickcount engagements visits visitcount hits',
   creatorId: 'creatorid creator owner',
   status: 'status',
-  disabled: 'disabled isdisabled',
+  disabled: 'disabled isdisabled deleted isdeleted deletedat',
   banned: 'banned',
-  password: 'password',
+  password: 'password passwordprotected haspassword passwordhash protected',
   maxVisits: 'maxvisits',
   validFrom: 'validfrom validsince',
 } as const;

@@ -30,7 +30,8 @@ export function parseDate(text: string, order: DateOrder | undefined): number | 
   const [year, month, day] = parts;
   const date = new Date(Date.UTC(year < 100 ? year + (year < 70 ? 2000 : 1900) : year, month - 1, day));
   const timeMs = time === null ? 0 : timeOfDayMs(time);
-  return date.getUTCMonth() === month - 1 && timeMs !== undefined ? date.getTime() + timeMs : undefined;
+  const ms = date.getTime() + (timeMs ?? Number.NaN);
+  return date.getUTCMonth() === month - 1 && ms < Date.UTC(10_000, 0) ? ms : undefined;
 }
 
 function dateParts(

@@ -25,7 +25,9 @@ export function jsonLines(): LineReader {
 function objectOf(text: string): object | undefined {
   try {
     const value: unknown = JSON.parse(text);
-    return typeof value === 'object' && value !== null && !Array.isArray(value) ? value : undefined;
+    if (typeof value !== 'object' || value === null || Array.isArray(value)) return undefined;
+    // Shlink's API nests the restrictions of a link.
+    return 'meta' in value && typeof value.meta === 'object' ? { ...value.meta, ...value } : value;
   } catch {
     return undefined;
   }

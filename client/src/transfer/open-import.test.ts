@@ -94,6 +94,14 @@ open\tf\t\\N\t2999-01-01 00:00:00+00\t${url}\t5\nbanned\tt\t\\N\t\\N\t${url}\t\\
     expect(await read(dump.slice(0, -4))).toContainEqual(matching('truncated'));
   });
 
+  test.each([
+    'url,Password protected\nhttps://example.com/,Yes',
+    'url,deleted_at\nhttps://example.com/,2024-01-01',
+    '{"longUrl": "https://example.com/", "meta": {"maxVisits": 1}}',
+  ])('the restriction in %j disables the link', async (content) => {
+    expect(await read(content)).toEqual([{ url: 'https://example.com/', disabled: true }]);
+  });
+
   test('_redirects', async () => {
     const rules = `# docs\n/tea  ${url}#top  302!\n/about /team\n/app/* /index.html 200\n/de ${url} 302 Country=de`;
     expect(await read(rules)).toEqual([
@@ -168,6 +176,7 @@ describe('files as people save them', () => {
       createdAt: matching('2024-04-03'),
     });
     expect(await read(row('created', '03/04/2024'))).toEqual([{ url: 'https://example.com/' }]);
+    expect(await read(row('created', '5 Jan 20245'))).toEqual([{ url: 'https://example.com/' }]);
     expect(await read(row('expires', '03/04/2999'))).toEqual([matching('--date-order')]);
     expect(await read(row('expires', '03/04/2999'), { dateOrder: 'mdy' })).toMatchObject([
       { expiresAt: matching('2999-03-04') },

@@ -44,6 +44,7 @@ describe('the HTTP API', () => {
   test.each([
     ['POST', '/api/v1/links', { url: 'https://example.com/' }],
     ['POST', '/api/v1/links:batch', { links: [{ url: 'https://example.com/' }] }],
+    ['POST', '/api/v1/links:import', { links: [{ url: 'https://example.com/' }] }],
     ['PATCH', '/api/v1/links/old', { title: 'Old' }],
     ['DELETE', '/api/v1/links/old', undefined],
     ['PUT', '/api/v1/keys/k', { value: 'v' }],

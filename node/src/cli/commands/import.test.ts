@@ -119,6 +119,8 @@ test('members import and export only their own links', async () => {
   expect((await send({ code: 'other', url }, { code: 'mine', url })).body).toMatchObject({
     results: [{ status: 'conflict' }, { status: 'created' }],
   });
+  const early = await send({ url, createdAt: '1969-12-31T23:59:59Z' });
+  expect(early.body).toMatchObject({ results: [{ status: 'invalid' }] });
   expect((await send({ url, creatorId: 'bob' })).status).toBe(403);
   expect((await ask('GET', '/api/v1/links:export', { token })).body).toMatchObject({
     links: [{ code: 'mine', creatorId: 'ann' }],

@@ -76,6 +76,7 @@ export function newImportLinks(context: Context): ImportLinks {
 function candidateOf(context: Context, imported: ImportedLink, { actor }: ImportOptions): Candidate | ImportResult {
   if ((imported.expiresAtMs ?? Infinity) <= context.clock.nowMs())
     return { status: 'skipped', message: 'the link has expired' };
+  if ((imported.createdAtMs ?? 0) < 0) return { status: 'invalid', message: 'createdAt must not be before 1970' };
   // YOURLS stores whole page titles, which must not block their links.
   const title = imported.title && truncated(imported.title, linkAttributes.title.maxBytes);
   const link = { ...imported, title, origin: encodeOrigin(imported) };
@@ -162,6 +163,8 @@ async function lookUp(
     Array.from(
       Map.groupBy(codes, (code) => shardOfCode(map, code)),
       async ([shard, some]) => {
+        // A retry finds its links and writes nothing, but must still wait for its acknowledgement level.
+        options.actor?.writtenShards?.add(shard);
         const operations = some.map((code) => ({ type: 'link', code }) as const);
         const results = await shards.read(shard, operations, {
           timeoutMs: options.timeoutMs,
