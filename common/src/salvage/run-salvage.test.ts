@@ -7,7 +7,7 @@ import type { Member, SalvageOptions } from './run-salvage.ts';
 import { salvageText } from './salvage-command.ts';
 
 const nodes = ['a', 'b', 'c', 'd', 'e'].map((name) => ({ id: `id-${name}`, name, isOut: false }));
-const on = (names: string) => Array.from(names, (name) => ({ nodeId: `id-${name}` }));
+const on = (names: string) => Array.from(names, (name) => ({ nodeId: `id-${name}`, isLearner: false }));
 const cluster = {
   clusterId: 'old',
   nodes: [{ id: 'id-replaced', name: 'c', isOut: true }, ...nodes],
@@ -22,10 +22,10 @@ const result = (...replicas: readonly ShardCopy[]): SalvageResult => ({
   checkpoints: [copy(2, 1, 4), copy(3, 1, 3)],
 });
 
-function salvage(options: Partial<SalvageOptions<Member>> = {}, silent?: string) {
+function salvage(options: Partial<SalvageOptions<Member>> = {}, silent?: string, known = cluster) {
   const requests: SalvageRequest[] = [];
   let ids = 0;
-  const report = runSalvage(cluster, {
+  const report = runSalvage(known, {
     lost: ['c', 'id-d', 'e', 'e'],
     dryRun: false,
     bucket: undefined,
@@ -54,6 +54,12 @@ describe('runSalvage', () => {
     `);
     expect(requests.map(({ dryRun }) => dryRun)).toEqual([true, true, true, false, false]);
     expect(requests[0]).toMatchObject({ lostNodeIds: ['id-c', 'id-d', 'id-e'], survivorNodeIds: ['id-a', 'id-b'] });
+  });
+
+  it('does not count learners towards a majority', async () => {
+    const learners = on('ab').map((one) => ({ ...one, isLearner: true }));
+    const known = { ...cluster, shards: [{ id: 1, replicas: [...learners, ...on('c')] }] };
+    expect((await salvage({}, undefined, known).report).shards).toMatchObject([{ source: 'b', isComplete: false }]);
   });
 
   it('lets no survivor leave Raft in a dry run, or if another one fails its checks (SV-I3)', async () => {

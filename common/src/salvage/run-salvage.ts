@@ -18,7 +18,12 @@ export interface KnownCluster<M extends Member> {
   readonly clusterId: ClusterId;
   readonly nodes: readonly M[];
   /** Without the meta group. */
-  readonly shards: readonly { readonly id: ShardId; readonly replicas: readonly { readonly nodeId: NodeId }[] }[];
+  readonly shards: readonly { readonly id: ShardId; readonly replicas: readonly Replica[] }[];
+}
+
+interface Replica {
+  readonly nodeId: NodeId;
+  readonly isLearner: boolean;
 }
 
 export interface SalvageOptions<M extends Member> {
@@ -41,7 +46,7 @@ export interface SalvagedShard {
   readonly index: number;
   /** The time of the last write that is kept. */
   readonly keptUntilMs: number | null;
-  /** Whether a majority of its replicas is usable, so that no acknowledged write is missing. */
+  /** Whether a majority of its voters is usable, so that no acknowledged write is missing. */
   readonly isComplete: boolean;
 }
 
@@ -127,7 +132,12 @@ function bestCopy(
     checkpoints.filter((copy) => copy.shard === shard).map((copy) => ({ ...copy, source: 'bucket' })),
   );
   const [best] = [...onNodes, ...inBucket].toSorted((a, b) => compareLogs(b, a));
-  const isComplete = 2 * onNodes.length > replicas.length;
+  const voters = replicas.filter(({ isLearner }) => !isLearner);
+  const usable = results.filter(
+    ({ id, replicas: copies }) =>
+      voters.some(({ nodeId }) => nodeId === id) && copies.some((copy) => copy.shard === shard),
+  );
+  const isComplete = 2 * usable.length > voters.length;
   if (best === undefined) return { shard, source: null, term: 0, index: 0, keptUntilMs: null, isComplete };
   return { shard, source: best.source, term: best.term, index: best.index, keptUntilMs: best.timeMs, isComplete };
 }

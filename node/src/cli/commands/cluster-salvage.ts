@@ -45,7 +45,12 @@ export const clusterSalvageCommand = command({
     const bucket = bucketOf(flags, io.env);
     const { salvageCaller } = await import('../client/salvage-client.ts');
     const cluster = await readCluster(apiOf(flags));
-    const shards = cluster.shards.filter(({ id }) => id !== metaShardId);
+    const shards = cluster.shards
+      .filter(({ id }) => id !== metaShardId)
+      .map(({ id, replicas }) => ({
+        id,
+        replicas: replicas.map(({ nodeId, role }) => ({ nodeId, isLearner: role === 'learner' })),
+      }));
     const report = await runSalvage(
       { ...cluster, shards },
       {
