@@ -253,16 +253,19 @@ export class Faults {
     node.process?.failNextWrite();
     void node.process?.death.then(() =>
       world.after(2 * second, () => {
-        if (this.membership.isGone(node)) return;
+        if (this.#isStopped || this.membership.isGone(node)) return;
         node.start();
-        if (world.nowUs < untilUs && !this.#isStopped) this.#fillDisk(node, untilUs);
+        if (world.nowUs < untilUs) this.#fillDisk(node, untilUs);
       }),
     );
     return true;
   }
 
   #restartOnceDead(node: SimNode): void {
-    void node.process?.death.then(() => this.#restartLater(node, this.#random.between(second, 8 * second)));
+    void node.process?.death.then(() => {
+      // A fault that never fired must not restart a node that a later scenario crashes.
+      if (!this.#isStopped) this.#restartLater(node, this.#random.between(second, 8 * second));
+    });
   }
 
   #restartLater(node: SimNode, downUs: number): void {
