@@ -16,6 +16,8 @@ import { zlibChunkCodec } from '../adapters/system/zlib-chunk-codec.ts';
 import { fitToComponents } from '../config/component-limits.ts';
 import { options } from '../config/options.ts';
 import type { Config, FlatConfig } from '../config/options.ts';
+import { dueJob } from '../core/backup/backup-policy.ts';
+import { emptyBackupState } from '../core/backup/backup-state.ts';
 import { freshLink } from '../core/statemachine/rows/link.ts';
 import { ShardsClient } from '../engine/client/shards-client.ts';
 import { ByteCache } from '../engine/cold/read/byte-cache.ts';
@@ -27,7 +29,10 @@ import { TestCluster } from '../engine/testing/test-cluster.ts';
 import { noColdTier } from '../ports/cold-tier.ts';
 import { RecordingHandler, TextSource } from '../ports/testing/peers-contract.ts';
 import { RedirectServer } from '../servers/redirect/redirect-server.ts';
+import { newVisitMemory, VisitQueue } from '../servers/redirect/visit-queue.ts';
 import { startApi } from '../servers/testing/api-fixture.ts';
+import { countVisits } from '../services/clicks/click-series.ts';
+import { CountBuffer } from '../services/counters/count-buffer.ts';
 import { newLinksService } from '../services/links/links.ts';
 import { StaleLinks } from '../services/links/stale-links.ts';
 import { newLargeMessages } from '../services/streams/large/large-messages.ts';
@@ -200,6 +205,7 @@ const components: Readonly<Record<string, Component>> = {
       'chunks.orphanMinAgeMs',
       'chunks.bytesPerSecond',
       'streams.eraseWithinMs',
+      'backup.windowMs',
     ],
     use: async (config, extreme) => {
       const chunks = await ChunkCluster.start({ nodes: 1, work: chunkWorkSettings(config) });
@@ -237,6 +243,33 @@ const components: Readonly<Record<string, Component>> = {
         maxMessageBytes,
       };
       expect(newLargeMessages(tools, streams).maxBytes).toBe(maxMessageBytes);
+    },
+  },
+  'the backup schedule': {
+    takes: ['backup.intervalMs', 'backup.verifyIntervalMs', 'backup.keepMs'],
+    use: async ({ backup }, extreme) => {
+      const last = { name: 'b', clusterId: 'c', startedAtMs: 0, shards: 1, objects: 1, bytes: 1, copiedBytes: 1 };
+      const state = { ...emptyBackupState('c', 0), last, oldestAtMs: 0 };
+      expect(dueJob(state, backup, 60_000)?.kind).toBe(extreme === 'min' ? 'prune' : 'verify');
+    },
+  },
+  'click counting': {
+    takes: ['clicks.queueBytes', 'counters.flushMs', 'counters.maxBytes'],
+    use: async ({ clicks, counters }) => {
+      const link = { code: 'code', createRevision: 1, creatorId: 'ann' };
+      const queue = new VisitQueue(newVisitMemory(clicks.queueBytes));
+      queue.add(link.code, link, '127.0.0.1', { bytes: Buffer.from('GET /code'), start: 0, end: 9 });
+      expect(queue.take()).toMatchObject(link);
+      const shards = new FakeShards();
+      const buffer = new CountBuffer({
+        ...fakeDependencies(shards),
+        timers: systemTimers,
+        metrics: noMetrics,
+        ...counters,
+      });
+      countVisits(buffer, link, { visitor: { kind: 'person', hasReferrer: false }, atMs: shards.nowMs, count: 1 });
+      expect(await buffer.close(60_000)).toBe(0);
+      expect(shards.calls).toMatchObject([{ type: 'write' }]);
     },
   },
   'connections between nodes': {

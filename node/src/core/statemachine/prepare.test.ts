@@ -103,12 +103,17 @@ describe('preparing a proposal', () => {
       prepare([createLinks([undefined, undefined], { codeLength, codes: undefined }), drawn({ codeLength })], shard);
       return shard.memory.pointReads;
     };
-    shard.state.revision = 36 ** 4 / 1024 - 1;
+    const holdRows = (rows: number): void => {
+      shard.state.generations = shard.state.generations.map((generation) => ({ ...generation, rows }));
+    };
+    // A restore skips revisions without adding rows.
+    shard.state.revision = 2 ** 40;
+    holdRows(36 ** 4 / 1024 - 1);
     expect(readsOf(4)).toBe(0);
-    shard.state.revision += 1;
+    holdRows(36 ** 4 / 1024);
     expect(readsOf(4)).toBe(3);
     expect(readsOf(5)).toBe(0);
-    shard.state.revision = Number.MAX_SAFE_INTEGER;
+    holdRows(Number.MAX_SAFE_INTEGER);
     expect(readsOf(10)).toBe(3);
     expect(readsOf(64)).toBe(0);
   });
