@@ -17,7 +17,10 @@ it('an import that is killed, and then run twice at once while a node is down, c
   const env = { ...process.env, SHORTLINK_API: cluster.nodes.map(({ api }) => api).join(',') };
   const cli = async (...args: string[]) => (await promisify(execFile)(shortlink, args, { env })).stdout;
   const [input, output] = [join(cluster.data, 'links.csv'), join(cluster.data, 'links.ndjson')];
-  const lines = Array.from({ length: rows }, (_, i) => `${i % 100 === 1 ? '' : `${(i % 36).toString(36)}-${i}`};https://example.com/${i};2`);
+  const lines = Array.from(
+    { length: rows },
+    (_, i) => `${i % 100 === 1 ? '' : `${(i % 36).toString(36)}-${i}`};https://example.com/${i};2`,
+  );
   writeFileSync(input, ['Code;URL;Clicks', ...lines].join('\r\n'));
 
   const killed = spawn(shortlink, ['import', input], { env, stdio: 'ignore' });
@@ -31,7 +34,10 @@ it('an import that is killed, and then run twice at once while a node is down, c
     expect(created + exists).toBe(rows);
   }
   await cli('export', '--out', output);
-  const links = readFileSync(output, 'utf8').trimEnd().split('\n').map((line) => JSON.parse(line) as { url: string; clicks: number });
+  const links = readFileSync(output, 'utf8')
+    .trimEnd()
+    .split('\n')
+    .map((line) => JSON.parse(line) as { url: string; clicks: number });
   expect([links.length, new Set(links.map(({ url }) => url)).size]).toEqual([rows, rows]);
   expect(new Set(links.map(({ clicks }) => clicks))).toEqual(new Set([2]));
   expect((await visitPatiently(cluster.node(1), 'z-35')).location).toBe('https://example.com/35');

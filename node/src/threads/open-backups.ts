@@ -56,7 +56,10 @@ function meteredBackups({ metrics, logger }: Surroundings): BackupObserver {
     },
     damaged: (backup, { name, problem }) => logger.error({ backup, object: name, problem }, 'a backup is damaged'),
     ended: ({ kind, backup, state, message }) => {
-      metrics.add('shortlink_node_backup_jobs_total', 1, { operation: kind, result: state === 'done' ? 'done' : 'failed' });
+      metrics.add('shortlink_node_backup_jobs_total', 1, {
+        operation: kind,
+        result: state === 'done' ? 'done' : 'failed',
+      });
       if (state === 'done') logger.info({ kind, backup }, 'backup job finished');
       else logger.warn({ kind, backup, reason: message }, 'backup job failed');
     },

@@ -34,6 +34,7 @@ import type { SeriesService } from '../services/counters/series.ts';
 import { newKvService } from '../services/kv/kv.ts';
 import type { KvService } from '../services/kv/kv.ts';
 import { ownHostSet, publicHosts } from '../services/links/allowed-urls.ts';
+import type { LinkPolicy } from '../services/links/link-fields.ts';
 import { newLinksService } from '../services/links/links.ts';
 import type { LinksService } from '../services/links/links.ts';
 import { newIndexRouter } from '../services/search/index-router.ts';
@@ -105,16 +106,25 @@ export interface ServicePorts extends ShardPorts {
   readonly search?: SearchEndpoint | undefined;
 }
 
-/** Creates the services for the thread that calls it. */
-export function newServices(config: Config, shares: EngineShares, ports: ServicePorts, metrics: MetricsSink): Services {
-  const { engine, shards } = connectShards(shares, ports);
-  const random = new SystemRandom();
+function linkPolicy(config: Config, engine: ReturnType<typeof connectShards>['engine']): LinkPolicy {
   const ownHosts = new Set(ownHostSet([...config.links.ownHosts, ...publicHosts(config.links.publicUrl)]));
   // No link may lead to a node of this cluster, since such redirects could form a loop.
   engine.onMap((map) => {
     for (const host of ownHostSet(map.nodes.flatMap((node) => [node.addresses.redirect, node.addresses.api])))
       ownHosts.add(host);
   });
+  const destinations = { schemes: new Set(config.links.schemes), ownHosts };
+  return {
+    destinations,
+    codeLength: config.links.codeLength,
+    historyMs: config.links.historyDays * 24 * 3_600_000,
+  };
+}
+
+/** Creates the services for the thread that calls it. */
+export function newServices(config: Config, shares: EngineShares, ports: ServicePorts, metrics: MetricsSink): Services {
+  const { engine, shards } = connectShards(shares, ports);
+  const random = new SystemRandom();
   const dependencies = {
     shards,
     clock: systemClock,
@@ -132,12 +142,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     newSha256: () => createHash('sha256'),
     maxMessageBytes: config.streams.maxMessageBytes,
   };
-  const destinations = { schemes: new Set(config.links.schemes), ownHosts };
-  const policy = {
-    destinations,
-    codeLength: config.links.codeLength,
-    historyMs: config.links.historyDays * 24 * 3_600_000,
-  };
+  const policy = linkPolicy(config, engine);
   const indexes = { local: ports.search, nodes: config.search.nodes, remote: remoteSearch(engine) };
   const counts = new CountBuffer({ ...followed, ...config.counters, metrics });
   const seriesReader = new SeriesReader(dependencies, counts);

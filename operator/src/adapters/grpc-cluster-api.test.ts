@@ -17,7 +17,6 @@ import {
 } from '@shortlink/proto/admin.ts';
 import { CacheAdminService } from '@shortlink/proto/caches.ts';
 import { addService } from '@shortlink/proto/grpc-service.ts';
-import type { ServiceHandlers } from '@shortlink/proto/grpc-service.ts';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { ClusterOrder } from '../ports/cluster-api.ts';
 import { GrpcClusterApi } from './grpc-cluster-api.ts';
@@ -115,7 +114,7 @@ beforeEach(async () => {
       localName,
       handler(localName, () => answers[localName] ?? create(output)),
     ]);
-    addService(server, service, Object.fromEntries(handlers) as ServiceHandlers<typeof service>);
+    addService(server, service, Object.fromEntries(handlers));
   }
   const port = await new Promise<number>((resolve, reject) => {
     server.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (error, bound) => {
