@@ -5,7 +5,11 @@ import { Ticker } from './ticker.ts';
 const tickMs = 100;
 
 beforeEach(() => void vi.useFakeTimers());
-afterEach(() => void vi.useRealTimers());
+afterEach(() => {
+  // Otherwise Vitest restores the spy on the fake setTimeout after this file, and later files inherit the fake.
+  vi.restoreAllMocks();
+  vi.useRealTimers();
+});
 
 /** A ticker whose engine notes the ticks, and when they came. */
 function start() {
@@ -41,7 +45,7 @@ test('an overdue tick is scheduled without a negative delay, about which Node.js
   const { engine, ticker } = start();
   engine.isAtRest = true;
   vi.advanceTimersByTime(250);
-  using schedule = vi.spyOn(globalThis, 'setTimeout');
+  const schedule = vi.spyOn(globalThis, 'setTimeout');
   ticker.hurry();
   expect(schedule.mock.calls.map(([, delayMs]) => delayMs)).toEqual([0]);
   ticker.stop();
