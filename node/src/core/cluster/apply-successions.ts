@@ -5,7 +5,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { compareBytes } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap, ReplicaInfo, ShardInfo } from './cluster-map.ts';
-import type { CleanupStep, SuccessionPlan } from './meta-commands.ts';
+import type { CleanupStep, MetaCommand } from './meta-commands.ts';
 import { changed, refused, unchanged } from './meta-state.ts';
 import type { MetaState, Outcome } from './meta-state.ts';
 import { describeSuccession, predecessorsOf, successionObjection, successorRanges } from './succession-plan.ts';
@@ -13,7 +13,12 @@ import { describeSuccession, predecessorsOf, successionObjection, successorRange
 export function planSuccession(
   state: MetaState,
   map: ClusterMap,
-  { plan, isAutomatic, why }: { readonly plan: SuccessionPlan; readonly isAutomatic: boolean; readonly why: string },
+  {
+    plan,
+    isAutomatic,
+    keeps,
+    why,
+  }: Extract<MetaCommand, { readonly type: 'planSuccession' }> & { readonly why: string },
 ): Outcome {
   const objection = successionObjection(map, plan);
   if (objection !== undefined) return refused(state, objection);
@@ -32,7 +37,7 @@ export function planSuccession(
     }));
     return { id: id + i, ...range, founders: replicas, replicas, predecessors: from, createdAtMs: state.timeMs };
   });
-  const succession = { id, from, into, isAutomatic, startedAtMs: state.timeMs };
+  const succession = { id, from, into, isAutomatic, keeps, startedAtMs: state.timeMs };
   const next = { ...map, succession, nextShardId: id + into.length };
   const event = { kind: 'successionPlanned', shard: id, reason: `${describeSuccession(succession)}: ${why}` } as const;
   const planned = changed({ ...state, nextReplicaId }, next, event);

@@ -59,6 +59,9 @@ export interface ShardInfo {
   readonly isAutoCut?: boolean | undefined;
 }
 
+/** What a split must keep in one shard: recorded batches, all keys, or all keys only if no batch was recorded. */
+export type CutRule = 'batches' | 'keys' | 'batchesOrKeys';
+
 /** A running split or merge (docs/spec/splits.md). */
 export interface Succession {
   /** The ID of the first successor. */
@@ -68,6 +71,8 @@ export interface Succession {
   /** The successors, which are being filled. No client request is routed to them yet. */
   readonly into: readonly ShardInfo[];
   readonly isAutomatic: boolean;
+  /** Undefined for a merge and for a forced split. */
+  readonly keeps?: CutRule | undefined;
   readonly startedAtMs: number;
 }
 

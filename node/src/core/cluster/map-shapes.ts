@@ -68,6 +68,8 @@ const shardFields = {
   createdAtMs: isOptional(isCount),
   isAutoCut: isOptional(isFlag),
 };
+const isCutRule = isOptional(isOneOf('batches', 'keys', 'batchesOrKeys'));
+
 const isShard = hasFields<ShardInfo>(shardFields);
 
 export const isClusterMap: Shape<ClusterMap> = hasFields<ClusterMap>({
@@ -94,6 +96,7 @@ export const isClusterMap: Shape<ClusterMap> = hasFields<ClusterMap>({
       from: isListOf(isCount),
       into: isListOf(isShard),
       isAutomatic: isFlag,
+      keeps: isCutRule,
       startedAtMs: isCount,
     }),
   ),
@@ -150,7 +153,7 @@ const isMutation = isVariant<'type', MetaMutation>('type', {
   deleteCache: hasFields<FieldsOf<'deleteCache'>>({ name: isText }),
   assignCache: hasFields<FieldsOf<'assignCache'>>(ownerChange),
   claimCache: hasFields<FieldsOf<'claimCache'>>({ ...ownerChange, claim: isText, keepsContents: isFlag }),
-  planSuccession: hasFields<FieldsOf<'planSuccession'>>({ plan: isPlan, isAutomatic: isFlag }),
+  planSuccession: hasFields<FieldsOf<'planSuccession'>>({ plan: isPlan, isAutomatic: isFlag, keeps: isCutRule }),
   completeSuccession: hasFields<FieldsOf<'completeSuccession'>>({ id: isCount }),
   abandonSuccession: hasFields<FieldsOf<'abandonSuccession'>>({ id: isCount }),
   cleanUpShard: hasFields<FieldsOf<'cleanUpShard'>>({

@@ -2,7 +2,7 @@
 // Defines the commands that change the cluster map, and the orders that an operator can give.
 import type { ClusterId, NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import type { CacheCommand } from './caches.ts';
-import type { ClusterPolicy, NodeDescription } from './cluster-map.ts';
+import type { ClusterPolicy, CutRule, NodeDescription } from './cluster-map.ts';
 import type { InitialShards } from './initial-splits.ts';
 
 /** The agreement of the founders from which the meta group starts (docs/spec/formation.md). */
@@ -67,7 +67,12 @@ export type MetaMutation =
   /** Ends signed tokens early. `nowMs` is the time at the node that was asked. */
   | { readonly type: 'denyTokens'; readonly ids: readonly string[]; readonly nowMs: number }
   | CacheCommand
-  | { readonly type: 'planSuccession'; readonly plan: SuccessionPlan; readonly isAutomatic: boolean }
+  | {
+      readonly type: 'planSuccession';
+      readonly plan: SuccessionPlan;
+      readonly isAutomatic: boolean;
+      readonly keeps?: CutRule | undefined;
+    }
   /** Whichever of these two is applied first decides the succession. */
   | { readonly type: 'completeSuccession'; readonly id: ShardId }
   | { readonly type: 'abandonSuccession'; readonly id: ShardId }

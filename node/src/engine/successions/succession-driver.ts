@@ -10,6 +10,7 @@ import type { MetaCommand, MetaResult } from '../../core/cluster/meta-commands.t
 import { describeSuccession, placementObjection } from '../../core/cluster/succession-plan.ts';
 import type { EngineConfig } from '../contract/engine-config.ts';
 import type { EngineObserver } from '../contract/engine-observer.ts';
+import { cutObjection } from './cut-check.ts';
 import { Filler } from './filler.ts';
 import type { Round } from './filler.ts';
 import type { ShardCalls } from './shard-calls.ts';
@@ -90,6 +91,8 @@ export class SuccessionDriver {
         if (rounds.every(({ finalFor }) => finalFor === id)) return await this.#complete(run.succession);
         this.#checkViable(run);
         await this.#afterRound(run, rounds);
+        // A copy can take hours, and the disk space of earlier shards must not wait for it.
+        if (run.closedAtMs === undefined) await this.#cleanUp();
       }
     } catch (error) {
       if (!(error instanceof StepError)) throw error;
@@ -118,6 +121,14 @@ export class SuccessionDriver {
       throw new StepError('writes arrive faster than they can be copied', true);
   }
 
+  /** @throws StepError if clients have written keys during the copy that the split must not separate. */
+  async #checkCut({ from, into, keeps }: Succession): Promise<void> {
+    const shard = this.#options.map()?.shards.find(({ id }) => id === from[0]);
+    if (keeps === undefined || shard === undefined || into[1] === undefined) return;
+    const objection = await cutObjection(this.#options.calls, shard, into[1].start, keeps);
+    if (objection !== undefined) throw new StepError(objection, true);
+  }
+
   /** Returns which time limit has passed, if any. */
   #overdue({ closedAtMs = Infinity, advancedAtMs }: Run): string | undefined {
     const nowMs = this.#options.clock.monotonicMs();
@@ -135,6 +146,7 @@ export class SuccessionDriver {
       ({ changedRows, changedBytes }) => changedRows <= lastRound.rows && changedBytes <= lastRound.bytes,
     );
     if (isScanned && isShort) {
+      await this.#checkCut(run.succession);
       run.closedAtMs ??= clock.monotonicMs();
       await allEnded(from.map(async (shard) => calls.write(shard, { type: 'close', succession: id })));
       return;
@@ -149,6 +161,7 @@ export class SuccessionDriver {
 
   async #complete(succession: Succession): Promise<void> {
     const { calls, propose, observer, readNowMs } = this.#options;
+    await this.#checkCut(succession);
     const result = await propose({ type: 'completeSuccession', id: succession.id });
     if (result?.ok !== true) return;
     observer.log('info', `completed the ${describeSuccession(succession)}`, {});

@@ -2,8 +2,10 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { describe, expect, it } from 'vitest';
 import type { SuccessionPlan } from '../../core/cluster/meta-commands.ts';
+import { decodeCommand } from '../../core/statemachine/command-codec.ts';
 import { createLink, kvBatch, kvWrites, operation } from '../../core/statemachine/testing/commands.ts';
-import { splitAt, SuccessionCluster } from './testing/succession-cluster.ts';
+import { decodeList } from '../wire/shard-payload.ts';
+import { splitAt, SuccessionCluster, timeout } from './testing/succession-cluster.ts';
 
 describe('a request to split', () => {
   async function reasonOf(cluster: SuccessionCluster, plan: SuccessionPlan, flags: object = {}): Promise<string> {
@@ -58,4 +60,36 @@ describe('a request to split', () => {
     await cluster.complete(splitAt(1, 'm'));
     expect(await reasonOf(cluster, splitAt(defined(cluster.ids[0], 'shard'), 'e'))).toContain('could break batches');
   });
+
+  const batch = kvBatch(operation('a', '1'), operation('z', '1'));
+  const keys = kvWrites(operation('a', '1'), operation('z', '1'));
+
+  it.each([
+    { flags: { isAutomatic: true }, command: keys, before: 'inherit', shards: [1] },
+    { flags: { isAutomatic: true, mayCutKeys: true }, command: keys, before: 'inherit', shards: [2, 3] },
+    { flags: { isAutomatic: true, mayCutKeys: true }, command: batch, before: 'close', shards: [1] },
+    { flags: {}, command: batch, before: 'close', shards: [1] },
+    { flags: { force: true }, command: batch, before: 'close', shards: [2, 3] },
+  ])(
+    'with $flags is checked against a $command.type sent before $before',
+    async ({ flags, command, before, shards }) => {
+      const cluster = await SuccessionCluster.start();
+      const { router } = cluster.node.engine;
+      const route = router.route.bind(router);
+      router.route = (request, respond) => {
+        if (
+          request.kind !== 'write' ||
+          request.shard === 0 ||
+          decodeList(request.payload, decodeCommand)[0]?.type !== before
+        )
+          return route(request, respond);
+        router.route = route;
+        void cluster.shards.write(1, [command], timeout).then(() => route(request, respond));
+      };
+      const response = await cluster.admin({ type: 'beginSuccession', plan: splitAt(1, 'm'), ...flags });
+      expect(response.type).toBe('successionBegun');
+      await cluster.untilEnded();
+      expect(cluster.ids).toEqual(shards);
+    },
+  );
 });

@@ -1,18 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Begins and cancels splits and merges, and reports their progress. Works on any node.
 import { defined } from '@shortlink/common/assert.ts';
-import { compareBytes } from '@shortlink/common/bytes.ts';
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
-import { limits } from '@shortlink/common/limits.ts';
 import { findShard } from '../../core/cluster/cluster-map.ts';
-import type { ClusterMap, ShardInfo } from '../../core/cluster/cluster-map.ts';
+import type { ClusterMap, CutRule, ShardInfo } from '../../core/cluster/cluster-map.ts';
 import type { MetaCommand, MetaResult } from '../../core/cluster/meta-commands.ts';
-import { describeKey, predecessorsOf, successionObjection } from '../../core/cluster/succession-plan.ts';
+import { predecessorsOf, successionObjection } from '../../core/cluster/succession-plan.ts';
 import { rowAtPlace } from '../../core/statemachine/rows/copied-row.ts';
 import type { ShardState } from '../../core/statemachine/state/shard-state.ts';
 import type { AdminRequest, AdminResponse } from '../../ports/admin.ts';
 import type { Shortage } from '../../ports/peers.ts';
 import type { RingReport } from '../../ports/ring-report.ts';
+import { cutObjection } from './cut-check.ts';
 import type { ShardCalls } from './shard-calls.ts';
 import { StepError } from './shard-calls.ts';
 
@@ -52,9 +51,10 @@ export class SuccessionRequests {
       const message =
         successionObjection(map, plan) ??
         (await this.#capacityObjection(map, predecessorsOf(map, plan))) ??
-        (await this.#batchObjection(map, request));
+        (await this.#cutObjection(map, request));
       if (message !== undefined) return { type: 'refused', message };
-      const result = await this.#options.propose({ type: 'planSuccession', plan, isAutomatic, reason, actor });
+      const keeps = cutRuleOf(request);
+      const result = await this.#options.propose({ type: 'planSuccession', plan, isAutomatic, keeps, reason, actor });
       if (result === undefined) return noLeader;
       if (!result.ok) return { type: 'refused', message: result.message };
       return { type: 'successionBegun', id: defined(result.successionId, 'ID of the succession') };
@@ -126,35 +126,13 @@ export class SuccessionRequests {
     );
   }
 
-  /** A batch is atomic only within one shard, so a split between its keys makes it fail from then on. */
-  async #batchObjection(map: ClusterMap, request: RequestOf<'beginSuccession'>): Promise<string | undefined> {
-    const { plan, force = false, isAutomatic = false, mayCutKeys = false } = request;
-    if (plan.kind !== 'split' || (force && !isAutomatic)) return undefined;
-    const { id, start, end } = defined(findShard(map, plan.shard), 'shard');
-    const split = `splitting shard ${id} at ${describeKey(plan.at)}`;
-    const advice = isAutomatic ? '' : '; choose another key, or use --force';
-    const { batchSpan: span } = await this.#stateOf(id);
-    if (span !== undefined && compareBytes(span.least, plan.at) < 0 && compareBytes(plan.at, span.greatest) <= 0)
-      return `${split} could break batches, which have used keys from ${describeKey(span.least)} to ${describeKey(span.greatest)}${advice}`;
-    if (isAutomatic ? mayCutKeys : span !== undefined) return undefined;
-    const separates = (await this.#hasKeys(id, start, plan.at)) && (await this.#hasKeys(id, plan.at, end));
-    return separates
-      ? `${split} would separate keys, and a batch with keys on both sides would be rejected${advice}`
-      : undefined;
-  }
-
-  /** A long run of deleted keys counts as keys. */
-  async #hasKeys(shard: ShardId, gte: Uint8Array, lt: Uint8Array | undefined): Promise<boolean> {
-    const size = { limit: 1, maxBytes: limits.rangePageMaxBytes };
-    const page = await this.#options.calls.read(shard, {
-      type: 'kvRange',
-      gte,
-      lt,
-      reverse: false,
-      keysOnly: true,
-      ...size,
-    });
-    return page.rows.length > 0 || page.more;
+  async #cutObjection(map: ClusterMap, request: RequestOf<'beginSuccession'>): Promise<string | undefined> {
+    const { plan, isAutomatic = false } = request;
+    const rule = cutRuleOf(request);
+    if (plan.kind !== 'split' || rule === undefined) return undefined;
+    const shard = defined(findShard(map, plan.shard), 'shard');
+    const objection = await cutObjection(this.#options.calls, shard, plan.at, rule);
+    return objection === undefined || isAutomatic ? objection : `${objection}; choose another key, or use --force`;
   }
 
   async #stateOf(shard: ShardId): Promise<ShardState> {
@@ -171,6 +149,12 @@ export class SuccessionRequests {
       chunkBytes: sum(chunks.map(({ sizeBytes }) => sizeBytes)),
     };
   }
+}
+
+function cutRuleOf({ plan, force, isAutomatic, mayCutKeys }: RequestOf<'beginSuccession'>): CutRule | undefined {
+  if (plan.kind !== 'split') return undefined;
+  if (isAutomatic === true) return mayCutKeys === true ? 'batches' : 'keys';
+  return force === true ? undefined : 'batchesOrKeys';
 }
 
 function sum(values: readonly number[]): number {
