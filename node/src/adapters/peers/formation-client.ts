@@ -75,6 +75,13 @@ export class FormationClient {
   }
 }
 
+/** Extracts the cause from a grpc-js error. It omits times, so that a repeated failure has the same message. */
 function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  const message = error instanceof Error ? error.message : String(error);
+  if (message.includes('DEADLINE_EXCEEDED')) return 'the request timed out';
+  const cause = /Last error: (?:Error: )?(.*?)\s*\. Resolution note/s.exec(message)?.[1] ?? message;
+  // With TLS 1.3, a server rejects a client certificate only after the client has completed its handshake.
+  return cause.startsWith('Failed to connect (')
+    ? 'it closed the connection, probably because it does not trust the certificate of this node'
+    : cause;
 }

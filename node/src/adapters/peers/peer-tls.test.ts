@@ -135,7 +135,8 @@ describe.skipIf(!hasOpenssl())('mutual TLS between nodes (needs the openssl prog
     if (sides === undefined) throw new Error(whom);
     const { a, b } = await nodes(sides);
     await fixture.until(() => a.observer.lines.some((line) => line.includes('cannot connect to a peer')));
-    await expect(a.peers.ask(b.address, utf8('who'), 2000)).rejects.toThrow();
+    const cause = whom === 'a listener without TLS' ? /wrong version number/ : /respond: [^.]*certificate[^.]*$/;
+    await expect(a.peers.ask(b.address, utf8('who'), 2000)).rejects.toThrow(cause);
     expect(a.peers.isConnected('node-b') || b.peers.isConnected('node-a')).toBe(false);
   });
 });

@@ -99,10 +99,12 @@ export async function askNode(
   peers: Pick<Peers, 'ask'>,
   address: string,
   question: FormationQuestion,
+  onFailure?: (cause: string) => void,
 ): Promise<FormationAnswer | undefined> {
   try {
     return readShape(await peers.ask(address, encodeJson(question), askTimeoutMs), isAnswer);
-  } catch {
+  } catch (error) {
+    onFailure?.(error instanceof Error ? error.message : String(error));
     return undefined;
   }
 }

@@ -79,6 +79,15 @@ describe('a founder that lost its disk', () => {
   });
 });
 
+describe('a node that cannot join', () => {
+  it('reports the connection error of the first address', async () => {
+    const cluster = await formedCluster(1);
+    cluster.start(1, { initialNodes: [], joinAddresses: ['nowhere:1', 'elsewhere:1'] });
+    await cluster.run(100);
+    expect(engineAt(cluster, 1).health().waitingFor).toMatch(/join request: nowhere:1, elsewhere:1; .*nowhere:1/);
+  });
+});
+
 describe('the zone of a node', () => {
   const zones = (cluster: TestCluster) => engineAt(cluster, 0).volume.map?.nodes.map(({ name, zone }) => [name, zone]);
 

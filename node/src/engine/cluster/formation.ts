@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { firstLevel, levelRefusal, releaseFor, streamLevel } from '@shortlink/common/levels.ts';
+import { membershipNotices } from '@shortlink/common/membership-notices.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap, ClusterPolicy, NodeDescription } from '../../core/cluster/cluster-map.ts';
 import type { InitialShards } from '../../core/cluster/initial-splits.ts';
@@ -56,6 +57,7 @@ export class Formation {
   readonly #options: FormationOptions;
   #busy = false;
   #isGuardPassed = false;
+  #hasTriedToJoin = false;
   #refused: string | undefined;
   /** Number of attempts since the first refusal. */
   #attempts = 0;
@@ -238,17 +240,23 @@ export class Formation {
   }
 
   async #join(addresses: readonly string[]): Promise<void> {
-    const { volume, self, onJoined, observer, supportedLevel } = this.#options;
+    const { volume, self, peers, onJoined, observer, supportedLevel, machine } = this.#options;
     const node = self();
     const others = addresses.filter((address) => address !== node.addresses.peer);
-    this.#waitingFor = `a member to accept this node’s join request: ${others.join(', ')}`;
+    const waiting = `${membershipNotices.joining}: ${others.join(', ')}`;
+    // The cause of the previous attempt stays visible until this one has a result.
+    if (!this.#hasTriedToJoin) this.#waitingFor = waiting;
+    this.#hasTriedToJoin = true;
+    let refusal: string | undefined;
+    const failures: string[] = [];
     for (const address of others) {
-      const answer = await this.#ask(address, { kind: 'join', node, supportedLevel, machine: this.#options.machine });
-      if (answer?.kind === 'refused') this.#waitingFor = answer.message;
+      const question = { kind: 'join', node, supportedLevel, machine } as const;
+      const answer = await askNode(peers, address, question, (cause) => failures.push(cause));
+      if (answer?.kind === 'refused') refusal = answer.message;
       if (answer?.kind !== 'joined') continue;
       const tooNew = levelRefusal(levelOf(answer.map), supportedLevel);
       if (tooNew !== undefined) {
-        this.#waitingFor = tooNew;
+        refusal = tooNew;
         continue;
       }
       volume.joinCluster(answer.clusterId, answer.map);
@@ -256,6 +264,7 @@ export class Formation {
       onJoined(answer.map);
       return;
     }
+    this.#waitingFor = refusal ?? [waiting, ...failures.slice(0, 1)].join('; ');
   }
 
   async #ask(address: string, question: FormationQuestion): Promise<FormationAnswer | undefined> {
