@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The permissions that requests need and that tokens grant, shared by the HTTP, gRPC and live listeners.
+import { joinCode } from '@shortlink/common/domains.ts';
 
 /** `api` allows every data operation. `admin` also allows administration. */
 export const scopes = ['api', 'admin'] as const;
@@ -56,11 +57,13 @@ export function keyText(key: Uint8Array | string): string {
 
 interface LinkIdentity {
   readonly code?: string | undefined;
+  readonly domain?: string | undefined;
   readonly creatorId?: string | undefined;
 }
 
 /** Creating a link needs permission for the code and the creator that it names, or for all links if it names neither. */
-export function permissionsForNewLink({ code = '', creatorId = '' }: LinkIdentity): readonly Permission[] {
-  const named = [write('code', code), write('creatorId', creatorId)].filter(({ value }) => value !== '');
+export function permissionsForNewLink({ code = '', domain = '', creatorId = '' }: LinkIdentity): readonly Permission[] {
+  const stored = code === '' || domain === '' ? code : joinCode(code, domain.trim());
+  const named = [write('code', stored), write('creatorId', creatorId)].filter(({ value }) => value !== '');
   return named.length === 0 ? [write('links', 'all')] : named;
 }

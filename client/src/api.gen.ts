@@ -81,6 +81,19 @@ export interface Methods {
     /** The cursor returned with the previous page. */
     readonly cursor?: string | undefined;
   }, options?: CallOptions) => Promise<ExportPage>;
+  /** List domains. */
+  readonly listDomains: (input?: Record<string, never>, options?: CallOptions) => Promise<DomainList>;
+  /** Add a domain, or replace its settings. Links of the default domain no longer resolve on the hosts of another domain. */
+  readonly putDomain: (input: {
+    /** A host name, or default for the domain of all other hosts. */
+    readonly domain: string;
+    readonly body: Loose<DomainSettings>;
+  }, options?: CallOptions) => Promise<Domain>;
+  /** Remove a domain. Its hosts then serve the default domain. Its links are kept, and resolve again if it is added again. */
+  readonly deleteDomain: (input: {
+    /** A host name, or default for the domain of all other hosts. */
+    readonly domain: string;
+  }, options?: CallOptions) => Promise<void>;
   /** Search or list all links. A link must match every parameter that is given. Members see only their own links. */
   readonly searchLinks: (input?: {
     /** Words, or their beginnings, in the code, URL, title, tags or notes. */
@@ -1000,6 +1013,30 @@ export interface Document {
   readonly paths: unknown;
 }
 
+export interface Domain {
+  /** A host name, or default for the domain of all other hosts. */
+  readonly name: string;
+  /** Further hosts that serve the same links. */
+  readonly aliases: ReadonlyArray<string>;
+  /** The destination of the path /. */
+  readonly rootUrl?: string;
+  /** The destination of paths without a link, instead of a 404 page. */
+  readonly notFoundUrl?: string;
+}
+
+export interface DomainList {
+  readonly domains: ReadonlyArray<Domain>;
+}
+
+export interface DomainSettings {
+  /** Further hosts that serve the same links. */
+  readonly aliases?: ReadonlyArray<string>;
+  /** The destination of the path /. */
+  readonly rootUrl?: string;
+  /** The destination of paths without a link, instead of a 404 page. */
+  readonly notFoundUrl?: string;
+}
+
 export interface ExportPage {
   readonly links: ReadonlyArray<ExportedLink>;
   readonly nextCursor?: string;
@@ -1023,7 +1060,10 @@ export interface ExportedLink {
 }
 
 export interface FoundLink {
+  /** Ends in @DOMAIN unless the link belongs to the default domain. */
   readonly code: string;
+  /** Absent for the default domain. */
+  readonly domain?: string;
   /** The destination, normalized as browsers do (WHATWG URL). */
   readonly url: string;
   readonly creatorId: string;
@@ -1182,7 +1222,10 @@ export interface Level {
 }
 
 export interface Link {
+  /** Ends in @DOMAIN unless the link belongs to the default domain. */
   readonly code: string;
+  /** Absent for the default domain. */
+  readonly domain?: string;
   /** The destination, normalized as browsers do (WHATWG URL). */
   readonly url: string;
   readonly creatorId: string;
@@ -1328,6 +1371,8 @@ export interface NewLink {
   readonly url: string;
   /** Generated if omitted. */
   readonly code?: string;
+  /** The name of a configured domain. It is appended to the code as @DOMAIN. */
+  readonly domain?: string;
   /** Length of the generated code. */
   readonly codeLength?: number;
   readonly expiresAt?: string | null;
@@ -1773,7 +1818,10 @@ export interface TrashPage {
 }
 
 export interface TrashedLink {
+  /** Ends in @DOMAIN unless the link belongs to the default domain. */
   readonly code: string;
+  /** Absent for the default domain. */
+  readonly domain?: string;
   /** The destination, normalized as browsers do (WHATWG URL). */
   readonly url: string;
   readonly creatorId: string;

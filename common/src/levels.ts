@@ -48,6 +48,9 @@ export const machineLevel = 4;
 /** From this level on, the cluster map records caches and their owners. */
 export const cacheLevel = 4;
 
+/** From this level on, the cluster map records domains, and codes may have a domain or characters beyond ASCII. */
+export const domainLevel = 4;
+
 /** A cluster that was formed so lately has no older release to go back to, and is raised at once. */
 export const newClusterMs = 60_000;
 
@@ -58,7 +61,7 @@ export const levels: Readonly<Record<number, { readonly release: string; readonl
   3: { release: '0.2', adds: 'streams; transactions; token names in the log' },
   4: {
     release: '0.3',
-    adds: 'link titles, tags, notes and history; API keys; counters and series; caches; rooms; machines as failure domains',
+    adds: 'link titles, tags, notes and history; domains; Unicode codes; API keys; counters and series; caches; rooms; machines as failure domains',
   },
 };
 

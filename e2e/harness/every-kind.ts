@@ -9,6 +9,7 @@ const creatorId = 'ann';
 const firstCharacters = '09ajrz';
 const streams = ['ticks', '{z}.ticks'];
 const tickKeys = ['0-tick', 'z-tick'];
+const domain = { name: 'brand.example', aliases: [], rootUrl: url };
 const patienceMs = 60_000;
 /** Large enough to be stored in parts. */
 const largeText = 'large '.repeat(150_000);
@@ -35,6 +36,7 @@ export class EveryKind {
   /** @param upload moves everything written so far to the cold tier */
   static async write(client: Shortlink, upload: () => Promise<void>): Promise<EveryKind> {
     const data = new EveryKind(client);
+    await client.api.putDomain({ domain: domain.name, body: { rootUrl: url } });
     await data.#writeTier('cold');
     const link = await data.#createOnce(client);
     const apiKey = await client.api.createApiKey({ body: { name: 'bob', role: 'viewer' } });
@@ -69,6 +71,7 @@ export class EveryKind {
       assert.equal(await keys.get(`${name}-deleted`), undefined);
       assert.deepEqual((await api.getSeries({ series: name })).totals, { views: 7 });
     }
+    assert.deepEqual((await api.listDomains()).domains.at(-1), domain);
     for (const tier of ['cold', 'hot'])
       assert.deepEqual(await collect(client.stream(`{r}.${tier}`).read()), [largeText]);
     for (const name of streams) assertCounts(await collect(client.stream(name).read()));
@@ -124,6 +127,8 @@ export class EveryKind {
     this.#codes.push(
       ...results.map((result) => ('link' in result ? result.link.code : assert.fail(result.error.detail))),
     );
+    for (const fields of [{}, { code: `文档-${tier}` }])
+      this.#codes.push((await links.create({ ...fields, domain: domain.name, url, creatorId })).code);
     for (const name of this.#names(tier)) {
       for (const code of [name, `${name}-deleted`]) {
         await links.create({ code, url, creatorId });

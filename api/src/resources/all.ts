@@ -8,6 +8,7 @@ import { chunkOperations } from './chunks.ts';
 import { clickOperations } from './clicks.ts';
 import { clusterOperations } from './cluster.ts';
 import { discoveryOperations } from './discovery.ts';
+import { domainOperations } from './domains.ts';
 import { keyOperations } from './keys.ts';
 import { linkHistoryOperations } from './link-history.ts';
 import { linkTransferOperations } from './link-transfer.ts';
@@ -24,6 +25,7 @@ export const operations = {
   ...linkOperations,
   ...linkHistoryOperations,
   ...linkTransferOperations,
+  ...domainOperations,
   ...searchOperations,
   ...clickOperations,
   ...keyOperations,

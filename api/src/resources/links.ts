@@ -23,7 +23,8 @@ const url = z.string().meta({ format: 'uri', maxLength: limits.urlMaxBytes });
 
 export const link = z
   .object({
-    code: linkCode,
+    code: linkCode.describe('Ends in @DOMAIN unless the link belongs to the default domain.'),
+    domain: z.string().optional().describe('Absent for the default domain.'),
     url: url.describe('The destination, normalized as browsers do (WHATWG URL).'),
     creatorId,
     createdAt: timestamp,
@@ -39,6 +40,7 @@ export const newLink = z
   .strictObject({
     url,
     code: linkCode.optional().describe('Generated if omitted.'),
+    domain: z.string().optional().describe('The name of a configured domain. It is appended to the code as @DOMAIN.'),
     codeLength: z.int().optional().meta({
       minimum: limits.generatedCodeMinLength,
       maximum: limits.generatedCodeMaxLength,

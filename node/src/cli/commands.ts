@@ -17,6 +17,7 @@ import { clusterRebuildCommand } from './commands/cluster-rebuild.ts';
 import { clusterSalvageCommand } from './commands/cluster-salvage.ts';
 import { infoCommand, pingCommand, transferCommand } from './commands/cluster.ts';
 import { devCommand } from './commands/dev.ts';
+import { domainAdd, domainList, domainRemove, domainUpdate } from './commands/domain.ts';
 import { exportCommand } from './commands/export.ts';
 import { groupConsume, groupDelete, groupReset, groupShow } from './commands/group.ts';
 import { importCommand } from './commands/import.ts';
@@ -60,6 +61,10 @@ export const shortlink: Program = {
     linkSearch,
     linkStats,
     linkTags,
+    domainAdd,
+    domainUpdate,
+    domainList,
+    domainRemove,
     importCommand,
     exportCommand,
     setCommand,

@@ -5,7 +5,7 @@ import type { ShardCopy } from '@shortlink/common/salvage/messages.ts';
 import type { HotKey } from '../core/balance/key-sample.ts';
 import type { CacheCommand } from '../core/cluster/caches.ts';
 import type { ClusterMap } from '../core/cluster/cluster-map.ts';
-import type { CleanupStep, OperatorOrder, SuccessionPlan } from '../core/cluster/meta-commands.ts';
+import type { DomainCommand, CleanupStep, OperatorOrder, SuccessionPlan } from '../core/cluster/meta-commands.ts';
 import type { ShardLoad } from '../core/cluster/shard-load.ts';
 import type { RingReport } from './ring-report.ts';
 
@@ -23,6 +23,7 @@ type AdminAction =
   /** Reads the cluster map linearizably. Below `cacheLevel`, it returns the local map, because older nodes lack this read. */
   | { readonly type: 'readMap' }
   | { readonly type: 'changeCaches'; readonly command: CacheCommand }
+  | { readonly type: 'changeDomains'; readonly command: DomainCommand }
   /** Makes the caller the operator in charge: orders with earlier epochs are refused from then on. */
   | { readonly type: 'takeOperatorEpoch' }
   /** Raises the feature level of the cluster. Refused while a member does not support it. */

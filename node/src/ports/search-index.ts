@@ -39,8 +39,8 @@ export interface ShardProgress {
 
 /** Codes in [gte, lt); without `lt`, up to the last code. */
 export interface CodeRange {
-  readonly gte: string;
-  readonly lt: string | undefined;
+  readonly gte: string | Uint8Array;
+  readonly lt: string | Uint8Array | undefined;
 }
 
 export interface IndexUpdate {

@@ -14,6 +14,7 @@ import { LeaseBoard } from '../engine/contract/lease-board.ts';
 import { LinkVersions } from '../engine/contract/link-versions.ts';
 import { noColdTier } from '../ports/cold-tier.ts';
 import { captureVisits } from '../servers/redirect/capture-visits.ts';
+import { DomainTable } from '../servers/redirect/domain-table.ts';
 import { RedirectServer } from '../servers/redirect/redirect-server.ts';
 import { VisitQueue } from '../servers/redirect/visit-queue.ts';
 import { queuesVisits } from '../services/clicks/click-policy.ts';
@@ -63,7 +64,10 @@ root.run(async () => {
   });
   let isCounting = false;
   engine.onMap((map) => (isCounting = queuesVisits(config.clicks.enabled, map)));
+  const domains = new DomainTable();
+  engine.onMap((map) => domains.update(map.domains));
   const server = new RedirectServer({
+    domains,
     resolver: newRedirectService(
       shards,
       { consistency: 'linearizable', timeoutMs: config.request.timeoutMs },

@@ -7,6 +7,7 @@ import { systemClock } from '../adapters/system/system-clock.ts';
 import { SystemRandom } from '../adapters/system/system-random.ts';
 import { systemTimers } from '../adapters/system/system-timers.ts';
 import type { Config } from '../config/options.ts';
+import { hostsOf } from '../core/cluster/apply-domains.ts';
 import type { ClusterMap } from '../core/cluster/cluster-map.ts';
 import { RemoteMaintenance } from '../engine/client/maintenance-channel.ts';
 import { remoteSearch } from '../engine/client/remote-search.ts';
@@ -31,6 +32,8 @@ import { CountBuffer } from '../services/counters/count-buffer.ts';
 import { SeriesReader } from '../services/counters/series-reader.ts';
 import { newSeriesService } from '../services/counters/series.ts';
 import type { SeriesService } from '../services/counters/series.ts';
+import { newDomainService } from '../services/domains/domains.ts';
+import type { DomainService } from '../services/domains/domains.ts';
 import { newKvService } from '../services/kv/kv.ts';
 import type { KvService } from '../services/kv/kv.ts';
 import { ownHostSet, publicHosts } from '../services/links/allowed-urls.ts';
@@ -67,6 +70,7 @@ import { portChannel, soon } from './port-channel.ts';
 export interface Services {
   readonly shards: Shards;
   readonly links: LinksService;
+  readonly domains: DomainService;
   readonly transfer: TransferService;
   readonly search: SearchService;
   readonly clicks: ClickService;
@@ -108,12 +112,15 @@ export interface ServicePorts extends ShardPorts {
 
 function linkPolicy(config: Config, engine: ReturnType<typeof connectShards>['engine']): LinkPolicy {
   const ownHosts = new Set(ownHostSet([...config.links.ownHosts, ...publicHosts(config.links.publicUrl)]));
+  const domainHosts = new Set<string>();
   // No link may lead to a node of this cluster, since such redirects could form a loop.
   engine.onMap((map) => {
     for (const host of ownHostSet(map.nodes.flatMap((node) => [node.addresses.redirect, node.addresses.api])))
       ownHosts.add(host);
+    domainHosts.clear();
+    for (const host of map.domains?.flatMap(hostsOf) ?? []) domainHosts.add(host);
   });
-  const destinations = { schemes: new Set(config.links.schemes), ownHosts };
+  const destinations = { schemes: new Set(config.links.schemes), ownHosts, domainHosts };
   return {
     destinations,
     codeLength: config.links.codeLength,
@@ -155,6 +162,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     apiKeys: new ApiKeys(dependencies),
     sessions: new Sessions(dependencies),
     kv: newKvService(dependencies),
+    domains: newDomainService(dependencies, policy.destinations),
     transfer: newTransferService(dependencies, policy),
     changes: newChangeService(dependencies, policy),
     counts,

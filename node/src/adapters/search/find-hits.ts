@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Plans and runs a query against the search index.
 import type { DatabaseSync, SQLOutputValue } from 'node:sqlite';
+import { compareBytes, utf8 } from '@shortlink/common/bytes.ts';
 import type { LinkFilter, SearchHit } from '../../ports/search-index.ts';
 import { sampleStride, sequenceBits } from './schema.ts';
 import { queryTerms } from './terms.ts';
@@ -93,6 +94,7 @@ function lastRowId(timeMs: number | undefined): bigint {
 }
 
 function newestFirst(a: SearchHit, b: SearchHit): number {
-  const byCode = Number(a.code < b.code) - Number(a.code > b.code);
-  return b.createdAtMs - a.createdAtMs || b.createRevision - a.createRevision || byCode;
+  return (
+    b.createdAtMs - a.createdAtMs || b.createRevision - a.createRevision || compareBytes(utf8(b.code), utf8(a.code))
+  );
 }

@@ -28,6 +28,8 @@ interface Entry {
 
 /** Sorts after every code. */
 const afterAllCodes = '\u{10FFFF}';
+/** SQLite compares text by its bytes, so a bound need not be valid UTF-8. An empty array may be bound as NULL. */
+const inRange = "code >= coalesce(CAST(? AS TEXT), '') AND code < CAST(? AS TEXT)";
 
 class ForeignIndexError extends Error {
   override readonly name = 'ForeignIndexError';
@@ -104,11 +106,11 @@ export class SqliteIndex implements SearchIndex {
   }
 
   codesIn({ gte, lt = afterAllCodes }: CodeRange): readonly string[] {
-    return this.#sql('SELECT code FROM links WHERE code >= ? AND code < ?').all(gte, lt).map(codeOf);
+    return this.#sql(`SELECT code FROM links WHERE ${inRange}`).all(gte, lt).map(codeOf);
   }
 
   expiredCodes({ gte, lt = afterAllCodes }: CodeRange, nowMs: number, limit: number): readonly string[] {
-    const sql = 'SELECT code FROM links INDEXED BY expiring WHERE expires_ms <= ? AND code >= ? AND code < ? LIMIT ?';
+    const sql = `SELECT code FROM links INDEXED BY expiring WHERE expires_ms <= ? AND ${inRange} LIMIT ?`;
     return this.#sql(sql).all(nowMs, gte, lt, limit).map(codeOf);
   }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { applyCacheCommand } from './apply-caches.ts';
 import { denyTokens } from './apply-denials.ts';
+import { applyDomainCommand } from './apply-domains.ts';
 import { raiseLevel } from './apply-level.ts';
 import { markBack, markOut, putNode, removeNode, setNodeState } from './apply-nodes.ts';
 import { applyOperatorOrder, takeOperatorEpoch } from './apply-orders.ts';
@@ -41,6 +42,9 @@ export function applyMetaCommand(before: MetaState, command: MetaCommand, timeMs
     case 'assignCache':
     case 'claimCache':
       return applyCacheCommand(state, map, command);
+    case 'putDomain':
+    case 'deleteDomain':
+      return applyDomainCommand(state, map, command);
     case 'planSuccession':
       return planSuccession(state, map, { ...command, why });
     case 'completeSuccession':

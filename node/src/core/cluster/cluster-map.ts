@@ -139,6 +139,17 @@ export interface ClusterMap {
   readonly deniedTokens?: readonly DeniedTokens[] | undefined;
   /** Sorted by name. Undefined until a cache is created. */
   readonly caches?: readonly CacheInfo[] | undefined;
+  /** Sorted by name. Undefined until a domain is configured. */
+  readonly domains?: readonly Domain[] | undefined;
+}
+
+export interface Domain {
+  /** A host name, or `defaultDomain`. */
+  readonly name: string;
+  /** Further hosts that serve the same links. */
+  readonly aliases: readonly string[];
+  readonly rootUrl?: string | undefined;
+  readonly notFoundUrl?: string | undefined;
 }
 
 export interface CacheDefinition {

@@ -19,6 +19,7 @@ import type {
   ClusterMap,
   ClusterPolicy,
   DeniedTokens,
+  Domain,
   NodeDescription,
   Rebuilt,
   ReplicaInfo,
@@ -58,6 +59,12 @@ const isPolicy = hasFields<ClusterPolicy>({
 
 const cacheDefinition = { name: isText, sizeBytes: isCount, database: isOptional(isCount) };
 const isCache = hasFields<CacheInfo>({ ...cacheDefinition, owner: isText, claim: isText, epoch: isCount });
+const isDomain = hasFields<Domain>({
+  name: isText,
+  aliases: isListOf(isText),
+  rootUrl: isOptional(isText),
+  notFoundUrl: isOptional(isText),
+});
 const shardFields = {
   id: isCount,
   start: isBytes,
@@ -84,6 +91,7 @@ export const isClusterMap: Shape<ClusterMap> = hasFields<ClusterMap>({
   ),
   meta: isListOf(isReplica),
   caches: isOptional(isListOf(isCache)),
+  domains: isOptional(isListOf(isDomain)),
   deniedTokens: isOptional(
     isListOf(
       hasFields<DeniedTokens>({ issuer: isText, ids: isListOf(isText), issuedUpToMs: isCount, endsAtMs: isCount }),
@@ -153,6 +161,8 @@ const isMutation = isVariant<'type', MetaMutation>('type', {
   deleteCache: hasFields<FieldsOf<'deleteCache'>>({ name: isText }),
   assignCache: hasFields<FieldsOf<'assignCache'>>(ownerChange),
   claimCache: hasFields<FieldsOf<'claimCache'>>({ ...ownerChange, claim: isText, keepsContents: isFlag }),
+  putDomain: hasFields<FieldsOf<'putDomain'>>({ domain: isDomain }),
+  deleteDomain: hasFields<FieldsOf<'deleteDomain'>>({ name: isText }),
   planSuccession: hasFields<FieldsOf<'planSuccession'>>({ plan: isPlan, isAutomatic: isFlag, keeps: isCutRule }),
   completeSuccession: hasFields<FieldsOf<'completeSuccession'>>({ id: isCount }),
   abandonSuccession: hasFields<FieldsOf<'abandonSuccession'>>({ id: isCount }),

@@ -2,7 +2,7 @@
 // Defines the commands that change the cluster map, and the orders that an operator can give.
 import type { ClusterId, NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import type { CacheCommand } from './caches.ts';
-import type { ClusterPolicy, CutRule, NodeDescription } from './cluster-map.ts';
+import type { ClusterPolicy, Domain, CutRule, NodeDescription } from './cluster-map.ts';
 import type { InitialShards } from './initial-splits.ts';
 
 /** The agreement of the founders from which the meta group starts (docs/spec/formation.md). */
@@ -25,6 +25,10 @@ export type OperatorOrder =
   | { readonly type: 'drain'; readonly nodeId: NodeId }
   /** Cancels `drain` while the node is still a member. */
   | { readonly type: 'keep'; readonly nodeId: NodeId };
+
+export type DomainCommand =
+  | { readonly type: 'putDomain'; readonly domain: Domain }
+  | { readonly type: 'deleteDomain'; readonly name: string };
 
 export type SuccessionPlan =
   /** `at` becomes the first routing key of the second successor. */
@@ -67,6 +71,7 @@ export type MetaMutation =
   /** Ends signed tokens early. `nowMs` is the time at the node that was asked. */
   | { readonly type: 'denyTokens'; readonly ids: readonly string[]; readonly nowMs: number }
   | CacheCommand
+  | DomainCommand
   | {
       readonly type: 'planSuccession';
       readonly plan: SuccessionPlan;

@@ -176,7 +176,7 @@ describe('preparing a proposal', () => {
   it.each<[string, Command]>([
     ['a code with a slash at its end', createLink('a/')],
     ['a code with a slash at its start', createLink('/a')],
-    ['a code beyond ASCII', createLink('ä')],
+    ['a code with a malformed domain', createLink('a@B')],
     ['a code with a line break', createLink('a\n')],
     ['a code of 256 bytes', createLink('a'.repeat(256))],
     ['an empty code', deleteLink('')],

@@ -2,9 +2,17 @@
 // Answers requests of administrators and operators: status, removing a node, moving a leadership, raising the feature
 // level.
 import { metaShardId } from '@shortlink/common/ids.ts';
-import { actorLevel, cacheLevel, nodesBelow, releaseFor, signedTokenLevel } from '@shortlink/common/levels.ts';
+import {
+  actorLevel,
+  cacheLevel,
+  domainLevel,
+  nodesBelow,
+  releaseFor,
+  signedTokenLevel,
+} from '@shortlink/common/levels.ts';
 import { noCachesYet } from '../../core/cluster/apply-caches.ts';
 import { noDenialsYet } from '../../core/cluster/apply-denials.ts';
+import { noDomainsYet } from '../../core/cluster/apply-domains.ts';
 import { levelOf, liveShards } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { decodeMap, readShape } from '../../core/cluster/map-codec.ts';
@@ -88,9 +96,9 @@ export class Admin {
       case 'readMap':
         return this.#readMap();
       case 'changeCaches':
-        return levelOf(this.#parts.volume.map) < cacheLevel
-          ? { type: 'unavailable', message: noCachesYet }
-          : this.#propose({ ...request.command, actor });
+        return this.#proposeAt(cacheLevel, noCachesYet, { ...request.command, actor });
+      case 'changeDomains':
+        return this.#proposeAt(domainLevel, noDomainsYet, { ...request.command, actor });
       case 'takeOperatorEpoch': {
         const result = await this.#send({ type: 'takeOperatorEpoch', actor });
         return result?.ok === true && result.operatorEpoch !== undefined
@@ -100,10 +108,7 @@ export class Admin {
       case 'raiseLevel':
         return this.#raiseLevel(request.to, actor);
       case 'denyTokens':
-        // Replicas of older releases cannot apply the command.
-        return levelOf(this.#parts.volume.map) < signedTokenLevel
-          ? { type: 'unavailable', message: noDenialsYet }
-          : this.#propose(request);
+        return this.#proposeAt(signedTokenLevel, noDenialsYet, request);
       case 'order':
         return this.#obey(request);
       case 'removeNode':
@@ -162,6 +167,11 @@ export class Admin {
     });
     const map = bytes === undefined ? undefined : decodeMap(bytes);
     return map === undefined ? noLeader : { type: 'map', map };
+  }
+
+  /** Replicas of older releases cannot apply the commands of a higher level. */
+  async #proposeAt(level: number, message: string, command: MetaCommand): Promise<AdminResponse> {
+    return levelOf(this.#parts.volume.map) < level ? { type: 'unavailable', message } : this.#propose(command);
   }
 
   async #askForRing(): Promise<RingReport | undefined> {

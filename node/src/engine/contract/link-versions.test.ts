@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { LinkVersions } from './link-versions.ts';
 
-const code = fc.string({ unit: fc.constantFrom(...'azAZ09-_./'), minLength: 1, maxLength: 255 });
+const code = fc.string({ unit: fc.constantFrom(...'azAZ09-_./@ü中𠮷'), minLength: 1, maxLength: 255 });
 
 it('readers of any code in any shard check the version that the engine raises', () => {
   const versions = new LinkVersions();

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
+import { utf8 } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 
 /** The table size, a power of two. Collisions only cause extra cache misses. */
@@ -23,9 +24,7 @@ export class LinkVersions {
 
   /** Raises the version of a code, given as the bytes in the row's key. Only the engine calls this. */
   raise(shard: ShardId, code: Uint8Array): void {
-    let hash = seedOf(shard);
-    for (let i = 0; i < code.length; i++) hash = mix(hash, code[i] ?? 0);
-    Atomics.add(this.words, 2 * placeIn(hash), 1);
+    Atomics.add(this.words, 2 * placeOfBytes(shard, code), 1);
   }
 
   /** Records an unsettled change to the link at this index. Only the engine calls this. */
@@ -46,7 +45,11 @@ export class LinkVersions {
   /** Returns a code's fixed index in the table. */
   placeOf(shard: ShardId, code: string): number {
     let hash = seedOf(shard);
-    for (let i = 0; i < code.length; i++) hash = mix(hash, code.charCodeAt(i));
+    for (let i = 0; i < code.length; i++) {
+      const unit = code.charCodeAt(i);
+      if (unit >= 0x80) return placeOfBytes(shard, utf8(code));
+      hash = mix(hash, unit);
+    }
     return placeIn(hash);
   }
 
@@ -54,6 +57,12 @@ export class LinkVersions {
   at(place: number): number {
     return defined(Atomics.load(this.words, 2 * place), 'version');
   }
+}
+
+function placeOfBytes(shard: ShardId, code: Uint8Array): number {
+  let hash = seedOf(shard);
+  for (let i = 0; i < code.length; i++) hash = mix(hash, code[i] ?? 0);
+  return placeIn(hash);
 }
 
 /** FNV-1a. Codes are short, so `placeIn` mixes the result once more to spread the low bits. */

@@ -5,6 +5,7 @@ import type { Permission } from '@shortlink/api/permissions.ts';
 import { prefixEnd } from '@shortlink/common/bytes.ts';
 import { cacheNamePattern } from '@shortlink/common/cache-limits.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { normalizeCode } from '../../services/links/link-codes.ts';
 import { coversPattern, patternProblem, patternWarning } from '../../services/watch/stream-pattern.ts';
 import { coversRooms } from './room-permissions.ts';
 
@@ -93,6 +94,7 @@ function covers(grant: Permission, { item, value, end }: Permission): boolean {
   if (grant.item === 'prefix' && (item === 'key' || item === 'prefix')) return value.startsWith(grant.value);
   if (grant.item === 'prefix' && item === 'range') return value.startsWith(grant.value) && endsWithin(grant.value, end);
   if (grant.item !== item) return false;
+  if (item === 'code') return normalizeCode(grant.value) === normalizeCode(value);
   if (item === 'room') return coversRooms(grant.value, value);
   return grant.value === value || (patternItems.has(item) && coversPattern(grant.value, value));
 }

@@ -18,6 +18,7 @@ export function newLinkOf(message: NewLinkMessage | undefined, field: string): N
   return {
     url: message.url,
     code: textOf(message.code),
+    domain: textOf(message.domain),
     codeLength: message.codeLength === 0 ? undefined : message.codeLength,
     expiresAtMs: millisecondsOf(message.expireTime, `${field}.expire_time`),
     creatorId: textOf(message.creatorId),

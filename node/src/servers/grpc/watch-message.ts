@@ -54,7 +54,7 @@ function* changesMessages(changes: readonly Change[], token: string): Generator<
 
 function sizeOf(change: Change): number {
   if (change.kind === 'link')
-    return change.code.length + (change.link?.url.length ?? 0) + attributeBytes(change.link ?? {});
+    return Buffer.byteLength(change.code) + (change.link?.url.length ?? 0) + attributeBytes(change.link ?? {});
   if (change.kind === 'stream') return change.name.length;
   return change.key.length + (change.row?.value.length ?? 0);
 }

@@ -10,6 +10,7 @@ import type { CacheService } from '../../services/caches/caches.ts';
 import type { ChangeService } from '../../services/changes/changes.ts';
 import type { ClickService } from '../../services/clicks/clicks.ts';
 import type { SeriesService } from '../../services/counters/series.ts';
+import type { DomainService } from '../../services/domains/domains.ts';
 import type { KvService } from '../../services/kv/kv.ts';
 import type { LinksService } from '../../services/links/links.ts';
 import type { SearchService } from '../../services/search/search.ts';
@@ -32,6 +33,7 @@ import { chunkHandlers } from './chunk-handlers.ts';
 import { chunkJobHandlers } from './chunk-job-handlers.ts';
 import { clickHandlers } from './click-handlers.ts';
 import { clusterHandlers } from './cluster-handlers.ts';
+import { domainHandlers } from './domain-handlers.ts';
 import { JsonText } from './handler.ts';
 import type { Handlers } from './handler.ts';
 import { keyHandlers } from './key-handlers.ts';
@@ -51,6 +53,7 @@ import { topicHandlers } from './topic-handlers.ts';
 export interface ApiServices extends StoredCredentials {
   readonly authenticator: Authenticator;
   readonly links: LinksService;
+  readonly domains: DomainService;
   readonly transfer: TransferService;
   readonly search: SearchService;
   readonly clicks: ClickService;
@@ -77,6 +80,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     ...linkHandlers(services.links),
     ...linkHistoryHandlers(services.links),
     ...linkTransferHandlers(services.transfer, services.clicks),
+    ...domainHandlers(services.domains),
     ...searchHandlers(services.search, services.clicks),
     ...clickHandlers(services.clicks),
     ...keyHandlers(services.kv),

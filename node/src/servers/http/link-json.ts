@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
+import { splitCode } from '@shortlink/common/domains.ts';
 import { publicAttributesOf } from '@shortlink/common/link-attributes.ts';
 import { originalCreationMs } from '@shortlink/common/link-origin.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
@@ -8,6 +9,7 @@ import type { Link } from '../../core/statemachine/rows/link.ts';
 export function linkJson(link: Link) {
   return {
     code: link.code,
+    domain: splitCode(link.code).domain,
     url: link.url,
     creatorId: link.creatorId,
     createdAt: formatTimestamp(originalCreationMs(link)),

@@ -23,7 +23,7 @@ export function linkTransferHandlers(
       const page = await transfer.export(cursor, options);
       const totals = await clicks.totals(page.links, options);
       const exported = page.links.map((link, i) => {
-        const { revision: _revision, updatedAt: _updatedAt, expiresAt, ...fields } = linkJson(link);
+        const { domain: _domain, revision: _revision, updatedAt: _updatedAt, expiresAt, ...fields } = linkJson(link);
         return { ...fields, expiresAt: expiresAt ?? undefined, clicks: totals[i] ?? 0 };
       });
       return { links: exported, nextCursor: page.next };

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Answers the requests on one connection to the redirect port, and closes it when the client is idle or too slow.
 import type { Socket } from 'node:net';
+import { joinCode, splitCode } from '@shortlink/common/domains.ts';
+import type { Domain } from '../../core/cluster/cluster-map.ts';
 import type { LinkIdentity } from '../../core/statemachine/reads/resolution.ts';
+import { isCodePath } from '../../services/links/link-codes.ts';
 import { pastedCode } from '../../services/links/pasted-code.ts';
 import type { Resolution } from '../../services/links/redirect.ts';
 import { firstRequestGraceMs } from '../shared/late-clients.ts';
 import type { CodeBatcher } from './code-batcher.ts';
+import type { DomainTable } from './domain-table.ts';
 import { RequestReader } from './request-reader.ts';
 import type { PageStatus, Responses } from './responses.ts';
 import type { RequestHead } from './visit-queue.ts';
@@ -27,6 +31,7 @@ export type OnVisit = (code: string, link: LinkIdentity, socket: Socket, head: R
 
 export interface ConnectionContext {
   readonly batcher: CodeBatcher;
+  readonly domains?: DomainTable | undefined;
   readonly responses: Responses;
   readonly limits: ConnectionLimits;
   readonly monotonicMs: () => number;
@@ -41,6 +46,7 @@ export interface ConnectionContext {
 interface Slot {
   readonly isHead: boolean;
   readonly close: boolean;
+  readonly domain?: Domain | undefined;
   response: string | undefined;
 }
 
@@ -123,7 +129,7 @@ export class Connection {
   }
 
   #read(wasInHead: boolean): void {
-    const { limits, monotonicMs } = this.#context;
+    const { domains, limits, monotonicMs } = this.#context;
     let requests = 0;
     while (!this.#closing && this.#reader.hasPartial) {
       if (this.#slots.length >= limits.maxPipelined) {
@@ -139,7 +145,8 @@ export class Connection {
       }
       requests++;
       const close = !head.keepAlive || this.#context.isDraining();
-      const slot: Slot = { isHead: head.isHead, close, response: undefined };
+      const domain = domains?.find(bytes, head.host, head.hostEnd);
+      const slot: Slot = { isHead: head.isHead, close, domain, response: undefined };
       this.#slots.push(slot);
       if (close) this.#closing = true;
       this.#lookUp(slot, head.code, { bytes, start, end: head.end });
@@ -149,8 +156,10 @@ export class Connection {
     if (requests > 0 || (!wasInHead && this.#reader.isInHead)) this.#sinceMs = monotonicMs();
   }
 
-  #lookUp(slot: Slot, code: string, head: RequestHead): void {
+  #lookUp(slot: Slot, path: string, head: RequestHead): void {
     const { batcher, count } = this.#context;
+    if (!isCodePath(path)) return this.#miss(slot, path, head);
+    const code = joinCode(path, slot.domain?.name);
     if (batcher.add(code, (resolution) => this.#answer(slot, code, head, resolution))) return;
     count('unavailable');
     this.#fill(slot, 503);
@@ -172,12 +181,25 @@ export class Connection {
         return;
       }
     }
-    const repaired =
-      resolution.kind === 'notFound' || resolution.kind === 'impossibleCode' ? pastedCode(code) : undefined;
-    if (repaired !== undefined) return this.#lookUp(slot, repaired, head);
-    const kind = resolution.kind === 'gone' || resolution.kind === 'unavailable' ? resolution.kind : 'notFound';
-    count(kind);
-    this.#fill(slot, kind === 'notFound' ? 404 : kind === 'gone' ? 410 : 503);
+    if (resolution.kind === 'notFound' || resolution.kind === 'impossibleCode')
+      return this.#miss(slot, splitCode(code).path, head);
+    if (resolution.kind !== 'gone' && resolution.kind !== 'unavailable') return this.#notFound(slot);
+    count(resolution.kind);
+    this.#fill(slot, resolution.kind === 'gone' ? 410 : 503);
+  }
+
+  /** Handles a path that is not the code of a link. */
+  #miss(slot: Slot, path: string, head: RequestHead): void {
+    const repaired = pastedCode(path);
+    if (repaired === undefined) this.#notFound(slot, path === '' ? slot.domain?.rootUrl : undefined);
+    else this.#lookUp(slot, repaired, head);
+  }
+
+  #notFound(slot: Slot, url = slot.domain?.notFoundUrl): void {
+    const { count, responses } = this.#context;
+    count('notFound');
+    slot.response = (url && responses.temporaryRedirect(url, slot.close)) ?? responses.page(404, slot);
+    this.#markDirty();
   }
 
   #refuse(status: PageStatus): void {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { codeOfTarget } from './target.ts';
+import { codeOfTarget, hostOfTarget } from './target.ts';
 
 /**
  * Limits of a request line with its header fields and the empty lines before them. nginx takes lines of 8 KiB by default
@@ -15,6 +15,9 @@ export type HeadResult =
   | {
       readonly kind: 'request';
       readonly code: string;
+      /** The range of the host's bytes, which is empty if the request has none. */
+      readonly host: number;
+      readonly hostEnd: number;
       readonly isHead: boolean;
       readonly keepAlive: boolean;
       /** Where the next request starts. */
@@ -28,7 +31,6 @@ const lf = 0x0a;
 const space = 0x20;
 const tab = 0x09;
 const colon = 0x3a;
-const questionMark = 0x3f;
 
 const incomplete: HeadResult = { kind: 'incomplete' };
 const badRequest: HeadResult = { kind: 'refused', status: 400 };
@@ -81,7 +83,8 @@ export function parseHead(bytes: Buffer, start: number, end: number): HeadResult
     if (fields.hosts > 1 || (minor > 0 && fields.hosts === 0)) return badRequest;
     const code = codeOfTarget(bytes, target, targetEnd);
     if (code === undefined) return badRequest;
-    return { kind: 'request', code, isHead, keepAlive: minor > 0 && !fields.close, end: next };
+    const { host, hostEnd } = hostOfTarget(bytes, target, targetEnd) ?? fields;
+    return { kind: 'request', code, host, hostEnd, isHead, keepAlive: minor > 0 && !fields.close, end: next };
   });
 }
 
@@ -89,11 +92,8 @@ export function parseHead(bytes: Buffer, start: number, end: number): HeadResult
 function endOfTarget(bytes: Buffer, target: number, limit: number): number {
   let at = target;
   let byte = 0;
-  while (at < limit && (byte = bytes[at] ?? 0) > space && byte < 0x7f) at++;
-  // curl and others send UTF-8 in the query as it is. Nothing of the query is used.
-  if (byte > 0x7f && bytes.subarray(target, at).includes(questionMark)) {
-    while (at < limit && (byte = bytes[at] ?? 0) > space && byte !== 0x7f) at++;
-  }
+  // curl and others send UTF-8 without percent-encoding.
+  while (at < limit && (byte = bytes[at] ?? 0) > space && byte !== 0x7f) at++;
   return at;
 }
 
@@ -115,6 +115,8 @@ function readVersion(bytes: Buffer, start: number, limit: number): number | 'ran
 
 interface Fields {
   hosts: number;
+  host: number;
+  hostEnd: number;
   close: boolean;
   hasBody: boolean;
 }
@@ -128,7 +130,7 @@ interface FieldsInput {
 
 function readFields(bytes: Buffer, input: FieldsInput, done: (fields: Fields, next: number) => HeadResult): HeadResult {
   const { end, headMaxEnd } = input;
-  const fields: Fields = { hosts: 0, close: false, hasBody: false };
+  const fields: Fields = { hosts: 0, host: 0, hostEnd: 0, close: false, hasBody: false };
   let at = input.at;
   for (;;) {
     const maxEnd = Math.min(headMaxEnd, at + lineMaxBytes);
@@ -170,8 +172,11 @@ interface FieldPlace {
 function noteField(bytes: Buffer, fields: Fields, { name, nameEnd, value, valueEnd }: FieldPlace): boolean {
   switch (nameEnd - name) {
     case 4:
-      // The value has no effect, and some health checks send one that is not a host.
-      if (equalsText(bytes, name, 'host')) fields.hosts++;
+      if (!equalsText(bytes, name, 'host')) return true;
+      // The value is not validated, because some health checks send one that is not a host.
+      fields.hosts++;
+      fields.host = value;
+      fields.hostEnd = valueEnd;
       return true;
     case 10:
       if (equalsText(bytes, name, 'connection')) fields.close ||= hasClose(bytes, value, valueEnd);

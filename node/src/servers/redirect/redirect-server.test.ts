@@ -5,6 +5,7 @@ import type { Socket } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { Resolution } from '../../services/links/redirect.ts';
 import { noMetrics } from '../../telemetry/sink.ts';
+import { DomainTable } from './domain-table.ts';
 import { RedirectServer } from './redirect-server.ts';
 import type { RedirectServerOptions } from './redirect-server.ts';
 
@@ -21,6 +22,7 @@ const known: Readonly<Record<string, Resolution>> = {
     createRevision: 1,
     creatorId: 'ann',
   },
+  'ü@b.example': { kind: 'found', url: 'https://b.org/', expiresAtMs: undefined, createRevision: 1, creatorId: 'ann' },
   dead: { kind: 'gone' },
   down: { kind: 'unavailable' },
   impossible: { kind: 'impossibleCode' },
@@ -329,4 +331,32 @@ test('pasted links resolve like clean ones, in the order of the requests', async
   const paths = ['soon).', 'dead,', '/soon', 'missing.', 'soon%E2%80%8B', 'soon%C3%A9'];
   const text = await ask(paths.map((path) => get(path)).join(''));
   expect(text.match(/(?<=HTTP\/1\.1 )\d+/g)).toEqual(['302', '410', '302', '404', '302', '404']);
+});
+
+test.each([
+  ['b.example', '/%C3%BC', '308 https://b.org/'],
+  ['WWW.B.example.:8080', '/u%CC%88).', '308 https://b.org/'],
+  ['other.example', 'http://b.example/%C3%BC', '308 https://b.org/'],
+  ['b.example', '/', '302 https://b.org/root'],
+  ['b.example', '/a', '302 https://b.org/missing'],
+  ['b.example', '/%C3%BC@b.example', '302 https://b.org/missing'],
+  ['other.example', '/a', `308 ${url}`],
+  ['other.example', '/', '302 https://default.org/'],
+  ['other.example', '/%C3%BC', '404 '],
+  ['other.example', '/%C3%BC%40b.example', '404 '],
+  ['other.example', '/a@default', '404 '],
+])('the host %s selects the domain of %s', async (host, target, expected) => {
+  const domains = new DomainTable();
+  domains.update([
+    {
+      name: 'b.example',
+      aliases: ['www.b.example'],
+      rootUrl: 'https://b.org/root',
+      notFoundUrl: 'https://b.org/missing',
+    },
+    { name: 'default', aliases: [], rootUrl: 'https://default.org/' },
+  ]);
+  const { ask } = await start({ domains, status: 308 });
+  const response = await ask(`GET ${target} HTTP/1.1\r\nHost: ${host}\r\n\r\n`);
+  expect(`${response.slice(9, 12)} ${/Location: (\S+)/.exec(response)?.[1] ?? ''}`).toBe(expected);
 });

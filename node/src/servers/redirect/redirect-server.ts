@@ -11,11 +11,13 @@ import { boundAddress, listen } from '../shared/listen.ts';
 import { CodeBatcher } from './code-batcher.ts';
 import { Connection } from './connection.ts';
 import type { ConnectionLimits, OnVisit, RedirectResult } from './connection.ts';
+import type { DomainTable } from './domain-table.ts';
 import { Responses } from './responses.ts';
 import type { RedirectStatus } from './responses.ts';
 
 export interface RedirectServerOptions {
   readonly resolver: Resolver;
+  readonly domains?: DomainTable | undefined;
   readonly clock: Clock;
   readonly metrics: MetricsSink;
   readonly status: RedirectStatus;
@@ -76,6 +78,7 @@ export class RedirectServer {
     );
     const context = {
       batcher: this.#batcher,
+      domains: options.domains,
       responses: new Responses(options),
       limits: { ...defaultLimits, ...options.limits },
       monotonicMs: () => clock.monotonicMs(),

@@ -80,10 +80,15 @@ export class Responses {
 
   /** Makes a redirect to where a link led some time ago. Nobody may keep it, and its age is in the header. */
   staleRedirect(url: string, ageMs: number, close: boolean): string | undefined {
+    return this.temporaryRedirect(url, close, `Age: ${Math.ceil(ageMs / 1000)}\r\n`);
+  }
+
+  /** Makes a redirect that is never cached, whatever the configured status is. */
+  temporaryRedirect(url: string, close: boolean, extraFields = ''): string | undefined {
     const location = locationOf(url);
     if (location === undefined) return undefined;
     this.#tick();
-    const fields = `${redirectEnd(0, this.#dateField)}Age: ${Math.ceil(ageMs / 1000)}\r\n`;
+    const fields = `${redirectEnd(0, this.#dateField)}${extraFields}`;
     // A permanent redirect would be kept in spite of no-store.
     return `HTTP/1.1 302 Found\r\nLocation: ${location}${fields}${close ? closeField : ''}\r\n`;
   }

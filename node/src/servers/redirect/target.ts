@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the code of a link in the path of a request.
+import { limits } from '@shortlink/common/limits.ts';
 
 const slash = 0x2f;
 const percent = 0x25;
@@ -8,9 +9,8 @@ const hash = 0x23;
 
 /**
  * Returns the code in a request target: its path without the first slash, slashes at the end and the query,
- * percent-decoded. In the absolute form the host is skipped (RFC 9112 §3.2.2). Undefined when there is no path or it is
- * badly encoded.
- * Bytes beyond ASCII are read as Latin-1; no code has such characters, so no link is found.
+ * percent-decoded once, in NFC. In the absolute form the host is skipped (RFC 9112 §3.2.2). Undefined when there is no
+ * path or it has a malformed escape. Invalid UTF-8 becomes U+FFFD, which no code contains.
  */
 export function codeOfTarget(bytes: Buffer, start: number, end: number): string | undefined {
   const path = bytes[start] === slash ? start : pathOfAbsolute(bytes, start, end);
@@ -18,10 +18,10 @@ export function codeOfTarget(bytes: Buffer, start: number, end: number): string 
   let pathEnd = path;
   let encoded = false;
   while (pathEnd < end) {
-    const byte = bytes[pathEnd];
+    const byte = bytes[pathEnd] ?? 0;
     if (byte === questionMark) break;
     if (byte === hash) return undefined;
-    if (byte === percent) encoded = true;
+    if (byte === percent || byte >= 0x80) encoded = true;
     pathEnd++;
   }
   const code = path < pathEnd ? path + 1 : path;
@@ -36,13 +36,20 @@ function withoutLastSlashes(text: string): string {
   return text.slice(0, end);
 }
 
+/** Returns the range of the host in a target of the absolute form, which overrides the Host field. */
+export function hostOfTarget(bytes: Buffer, start: number, end: number): { host: number; hostEnd: number } | undefined {
+  const hostEnd = bytes[start] === slash ? undefined : pathOfAbsolute(bytes, start, end);
+  return hostEnd === undefined ? undefined : { host: bytes.indexOf(slash, start) + 2, hostEnd };
+}
+
 function pathOfAbsolute(bytes: Buffer, start: number, end: number): number | undefined {
   const match = /^https?:\/\/[^/?#]+/i.exec(bytes.toString('latin1', start, end));
   return match === null ? undefined : start + match[0].length;
 }
 
 function percentDecode(bytes: Buffer, start: number, end: number): string | undefined {
-  let out = '';
+  const out = Buffer.allocUnsafe(end - start);
+  let length = 0;
   for (let i = start; i < end; i++) {
     let byte = bytes[i] ?? 0;
     if (byte === percent) {
@@ -52,9 +59,11 @@ function percentDecode(bytes: Buffer, start: number, end: number): string | unde
       byte = high * 16 + low;
       i += 2;
     }
-    out += String.fromCharCode(byte);
+    out[length++] = byte;
   }
-  return out;
+  const text = out.toString('utf8', 0, length);
+  // Normalization takes quadratic time, and a longer path cannot be a code.
+  return text.length > 4 * limits.codeMaxBytes ? text : text.normalize('NFC');
 }
 
 function hexDigit(byte: number): number {

@@ -17,6 +17,7 @@ import { ClickService } from '../../services/clicks/clicks.ts';
 import { CountBuffer } from '../../services/counters/count-buffer.ts';
 import { SeriesReader } from '../../services/counters/series-reader.ts';
 import { newSeriesService } from '../../services/counters/series.ts';
+import { newDomainService } from '../../services/domains/domains.ts';
 import { newKvService } from '../../services/kv/kv.ts';
 import { newLinksService } from '../../services/links/links.ts';
 import { localRooms } from '../../services/rooms/testing/local-rooms.ts';
@@ -113,6 +114,7 @@ export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkMain
     search: memorySearch(dependencies),
     kv: newKvService(dependencies),
     caches: memoryCaches().service,
+    domains: newDomainService(dependencies, linkPolicy.destinations),
     transfer: newTransferService(dependencies, linkPolicy),
     changes: newChangeService(dependencies, linkPolicy),
     counts,

@@ -13,6 +13,7 @@ import { checkOperation, dedupOf } from '../kv/kv-operations.ts';
 import { deleteCommand, updateCommand } from '../links/change-links.ts';
 import type { LinkChanges } from '../links/change-links.ts';
 import { requireLevelFor } from '../links/check-attributes.ts';
+import { requireKnownCode, requireNewCode } from '../links/code-support.ts';
 import type { LinkPolicy, NewLink, OwnerRestriction } from '../links/link-fields.ts';
 import { checkNewLink, createLinkCommand } from '../links/new-links.ts';
 import type { CreateContext } from '../links/new-links.ts';
@@ -67,7 +68,12 @@ export function newChangeService(dependencies: ServiceDependencies, policy: Link
     change: async (parts, options) => {
       await requireLevel(dependencies, { level: streamLevel, feature: 'transactions' }, options);
       const command = commandOf(context, parts, options);
-      for (const part of command.parts) if ('code' in part) await requireLevelFor(dependencies, part, options);
+      for (const part of command.parts) {
+        if (!('code' in part)) continue;
+        await requireLevelFor(dependencies, part, options);
+        if (part.type === 'createLink') await requireNewCode(dependencies, part, options);
+        else await requireKnownCode(dependencies, part.code, options);
+      }
       const result = await proposeCommand(dependencies.shards, command, options);
       if (result.kind === 'atomicChangeRefused') throw errorOfPart(result.part, failureOfPart(result.reason));
       if (result.kind !== 'atomicChange') throw failureOf(result);

@@ -10,6 +10,8 @@ export interface DestinationPolicy {
   readonly schemes: ReadonlySet<string>;
   /** `host` or `host:port` of this service: a link to one of them could redirect in circles. */
   readonly ownHosts: ReadonlySet<string>;
+  /** The hosts of the configured domains, which are rejected for the same reason. */
+  readonly domainHosts?: ReadonlySet<string> | undefined;
 }
 
 export type Destination =
@@ -45,7 +47,7 @@ export function parseDestination(input: string, policy: DestinationPolicy): Dest
   if (!policy.schemes.has(scheme))
     return rejected(`has the scheme ${scheme}, which is not allowed; use one of: ${[...policy.schemes].join(', ')}`);
   if (parsed.username !== '' || parsed.password !== '') return rejected('must not contain a user name or password');
-  if (isOwnHost(parsed, policy.ownHosts)) return rejected(`must not point to this service itself (${parsed.host})`);
+  if (isOwnHost(parsed, policy)) return rejected(`must not point to this service itself (${parsed.host})`);
   const url = parsed.href;
   return fitsUtf8(encodeSpaces(url), limits.urlMaxBytes)
     ? { ok: true, url }
@@ -61,9 +63,9 @@ export function encodeSpaces(url: string): string {
 }
 
 /** `go.example.com.` is the same host as `go.example.com`. */
-function isOwnHost(url: URL, ownHosts: ReadonlySet<string>): boolean {
-  if (ownHosts.size === 0) return false;
+function isOwnHost(url: URL, { ownHosts, domainHosts }: DestinationPolicy): boolean {
   const hostname = url.hostname.replace(/\.$/, '');
+  if (domainHosts?.has(hostname) === true) return true;
   const port = url.port === '' ? defaultPort(url.protocol) : url.port;
   return ownHosts.has(hostname) || (port !== undefined && ownHosts.has(`${hostname}:${port}`));
 }

@@ -13,5 +13,5 @@ const otherFieldsBytes = 80;
 /** Returns how many bytes a link has in an answer over gRPC, at most. */
 export function answerBytes(link: Link): number {
   const { code, url, creatorId } = link;
-  return code.length + url.length + utf8(creatorId).length + attributeBytes(link) + otherFieldsBytes;
+  return utf8(code).length + url.length + utf8(creatorId).length + attributeBytes(link) + otherFieldsBytes;
 }

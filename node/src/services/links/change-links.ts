@@ -15,7 +15,8 @@ import { requestDedup, writeOptionalNumber, writeOptionalText } from '../shared/
 import type { Keyed } from '../shared/idempotency-keys.ts';
 import { checkUrl } from './allowed-urls.ts';
 import { checkAttributes } from './check-attributes.ts';
-import { checkExpiry, knownCode } from './link-fields.ts';
+import { knownCode } from './link-codes.ts';
+import { checkExpiry } from './link-fields.ts';
 import type { OwnerRestriction } from './link-fields.ts';
 import type { CreateContext } from './new-links.ts';
 
@@ -30,7 +31,7 @@ export interface LinkChanges extends LinkAttributeChanges {
 /** @throws ServiceError */
 export function updateCommand(
   context: CreateContext,
-  code: string,
+  given: string,
   changes: LinkChanges,
   options: Keyed & OwnerRestriction,
 ): UpdateLink {
@@ -45,7 +46,7 @@ export function updateCommand(
     const fields = ['url', 'expiresAt', 'disabled', ...publicAttributeNames].join(', ');
     throw new ServiceError('invalid', `nothing to change; specify at least one of: ${fields}`);
   }
-  knownCode(code);
+  const code = knownCode(given);
   checkRevision(ifRevision);
   const url = changes.url === undefined ? undefined : checkUrl(changes.url, context.policy.destinations);
   if (expiresAtMs !== null && expiresAtMs !== undefined) checkExpiry(expiresAtMs, context.clock.nowMs());
@@ -60,11 +61,11 @@ export function updateCommand(
 /** @throws ServiceError */
 export function deleteCommand(
   dependencies: ServiceDependencies,
-  code: string,
+  given: string,
   options: Keyed & OwnerRestriction & { readonly ifRevision?: Revision | undefined },
 ): DeleteLink {
   const { ifRevision, ifCreator } = options;
-  knownCode(code);
+  const code = knownCode(given);
   checkRevision(ifRevision);
   const canonical = writeOptionalNumber(new ByteWriter().text('deleteLink').text(code), ifRevision);
   const dedup = requestDedup(dependencies, options, withExtension(canonical, { ifCreator }));

@@ -51,7 +51,7 @@ it.each([
   ['notes', '\ud800', 'Unicode'],
   ['tags', ['a,b'], 'commas'],
   ['tags', Array.from({ length: 21 }, (_, i) => `t${i}`), 'at most 20'],
-  ['code', 'café', 'a-z, A-Z, 0-9'],
+  ['code', 'caf☕', 'letters, digits'],
   ['code', 'docs\r', 'U+000D'],
   ['creatorId', 'ada\r', 'U+000D'],
 ])('names the cause of an invalid %s (%#)', async (field, value, cause) => {

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides which codes, code lengths, expiry times and creator ids a link may have.
+// Decides which code lengths, expiry times and creator ids a link may have.
 import { fitsUtf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { LinkAttributeChanges } from '@shortlink/common/link-attributes.ts';
-import { isLinkCode } from '../../core/statemachine/codes/link-code.ts';
-import { notFound } from '../shared/result-errors.ts';
 import type { DestinationPolicy } from './allowed-urls.ts';
 import { describeCharacter } from './describe-character.ts';
 
@@ -13,6 +11,8 @@ export interface NewLink extends LinkAttributeChanges {
   readonly url: string;
   /** Undefined: a code is generated. */
   readonly code?: string | undefined;
+  /** The name of a configured domain; undefined: the one in `code`, or else the default domain. */
+  readonly domain?: string | undefined;
   /** Length of the generated code; undefined: the policy's. */
   readonly codeLength?: number | undefined;
   readonly expiresAtMs?: number | undefined;
@@ -36,34 +36,6 @@ export const anonymousCreatorId = 'anonymous';
 
 /** 9999-12-31T23:59:59.999Z, the latest time that RFC 3339 can express. */
 const latestMs = 253_402_300_799_999;
-
-/**
- * Checks the code of a new link. It must be valid for the state machine, and a path that browsers and proxies leave as it
- * is: they resolve `.` and `..` and merge double slashes. @throws ServiceError invalid
- */
-export function checkNewCode(code: string): void {
-  const problem = codeProblem(code);
-  if (problem !== undefined) throw new ServiceError('invalid', `the code ${problem}`, { field: 'code' });
-}
-
-function codeProblem(code: string): string | undefined {
-  if (code.length > limits.codeMaxBytes) return `must be at most ${limits.codeMaxBytes} bytes`;
-  const [character] = /[^\w./-]/u.exec(code) ?? [];
-  if (character !== undefined)
-    return `must contain only a-z, A-Z, 0-9, "-", "_", "." and "/", but contains ${describeCharacter(character)}`;
-  if (!isLinkCode(code)) return 'must not be empty, or start or end with "/"';
-  const segments = code.split('/');
-  if (segments.some((segment) => segment === '' || segment === '.' || segment === '..')) {
-    return 'must not contain "//" or a path segment "." or ".."';
-  }
-  return undefined;
-}
-
-/** Treats a code that no link can have like one that no link has. @throws ServiceError notFound */
-export function knownCode(code: string): string {
-  if (isLinkCode(code)) return code;
-  throw new ServiceError('notFound', `${notFound().message}: a code ${codeProblem(code)}`);
-}
 
 export function checkCodeLength(length: number): void {
   const { generatedCodeMinLength: min, generatedCodeMaxLength: max } = limits;

@@ -18,7 +18,6 @@ import { requireLevel } from '../shared/require-level.ts';
 import { failureOf, gone, notFound } from '../shared/result-errors.ts';
 import { timeLeft } from '../shared/time-left.ts';
 import { checkUrl } from './allowed-urls.ts';
-import { knownCode } from './link-fields.ts';
 import type { OwnerRestriction } from './link-fields.ts';
 import type { CreateContext } from './new-links.ts';
 
@@ -43,7 +42,7 @@ export async function linkHistory(
   { ifCreator, ...options }: QueryOptions & OwnerRestriction,
 ): Promise<readonly HistoryEntry[]> {
   const { shards } = dependencies;
-  const shard = shardOfCode(currentMap(shards), knownCode(code));
+  const shard = shardOfCode(currentMap(shards), code);
   await requireLevel(dependencies, historyRequirement, options);
   const [result] = await shards.read(shard, [{ type: 'linkHistory', code }], options);
   if (result?.kind === 'gone' && ifCreator === undefined)

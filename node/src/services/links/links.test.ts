@@ -64,7 +64,7 @@ describe('create', () => {
     [{ url, code: '' }, 'invalid code'],
     [{ url, code: 'a//b' }, 'invalid code'],
     [{ url, code: 'a/../b' }, 'invalid code'],
-    [{ url, code: 'ü' }, 'invalid code'],
+    [{ url, code: 'a+b' }, 'invalid code'],
     [{ url, code: 'a'.repeat(256) }, 'invalid code'],
     [{ url, codeLength: 3 }, 'invalid codeLength'],
     [{ url, codeLength: 8.5 }, 'invalid codeLength'],

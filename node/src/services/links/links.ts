@@ -17,7 +17,8 @@ import { failureOf, gone, notFound } from '../shared/result-errors.ts';
 import { deleteCommand, updateCommand } from './change-links.ts';
 import type { LinkChanges } from './change-links.ts';
 import { requireLevelFor } from './check-attributes.ts';
-import { knownCode } from './link-fields.ts';
+import { requireKnownCode } from './code-support.ts';
+import { knownCode } from './link-codes.ts';
 import type { LinkPolicy, NewLink, OwnerRestriction } from './link-fields.ts';
 import { linkHistory, restoreLink } from './link-history.ts';
 import type { HistoryEntry, RestoreOptions } from './link-history.ts';
@@ -71,22 +72,24 @@ export function newLinksService(dependencies: ServiceDependencies, policy: LinkP
       return outcomesOf(createMany, requests, { timeoutMs });
     },
     createMany,
-    get: (code, options) => getLink(dependencies, code, options),
+    get: async (code, options) => getLink(dependencies, knownCode(code), options),
     update: async (code, changes, options) => {
       const command = updateCommand(context, code, changes, options);
+      await requireKnownCode(dependencies, command.code, options);
       await requireLevelFor(dependencies, command, options);
       const result = await proposeCommand(shards, command, options);
       return result.kind === 'link' ? result.link : fail(result);
     },
     delete: async (code, options) => {
       const command = deleteCommand(dependencies, code, options);
+      await requireKnownCode(dependencies, command.code, options);
       await requireLevelFor(dependencies, command, options);
       const result = await proposeCommand(shards, command, options);
       return result.kind === 'deleted' ? result.revision : fail(result);
     },
     list: (query, options) => listAcrossShards(dependencies, query, options),
-    history: (code, options) => linkHistory(dependencies, code, options),
-    restore: (code, options) => restoreLink(context, code, options),
+    history: async (code, options) => linkHistory(dependencies, knownCode(code), options),
+    restore: async (code, options) => restoreLink(context, knownCode(code), options),
     trash: (query, options) => listTrash(context, query, options),
   };
 }
@@ -99,7 +102,7 @@ async function getLink(
   const { shards } = dependencies;
   const { ifCreator } = options;
   const map = currentMap(shards);
-  const [result] = await shards.read(shardOfCode(map, knownCode(code)), [{ type: 'link', code }], options);
+  const [result] = await shards.read(shardOfCode(map, code), [{ type: 'link', code }], options);
   if (result?.kind === 'link' && (ifCreator === undefined || ifCreator === result.link.creatorId)) return result.link;
   if (result?.kind !== 'gone') throw notFound();
   if (ifCreator !== undefined) {

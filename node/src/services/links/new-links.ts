@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Checks new links, and builds the commands that create them.
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import { defaultDomain, joinCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { attributesOf } from '@shortlink/common/link-attributes.ts';
 import type { LinkAttributeName, LinkAttributes } from '@shortlink/common/link-attributes.ts';
@@ -8,20 +9,22 @@ import type { CreateLink } from '../../core/statemachine/commands/links/create-l
 import type { CreateLinks } from '../../core/statemachine/commands/links/create-links.ts';
 import { encodeAttributes } from '../../core/statemachine/rows/attribute-block.ts';
 import { writeNewLink } from '../../core/statemachine/rows/new-link-rows.ts';
+import { checkHost } from '../domains/domains.ts';
 import type { Caller, ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap } from '../shared/find-shard.ts';
 import { requestKey, rowDedup, writeOptionalNumber, writeOptionalText } from '../shared/idempotency-keys.ts';
 import type { RequestKey } from '../shared/idempotency-keys.ts';
 import { checkUrl } from './allowed-urls.ts';
 import { checkAttributes } from './check-attributes.ts';
-import { anonymousCreatorId, checkCodeLength, checkCreatorId, checkExpiry, checkNewCode } from './link-fields.ts';
+import { checkNewCode } from './link-codes.ts';
+import { anonymousCreatorId, checkCodeLength, checkCreatorId, checkExpiry } from './link-fields.ts';
 import type { LinkPolicy, NewLink } from './link-fields.ts';
 
 export interface CreateContext extends ServiceDependencies {
   readonly policy: LinkPolicy;
 }
 
-/** A new link that has passed all checks, with its URL in the form that is stored. */
+/** A new link that has passed all checks, with its URL and code as they are stored. Only a generated code has `domain`. */
 export interface CheckedLink extends Omit<NewLink, LinkAttributeName> {
   /** Undefined for a plain link. */
   readonly attributes: LinkAttributes | undefined;
@@ -30,9 +33,10 @@ export interface CheckedLink extends Omit<NewLink, LinkAttributeName> {
 
 /** @throws ServiceError invalid */
 export function checkNewLink({ policy, clock }: CreateContext, link: NewLink, actor?: Caller): CheckedLink {
-  const { code, codeLength, expiresAtMs, creatorId = actor?.creatorId } = link;
+  const { codeLength, expiresAtMs, creatorId = actor?.creatorId } = link;
   const url = checkUrl(link.url, policy.destinations);
-  if (code !== undefined) checkNewCode(code);
+  const domain = link.domain === undefined ? defaultDomain : checkHost(link.domain, 'domain');
+  const code = link.code === undefined ? undefined : checkNewCode(joinCode(link.code, domain));
   if (codeLength !== undefined) checkCodeLength(codeLength);
   if (code !== undefined && codeLength !== undefined) {
     throw new ServiceError('invalid', 'code and codeLength cannot be combined', {
@@ -47,6 +51,7 @@ export function checkNewLink({ policy, clock }: CreateContext, link: NewLink, ac
     attributes: attributes && attributesOf(attributes),
     url,
     code,
+    domain: code !== undefined || domain === defaultDomain ? undefined : domain,
     codeLength,
     expiresAtMs,
     creatorId,
@@ -63,7 +68,7 @@ export function createLinkCommand(
   key: RequestKey,
   row: number,
 ): CreateLink {
-  const { url, code, codeLength, expiresAtMs, creatorId, attributes } = link;
+  const { url, code, domain, codeLength, expiresAtMs, creatorId, attributes } = link;
   // Written before defaults are filled in: when a default changes between two tries, they are still the same request.
   const canonical = new ByteWriter().text('createLink').text(url);
   writeOptionalText(canonical, code);
@@ -71,10 +76,12 @@ export function createLinkCommand(
   writeOptionalNumber(canonical, expiresAtMs);
   writeOptionalText(canonical, creatorId);
   if (attributes !== undefined) canonical.bytes(encodeAttributes(attributes));
+  if (domain !== undefined) canonical.text(`@${domain}`);
   return {
     type: 'createLink',
     dedup: rowDedup(sha256, key, row, canonical.finish()),
     code,
+    domain,
     generated: code === undefined,
     codeLength: codeLength ?? policy.codeLength,
     url,

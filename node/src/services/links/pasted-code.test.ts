@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-import { utf8 } from '@shortlink/common/bytes.ts';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { pastedCode } from './pasted-code.ts';
 
 /** Returns the codes that are looked up after the path itself, if none exists. */
 function candidates(path: string): string[] {
-  const code = pastedCode(String.fromCodePoint(...utf8(path)));
+  const code = pastedCode(path);
   return code === undefined ? [] : [code, ...candidates(code)];
 }
 
@@ -33,8 +32,13 @@ it.each(['hello', 'hello-', 'café', 'cafe\u0301', 'c++', 'c#', 'q&a', 'a b', 'a
   },
 );
 
-it('does not take a Latin-1 letter for punctuation', () => {
-  expect(pastedCode('caf\u00E9')).toBeUndefined();
+it('does not take invalid UTF-8 for a symbol', () => {
+  expect(pastedCode('caf\uFFFD')).toBeUndefined();
+});
+
+it('repairs codes beyond ASCII', () => {
+  expect(candidates('文档。')).toEqual(['文档']);
+  expect(candidates('café)')).toEqual(['café']);
 });
 
 it('causes at most two more lookups', () => {

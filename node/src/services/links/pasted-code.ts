@@ -1,18 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // Repairs links that were pasted from chat, mail or documents. It runs only after the exact code was not found, so it costs
 // successful redirects nothing and never hides an existing link.
-import { textOrUndefined } from '@shortlink/common/bytes.ts';
-import { isLinkCode } from '../../core/statemachine/codes/link-code.ts';
+import { isCodePath, nonPathCharacter } from './link-codes.ts';
 
 const maxPathLength = 1024;
 /** Zero-width spaces, soft hyphens, direction marks, and the line breaks of wrapped mail. */
 const invisible = /[\p{Default_Ignorable_Code_Point}\r\n\t]/gu;
-const codeAndRest = /^[\s/]*([\w./-]*)(.*)$/su;
 
-/** What may follow a link. Anything else, as in `café`, `c++` or `q&a`, could be part of a different name. */
+/** What may follow a link. Anything else, as in `c++` or `q&a`, could be part of a different name. */
 const suffixes = [
   // Punctuation, quotes, brackets, Markdown emphasis, white space and emoji.
-  /^(?:(?![#%@])[\p{P}\s>`~|\p{So}\p{Emoji_Modifier}])*$/u,
+  /^(?:(?![#%@\uFFFD])[\p{P}\s>`~|\p{So}\p{Emoji_Modifier}])*$/u,
   // The rest of an HTML, Markdown or Slack link.
   /^(?:["']\W|[<>|]|\]\(|&#?\w+;)/u,
   // A query or fragment that was percent-encoded, or appended with the wrong separator.
@@ -21,20 +19,21 @@ const suffixes = [
   /^(?:['’]s\W*$|[—…、。，！？；：）」】])/u,
 ];
 
-/**
- * Returns the code that a path without a link most likely means, which is always shorter; undefined if there is none.
- * @param path percent-decoded, with one character for each byte.
- */
+/** Returns the code that a decoded path without a link most likely means; undefined if there is none. */
 export function pastedCode(path: string): string | undefined {
   if (path.length > maxPathLength) return undefined;
   // A code may end with a period, so periods are removed only after a lookup with them.
-  const code = isLinkCode(path) ? trimEnd(path, './') : withoutSurroundings(path);
-  return code !== path && isLinkCode(code) ? code : undefined;
+  const code = isCodePath(path) ? trimEnd(path, './') : withoutSurroundings(path);
+  return code !== path && isCodePath(code) ? code : undefined;
 }
 
 function withoutSurroundings(path: string): string {
-  const text = textOrUndefined(Uint8Array.from(path, (byte) => byte.codePointAt(0) ?? 0)) ?? '';
-  const [, code = '', rest = ''] = codeAndRest.exec(text.replaceAll(invisible, '')) ?? [];
+  const text = path
+    .replaceAll(invisible, '')
+    .replace(/^[\s/]+/, '')
+    .normalize('NFC');
+  const end = nonPathCharacter.exec(text)?.index ?? text.length;
+  const [code, rest] = [text.slice(0, end), text.slice(end)];
   return suffixes.some((suffix) => suffix.test(rest)) ? trimEnd(code, '/') : path;
 }
 

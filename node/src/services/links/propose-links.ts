@@ -20,6 +20,7 @@ import { requestKey } from '../shared/idempotency-keys.ts';
 import { asServiceError, failureOf } from '../shared/result-errors.ts';
 import { timeLeft } from '../shared/time-left.ts';
 import { requireLevelFor, requirementOf } from './check-attributes.ts';
+import { codeRequirement, requireNewCode } from './code-support.ts';
 import { anonymousCreatorId } from './link-fields.ts';
 import type { LinkPolicy, NewLink } from './link-fields.ts';
 import { checkNewLink, createLinkCommand, createLinksCommand } from './new-links.ts';
@@ -63,8 +64,8 @@ export function newCreateMany(dependencies: ServiceDependencies, policy: LinkPol
   return async (requests, { timeoutMs }, settle) => {
     const left = timeLeft(context.clock, { timeoutMs });
     const checked = checkRequests(context, requests, settle);
-    const hasAttributes = checked.some(({ link }) => link.attributes !== undefined);
-    const supported = hasAttributes ? await keepSupported(context, checked, left(), settle) : checked;
+    const hasNewFields = checked.some(({ link }) => (link.attributes ?? codeRequirement(link)) !== undefined);
+    const supported = hasNewFields ? await keepSupported(context, checked, left(), settle) : checked;
     const proposals = groupLinks(context, supported);
     await Promise.all(proposals.map(async (units) => propose(context, { units, left, redraws: 0 }, settle)));
   };
@@ -98,7 +99,7 @@ function checkRequests(context: CreateContext, requests: readonly CreateRequest[
       // Throws before the cluster has formed.
       currentMap(context.shards);
       const link = checkNewLink(context, asked, actor);
-      if (link.code === undefined && idempotencyKey === undefined && link.attributes === undefined) {
+      if ((link.code ?? link.domain ?? link.attributes ?? idempotencyKey) === undefined) {
         checked.push({ index, link, actor });
       } else {
         const key = requestKey({ idempotencyKey, actor }, context.random);
@@ -112,7 +113,7 @@ function checkRequests(context: CreateContext, requests: readonly CreateRequest[
   return checked;
 }
 
-/** Settles the requests with attributes that the cluster's feature level does not support, and returns the others. */
+/** Settles the requests with attributes or codes that the cluster does not support, and returns the others. */
 async function keepSupported(
   context: CreateContext,
   requests: readonly CheckedRequest[],
@@ -120,9 +121,12 @@ async function keepSupported(
   settle: Settle,
 ): Promise<CheckedRequest[]> {
   const rejected = new Set<CheckedRequest>();
-  for (const alike of Map.groupBy(requests, ({ link }) => requirementOf(link)?.feature).values()) {
+  const needsOf = ({ link }: CheckedRequest): string => JSON.stringify([requirementOf(link), codeRequirement(link)]);
+  for (const alike of Map.groupBy(requests, needsOf).values()) {
+    const { link } = defined(alike[0], 'request');
     try {
-      await requireLevelFor(context, defined(alike[0], 'request').link, options);
+      await requireLevelFor(context, link, options);
+      await requireNewCode(context, link, options);
     } catch (error) {
       for (const request of alike) {
         rejected.add(request);

@@ -33,8 +33,7 @@ export class LinkFeed {
   constructor(dependencies: FeedDependencies, { id, start, end }: ShardInfo) {
     this.#dependencies = dependencies;
     this.#shard = id;
-    // Codes are ASCII, so they compare with these strings as they do with the bytes.
-    this.#codes = { gte: String.fromCodePoint(...start), lt: end && String.fromCodePoint(...end) };
+    this.#codes = { gte: start, lt: end };
     this.#progress = dependencies.index.progress(id);
   }
 

@@ -5,7 +5,9 @@ import { emptyBytes } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { newestLevel, recordLevel, streamLevel } from '@shortlink/common/levels.ts';
+import { applyMetaCommand } from '../../core/cluster/apply-meta.ts';
 import type { ClusterMap, ShardInfo } from '../../core/cluster/cluster-map.ts';
+import { emptyMetaState } from '../../core/cluster/meta-state.ts';
 import { applyEntry } from '../../core/statemachine/apply.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
 import { encodeEntry } from '../../core/statemachine/entry-codec.ts';
@@ -81,7 +83,7 @@ export class FakeShards implements Shards {
   gate: Promise<void> = Promise.resolve();
   /** Codes and keys that lie in chunks, and when these answer. */
   readonly chunks = new Map<string, Promise<void>>();
-  readonly #map: ClusterMap;
+  #map: ClusterMap;
   readonly #shards: ReadonlyMap<ShardId, FakeShard>;
   #draws = 0;
 
@@ -165,6 +167,12 @@ export class FakeShards implements Shards {
     if (request.type === 'ring')
       return this.formed ? { type: 'ring', report: fakeRing } : { type: 'unavailable', message: 'no leader' };
     if (request.type === 'takeOperatorEpoch') return { type: 'operatorEpoch', operatorEpoch: 8 };
+    if (request.type === 'readMap') return { type: 'map', map: defined(this.map(), 'map') };
+    if (request.type === 'changeDomains') {
+      const { state, result } = applyMetaCommand({ ...emptyMetaState, map: this.map() }, request.command);
+      if (!result.ok) return { type: 'refused', message: result.message };
+      this.#map = defined(state.map, 'map');
+    }
     if (request.type !== 'status') return { type: 'accepted' };
     const status = {
       nodeId: 'aaaaaaaaaaaaaaaa',

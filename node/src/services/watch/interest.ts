@@ -18,6 +18,7 @@ import {
 } from '../../core/statemachine/rows/stream-keys.ts';
 import { checkKey } from '../kv/kv-operations.ts';
 import { shardsOfRange, withinShard } from '../kv/kv-range.ts';
+import { normalizeCode } from '../links/link-codes.ts';
 import { checkCreatorId } from '../links/link-fields.ts';
 import { shardOfCode, shardOfKey } from '../shared/find-shard.ts';
 import { pointOfCode, pointOfKey } from './changes.ts';
@@ -62,7 +63,7 @@ export function checkInterest({ codes, keys, ranges, creators = [], streams = []
       `a watch can have at most ${interestMaxItems} codes, keys, ranges, creators and streams, got ${count}`,
     );
   for (const code of codes)
-    if (!isLinkCode(code))
+    if (!isLinkCode(normalizeCode(code)))
       throw new ServiceError('invalid', `"${code.slice(0, 50)}" is not a link code`, { field: 'code' });
   for (const creator of creators) checkCreatorId(creator);
   for (const name of streams) {
@@ -85,7 +86,7 @@ function checkRange({ gte, lt }: KeyBounds): void {
 /** Sorts an interest into canonical order, because listing positions refer to items by index. */
 export function inOrder({ codes, keys, ranges, creators, streams }: Interest): Interest {
   return {
-    codes: codes.toSorted(),
+    codes: codes.map(normalizeCode).toSorted(),
     keys: keys.toSorted(compareBytes),
     ranges: ranges.toSorted((a, b) => compareBytes(a.gte, b.gte)),
     creators: creators?.toSorted(),

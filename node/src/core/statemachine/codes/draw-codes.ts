@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
+import { utf8 } from '@shortlink/common/bytes.ts';
+import { joinCode } from '@shortlink/common/domains.ts';
 import { linkSuffix, namespaces } from '../rows/keys.ts';
 import type { ShardScope } from '../rows/keys.ts';
 import { hotGetMany } from '../state/generations.ts';
 import type { ShardState } from '../state/shard-state.ts';
 import type { StateReader } from '../state/state-reader.ts';
-import { codeSpace, drawCode } from './code-space.ts';
+import { codeSpace, drawCode, inRange } from './code-space.ts';
 import type { CodeRange, CodeSpace, RandomBytes } from './code-space.ts';
 
 export interface DrawContext {
@@ -19,6 +21,7 @@ export interface DrawContext {
 /** A code that a proposal lacks. */
 export interface Draw {
   readonly length: number;
+  readonly domain?: string | undefined;
   code: string | undefined;
 }
 
@@ -42,9 +45,11 @@ export function drawCodes(draws: readonly Draw[], used: Set<string>, context: Dr
     for (const draw of open) {
       const space = spaceOf(draw.length, spaces, context);
       if (space.count === 0n) continue;
-      const code = drawCode(space, context.random);
+      const code = joinCode(drawCode(space, context.random), draw.domain);
       draw.code = code;
-      if (used.has(code)) again.push(draw);
+      // The domain can move the last code of a shard into the next one.
+      const isOutside = draw.domain !== undefined && !inRange(context.shardRange, utf8(code));
+      if (isOutside || used.has(code)) again.push(draw);
       else if (!isSparse(space, context)) doubtful.push(draw);
       used.add(code);
     }

@@ -1,10 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides which characters the code of a link may have.
+// Decides which codes the state machine accepts.
+import { fitsUtf8 } from '@shortlink/common/bytes.ts';
+import { domainLimits, splitCode } from '@shortlink/common/domains.ts';
 import { limits } from '@shortlink/common/limits.ts';
 
 /** ASCII letters, digits, - _ . and, inside, / (which separates the steps of a path in the redirect's URL). */
-const codePattern = /^[\w.-](?:[\w./-]*[\w.-])?$/;
+const basicPattern = /^[\w.-](?:[\w./-]*[\w.-])?$/;
+/** Replicas must agree whatever their Unicode version, so only the services restrict these characters to letters. */
+const pathPattern = /^(?!\/)[\w./\u00A0-\uD7FF\uE000-\u{10FFFD}-]+(?<!\/)$/u;
+const hostPattern = /^[a-z\d_-]+(?:\.[a-z\d_-]+)*$/;
+
+/** Whether a code is valid below `domainLevel`. */
+export function isBasicCode(text: string): boolean {
+  return text.length <= limits.codeMaxBytes && basicPattern.test(text);
+}
 
 export function isLinkCode(text: string): boolean {
-  return text.length <= limits.codeMaxBytes && codePattern.test(text);
+  if (isBasicCode(text)) return true;
+  if (!fitsUtf8(text, limits.codeMaxBytes)) return false;
+  const { path, domain } = splitCode(text);
+  return pathPattern.test(path) && (domain === undefined || isHostName(domain));
+}
+
+export function isHostName(text: string): boolean {
+  return text.length <= domainLimits.hostMaxBytes && hostPattern.test(text);
 }

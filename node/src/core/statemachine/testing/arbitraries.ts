@@ -75,6 +75,7 @@ const actors = fc
 const plainCommand: fc.Arbitrary<Command> = fc.oneof(
   creates,
   fc.record({ ...create, code, generated: fc.boolean() }),
+  fc.record({ ...create, code, generated: fc.constant(true), domain: fc.constant('go.example') }),
   fc.record({
     type: fc.constant('updateLink' as const),
     dedup,

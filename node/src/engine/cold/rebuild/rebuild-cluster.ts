@@ -168,7 +168,7 @@ function newState(
   // Rows and chunks may have the formats of this level, so nodes that do not support it must stay out.
   const level = levelOf(map);
   if (state.map === undefined || level === firstLevel) return state;
-  return { ...state, map: { ...state.map, version: mapVersionAt(level), level } };
+  return { ...state, map: { ...state.map, version: mapVersionAt(level), level, domains: map.domains } };
 }
 
 function reportOf(

@@ -4,6 +4,7 @@
 import { assert, defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { isHostName } from '../../codes/link-code.ts';
 import { routingPoint } from '../../codes/routing-point.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import { withAttributeChanges } from '../../rows/attribute-block.ts';
@@ -38,6 +39,8 @@ export interface CreateLink extends Pick<LinkExtension, 'attributes'> {
   readonly generated: boolean;
   /** Length to draw; used only while `code` is undefined. */
   readonly codeLength: number;
+  /** The domain of a generated code. */
+  readonly domain?: string | undefined;
   readonly url: string;
   readonly creatorId: string;
   readonly expiresAtMs: number | undefined;
@@ -54,8 +57,8 @@ const coldCheck: ColdCheckSpec<CreateLink> = {
 
 const codes: CodesSpec<CreateLink> = {
   areDrawn: ({ code }) => code !== undefined,
-  missing({ code, codeLength }, used) {
-    if (code === undefined) return [{ length: codeLength, code }];
+  missing({ code, codeLength, domain }, used) {
+    if (code === undefined) return [{ length: codeLength, domain, code }];
     used.add(code);
     return [];
   },
@@ -113,7 +116,17 @@ export const createLink: CommandSpec<CreateLink> = {
     reuseDeadCodes: readFlag(reader),
     cold: readColdLookup(reader),
   }),
-  extension: linkExtension,
+  extension: {
+    isUsed: (command) => command.domain !== undefined || linkExtension.isUsed(command),
+    write(writer, command) {
+      linkExtension.write(writer, command);
+      writeOptional(writer, command.domain, (domain) => writer.text(domain));
+    },
+    read: (reader, command) => ({
+      ...linkExtension.read(reader, command),
+      domain: readOptional(reader, () => reader.text()),
+    }),
+  },
   problem: (command) =>
     extensionProblem(command) ??
     dedupProblem(command.dedup) ??
@@ -130,7 +143,8 @@ export const createLink: CommandSpec<CreateLink> = {
   apply,
 };
 
-function createdCodeProblem({ code, generated, codeLength }: CreateLink): string | undefined {
+function createdCodeProblem({ code, generated, codeLength, domain }: CreateLink): string | undefined {
+  if (domain !== undefined && !isHostName(domain)) return 'domain is not a host name';
   if (code !== undefined) return codeProblem(code);
   return generated ? codeLengthProblem(codeLength) : 'code is required unless it is generated';
 }

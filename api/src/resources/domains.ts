@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+// Operations on domains.
+import { domainLimits } from '@shortlink/common/domains.ts';
+import { z } from 'zod';
+import { operation } from '../operation.ts';
+import { boundedArray } from '../schemas.ts';
+
+const url = z.string().meta({ format: 'uri', maxLength: domainLimits.urlMaxBytes });
+const aliases = boundedArray(z.string(), domainLimits.aliases).describe('Further hosts that serve the same links.');
+const destinations = {
+  rootUrl: url.optional().describe('The destination of the path /.'),
+  notFoundUrl: url.optional().describe('The destination of paths without a link, instead of a 404 page.'),
+};
+const name = z.string().describe('A host name, or default for the domain of all other hosts.');
+const domain = z.object({ name, aliases, ...destinations }).meta({ id: 'Domain' });
+const byName = {
+  path: '/api/v1/domains/{domain}',
+  tag: 'links',
+  parameters: { domain: name },
+  access: 'admin',
+} as const;
+
+export const domainOperations = {
+  listDomains: operation({
+    method: 'GET',
+    path: '/api/v1/domains',
+    tag: 'links',
+    summary: 'List domains',
+    response: {
+      status: 200,
+      description: 'The default domain, then the others by name.',
+      schema: z.object({ domains: z.array(domain) }).meta({ id: 'DomainList' }),
+    },
+    access: 'authenticated',
+  }),
+  putDomain: operation({
+    ...byName,
+    method: 'PUT',
+    summary: 'Add a domain, or replace its settings',
+    description: 'Links of the default domain no longer resolve on the hosts of another domain.',
+    body: z.strictObject({ aliases: aliases.optional(), ...destinations }).meta({ id: 'DomainSettings' }),
+    response: { status: 200, description: 'The domain.', schema: domain },
+    errors: ['conflict', 'preconditionFailed'],
+  }),
+  deleteDomain: operation({
+    ...byName,
+    method: 'DELETE',
+    summary: 'Remove a domain',
+    description: 'Its hosts then serve the default domain. Its links are kept, and resolve again if it is added again.',
+    response: { status: 204, description: 'The domain was removed, or did not exist.' },
+    errors: ['preconditionFailed'],
+  }),
+};

@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+// A link of an additional domain has the code `PATH@DOMAIN` in rows, APIs and grants. A client that knows nothing of
+// domains therefore cannot confuse it with the default domain's link of the same path.
+
+/** Serves every host that no other domain has. Its codes have no suffix. */
+export const defaultDomain = 'default';
+
+export const domainLimits = { count: 100, aliases: 10, hostMaxBytes: 128, urlMaxBytes: 2048 } as const;
+
+export function joinCode(path: string, domain: string | undefined): string {
+  return domain === undefined || domain === defaultDomain ? path : `${path}@${domain}`;
+}
+
+/** `domain` is undefined for the default domain. */
+export function splitCode(code: string): { readonly path: string; readonly domain: string | undefined } {
+  const at = code.lastIndexOf('@');
+  return at === -1 ? { path: code, domain: undefined } : { path: code.slice(0, at), domain: code.slice(at + 1) };
+}

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+// Adds, changes, lists and removes domains (`shortlink domain …`).
+import type { Domain, Methods } from '@shortlink/client/api.gen.ts';
+import { command } from '@shortlink/common/cli/command.ts';
+import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import { renderTable } from '@shortlink/common/cli/table.ts';
+import { domainLimits } from '@shortlink/common/domains.ts';
+import { normalizeHost } from '../../services/links/link-codes.ts';
+import { clientOf } from '../client/api-client.ts';
+import { apiOf, clientFlags } from '../client/client-flags.ts';
+import { cells } from '../output/cells.ts';
+import { printResult } from '../output/print-result.ts';
+
+const hostArgument = { name: 'host', help: 'the host name, such as go.example.com' } as const;
+const settingFlags = {
+  alias: {
+    kind: 'list',
+    default: [],
+    oneItemPerFlag: true,
+    verbatim: true,
+    maxItems: domainLimits.aliases,
+    unit: 'HOST',
+    help: "Further hosts that serve the same links. The list is replaced as a whole; pass '' to empty it.",
+  },
+  'root-url': { kind: 'string', unit: 'URL', help: "Destination of the path /. Pass '' to remove." },
+  'not-found-url': { kind: 'string', unit: 'URL', help: "Destination of paths without a link. Pass '' to remove." },
+  ...clientFlags,
+} as const;
+
+interface Settings {
+  readonly alias: readonly string[];
+  readonly 'root-url': string | undefined;
+  readonly 'not-found-url': string | undefined;
+}
+
+export const domainAdd = command({
+  path: ['domain', 'add'],
+  summary: 'Add a domain with its own codes',
+  details: ['Links of the default domain no longer resolve on this host or its aliases.'],
+  args: [hostArgument],
+  flags: settingFlags,
+  run: async ({ flags, args, io }) => {
+    const client = clientOf(apiOf(flags));
+    const name = nameOf(args);
+    if ((await findDomain(client, name)) !== undefined)
+      throw new CliError(
+        'conflict',
+        `the domain ${name} already exists; change it with: shortlink domain update ${name}`,
+      );
+    const domain = await putDomain(client, { name, aliases: [] }, flags);
+    printResult(io, flags.output, domain, () => domainTable([domain]));
+    io.err(`${name} now serves only links created with --domain ${name}, and no longer those of the default domain`);
+  },
+});
+
+export const domainUpdate = command({
+  path: ['domain', 'update'],
+  summary: 'Change the aliases or destinations of a domain',
+  args: [{ name: 'host', help: 'the name of the domain, or default' }],
+  flags: settingFlags,
+  run: async ({ flags, args, io }) => {
+    const client = clientOf(apiOf(flags));
+    const domain = await putDomain(client, await existingDomain(client, nameOf(args)), flags);
+    printResult(io, flags.output, domain, () => domainTable([domain]));
+  },
+});
+
+export const domainList = command({
+  path: ['domain', 'list'],
+  summary: 'List domains',
+  args: [],
+  flags: clientFlags,
+  run: async ({ flags, io }) => {
+    const list = await clientOf(apiOf(flags)).listDomains();
+    printResult(io, flags.output, list, () => domainTable(list.domains));
+  },
+});
+
+export const domainRemove = command({
+  path: ['domain', 'remove'],
+  summary: 'Remove a domain; its links are kept',
+  details: ['Its hosts then serve the default domain. Its links resolve again if the domain is added again.'],
+  args: [hostArgument],
+  flags: clientFlags,
+  run: async ({ flags, args, io }) => {
+    const client = clientOf(apiOf(flags));
+    const { name } = await existingDomain(client, nameOf(args));
+    await client.deleteDomain({ domain: name });
+    printResult(io, flags.output, { name }, () => `removed domain ${name}`);
+  },
+});
+
+function nameOf({ host }: { readonly host: string }): string {
+  const name = normalizeHost(host);
+  if (name !== undefined) return name;
+  throw new CliError('usage', `"${host}" is not a host name without a port or path, such as go.example.com`);
+}
+
+async function findDomain(client: Methods, name: string): Promise<Domain | undefined> {
+  return (await client.listDomains()).domains.find((domain) => domain.name === name);
+}
+
+async function existingDomain(client: Methods, name: string): Promise<Domain> {
+  const domain = await findDomain(client, name);
+  if (domain === undefined) throw new CliError('notFound', `domain ${name} not found`);
+  return domain;
+}
+
+async function putDomain(client: Methods, before: Domain, flags: Settings): Promise<Domain> {
+  const aliases = flags.alias.length === 0 ? before.aliases : flags.alias.flatMap((item) => item.split(','));
+  const body = {
+    aliases: aliases.filter((alias) => alias.trim() !== ''),
+    rootUrl: (flags['root-url'] ?? before.rootUrl) || undefined,
+    notFoundUrl: (flags['not-found-url'] ?? before.notFoundUrl) || undefined,
+  };
+  return client.putDomain({ domain: before.name, body });
+}
+
+function domainTable(domains: readonly Domain[]): string {
+  return renderTable(
+    ['domain', 'aliases', 'root url', 'not-found url'],
+    domains.map((one) => cells(one.name, one.aliases.join(', ') || undefined, one.rootUrl, one.notFoundUrl)),
+  );
+}

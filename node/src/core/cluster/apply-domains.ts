@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+// Stores domains in the cluster map, where redirect threads can read them without a quorum.
+import { defaultDomain, domainLimits } from '@shortlink/common/domains.ts';
+import { domainLevel } from '@shortlink/common/levels.ts';
+import { levelOf } from './cluster-map.ts';
+import type { ClusterMap, Domain } from './cluster-map.ts';
+import type { DomainCommand } from './meta-commands.ts';
+import { changed, refused, unchanged } from './meta-state.ts';
+import type { MetaState, Outcome } from './meta-state.ts';
+
+export const noDomainsYet = `domains require feature level ${domainLevel}`;
+
+export function hostsOf({ name, aliases }: Domain): readonly string[] {
+  return name === defaultDomain ? aliases : [name, ...aliases];
+}
+
+export function applyDomainCommand(state: MetaState, map: ClusterMap, command: DomainCommand): Outcome {
+  if (levelOf(map) < domainLevel) return refused(state, noDomainsYet);
+  const { domains = [] } = map;
+  const name = command.type === 'putDomain' ? command.domain.name : command.name;
+  const others = domains.filter((other) => other.name !== name);
+  if (command.type === 'deleteDomain')
+    return others.length === domains.length
+      ? unchanged(state, map)
+      : changed(state, { ...map, domains: others }, undefined);
+  const { domain } = command;
+  for (const other of others) {
+    const shared = hostsOf(other).find((host) => hostsOf(domain).includes(host));
+    if (shared !== undefined) return refused(state, `the host ${shared} already belongs to the domain ${other.name}`);
+  }
+  const all = [...others, domain].sort((a, b) => (a.name < b.name ? -1 : 1));
+  if (all.filter((one) => one.name !== defaultDomain).length > domainLimits.count)
+    return refused(state, `the limit of ${domainLimits.count} domains has been reached; remove one first`);
+  return changed(state, { ...map, domains: all }, undefined);
+}

@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+// Implements the operations on domains.
+import type { domainOperations } from '@shortlink/api/resources/domains.ts';
+import type { DomainService } from '../../services/domains/domains.ts';
+import type { Handlers } from './handler.ts';
+
+export function domainHandlers(domains: DomainService): Handlers<typeof domainOperations> {
+  return {
+    listDomains: async (_input, { options }) => ({ domains: await domains.list(options) }),
+    putDomain: async ({ domain, body }, { options }) =>
+      domains.put({ ...body, name: domain, aliases: body.aliases ?? [] }, options),
+    deleteDomain: async ({ domain }, { options }) => domains.remove(domain, options),
+  };
+}

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the domain of a request by its host.
+import { defaultDomain } from '@shortlink/common/domains.ts';
+import { hostsOf } from '../../core/cluster/apply-domains.ts';
+import type { Domain } from '../../core/cluster/cluster-map.ts';
+
+export class DomainTable {
+  #byHost: ReadonlyMap<string, Domain> = new Map();
+  #default: Domain | undefined;
+
+  update(domains: readonly Domain[] = []): void {
+    this.#byHost = new Map(domains.flatMap((domain) => hostsOf(domain).map((host) => [host, domain] as const)));
+    this.#default = domains.find(({ name }) => name === defaultDomain);
+  }
+
+  /** Ignores the port. Returns undefined for the default domain if it has no settings. */
+  find(bytes: Buffer, start: number, end: number): Domain | undefined {
+    if (this.#byHost.size === 0) return this.#default;
+    const text = bytes.toString('latin1', start, end).trim().toLowerCase();
+    return this.#byHost.get(text) ?? this.#byHost.get(text.replace(/\.?(?::\d*)?$/, '')) ?? this.#default;
+  }
+}

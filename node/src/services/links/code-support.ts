@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// Checks that the cluster supports a code with a domain or with characters beyond ASCII.
+import { splitCode } from '@shortlink/common/domains.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { domainLevel } from '@shortlink/common/levels.ts';
+import { isBasicCode } from '../../core/statemachine/codes/link-code.ts';
+import type { CallOptions } from '../../ports/shards.ts';
+import { requireDomain } from '../domains/domains.ts';
+import type { ServiceDependencies } from '../shared/dependencies.ts';
+import { requireLevel } from '../shared/require-level.ts';
+import { notFound } from '../shared/result-errors.ts';
+
+interface NewCode {
+  readonly code?: string | undefined;
+  /** The domain of a generated code. */
+  readonly domain?: string | undefined;
+}
+
+const requirement = { level: domainLevel, feature: 'domains and codes beyond ASCII' };
+
+/** Returns the domain that a new code needs: empty if it needs only the feature level, undefined if neither. */
+export function codeRequirement({ code, domain }: NewCode): string | undefined {
+  return code === undefined || isBasicCode(code) ? domain : (splitCode(code).domain ?? '');
+}
+
+/** @throws ServiceError unless a link can be created with this code */
+export async function requireNewCode(context: ServiceDependencies, link: NewCode, options: CallOptions): Promise<void> {
+  const domain = codeRequirement(link);
+  if (domain === undefined) return;
+  await requireLevel(context, requirement, options);
+  if (domain !== '') await requireDomain(context.shards, domain, options);
+}
+
+/** Keeps a change away from replicas that cannot decode it. @throws ServiceError notFound if no link can have the code yet */
+export async function requireKnownCode(
+  context: ServiceDependencies,
+  code: string,
+  options: CallOptions,
+): Promise<void> {
+  if (isBasicCode(code)) return;
+  await requireLevel(context, requirement, options).catch((error: unknown) => {
+    throw error instanceof ServiceError && error.kind === 'preconditionFailed' ? notFound() : error;
+  });
+}

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+// Normalizes the codes in requests, and decides which codes new links may have.
+import { fitsUtf8 } from '@shortlink/common/bytes.ts';
+import { joinCode, splitCode } from '@shortlink/common/domains.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { limits } from '@shortlink/common/limits.ts';
+import { isBasicCode, isHostName, isLinkCode } from '../../core/statemachine/codes/link-code.ts';
+import { notFound } from '../shared/result-errors.ts';
+import { describeCharacter } from './describe-character.ts';
+
+/** Matches a character that no path may contain. Many scripts need combining marks to spell words. */
+export const nonPathCharacter = /[^\p{L}\p{Mn}\p{Mc}\p{Nd}\p{Nl}_./-]|\p{Default_Ignorable_Code_Point}/u;
+
+/** Whether a visitor's path can be a code. It cannot name a domain, which only the host selects. */
+export function isCodePath(path: string): boolean {
+  return isBasicCode(path) || (isLinkCode(path) && !nonPathCharacter.test(path));
+}
+
+/** Returns a host, which may be written as a URL, in lower case and Punycode; undefined if it is not a host name. */
+export function normalizeHost(text: string): string | undefined {
+  const [, name] = /^(?:https?:\/\/)?([^\s/\\:@?#]{1,1024})\/?$/i.exec(text.trim()) ?? [];
+  const host = name && URL.parse(`http://${name}`)?.hostname.replace(/\.$/, '');
+  return host !== undefined && isHostName(host) ? host : undefined;
+}
+
+/** Returns a code as it is stored, if it is valid. */
+export function normalizeCode(code: string): string {
+  // Normalization takes quadratic time, and shortens a text by a small factor at most.
+  if (isBasicCode(code) || code.length > 4 * limits.codeMaxBytes) return code;
+  const { path, domain } = splitCode(code);
+  return joinCode(path.normalize('NFC'), domain && (normalizeHost(domain) ?? domain));
+}
+
+/**
+ * Returns the code of a new link as it is stored. Its path must be one that browsers and proxies leave as it is: they
+ * resolve `.` and `..` and merge double slashes. @throws ServiceError invalid
+ */
+export function checkNewCode(given: string): string {
+  const code = normalizeCode(given);
+  const problem = codeProblem(code);
+  if (problem !== undefined) throw new ServiceError('invalid', `the code ${problem}`, { field: 'code' });
+  return code;
+}
+
+/** Returns the stored form. Treats a code that no link can have like one that no link has. @throws ServiceError notFound */
+export function knownCode(given: string): string {
+  const code = normalizeCode(given);
+  if (isLinkCode(code)) return code;
+  throw new ServiceError('notFound', `${notFound().message}: a code ${codeProblem(code)}`);
+}
+
+function codeProblem(code: string): string | undefined {
+  const { path, domain } = splitCode(code);
+  if (!fitsUtf8(code, limits.codeMaxBytes))
+    return `must be at most ${limits.codeMaxBytes} bytes${domain === undefined ? '' : ', including its domain'}`;
+  const [character] = nonPathCharacter.exec(path) ?? [];
+  if (character !== undefined)
+    return `must contain only letters, digits, "-", "_", "." and "/", but contains ${describeCharacter(character)}`;
+  if (domain !== undefined && !isHostName(domain)) return 'may contain "@" only before the name of a domain';
+  if (!isLinkCode(code)) return 'must not be empty, or start or end with "/"';
+  const isAltered = path.split('/').some((segment) => segment === '' || segment === '.' || segment === '..');
+  return isAltered ? 'must not contain "//" or a path segment "." or ".."' : undefined;
+}
