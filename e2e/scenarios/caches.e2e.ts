@@ -72,6 +72,21 @@ describe('a cache in a cluster of three nodes', { timeout }, () => {
     expect((await cacheRoles(cluster)).epoch).toBe(epoch);
   });
 
+  it('reports its keys, lookups and connections as metrics', async () => {
+    const { owner } = await cacheRoles(cluster);
+    const names = [
+      'cache_keys',
+      'cache_events_total{cache="default",event="miss"',
+      'resp_commands_total{outcome="error"',
+      'resp_connections ',
+      'cache_limit_bytes',
+    ];
+    const read = async () => Promise.all(names.map(async (name) => metric(owner, `shortlink_node_${name}`)));
+    using client = await RespClient.connect(owner.respPort);
+    await client.pipeline(['FLUSHDB', 'MSET a 1 b 2 c 3', 'GET d', 'GET e', 'HSET h f v']);
+    await expect.poll(read, { timeout: 30_000 }).toEqual([3, 2, 1, 1, 64 * 2 ** 20]);
+  });
+
   it('is not served by a paused owner that resumes after it was replaced', async () => {
     const { owner, other } = await cacheRoles(cluster);
     using atOwner = await RespClient.connect(owner.respPort);

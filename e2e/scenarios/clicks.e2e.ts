@@ -74,6 +74,9 @@ test('a new cluster counts and classifies the visits of all nodes, and stores no
       { name: 'direct', clicks: 1 },
     ],
   });
+  await expect
+    .poll(async () => metric(cluster.node(1), 'shortlink_node_visits_total{result="preview"'), { timeout: 30_000 })
+    .toBe(1);
   expect(await cli(cluster, 'link', 'stats', 'team/wiki')).toMatchObject({
     exitCode: 0,
     out: expect.stringMatching(/^Safari +3 +#+$/m),

@@ -95,6 +95,9 @@ it('rooms keep working without a quorum, and report every crash and return of a 
   expect((await cli(cluster, 'room', 'publish', 'r.1', '101')).out).toBe('published to 2 subscribers');
   const expected = ['interrupted incomplete', 100, 101];
   await expect.poll(() => [staying.slice(-3), moving.slice(-3)], patience).toEqual([expected, expected]);
+  const reported = async (name: string) => metric(cluster.node(2), `shortlink_node_room_${name}`);
+  await expect.poll(async () => reported('subscriptions'), patience).toBe(2);
+  await expect.poll(async () => reported('interruptions_total{reason="nodes"'), patience).toBeGreaterThan(0);
 
   for (const i of [0, 1]) cluster.node(i).start();
   await expect.poll(() => [staying.at(-1), moving.at(-1)], patience).toEqual(['interrupted', 'interrupted']);

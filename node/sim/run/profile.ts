@@ -151,7 +151,7 @@ export function profileOf(random: SimRandom): Profile {
     hasRooms: random.split('rooms').chance(0.3),
     hasSplits: false,
     hasStaleReaders: random.split('stale readers').chance(0.5),
-    hasCacheUsers: false,
+    hasCacheUsers: random.split('cache users').chance(0.25),
     ring: random.pick([usualRing, hastyRing, hastyRing]),
     // Many upgrades end too late for streams, which need a new level.
     isUpgraded: random.split('upgrade').chance(hasStreams ? 0.15 : 0.5),

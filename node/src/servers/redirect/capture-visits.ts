@@ -10,7 +10,7 @@ interface CaptureOptions {
   readonly isCounting: () => boolean;
 }
 
-/** Returns the function that queues a visit for the clicks thread. It is all that counting adds to a redirect. */
+/** Returns the function that queues a visit for the clicks thread. */
 export function captureVisits({ queue, metrics, needsAddress, isCounting }: CaptureOptions): OnVisit {
   return (code, link, socket, head) => {
     if (isCounting() && !queue.add(code, link, needsAddress ? (socket.remoteAddress ?? '') : '', head))
