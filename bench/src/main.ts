@@ -21,6 +21,7 @@ import { benchMessages } from './workloads/messages.ts';
 import type { BenchPlan } from './workloads/plan.ts';
 import { profileNode } from './workloads/profile.ts';
 import { benchRedirects } from './workloads/redirects.ts';
+import { benchRelease } from './workloads/release.ts';
 import { benchRooms } from './workloads/rooms.ts';
 import { benchSeal } from './workloads/seal.ts';
 import { benchSearch } from './workloads/search.ts';
@@ -29,6 +30,7 @@ import { benchSize } from './workloads/size.ts';
 import { benchSoak } from './workloads/soak.ts';
 import { benchSplit } from './workloads/split.ts';
 import { benchStoppedFollower } from './workloads/stopped-follower.ts';
+import { benchStreamClients } from './workloads/stream-clients.ts';
 import { benchStreams } from './workloads/streams.ts';
 import { benchTiers } from './workloads/tiers.ts';
 import { benchWatchers } from './workloads/watchers.ts';
@@ -64,7 +66,7 @@ function planOf({ flags }: Invocation, folder: string): BenchPlan {
   };
 }
 
-const compared = ['all', 'writes', 'redirects', 'streams'] as const;
+const compared = ['all', 'writes', 'redirects', 'streams', 'release'] as const;
 /** Workloads that are compared with other systems. */
 type Compared = (typeof compared)[number];
 
@@ -126,6 +128,8 @@ async function reportOf(
       return benchMessages(plan, processes);
     case 'watchers':
       return benchWatchers({ ...plan, watchers: flags.watchers }, processes);
+    case 'stream-clients':
+      return benchStreamClients({ ...plan, consumers: flags.watchers }, processes);
     case 'rooms':
       return benchRooms(plan, processes);
     case 'idle-streams':
@@ -151,6 +155,7 @@ async function compare(workload: Compared, plan: BenchPlan, processes: Processes
   const comparisons = [
     ...(workload === 'writes' || workload === 'all' ? await benchWrites(below('writes'), processes) : []),
     ...(workload === 'redirects' || workload === 'all' ? await benchRedirects(below('redirects'), processes) : []),
+    ...(workload === 'release' ? await benchRelease(below('release'), processes) : []),
     ...(workload === 'streams' ? await benchStreams(below('streams'), processes) : []),
   ];
   const text = renderComparisons(comparisons, machine);

@@ -67,5 +67,6 @@ test('additions to many series split a shard, and each is counted once', { timeo
     await client.api.addToSeries({ series: name, body: { sums: { views: 1 } } });
     added.set(name, (added.get(name) ?? 0) + 1);
   });
-  for (const [name, views] of added) expect(await client.api.getSeries({ series: name })).toMatchObject({ totals: { views } });
+  for (const [name, views] of added)
+    expect(await client.api.getSeries({ series: name })).toMatchObject({ totals: { views } });
 });

@@ -11,7 +11,7 @@ interface ClusterPlan extends Launch {
   readonly settings: readonly string[];
 }
 
-/** Starts a cluster that stops together with the other processes of a workload. It counts no clicks unless `settings` says so. */
+/** Starts a cluster that stops together with the other processes of a workload. This checkout counts no clicks unless `settings` says so. */
 export async function startCluster(
   processes: Processes,
   { folder, settings, ...plan }: ClusterPlan,
@@ -19,7 +19,7 @@ export async function startCluster(
   const cluster = await TestCluster.start({
     ...plan,
     data: folder,
-    set: ['clicks.enabled=false', ...settings],
+    set: plan.program === undefined ? ['clicks.enabled=false', ...settings] : settings,
     isDetached: true,
   });
   processes.add(async () => cluster.stop());

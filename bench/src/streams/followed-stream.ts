@@ -17,7 +17,8 @@ import { Http2Connection } from '../wire/http2-connection.ts';
 import { PlaceReader } from './place-reader.ts';
 
 export interface FollowedLoad {
-  readonly stream: string;
+  /** Batches and followers are spread evenly over these. */
+  readonly streams: readonly string[];
   readonly followers: number;
   readonly batchesPerSecond: number;
   /** The messages of a batch. */
@@ -29,6 +30,8 @@ export interface FollowedLoad {
 const host = '127.0.0.1';
 const arrivalLimitMs = 10_000;
 const pollMs = 20;
+/** Connections that are opened at once. */
+const wave = 250;
 /** All followers read into it. With a new buffer for each read, their garbage would take a quarter of a core from the nodes. */
 const received = Buffer.alloc(2 ** 20);
 
@@ -41,20 +44,24 @@ export async function measureFollowers(cluster: TestCluster, load: FollowedLoad)
   const latency = new LatencyHistogram();
   const writer = await Http2Connection.open(defined(cluster.nodes[0], 'the leader').grpc);
   const append = producerOf(writer, load);
-  await append('create');
+  await Promise.all(load.streams.map(async (_, i) => append(i, 'create')));
   const followers: Follower[] = [];
-  for (let i = 0; i < load.followers; i++) {
-    const node = defined(cluster.nodes[i % cluster.nodes.length], 'a node');
-    followers.push(await Follower.open(Number(new URL(node.live).port), load, { sentMs, latency }));
+  const open = async (i: number): Promise<Follower> => {
+    const port = Number(new URL(defined(cluster.nodes[i % cluster.nodes.length], 'a node').live).port);
+    return Follower.open(port, i % load.streams.length, load, { sentMs, latency });
+  };
+  for (let first = 0; first < load.followers; first += wave) {
+    const length = Math.min(wave, load.followers - first);
+    followers.push(...(await Promise.all(Array.from({ length }, async (_, i) => open(first + i)))));
   }
-  const total = Math.floor(((load.warmUpMs + load.measureMs) / 1000) * load.batchesPerSecond);
+  const total = Math.floor((((load.warmUpMs + load.measureMs) / 1000) * load.batchesPerSecond) / load.streams.length);
   const serverCores = coresUsedBy(cluster.pids());
   const cpu = process.cpuUsage();
   const startMs = performance.now();
   const result = await runOpenLoop(
     async (i) => {
       sentMs[i] = performance.now();
-      await append(i);
+      await append(i, 'append');
     },
     { perSecond: load.batchesPerSecond, warmUpMs: load.warmUpMs, measureMs: load.measureMs },
   );
@@ -77,21 +84,21 @@ export async function measureFollowers(cluster: TestCluster, load: FollowedLoad)
   };
 }
 
-/** Returns a function that creates the stream, or appends the batch with this number. A producer's batches take effect in their order. */
+/** Returns a function that appends the batch with this number, or creates its stream. A producer's batches take effect in their order. */
 function producerOf(
   connection: Http2Connection,
-  { stream, values }: FollowedLoad,
-): (batch: number | 'create') => Promise<void> {
+  { streams, values }: FollowedLoad,
+): (batch: number, action: 'create' | 'append') => Promise<void> {
   const calls = new PipelinedCalls<ProduceRequest, ProduceResponse>(
     (events) => new GrpcStream(connection, StreamService.method.produce, events),
   );
   const messages = values.map((value) => ({ value }));
-  return async (batch) => {
-    const requestId = batch === 'create' ? 0n : BigInt(batch);
+  return async (batch, action) => {
+    const [requestId, stream] = [BigInt(batch), defined(streams[batch % streams.length], 'a stream')];
     const content =
-      batch === 'create'
+      action === 'create'
         ? { create: { contentType: 'text/plain' } }
-        : { messages, producer: { id: 'bench', sequence: requestId } };
+        : { messages, producer: { id: 'bench', sequence: requestId / BigInt(streams.length) } };
     const request = create(ProduceRequestSchema, { requestId, append: { stream, ...content } });
     expectOutcome((await calls.call(requestId, request)).outcome, 'append');
   };
@@ -109,23 +116,29 @@ class Follower {
 
   static async open(
     port: number,
-    { stream, values, warmUpMs, batchesPerSecond }: FollowedLoad,
+    stream: number,
+    { streams, values, warmUpMs, batchesPerSecond }: FollowedLoad,
     { sentMs, latency }: { readonly sentMs: readonly number[]; readonly latency: LatencyHistogram },
   ): Promise<Follower> {
     const reader = new PlaceReader();
+    const subscribed = Promise.withResolvers<void>();
     const firstMeasured = (warmUpMs / 1000) * batchesPerSecond;
     const callback = (length: number): boolean => {
       const nowMs = performance.now();
       const until = ((reader.push(received.subarray(0, length)) ?? 1) - 1) / values.length;
-      for (; follower.batches < until; follower.batches++)
-        if (follower.batches >= firstMeasured) latency.record(nowMs - (sentMs[follower.batches] ?? nowMs));
+      for (; follower.batches < until; follower.batches++) {
+        const batch = follower.batches * streams.length + stream;
+        if (batch >= firstMeasured) latency.record(nowMs - (sentMs[batch] ?? nowMs));
+      }
+      subscribed.resolve();
       return true;
     };
     const socket = connect({ port, host, onread: { buffer: received, callback } });
     const follower = new Follower(socket);
     await once(socket, 'connect');
-    socket.on('error', () => socket.destroy());
-    socket.write(`GET /streams/${stream}?offset=-1&live=sse HTTP/1.1\r\nHost: ${host}\r\n\r\n`);
+    socket.on('error', subscribed.reject);
+    socket.write(`GET /streams/${streams[stream]}?offset=-1&live=sse HTTP/1.1\r\nHost: ${host}\r\n\r\n`);
+    await subscribed.promise;
     return follower;
   }
 

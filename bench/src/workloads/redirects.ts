@@ -17,8 +17,8 @@ import { peerPorts } from './plan.ts';
 import type { BenchPlan } from './plan.ts';
 
 const seed = 4_000_000;
-const aim = 0.7;
-const bareAim = 0.85;
+/** The target ratio to the bare server, on kept and on new connections. */
+const bareAim = 0.9;
 const startLimitMs = 10_000;
 const wrkNote = 'wrk, one thread, every code in turn';
 
@@ -80,9 +80,16 @@ export async function benchRedirects(plan: BenchPlan, processes: Processes): Pro
   const contenders = listeners.map((listener, i) => contenderOf(listener, rounds[i]));
   const [closed, closedBare, closedNginx] = closing.map((listener, i) => contenderOf(listener, closingRounds[i]));
   const nginx = peer === undefined ? undefined : contenders.at(-1);
-  const alone = { workload: 'redirect, each on a new connection', clients: plan.connections, aim: undefined };
+  const alone = { workload: 'redirect, each on a new connection', clients: plan.connections };
   const each =
-    closed === undefined ? [] : [closedBare, closedNginx].map((one) => ({ ...alone, ours: closed, peer: one }));
+    closed === undefined
+      ? []
+      : [closedBare, closedNginx].map((one) => ({
+          ...alone,
+          ours: closed,
+          peer: one,
+          aim: one === closedBare ? bareAim : undefined,
+        }));
   const kept = contenders.slice(0, ours.length).flatMap((contender, i) => {
     const shared = {
       workload: `redirect at ${i === 0 ? 'the leader' : 'a follower'}`,
@@ -91,7 +98,7 @@ export async function benchRedirects(plan: BenchPlan, processes: Processes): Pro
     };
     return [
       { ...shared, peer: contenders[ours.length], aim: bareAim },
-      { ...shared, peer: nginx, aim },
+      { ...shared, peer: nginx, aim: undefined },
     ];
   });
   return [...kept, ...each];

@@ -60,10 +60,10 @@ async function compareFollowers(plan: BenchPlan, cluster: TestCluster): Promise<
   const rounds: Round[] = [];
   while (rounds.length < plan.rounds) {
     plan.progress(`${followers} followers`);
-    const stream = `followed-${rounds.length}`;
+    const streams = [`followed-${rounds.length}`];
     const { measureMs } = plan;
     const warmUpMs = plan.warmUpMs + (rounds.length === 0 ? plan.firstWarmUpMs : 0);
-    rounds.push(await measureFollowers(cluster, { stream, followers, batchesPerSecond, values, warmUpMs, measureMs }));
+    rounds.push(await measureFollowers(cluster, { streams, followers, batchesPerSecond, values, warmUpMs, measureMs }));
   }
   const clients = `${messagesOfBatch} messages an append, ${batchesPerSecond} appends a second; latency from the append to each follower`;
   return {

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+// Targets that send one request per operation, as most applications do.
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { create, toBinary } from '@bufbuild/protobuf';
+import { defined } from '@shortlink/common/assert.ts';
+import { CreateLinkRequestSchema, LinksService } from '@shortlink/proto/links.ts';
+import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
+import { rowSource } from '../load/rows.ts';
+import type { Target } from '../load/target.ts';
+import { callUnary } from '../wire/grpc-unary.ts';
+import { Http2Connection } from '../wire/http2-connection.ts';
+
+const durable = 'fsync of the log on 2 of 3 nodes';
+/** As many as the etcd target uses. */
+const channels = 3;
+
+/** Creates links with unary gRPC calls to the first node. */
+export function unaryCreateTarget(cluster: TestCluster, seed: number): Target {
+  const path = `/${LinksService.typeName}/${LinksService.method.createLink.name}`;
+  let runs = 0;
+  return {
+    name: 'shortlink, unary gRPC',
+    durable,
+    clients: `CreateLink over ${channels} HTTP/2 connections to the leader`,
+    pids: cluster.pids,
+    open: async () => {
+      const nextRow = rowSource(seed + runs++);
+      const { grpc } = defined(cluster.nodes[0], 'a node');
+      const open = await Promise.all(Array.from({ length: channels }, async () => Http2Connection.open(grpc)));
+      return {
+        operate: async (client) => {
+          const { url, creatorId } = nextRow();
+          const request = toBinary(
+            CreateLinkRequestSchema,
+            create(CreateLinkRequestSchema, { link: { url, creatorId } }),
+          );
+          await callUnary(defined(open[client % channels], 'a channel'), path, request);
+        },
+        close: async () => void (await Promise.all(open.map(async (channel) => channel.close()))),
+      };
+    },
+  };
+}
+
+/** Creates links with `POST /api/v1/links` to the first node. */
+export function httpCreateTarget(cluster: TestCluster, seed: number): Target {
+  let runs = 0;
+  return {
+    name: 'shortlink, HTTP',
+    durable,
+    clients: 'POST /api/v1/links, one keep-alive HTTP/1.1 connection per client to the leader',
+    pids: cluster.pids,
+    open: async () => {
+      const nextRow = rowSource(seed + runs++);
+      const api = new URL(defined(cluster.nodes[0], 'a node').api);
+      const head = `POST /api/v1/links HTTP/1.1\r\nHost: ${api.host}\r\nContent-Type: application/json\r\n`;
+      const connections = new Map<number, HttpConnection>();
+      return {
+        operate: async (client) => {
+          const connection = connections.get(client) ?? (await openConnection(api));
+          connections.set(client, connection);
+          const { url, creatorId } = nextRow();
+          const body = JSON.stringify({ url, creatorId });
+          const status = await connection.send(`${head}Content-Length: ${body.length}\r\n\r\n${body}`);
+          if (status !== 201) throw new Error(`status ${status}`);
+        },
+        close: async () => {
+          for (const connection of connections.values()) connection.close();
+        },
+      };
+    },
+  };
+}
+
+interface HttpConnection {
+  /** Resolves with the status once the whole response has arrived. */
+  send(request: string): Promise<number>;
+  close(): void;
+}
+
+/** The client of `node:http` would take as much CPU time from the nodes as they need for a request. */
+async function openConnection({ hostname: host, port }: URL): Promise<HttpConnection> {
+  const socket = connect({ host, port: Number(port), noDelay: true }).setEncoding('latin1');
+  await once(socket, 'connect');
+  let response = Promise.withResolvers<number>();
+  let received = '';
+  socket.on('data', (text: string) => {
+    received += text;
+    const bodyAt = received.indexOf('\r\n\r\n') + 4;
+    const length = Number(/content-length: (\d+)/i.exec(received)?.[1]);
+    if (bodyAt >= 4 && received.length >= bodyAt + length) response.resolve(Number(received.slice(9, 12)));
+  });
+  socket.on('error', () => socket.destroy());
+  socket.on('close', () => response.resolve(0));
+  return {
+    send: async (request) => {
+      if (socket.destroyed) return 0;
+      [response, received] = [Promise.withResolvers<number>(), ''];
+      socket.write(request, 'latin1');
+      return response.promise;
+    },
+    close: () => void socket.destroy(),
+  };
+}
