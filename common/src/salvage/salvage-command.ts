@@ -93,7 +93,7 @@ export function salvageText({ clusterId, dryRun, survivors, shards }: SalvageRep
     renderTable(['shard', 'source', 'term', 'index', 'kept until', 'may be missing'], rows),
     destinations.join('\n'),
     dryRun
-      ? 'Without --dry-run, the survivors leave Raft permanently, and the cluster never accepts writes again. If a lost node can still return, bring it back instead.'
+      ? 'Without --dry-run, the survivors leave Raft permanently, and the cluster never accepts writes again. Counts and clicks that they have only buffered are lost. If a lost node can still return, bring it back instead.'
       : nextStep,
   ].join('\n\n');
 }

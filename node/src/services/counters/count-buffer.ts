@@ -5,6 +5,8 @@
 // that it has already applied, so every addition counts exactly once.
 import { assert } from '@shortlink/common/assert.ts';
 import { toHex } from '@shortlink/common/bytes.ts';
+import type { ServiceError } from '@shortlink/common/errors.ts';
+import { salvagedNotice } from '@shortlink/common/salvage/messages.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { recordLevel } from '@shortlink/common/levels.ts';
 import { seriesEndMs } from '@shortlink/common/series.ts';
@@ -55,10 +57,16 @@ export class CountBuffer {
   #flushMs: number;
   #cancelFlush: CancelTimer | undefined;
   #isClosed = false;
+  #finalError: ServiceError | undefined;
 
   constructor(options: CountBufferOptions) {
     this.#options = options;
     this.#flushMs = options.flushMs ?? defaultFlushMs;
+  }
+
+  /** Why nothing will ever be committed: a flush has shown that the node has left Raft for a salvage. */
+  get finalError(): ServiceError | undefined {
+    return this.#finalError;
   }
 
   /** Returns the ID of this buffer's deduplication record in a shard. */
@@ -133,7 +141,7 @@ export class CountBuffer {
   }
 
   #reasonToDrop(map: ClusterMap | undefined): DropReason | undefined {
-    if (this.#isClosed) return 'shutdown';
+    if (this.#isClosed || this.#finalError !== undefined) return 'shutdown';
     if (levelOf(map) < recordLevel) return 'unsupported';
     return this.#bytes >= (this.#options.maxBytes ?? defaultMaxBytes) ? 'bufferFull' : undefined;
   }
@@ -213,7 +221,8 @@ export class CountBuffer {
       await this.#options.shards.write(shard, [command], { timeoutMs: writeTimeoutMs });
       return true;
     } catch (error) {
-      asServiceError(error);
+      const failure = asServiceError(error);
+      if (failure.message.includes(salvagedNotice)) this.#finalError = failure;
       this.#options.metrics.add('shortlink_node_counts_flush_failures_total', 1);
       return false;
     }

@@ -4,13 +4,15 @@ import { bucketStart, resolutions } from '@shortlink/common/series.ts';
 import type { Resolution } from '@shortlink/common/series.ts';
 import type { BatchId } from '../../core/statemachine/commands/series/add-counts.ts';
 import type { SeriesDelta } from '../../core/statemachine/commands/series/series-delta.ts';
-import { addAmount } from '../../core/statemachine/rows/add-sums.ts';
+import { addAmount, cappedName } from '../../core/statemachine/rows/add-sums.ts';
 import type { BucketId, SumCap } from '../../core/statemachine/rows/series-row.ts';
 
 /** The layout of a kind of series. All additions to one series must use the same shape. */
 export interface SeriesShape {
   readonly resolutions: readonly Resolution[];
   readonly caps: readonly SumCap[];
+  /** Limits the names that wait for one flush, if untrusted input chooses them. The stored sums may then be too low. */
+  readonly bufferCap?: SumCap | undefined;
   /** Applies unless the series has a retention of its own. */
   readonly retentionMs?: number | undefined;
 }
@@ -92,7 +94,9 @@ export class PendingSeries {
   }
 
   #addTo(sums: Map<string, number>, amounts: Amounts): void {
-    for (const [name, amount] of amounts) {
+    const { bufferCap } = this.#shape;
+    for (const [given, amount] of amounts) {
+      const name = bufferCap === undefined ? given : cappedName(sums, given, bufferCap);
       if (!sums.has(name)) this.bytes += sumBytes + name.length;
       addAmount(sums, name, amount);
     }

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { salvagedNotice } from '@shortlink/common/salvage/messages.ts';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { Shards } from '../../ports/shards.ts';
+import { countVisits, linkSeries } from '../clicks/click-series.ts';
 import { fakeDependencies, FakeShards } from '../testing/fake-shards.ts';
 import { FakeTime } from '../watch/testing/fake-time.ts';
 import { CountBuffer } from './count-buffer.ts';
@@ -68,6 +70,25 @@ describe('buffering', () => {
     await time.pass(60_000);
     expect(writes().map(({ shard }) => shard)).toEqual([1, 2]);
     expect([await total('a'), await stored('z')]).toEqual([1000, 1000]);
+  });
+
+  it('rejects additions once a flush has shown that the cluster was salvaged', async () => {
+    await add('a');
+    shards.failures.set(1, new ServiceError('unavailable', `${salvagedNotice} and serves only stale reads`));
+    await time.pass(3000);
+    await expect(add('z')).rejects.toMatchObject({ kind: 'unavailable', message: expect.stringContaining(salvagedNotice) as string });
+  });
+
+  it('keeps a flood of referrers to one link from filling the buffer', async () => {
+    ({ buffer } = startNode(200_000));
+    const link = { code: 'a', createRevision: 1, creatorId: 'ann' };
+    for (let i = 0; i < 2000; i++) {
+      const visitor = { kind: 'person', hasReferrer: true, referrerHost: `${i}.example`.padStart(60, 'x') } as const;
+      countVisits(buffer, link, { visitor, atMs: shards.nowMs, count: 1 });
+    }
+    expect(dropped).toEqual([]);
+    const sums = [...(buffer.pendingOf(linkSeries(link))[0]?.delta.buckets[0]?.sums ?? [])];
+    expect(sums.filter(([name]) => name.startsWith('r:')).reduce((sum, [, count]) => sum + count, 0)).toBe(2000);
   });
 
   it('reports a commit to a waiting caller, or that the addition is still buffered', async () => {

@@ -66,6 +66,7 @@ export function newSeriesService(
       const waitMs = Math.min(waitMaxMs, left().timeoutMs * waitShareOfTimeout);
       const state = wait ? await buffer.addAndWait(addition, waitMs) : buffer.add(addition) ? 'buffered' : 'dropped';
       if (state !== 'dropped') return state;
+      if (buffer.finalError !== undefined) throw new ServiceError('unavailable', buffer.finalError.message);
       const message = 'the addition was not counted: this node’s buffer is full (counters.maxBytes) or shutting down';
       throw new ServiceError('overloaded', message, { retryAfterMs: bufferFullRetryMs });
     },

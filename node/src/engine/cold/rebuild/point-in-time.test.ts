@@ -100,6 +100,19 @@ describe('a restore to a time in the retention window (M-I9)', () => {
   });
 });
 
+it('skips the revisions of an earlier restore of the same cluster', async () => {
+  const source = await clusterWithBackups(options);
+  const { bucket } = source;
+  await putKey(source, 0, 'good');
+  const atMs = await settle(source);
+  const { platters, report } = await rebuildInMemory(rebuildContext(bucket, atMs), 1, { atMs });
+  const wrong = await clusterWithBackups({ ...options, bucket, platters });
+  const revision = await putKey(wrong, 0, 'written to the first restore');
+  await settle(wrong);
+  const second = await rebuildInMemory(rebuildContext(bucket, atMs, 2), 1, { atMs, cluster: report.from, again: true });
+  expect(second.report.shards[0]?.revision).toBeGreaterThan(revision);
+});
+
 it('rejects a time outside the window with the available range, before it writes anything', async () => {
   const chunks = await clusterWithBackups(options);
   const beganMs = await settle(chunks);

@@ -5,6 +5,7 @@ import { listObjects } from '../backup/documents.ts';
 import {
   damageOfReplica,
   getSalvageDocument,
+  lostFile,
   markName,
   salvagePrefix,
   survivorFile,
@@ -55,11 +56,15 @@ async function readReplicas(
   gaps: string[],
 ): Promise<SalvagedReplica[]> {
   const names = new Set<string>();
-  for await (const { name } of listObjects(store, salvagePrefix(store.clusterId)))
+  const lost = new Set<string>();
+  for await (const { name } of listObjects(store, salvagePrefix(store.clusterId))) {
     if (name.endsWith(`/${survivorFile}`)) names.add(name);
+    if (name.endsWith(`/${lostFile}`)) lost.add(name);
+  }
   for (const { id, name: node } of survivors) {
-    const name = survivorPrefix(store.clusterId, id) + survivorFile;
-    if (!names.has(name)) gaps.push(`${name} is missing: ${advice}, or copy the salvage directory of ${node} here`);
+    const prefix = survivorPrefix(store.clusterId, id);
+    if (!names.has(prefix + survivorFile) && !lost.has(prefix + lostFile))
+      gaps.push(`${prefix}${survivorFile} is missing: ${advice}, or copy the salvage directory of ${node} here`);
   }
   const replicas: SalvagedReplica[] = [];
   for (const name of names) {

@@ -5,7 +5,8 @@ import type { ClusterMap, ShardInfo } from '../../../core/cluster/cluster-map.ts
 
 /**
  * Undoes a split or merge that a survivor knows to be complete before it has the successors' rows (SV-I5). A rebuild
- * then restores the predecessors, and loses only the writes after the switch.
+ * then restores the predecessors, and loses only the writes after the switch. The result has the previous epoch, so that
+ * the map of another survivor, which has the successors, takes precedence.
  */
 export function restorableMap(map: ClusterMap, isRestorable: (shard: ShardId) => boolean): ClusterMap {
   let { shards } = map;
@@ -20,5 +21,5 @@ export function restorableMap(map: ClusterMap, isRestorable: (shard: ShardId) =>
   }
   if (shards === map.shards) return map;
   const retired = map.retired?.filter(({ id }) => !shards.some((shard) => shard.id === id));
-  return { ...map, retired, shards: shards.toSorted((a, b) => compareBytes(a.start, b.start)) };
+  return { ...map, epoch: map.epoch - 1, retired, shards: shards.toSorted((a, b) => compareBytes(a.start, b.start)) };
 }

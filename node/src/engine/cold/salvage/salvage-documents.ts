@@ -29,16 +29,22 @@ export interface SurvivorDocument {
   readonly replicas: readonly SalvagedReplica[];
 }
 
+/** Says that a survivor in the mark was lost during the salvage, so that a rebuild does not wait for its data. */
+interface LostDocument {
+  readonly kind: 'lost';
+}
+
 export interface SalvageStore extends BackupStore {
   readonly clusterId: ClusterId;
   /** Yields to other work on the same thread. */
   readonly yieldThread: () => Promise<void>;
 }
 
-type SalvageDocument = SalvageMark | SurvivorDocument;
+type SalvageDocument = SalvageMark | SurvivorDocument | LostDocument;
 type DocumentOf<K> = Extract<SalvageDocument, { readonly kind: K }>;
 
 export const survivorFile = 'replicas.json';
+export const lostFile = 'lost.json';
 const timeoutMs = 60_000;
 
 export function salvagePrefix(cluster: ClusterId): string {

@@ -104,6 +104,36 @@ describe('a salvage', () => {
     expect(await restored(chunks, 'u0', 'acknowledged')).toEqual(['acknowledged']);
   });
 
+  it('completes without a survivor that is lost before it has written its data', async () => {
+    const chunks = await started(5);
+    const { leader, followers } = chunks;
+    await load(chunks, leader, 'kept');
+    loseAllBut(chunks, leader, followers[0] ?? 0);
+    await salvage(chunks, [leader, followers[0] ?? 0]);
+    chunks.cluster.crash(followers[0] ?? 0, 0);
+    await salvage(chunks, [leader]);
+    expect(await restored(chunks, 'kept')).toEqual(['kept']);
+  });
+
+  it('restores the successors of a split that only the second survivor has', async () => {
+    const split = await SuccessionCluster.start({ nodes: 5, config: { shardReplicas: 5 } });
+    const { chunks } = split;
+    await split.write(create('a', 'https://x/'), create('z', 'https://x/'));
+    const behind = [3, 4].find((i) => !engineAt(chunks.cluster, i).replicas.leads(1)) ?? 3;
+    const { replicas, volume } = engineAt(chunks.cluster, behind);
+    const deliver = replicas.deliver.bind(replicas);
+    replicas.deliver = (shard, message) => (shard <= 1 ? deliver(shard, message) : undefined);
+    await split.complete(splitAt(1, 'm'));
+    await split.write(create('after', 'https://x/'));
+    await chunks.untilAtRest('the new map', () => volume.map?.shards.length === 2);
+    await chunks.cluster.run(3);
+    loseAllBut(chunks, behind, 0);
+    await salvage(chunks, [behind, 0]);
+    await salvage(chunks, [0, behind]);
+    const { report } = await rebuildInMemory(rebuildContext(chunks.bucket, chunks.cluster.nowMs, 999), 1);
+    expect(report.shards.map(({ checkpointRows }) => checkpointRows)).toEqual([2, 1]);
+  });
+
   it.each(['lags', 'has diverged'])('leaves a shard to the bucket if the survivor %s', async (flaw) => {
     const chunks = await started();
     const { cluster, leader, followers } = chunks;

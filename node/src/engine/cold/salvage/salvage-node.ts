@@ -13,7 +13,7 @@ import { documentOrDamage } from '../backup/damage.ts';
 import { listSequence } from '../backup/documents.ts';
 import { exportReplicas } from './export-replicas.ts';
 import type { ExportContext } from './export-replicas.ts';
-import { getSalvageDocument, markName, putSalvageDocument } from './salvage-documents.ts';
+import { getSalvageDocument, lostFile, markName, putSalvageDocument, survivorPrefix } from './salvage-documents.ts';
 import type { SalvageStore } from './salvage-documents.ts';
 
 export interface SalvageContext extends Omit<ExportContext, 'clusterId' | 'nodeId' | 'map' | 'backedUp'> {
@@ -35,15 +35,18 @@ export async function salvageNode(
   const store = { ...context, clusterId: known.clusterId };
   await context.checkDestination();
   const checkpoints = await newestCheckpoints(store, known);
-  const isMarked = (await getSalvageDocument(store, 'salvage', markName(store.clusterId))) !== undefined;
+  const mark = await getSalvageDocument(store, 'salvage', markName(store.clusterId));
   // Read after the slow steps, during which a lost node may have returned.
   let state = await salvageState(engine);
   if (!request.survivorNodeIds.includes(state.nodeId))
     throw rejection(`the node at this address is ${state.nodeId}, which is not a survivor; add this name to --lost`);
-  if (!isMarked && !state.hasLeftRaft) assertJustified(known, state.connected, request);
+  if (mark === undefined && !state.hasLeftRaft) assertJustified(known, state.connected, request);
   if (!request.dryRun) {
     const survivors = request.survivorNodeIds.map((id) => ({ id, name: nameOf(known, id) }));
     await putSalvageDocument(store, markName(store.clusterId), { kind: 'salvage', survivors });
+    const earlier = mark instanceof Error ? [] : (mark?.survivors ?? []);
+    for (const { id } of earlier.filter((node) => request.lostNodeIds.includes(node.id)))
+      await putSalvageDocument(store, survivorPrefix(store.clusterId, id) + lostFile, { kind: 'lost' });
     await salvageState(engine, request.survivorNodeIds);
     // Applying the logs may have changed the map, or shown that a replica has diverged.
     state = await salvageState(engine);
