@@ -442,7 +442,7 @@ spec:
                     splitKeys:
                       type: boolean
                       description: >-
-                        Allows automatic splits between the keys of the key-value API. A batch or transaction whose keys
+                        Allows automatic splits between the keys of the key-value API. A batch whose keys
                         are then in different shards is rejected.
                       default: false
                     maxShards:

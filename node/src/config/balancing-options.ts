@@ -36,7 +36,7 @@ export const balancingOptions = {
     kind: 'bool',
     default: false,
     help:
-      'Allow automatic splits between the keys of the key-value API. A batch or transaction whose keys are then in ' +
+      'Allow automatic splits between the keys of the key-value API. A batch whose keys are then in ' +
       'different shards is rejected.',
   },
   'balancing.maxShards': {

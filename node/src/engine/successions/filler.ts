@@ -19,7 +19,7 @@ import { latin1 } from '../../core/statemachine/rows/point-id.ts';
 import { routingKeyOfRow, suffixBounds } from '../../core/statemachine/rows/row-owner.ts';
 import { streamBatchKey } from '../../core/statemachine/rows/stream-keys.ts';
 import type { ShardState } from '../../core/statemachine/state/shard-state.ts';
-import type { FillProgress } from '../../core/statemachine/state/succession-state.ts';
+import type { BatchSpan, FillProgress } from '../../core/statemachine/state/succession-state.ts';
 import type { ShardCalls } from './shard-calls.ts';
 import { StepError } from './shard-calls.ts';
 
@@ -194,7 +194,7 @@ export class Filler {
       bytes: rows.reduce((sum, { suffix, value }) => sum + suffix.length + (value?.length ?? 0), before.bytes),
       timeMs: Math.max(1, this.#source.timeMs),
     };
-    const { batchSpan } = this.#source;
+    const batchSpan = spanWithin(this.#into, this.#source.batchSpan);
     const result = await this.#calls.write(this.#into.id, { type: 'inherit', progress, revision, batchSpan, rows });
     if (result?.kind !== 'nothing') throw new StepError(`another node has advanced shard ${this.#into.id}`);
     this.#progress = progress;
@@ -208,6 +208,12 @@ export interface FillerOptions {
   readonly into: ShardInfo;
   /** Called after each command that the successor has applied. */
   readonly onProgress: () => void;
+}
+
+/** A span outside the range would be widened by the successor's own batches, and forbid cuts that separate nothing. */
+function spanWithin({ start, end }: ShardInfo, span: BatchSpan | undefined): BatchSpan | undefined {
+  if (span === undefined || compareBytes(span.greatest, start) < 0) return undefined;
+  return end === undefined || compareBytes(span.least, end) < 0 ? span : undefined;
 }
 
 /** A link's history must not be in an older generation than the link, so it is copied again with it. */

@@ -59,6 +59,8 @@ describe('a request to split', () => {
 
     await cluster.complete(splitAt(1, 'm'));
     expect(await reasonOf(cluster, splitAt(defined(cluster.ids[0], 'shard'), 'e'))).toContain('could break batches');
+    await cluster.write(kvBatch(operation('y1', '1'), operation('y2', '1')));
+    expect(await reasonOf(cluster, splitAt(defined(cluster.ids[1], 'shard'), 'q'))).toBe('successionBegun');
   });
 
   const batch = kvBatch(operation('a', '1'), operation('z', '1'));
