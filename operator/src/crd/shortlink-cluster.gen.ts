@@ -277,8 +277,8 @@ export interface BalancingSpec {
    */
   readonly splitWrites: number;
   /**
-   * Allows automatic splits between the keys of the key-value API. A batch or transaction whose keys are then in
-   * different shards is rejected.
+   * Allows automatic splits between the keys of the key-value API. A batch whose keys are then in different shards is
+   * rejected.
    */
   readonly splitKeys: boolean;
   /** Automatic splits stop at this number of shards, or at 8 per node if that is fewer. */

@@ -8,7 +8,7 @@ import { connectionCommands } from './connection-commands.ts';
 import { pubsubCommands } from './pubsub-commands.ts';
 import { RespServer } from './resp-server.ts';
 
-async function start() {
+async function start(outputMaxBytes?: number) {
   const rooms = localRooms();
   const caches = { list: () => [], refresh: async () => true, tryExecute: () => [], execute: async () => [] };
   const apiTokens = testTokens.filter(({ scope }) => scope === 'api');
@@ -19,6 +19,7 @@ async function start() {
     commands: { ...connectionCommands(caches), ...pubsubCommands(rooms) },
     authenticator: newAuthenticator(() => tokens),
     authenticationTimeoutMs: 60_000,
+    outputMaxBytes,
     onError: (error) => errors.push(error),
   });
   const { port } = await server.listen({ host: '127.0.0.1', port: 0 });
@@ -31,7 +32,7 @@ async function start() {
     await client.call(['AUTH', token]);
     return client;
   };
-  return { rooms, tokens, connect };
+  return { rooms, tokens, server, connect };
 }
 
 it('acknowledges each name in order, and delivers binary data once per matching subscription', async () => {
@@ -97,6 +98,19 @@ it('requires room grants', async () => {
   ];
   for (const reply of await client.pipeline(commands)) expect(reply).toMatch(/^-NOPERM/);
   expect(await client.call('PSUBSCRIBE chat.a*')).toEqual(['psubscribe', 'chat.a*', ':1']);
+});
+
+it('closes the connections that read slowest when all of them together hold too much output', async () => {
+  const { server, connect } = await start(2 ** 20);
+  using stalled = await connect();
+  using publisher = await connect();
+  await stalled.call('SUBSCRIBE a');
+  stalled.socket.pause();
+  const message = 'x'.repeat(2 ** 19);
+  // Less than the limit of one connection, but more than the kernel buffers.
+  for (let i = 0; i < 60 && server.connectionCount === 2; i++) await publisher.call(['PUBLISH', 'a', message]);
+  await expect.poll(() => server.connectionCount).toBe(1);
+  expect(await publisher.call('PING')).toBe('+PONG');
 });
 
 it('closes the connection of a subscriber whose grant is revoked', { tags: ['slow'] }, async () => {

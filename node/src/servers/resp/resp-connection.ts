@@ -34,6 +34,7 @@ export interface ConnectionOptions {
   readonly caches: RespCaches;
   readonly authenticator: Authenticator;
   readonly onReply: (isError: boolean) => void;
+  readonly onOutput: (bytes: number) => void;
   readonly countClients: () => number;
   readonly onError: (error: unknown) => void;
 }
@@ -88,6 +89,10 @@ export class RespConnection implements RespSession {
     return this.#principal !== undefined;
   }
 
+  get unsentBytes(): number {
+    return this.#socket.destroyed ? 0 : this.#socket.writableLength;
+  }
+
   get clientCount(): number {
     return this.#options.countClients();
   }
@@ -132,6 +137,11 @@ export class RespConnection implements RespSession {
   close(): void {
     this.#isClosing = true;
     queueMicrotask(() => this.#process());
+  }
+
+  /** Closes the connection at once, and discards its unsent output. */
+  destroy(): void {
+    this.#socket.destroy();
   }
 
   onClose(listener: () => void): void {
@@ -204,6 +214,7 @@ export class RespConnection implements RespSession {
 
   #flush(): void {
     if (this.#output !== '' && this.#socket.writable) this.#socket.write(this.#output, 'latin1');
+    this.#options.onOutput(this.#output.length);
     this.#output = '';
   }
 

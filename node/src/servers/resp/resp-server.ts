@@ -16,6 +16,7 @@ import { RespConnection } from './resp-connection.ts';
 import type { ConnectionOptions } from './resp-connection.ts';
 
 const keepAliveMs = 60_000;
+const defaultOutputMaxBytes = 128 * 2 ** 20;
 
 export interface RespServerOptions {
   readonly caches: RespCaches;
@@ -24,6 +25,8 @@ export interface RespServerOptions {
   readonly authenticator: Authenticator;
   /** A connection that has not authenticated by then is closed. */
   readonly authenticationTimeoutMs: number;
+  /** Limits the unsent output of all connections together. */
+  readonly outputMaxBytes?: number | undefined;
   readonly tls?: TlsOptions | undefined;
   readonly onError: (error: unknown) => void;
 }
@@ -37,12 +40,20 @@ export class RespServer {
   readonly #replies = { ok: 0, error: 0 };
   #recheckTimer: NodeJS.Timeout | undefined;
   #nextId = 1;
+  /** Output since the unsent bytes were last added up. */
+  #uncheckedBytes = 0;
 
   constructor(options: RespServerOptions) {
     const { commands, tls } = options;
     const onReply = (isError: boolean): void => void (isError ? this.#replies.error++ : this.#replies.ok++);
     this.#options = options;
-    this.#shared = { ...options, table: new CommandTable(commands), onReply, countClients: () => this.connectionCount };
+    this.#shared = {
+      ...options,
+      table: new CommandTable(commands),
+      onReply,
+      onOutput: (bytes) => this.#limitOutput(bytes),
+      countClients: () => this.connectionCount,
+    };
     const settings = { allowHalfOpen: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: keepAliveMs };
     const accept = (socket: Socket): void => this.#accept(socket);
     this.#listener =
@@ -105,6 +116,20 @@ export class RespServer {
     const expire = (): void => void (connection.isAuthenticated || socket.destroy());
     const timer = setTimeout(expire, this.#options.authenticationTimeoutMs);
     connection.onClose(() => clearTimeout(timer));
+  }
+
+  /** Closes the connections with the most unsent output until the rest is within the limit. */
+  #limitOutput(bytes: number): void {
+    const { outputMaxBytes = defaultOutputMaxBytes } = this.#options;
+    this.#uncheckedBytes += bytes;
+    if (this.#uncheckedBytes < outputMaxBytes / 8) return;
+    this.#uncheckedBytes = 0;
+    const backlogged = [...this.#connections].filter(({ unsentBytes }) => unsentBytes > 0);
+    let keptBytes = 0;
+    for (const connection of backlogged.toSorted((a, b) => a.unsentBytes - b.unsentBytes)) {
+      keptBytes += connection.unsentBytes;
+      if (keptBytes > outputMaxBytes) connection.destroy();
+    }
   }
 
   #recheck(): void {

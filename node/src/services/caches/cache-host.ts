@@ -52,6 +52,8 @@ export interface CacheHostOptions {
 export class CacheHost {
   readonly #options: CacheHostOptions;
   readonly #holdings = new Map<string, Holding>();
+  /** The contents that other nodes are handing over. They count towards the capacity. */
+  readonly #arriving = new Map<string, CacheStore>();
   /** The start of the latest successful read of the map. */
   #confirmedAtMs = -Infinity;
   #renewal: Promise<void> | undefined;
@@ -110,6 +112,14 @@ export class CacheHost {
     await this.#propose(holding);
   }
 
+  /** Makes room for a cache that is being handed over, or with `undefined` releases that room. */
+  reserve(name: string, store: CacheStore | undefined): void {
+    if (store === undefined) this.#arriving.delete(name);
+    else this.#arriving.set(name, store);
+    const { map } = this.#options.directory;
+    if (map !== undefined) this.#resize(map);
+  }
+
   /** Removes expired entries, and repeats claims whose outcome is still open. Call it about once a second. */
   tick(): void {
     for (const holding of this.#holdings.values()) {
@@ -136,19 +146,25 @@ export class CacheHost {
   }
 
   #useMap(map: ClusterMap): void {
-    const { nodeId, clock, capacityBytes } = this.#options;
+    const { nodeId, clock } = this.#options;
     for (const holding of this.#holdings.values()) {
       const claim = cacheNamed(map, holding.name)?.claim;
       if (claim === holding.claim)
         holding.servesFromMs ??= clock.monotonicMs() + (holding.keepsContents ? 0 : takeoverMs);
       else if (claim !== holding.replaces) this.#holdings.delete(holding.name);
     }
-    const owned = map.caches?.filter(({ owner }) => owner === nodeId) ?? [];
-    const share = Math.min(1, capacityBytes / owned.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0));
-    for (const cache of owned) {
-      if (!this.#holdings.has(cache.name)) void this.claim(cache);
-      const holding = this.#holdings.get(cache.name);
-      if (holding?.isFrozen === false) holding.store.resize(Math.floor(cache.sizeBytes * share));
+    for (const cache of map.caches ?? [])
+      if (cache.owner === nodeId && !this.#holdings.has(cache.name)) void this.claim(cache);
+    this.#resize(map);
+  }
+
+  #resize(map: ClusterMap): void {
+    const caches = map.caches?.filter(({ name }) => this.#holdings.has(name) || this.#arriving.has(name)) ?? [];
+    const share = Math.min(1, this.#options.capacityBytes / caches.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0));
+    for (const { name, sizeBytes } of caches) {
+      const holding = this.#holdings.get(name);
+      const store = holding?.isFrozen === false ? holding.store : this.#arriving.get(name);
+      store?.resize(Math.floor(sizeBytes * share));
     }
   }
 }

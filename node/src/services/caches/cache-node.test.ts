@@ -159,6 +159,40 @@ describe('a handover', () => {
     expect([await cluster.call('n2', 'keys', '*'), cluster.outcomes]).toEqual([['a', 'd'], ['partial']]);
   });
 
+  it('gives a large cache the time that small ones do not need', async () => {
+    const cluster = await Cluster.start();
+    for (const name of 'defghijk')
+      cluster.apply({ type: 'putCache', cache: { name, sizeBytes: cacheLimits.minBytes } });
+    for (const { name, claim } of cluster.meta.map().caches?.filter(({ owner }) => owner !== 'n0') ?? [])
+      cluster.apply({ type: 'assignCache', name, replaces: claim, nodeId: 'n0' });
+    await cluster.time.pass(takeoverMs);
+    for (const key of ['a', 'b', 'c', 'd']) await cluster.call('n0', 'set', key, 'x'.repeat(300_000));
+    cluster.intercept = async ({ type }, deliver) => cluster.sleep(type === 'entries' ? 200 : 0).then(deliver);
+    await cluster.finish(cluster.node('n0').handovers.leave(1000));
+    expect(cluster.outcomes).toEqual(Array.from({ length: 9 }, () => 'complete'));
+  });
+
+  it('shares the heap of the receiver with the caches that it already owns', async () => {
+    const capacityBytes = 2 ** 20;
+    const cluster = await Cluster.start(capacityBytes);
+    for (const name of 'de') cluster.apply({ type: 'putCache', cache: { name, sizeBytes: cacheLimits.defaultBytes } });
+    await cluster.time.pass(takeoverMs);
+    const commands = Array.from({ length: 9 }, (_, i) => ['set', `k${i}`, 'x'.repeat(100_000)]);
+    for (const cache of 'cde')
+      await cluster.finish(cluster.node('n0').execute({ cache, commands, isAtomic: true }, 5000));
+    const { host } = cluster.node('n1');
+    const claim = host.claim.bind(host);
+    let heldBytes = 0;
+    vi.spyOn(host, 'claim').mockImplementation(async (cache, contents) => {
+      heldBytes = [...host.holdings.values()].reduce((sum, { store }) => sum + store.bytes, contents?.bytes ?? 0);
+      return claim(cache, contents);
+    });
+    await cluster.finish(cluster.node('n0').handovers.leave(5000));
+    expect(heldBytes).toBeGreaterThan(capacityBytes / 2);
+    expect(heldBytes).toBeLessThanOrEqual(capacityBytes);
+    expect(await cluster.call('n2', 'exists', 'k0', 'k8')).toBe(1);
+  });
+
   it('is not disturbed by the late start of an abandoned attempt', async () => {
     const cluster = await Cluster.start();
     await cluster.call('n0', 'set', 'a', '1');

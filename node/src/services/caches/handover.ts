@@ -30,7 +30,6 @@ export interface HandoverOptions {
   readonly host: CacheHost;
   readonly peers: CachePeers;
   readonly clock: Clock;
-  readonly capacityBytes: number;
   readonly onHandover: (cache: string, outcome: HandoverOutcome) => void;
 }
 
@@ -63,24 +62,27 @@ export class Handovers {
 
   /** Call it about once a second. */
   tick(): void {
-    const { nodeId, directory, clock } = this.#options;
+    const { nodeId, directory, host, clock } = this.#options;
     const nowMs = clock.monotonicMs();
-    for (const [name, { heardAtMs }] of this.#incoming)
-      if (nowMs - heardAtMs > abandonAfterMs) this.#incoming.delete(name);
+    for (const [name, { heardAtMs }] of this.#incoming) {
+      if (nowMs - heardAtMs <= abandonAfterMs) continue;
+      this.#incoming.delete(name);
+      host.reserve(name, undefined);
+    }
     const isDraining = directory.map?.nodes.find(({ id }) => id === nodeId)?.state === 'draining';
     if (!isDraining || this.#isLeaving) return;
     this.#sending ??= this.#sendAll(nowMs + drainTimeoutMs).finally(() => (this.#sending = undefined));
   }
 
   async receive(request: Exclude<CacheRequest, { type: 'execute' }>): Promise<CacheResponse> {
-    const { directory, host, clock, capacityBytes } = this.#options;
+    const { directory, host, clock } = this.#options;
     const { cache: name, claim } = request;
     if (this.#isLeaving) return { type: 'rejected', reason: 'the node is shutting down' };
     // Registered before the wait below, so that an abandoned attempt cannot replace a later one.
     if (request.type === 'begin')
       this.#incoming.set(name, {
         claim,
-        store: new CacheStore(capacityBytes),
+        store: new CacheStore(0),
         startMs: 0,
         heardAtMs: clock.monotonicMs(),
       });
@@ -95,16 +97,20 @@ export class Handovers {
         incoming.store.restore({ key, value, expiresAtMs: incoming.startMs + ttlMs });
     } else if (request.type === 'begin') {
       incoming.startMs = Math.floor(incoming.heardAtMs);
+      host.reserve(name, incoming.store);
     } else {
       this.#incoming.delete(name);
-      await host.claim(cache, incoming.store);
+      const claimed = host.claim(cache, incoming.store);
+      host.reserve(name, undefined);
+      await claimed;
     }
     return done;
   }
 
   async #sendAll(deadlineMs: number): Promise<void> {
     const { nodeId, directory, host, clock, onHandover } = this.#options;
-    const holdings = [...host.holdings.values()];
+    // Small caches go first, so that large ones get the time that is left over.
+    const holdings = [...host.holdings.values()].toSorted((a, b) => a.store.bytes - b.store.bytes);
     for (const [i, holding] of holdings.entries()) {
       const nowMs = clock.monotonicMs();
       // A successor that receives contents does not wait, so the leases of earlier owners must have expired.

@@ -17,7 +17,11 @@ export const sumPrefixes = { hour: 'h:', country: 'c:', device: 'd:', browser: '
 /** Distinct referrer hosts in one bucket. The store adds further ones to `other`. */
 export const referrersPerDay = 50;
 
-const shape: SeriesShape = { resolutions: ['day'], caps: [{ prefix: sumPrefixes.referrer, max: referrersPerDay }], bufferCap: { prefix: sumPrefixes.referrer, max: 3 * referrersPerDay } };
+const shape: SeriesShape = {
+  resolutions: ['day'],
+  caps: [{ prefix: sumPrefixes.referrer, max: referrersPerDay }],
+  bufferCap: { prefix: sumPrefixes.referrer, max: 3 * referrersPerDay },
+};
 
 export interface CountedLink extends LinkIdentity {
   readonly code: string;

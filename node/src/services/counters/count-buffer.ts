@@ -6,9 +6,9 @@
 import { assert } from '@shortlink/common/assert.ts';
 import { toHex } from '@shortlink/common/bytes.ts';
 import type { ServiceError } from '@shortlink/common/errors.ts';
-import { salvagedNotice } from '@shortlink/common/salvage/messages.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { recordLevel } from '@shortlink/common/levels.ts';
+import { salvagedNotice } from '@shortlink/common/salvage/messages.ts';
 import { seriesEndMs } from '@shortlink/common/series.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';

@@ -76,7 +76,10 @@ describe('buffering', () => {
     await add('a');
     shards.failures.set(1, new ServiceError('unavailable', `${salvagedNotice} and serves only stale reads`));
     await time.pass(3000);
-    await expect(add('z')).rejects.toMatchObject({ kind: 'unavailable', message: expect.stringContaining(salvagedNotice) as string });
+    await expect(add('z')).rejects.toMatchObject({
+      kind: 'unavailable',
+      message: expect.stringContaining(salvagedNotice) as string,
+    });
   });
 
   it('keeps a flood of referrers to one link from filling the buffer', async () => {

@@ -77,7 +77,11 @@ export async function rebuildCluster(context: RebuildContext, options: RebuildOp
   const damaged = await bringChunks(context, backup, options, clusterId);
   const { rebuilt, revision, problems } = await countRebuilds(context, backup.map, clusterId, rebuildsInBackups);
   const policy = { ...options.policy, rebuilt };
-  const target = { copyTo: options.adopt ? undefined : clusterId, damaged, usedRevision: Math.max(usedRevision, revision) };
+  const target = {
+    copyTo: options.adopt ? undefined : clusterId,
+    damaged,
+    usedRevision: Math.max(usedRevision, revision),
+  };
   const { shardReplicas } = { ...backup.map.policy, ...policy };
   const haveSameRows = options.nodes.length > 1 && options.nodes.length <= shardReplicas;
   const staged = haveSameRows
