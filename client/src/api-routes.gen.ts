@@ -69,6 +69,8 @@ export const routes = {
   removeNode: { method: 'POST', path: '/api/v1/admin/nodes/{id}:remove', hasIdempotencyKey: false },
   cancelRemoveNode: { method: 'POST', path: '/api/v1/admin/nodes/{id}:cancelRemove', hasIdempotencyKey: false },
   transferLeadership: { method: 'POST', path: '/api/v1/admin/shards/{id}:transfer', hasIdempotencyKey: false },
+  setRegions: { method: 'POST', path: '/api/v1/admin/regions:set', hasIdempotencyKey: false },
+  setShardHome: { method: 'POST', path: '/api/v1/admin/shards/{id}:setHome', hasIdempotencyKey: false },
   takeOperatorEpoch: { method: 'POST', path: '/api/v1/admin/operator:takeEpoch', hasIdempotencyKey: false },
   holdNode: { method: 'POST', path: '/api/v1/admin/nodes/{id}:hold', hasIdempotencyKey: false },
   releaseNode: { method: 'POST', path: '/api/v1/admin/nodes/{id}:release', hasIdempotencyKey: false },

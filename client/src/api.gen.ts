@@ -483,6 +483,16 @@ export interface Methods {
     readonly id: number;
     readonly body: Loose<Transfer>;
   }, options?: CallOptions) => Promise<void>;
+  /** Set the home regions and the number of readers. A new home gets its share of the shards. If that takes a split, the request fails with 503 until the split has completed. */
+  readonly setRegions: (input: {
+    readonly body: Loose<RegionChange>;
+  }, options?: CallOptions) => Promise<void>;
+  /** Move a shard to another home region. */
+  readonly setShardHome: (input: {
+    /** The shard ID. */
+    readonly id: number;
+    readonly body: Loose<ShardHome>;
+  }, options?: CallOptions) => Promise<void>;
   /** Start a new operator epoch. Fences off earlier operators: commands with an older epoch are rejected. */
   readonly takeOperatorEpoch: (input?: Record<string, never>, options?: CallOptions) => Promise<OperatorEpoch>;
   /** Hold a node. Prevents an unavailable node from being marked OUT for the given time. */
@@ -937,6 +947,8 @@ export interface Cluster {
     readonly waitingFor: string | null;
   };
   readonly metaLeaderNodeId: string | null;
+  /** Null in a cluster without regions. */
+  readonly regions: Regions | null;
   readonly nodes: ReadonlyArray<Node>;
   readonly meta: ReadonlyArray<Replica>;
   readonly shards: ReadonlyArray<Shard>;
@@ -1418,6 +1430,8 @@ export interface NewValue {
 export interface Node {
   readonly id: string;
   readonly name: string;
+  /** Empty in a cluster without regions, and while the first home has no name. */
+  readonly region: string;
   readonly zone: string;
   /** Share of chunks, in percent of a standard node. */
   readonly weight: number;
@@ -1471,10 +1485,48 @@ export interface RaiseLevel {
   readonly level: number;
 }
 
+export interface ReaderLag {
+  readonly shard: number;
+  readonly nodeId: string;
+  readonly lagEntries: number;
+  /** How long ago the oldest entry that the reader has not acknowledged was committed. */
+  readonly lagMs: number;
+  readonly isResponding: boolean;
+}
+
+export interface Region {
+  readonly name: string;
+  readonly isHome: boolean;
+  readonly nodes: number;
+  /** The number of shards whose home it is. */
+  readonly shards: number;
+  /** The number of readers on its nodes. */
+  readonly readers: number;
+  /** Why rebalancing in the region is paused; null if it is not. */
+  readonly brake: string | null;
+  /** The largest lag of its readers; null if none is known. */
+  readonly maxLagMs: number | null;
+}
+
+export interface RegionChange {
+  /** The first home has the meta group. */
+  readonly homes?: ReadonlyArray<string>;
+  /** Per shard, in each other region. */
+  readonly readers?: number;
+}
+
+export interface Regions {
+  /** The first home has the meta group. */
+  readonly homes: ReadonlyArray<string>;
+  /** The number of readers of each shard in each region other than its home. */
+  readonly readers: number;
+  readonly list: ReadonlyArray<Region>;
+}
+
 export interface Replica {
   readonly id: number;
   readonly nodeId: string;
-  readonly role: "voter" | "learner";
+  readonly role: "voter" | "learner" | "reader";
 }
 
 export interface ReplicaStatus {
@@ -1526,6 +1578,8 @@ export interface Ring {
   /** Why rebalancing is paused; null if it is not. */
   readonly brake: string | null;
   readonly nodes: ReadonlyArray<RingNode>;
+  /** Omits the shards whose leader has not responded lately. */
+  readonly readers: ReadonlyArray<ReaderLag>;
   readonly chunks: {
     readonly total: number;
     readonly underReplicated: number;
@@ -1645,6 +1699,8 @@ export interface Shard {
   readonly start: string;
   /** The first routing key after the range; null for the last shard. */
   readonly end: string | null;
+  /** The region of the voters. */
+  readonly home: string;
   readonly leaderNodeId: string | null;
   readonly replicas: ReadonlyArray<Replica>;
 }
@@ -1672,6 +1728,10 @@ export interface ShardCollection {
   /** Objects whose names the cluster does not use. They are never touched. */
   readonly foreign: number;
   readonly abortedUploads: number;
+}
+
+export interface ShardHome {
+  readonly region: string;
 }
 
 export interface ShardListing {

@@ -51,6 +51,9 @@ export const cacheLevel = 4;
 /** From this level on, the cluster map records domains, and codes may have a domain or characters beyond ASCII. */
 export const domainLevel = 4;
 
+/** From this level on, nodes have regions, and shards have a home region and readers in the others. */
+export const regionLevel = 4;
+
 /** A cluster that was formed so lately has no older release to go back to, and is raised at once. */
 export const newClusterMs = 60_000;
 
@@ -61,7 +64,7 @@ export const levels: Readonly<Record<number, { readonly release: string; readonl
   3: { release: '0.2', adds: 'streams; transactions; token names in the log' },
   4: {
     release: '0.3',
-    adds: 'link titles, tags, notes and history; domains; Unicode codes; API keys; counters and series; caches; rooms; machines as failure domains',
+    adds: 'link titles, tags, notes and history; domains; Unicode codes; API keys; counters and series; caches; rooms; machines as failure domains; regions',
   },
 };
 

@@ -48,6 +48,10 @@ export const limits = {
   httpBodyMaxBytes: 4 * 1024 * 1024,
   /** How often nodes may forward a request before it fails as unavailable. */
   forwardMaxHops: 3,
+  /** Home regions of a cluster. */
+  homesMax: 16,
+  /** Read replicas of a shard in one region. */
+  readersMax: 7,
   /** Size of a gRPC message between nodes. Must be larger than a proposal. */
   peerFrameMaxBytes: 8 * 1024 * 1024,
   /** Size of a message, request or response on a node channel. */

@@ -13,6 +13,7 @@ const node = z
   .object({
     id: nodeId,
     name: z.string(),
+    region: z.string().describe('Empty in a cluster without regions, and while the first home has no name.'),
     zone: z.string(),
     weight: positive.max(limits.nodeMaxWeight).describe('Share of chunks, in percent of a standard node.'),
     state: z.enum(['active', 'draining']),
@@ -24,13 +25,14 @@ const node = z
   })
   .meta({ id: 'Node' });
 
-const replica = z.object({ id: natural, nodeId, role: z.enum(['voter', 'learner']) }).meta({ id: 'Replica' });
+const replica = z.object({ id: natural, nodeId, role: z.enum(['voter', 'learner', 'reader']) }).meta({ id: 'Replica' });
 
 const shard = z
   .object({
     id: natural,
     start: z.string().describe('The first routing key, in hexadecimal.'),
     end: textOrNull.describe('The first routing key after the range; null for the last shard.'),
+    home: z.string().describe('The region of the voters.'),
     leaderNodeId: textOrNull,
     replicas: z.array(replica),
   })
@@ -93,6 +95,36 @@ const level = z
   })
   .meta({ id: 'Level' });
 
+const readerLag = z
+  .object({
+    shard: natural,
+    nodeId,
+    lagEntries: natural,
+    lagMs: natural.describe('How long ago the oldest entry that the reader has not acknowledged was committed.'),
+    isResponding: z.boolean(),
+  })
+  .meta({ id: 'ReaderLag' });
+
+const region = z
+  .object({
+    name: z.string(),
+    isHome: z.boolean(),
+    nodes: natural,
+    shards: natural.describe('The number of shards whose home it is.'),
+    readers: natural.describe('The number of readers on its nodes.'),
+    brake: textOrNull.describe('Why rebalancing in the region is paused; null if it is not.'),
+    maxLagMs: integerOrNull.describe('The largest lag of its readers; null if none is known.'),
+  })
+  .meta({ id: 'Region' });
+
+const regions = z
+  .object({
+    homes: z.array(z.string()).describe('The first home has the meta group.'),
+    readers: natural.describe('The number of readers of each shard in each region other than its home.'),
+    list: z.array(region),
+  })
+  .meta({ id: 'Regions' });
+
 const ring = z
   .object({
     leaderNodeId: nodeId,
@@ -100,6 +132,7 @@ const ring = z
     operatorEpoch: natural,
     brake: textOrNull.describe('Why rebalancing is paused; null if it is not.'),
     nodes: z.array(ringNode),
+    readers: z.array(readerLag).describe('Omits the shards whose leader has not responded lately.'),
     chunks: z.object({ total: natural, underReplicated: natural, moving: natural }),
     lastChange: z
       .object({ movedShare: z.number(), bound: z.number() })
@@ -122,6 +155,7 @@ export const cluster = z
       waitingFor: textOrNull,
     }),
     metaLeaderNodeId: textOrNull,
+    regions: regions.nullable().describe('Null in a cluster without regions.'),
     nodes: z.array(node),
     meta: z.array(replica),
     shards: z.array(shard),

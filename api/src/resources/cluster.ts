@@ -57,6 +57,26 @@ export const clusterOperations = {
     parameters: { id: natural.describe('The shard ID; 0 is the meta group.') },
     body: z.strictObject({ toNodeId: nodeId }).meta({ id: 'Transfer' }),
   }),
+  setRegions: operation({
+    ...command,
+    path: '/api/v1/admin/regions:set',
+    summary: 'Set the home regions and the number of readers',
+    description:
+      'A new home gets its share of the shards. If that takes a split, the request fails with 503 until the split has completed.',
+    body: z
+      .strictObject({
+        homes: z.array(z.string()).max(limits.homesMax).optional().describe('The first home has the meta group.'),
+        readers: z.int().min(1).max(limits.readersMax).optional().describe('Per shard, in each other region.'),
+      })
+      .meta({ id: 'RegionChange' }),
+  }),
+  setShardHome: operation({
+    ...command,
+    path: '/api/v1/admin/shards/{id}:setHome',
+    summary: 'Move a shard to another home region',
+    parameters: { id: natural.describe('The shard ID.') },
+    body: z.strictObject({ region: z.string().max(64) }).meta({ id: 'ShardHome' }),
+  }),
   takeOperatorEpoch: operation({
     method: 'POST',
     path: '/api/v1/admin/operator:takeEpoch',

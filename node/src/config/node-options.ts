@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { limits } from '@shortlink/common/limits.ts';
 import type { OptionTable } from '@shortlink/common/options.ts';
+import { isRegionName, regionNameRule } from '@shortlink/common/region-name.ts';
 import { checkNodeName } from './addresses.ts';
 
 const minuteMs = 60_000;
@@ -14,6 +15,14 @@ export const nodeOptions = {
     help:
       'Human-readable node name, unique in the cluster. The cluster identifies the node by an ID that is generated ' +
       'once and stored in data.dir.',
+  },
+  'node.region': {
+    kind: 'string',
+    default: '',
+    check: (text: string) => (text === '' || isRegionName(text) ? undefined : `not a valid name: ${regionNameRule}`),
+    help:
+      'Region of the node. Outside the home region of a shard, nodes hold read replicas that never vote. If empty, ' +
+      'the node belongs to the first home. A member cannot change its region. Requires feature level 4.',
   },
   'node.zone': {
     kind: 'string',

@@ -117,7 +117,7 @@ export class Engine implements EngineApi, PeerHandler {
     const router = new Router({ ...base, ring, lostMajorities, control });
     const { disk } = host;
     const member = new ClusterMember({ ...base, config, self, peerAddresses, ring, router, lifecycle, disk });
-    const health = healthCheck({ ...base, config, router, lostMajorities, formation: member.formation });
+    const health = healthCheck({ ...base, config, self, router, lostMajorities, formation: member.formation });
 
     this.#config = config;
     this.deps = deps;
@@ -135,7 +135,7 @@ export class Engine implements EngineApi, PeerHandler {
     this.#forwarder = forwarder;
     this.#losses = [new LostLeaders(base), lostMajorities, departure];
     this.#maps = maps;
-    this.#admin = new Admin({ ...base, config, router, ring, driver: member.driver, health, departure });
+    this.#admin = new Admin({ ...base, config, self, router, ring, member, health, departure });
     this.#resharder = new AutoResharder({ ...base, config, ring, driver: member.driver, admin: this.#admin });
     this.#barrier = new ReadBarrier({ ...base, lostMajorities });
     this.#input = new PeerInput({ ...base, router, transfers, ring, member, departure, relay: this.relay });

@@ -3,8 +3,10 @@ import type { ShardId } from '@shortlink/common/ids.ts';
 import { leaseLevel } from '@shortlink/common/levels.ts';
 import { levelOf } from '../core/cluster/cluster-map.ts';
 import type { ShardInfo } from '../core/cluster/cluster-map.ts';
+import { homeOf, regionOfNode, regionsOf, withoutReaders } from '../core/cluster/regions.ts';
 import type { Peers } from '../ports/peers.ts';
 import type { Formation } from './cluster/formation.ts';
+import type { OwnDescription } from './cluster/own-description.ts';
 import type { Volume } from './cluster/volume.ts';
 import type { EngineHealth } from './contract/engine-api.ts';
 import type { EngineConfig } from './contract/engine-config.ts';
@@ -16,6 +18,7 @@ import type { Router } from './host/router.ts';
 export interface HealthParts {
   readonly volume: Volume;
   readonly formation: Formation;
+  readonly self: Pick<OwnDescription, 'regionProblem'>;
   readonly replicas: Replicas;
   readonly router: Router;
   readonly peers: Peers;
@@ -38,7 +41,7 @@ export function healthCheck(parts: HealthParts): () => EngineHealth {
     }
     const waitingFor = waitsFor(parts);
     if (waitingFor !== undefined) return { ready: false, writable: false, waitingFor };
-    const unreachable = parts.volume.map?.shards.filter((shard) => !isReachable(parts, shard.id)) ?? [];
+    const unreachable = requiredShards(parts).filter((shard) => !isReachable(parts, shard.id));
     const [first] = unreachable;
     wasReady ||= first === undefined;
     if (first === undefined) return { ready: true, writable: true, waitingFor: undefined };
@@ -53,6 +56,14 @@ export function healthCheck(parts: HealthParts): () => EngineHealth {
   };
 }
 
+/** A node in a home requires only that home's shards. Otherwise a partition between two homes would make both unready. */
+function requiredShards({ volume: { map, nodeId } }: HealthParts): readonly ShardInfo[] {
+  if (map === undefined) return [];
+  const region = regionOfNode(map, nodeId);
+  const own = regionsOf(map).homes.includes(region) ? map.shards.filter((shard) => homeOf(map, shard) === region) : [];
+  return own.length > 0 ? own : map.shards;
+}
+
 function canReadStale({ replicas, peers, volume, config: { staleMaxMs } }: HealthParts, shard: ShardInfo): boolean {
   if (staleMaxMs === undefined || levelOf(volume.map) < leaseLevel) return false;
   const replica = replicas.byShard.get(shard.id);
@@ -60,9 +71,11 @@ function canReadStale({ replicas, peers, volume, config: { staleMaxMs } }: Healt
   return shard.replicas.some(({ nodeId }) => peers.isConnected(nodeId));
 }
 
-function waitsFor({ formation, volume }: HealthParts): string | undefined {
+function waitsFor({ formation, volume, self }: HealthParts): string | undefined {
   if (formation.waitingFor !== undefined) return formation.waitingFor;
   if (volume.map === undefined) return 'the first cluster map';
+  const { regionProblem } = self;
+  if (regionProblem !== undefined) return `nothing: ${regionProblem.message}`;
   const own = volume.map.nodes.find((node) => node.id === volume.nodeId);
   if (own?.state === 'draining') return 'nothing: this node is being removed from the cluster; use another node';
   if (own === undefined) {
@@ -79,5 +92,5 @@ function isReachable({ replicas, router, peers, volume }: HealthParts, shard: Sh
   // A replica that is only being added does not serve yet; requests go to the others until it does.
   if (replica !== undefined && replica.machine.appliedIndex > 0) return false;
   const known = volume.map?.shards.find((s) => s.id === shard)?.replicas ?? [];
-  return known.some((r) => peers.isConnected(r.nodeId));
+  return withoutReaders(known).some((r) => peers.isConnected(r.nodeId));
 }

@@ -5,7 +5,7 @@ import type { ShardCopy } from '@shortlink/common/salvage/messages.ts';
 import type { HotKey } from '../core/balance/key-sample.ts';
 import type { CacheCommand } from '../core/cluster/caches.ts';
 import type { ClusterMap } from '../core/cluster/cluster-map.ts';
-import type { DomainCommand, CleanupStep, OperatorOrder, SuccessionPlan } from '../core/cluster/meta-commands.ts';
+import type { DomainCommand, CleanupStep, OperatorOrder, RegionChange, SuccessionPlan } from '../core/cluster/meta-commands.ts';
 import type { ShardLoad } from '../core/cluster/shard-load.ts';
 import type { RingReport } from './ring-report.ts';
 
@@ -24,6 +24,8 @@ type AdminAction =
   | { readonly type: 'readMap' }
   | { readonly type: 'changeCaches'; readonly command: CacheCommand }
   | { readonly type: 'changeDomains'; readonly command: DomainCommand }
+  | ({ readonly type: 'setRegions' } & RegionChange)
+  | { readonly type: 'setShardHome'; readonly shard: ShardId; readonly region: string }
   /** Makes the caller the operator in charge: orders with earlier epochs are refused from then on. */
   | { readonly type: 'takeOperatorEpoch' }
   /** Raises the feature level of the cluster. Refused while a member does not support it. */
@@ -78,11 +80,21 @@ export interface ReplicaStatus {
   readonly healthy: boolean;
 }
 
+/** Why a node with a region is not a working member of the cluster. */
+export interface JoinProblem {
+  readonly reason: 'Unreachable' | 'CertificateRejected' | 'NameTaken' | 'LevelTooLow' | 'RegionChanged' | 'Rejected';
+  readonly message: string;
+}
+
 export interface NodeStatus {
   readonly nodeId: NodeId | undefined;
   readonly name: string;
   /** What the node waits for, in words; undefined when it serves. */
   readonly waitingFor: string | undefined;
+  readonly region?: string | undefined;
+  readonly joinProblem?: JoinProblem | undefined;
+  /** The members to which this node has no connection. */
+  readonly unreachable?: readonly NodeId[] | undefined;
   readonly map: ClusterMap | undefined;
   readonly replicas: readonly ReplicaStatus[];
   /** The leader of each group, as far as this node knows. */

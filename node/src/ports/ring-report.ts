@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId } from '@shortlink/common/ids.ts';
 import type { ClusterEvent } from '../core/cluster/cluster-event.ts';
+import type { ReaderLag } from '../core/cluster/group-view.ts';
 import type { Liveness } from '../core/cluster/liveness.ts';
 
 /** Numbers of chunks, over all shards. */
@@ -30,6 +31,12 @@ export interface RingNode {
   readonly storeProblem: string | undefined;
 }
 
+export interface RegionReport {
+  readonly name: string;
+  readonly operatorEpoch: number;
+  readonly brake: string | undefined;
+}
+
 /** The feature level of the cluster, and how it could be raised. */
 export interface LevelReport {
   readonly current: number;
@@ -56,6 +63,10 @@ export interface RingReport {
   readonly brake: string | undefined;
   readonly nodes: readonly RingNode[];
   readonly chunks: ChunkCounts;
+  /** Undefined in a cluster without regions, like `readers`. */
+  readonly regions?: readonly RegionReport[] | undefined;
+  /** Omits the shards whose leader has not responded lately. */
+  readonly readers?: readonly ReaderLag[] | undefined;
   /** Undefined when the leader runs release 0.1. */
   readonly level?: LevelReport | undefined;
   /** Share of the chunk copies that the last change of the ring moves, measured on a sample, and its upper bound. */

@@ -19,7 +19,7 @@ test('labels are closed lists, shards or nodes: never a code, a URL or a creator
   for (const [name, { labels = {} }] of table) {
     for (const [label, values] of Object.entries(labels)) {
       expect(label, name).toMatch(
-        /^(shard|node|cache|result|direction|queue|state|event|tier|consistency|transport|operation|outcome|reason|thread|quantile|version|topic|group)$/,
+        /^(shard|node|cache|result|direction|queue|state|event|tier|consistency|transport|operation|outcome|reason|thread|quantile|version|topic|group|region|role)$/,
       );
       if (typeof values === 'string') expect(['shard', 'node', 'fixed', 'capped']).toContain(values);
       else expect(values.length).toBeLessThanOrEqual(24);

@@ -29,6 +29,30 @@ export const ringMetrics = {
     merge: 'max',
     help: '1 while data movement is paused because too many nodes are DOWN. Only the leader of the meta group reports it.',
   },
+  shortlink_node_region_info: {
+    type: 'gauge',
+    merge: 'max',
+    labels: { region: 'fixed', role: ['home', 'reader'] },
+    help: 'Always 1 in a cluster with regions. The labels are the region of this node, and whether that is a home.',
+  },
+  shortlink_node_reader_lag_seconds: {
+    type: 'gauge',
+    merge: 'max',
+    labels: { shard: 'shard', region: 'fixed' },
+    help: 'Age of the oldest committed entry that a reader in the region has not acknowledged. Reported by the shard’s leader.',
+  },
+  shortlink_node_reader_lag_entries: {
+    type: 'gauge',
+    merge: 'max',
+    labels: { shard: 'shard', region: 'fixed' },
+    help: 'Committed entries that the slowest reader in the region has not acknowledged. Reported by the shard’s leader.',
+  },
+  shortlink_node_readers_responding: {
+    type: 'gauge',
+    merge: 'max',
+    labels: { shard: 'shard', region: 'fixed' },
+    help: 'Readers in the region that respond to the shard’s leader, which reports it.',
+  },
   shortlink_node_heartbeats_withheld: {
     type: 'gauge',
     merge: 'max',

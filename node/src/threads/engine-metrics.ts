@@ -7,6 +7,7 @@ import type { Engine } from '../engine/engine.ts';
 import type { Replica } from '../engine/host/replica.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { MetricsSink } from '../telemetry/sink.ts';
+import { RegionGauges } from './region-gauges.ts';
 import { ShardGauges } from './shard-gauges.ts';
 
 const recorders: { readonly [E in EngineEvent]: (metrics: MetricsSink, times: number) => void } = {
@@ -71,6 +72,7 @@ export class EngineGauges {
   readonly #metrics: MetricsSink;
   readonly #diskSpace: () => DiskSpace | undefined;
   readonly #shardGauges: ShardGauges;
+  readonly #regionGauges: RegionGauges;
   #shards = new Set<string>();
   #peers = new Set<string>();
 
@@ -80,6 +82,7 @@ export class EngineGauges {
     this.#metrics = metrics;
     this.#diskSpace = diskSpace;
     this.#shardGauges = new ShardGauges(engine, metrics);
+    this.#regionGauges = new RegionGauges(engine, metrics);
   }
 
   publish(): void {
@@ -106,6 +109,7 @@ export class EngineGauges {
     }
     this.#forget(shards);
     this.#shardGauges.publish();
+    this.#regionGauges.publish();
     this.#publishPeers();
     this.#publishRing();
     this.#publishMachine();

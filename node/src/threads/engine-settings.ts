@@ -19,6 +19,7 @@ export function engineConfig(config: Config): EngineConfig {
   const ticks = (ms: number): number => Math.max(1, Math.ceil(ms / raft.tickMs));
   return {
     name: config.node.name,
+    region: config.node.region === '' ? undefined : config.node.region,
     zone: config.node.zone === '' && config.node.zoneFile !== '' ? undefined : config.node.zone,
     machine: config.node.machine === '' ? undefined : config.node.machine,
     weight: config.node.weight,

@@ -6,7 +6,7 @@ import { readCluster } from './read-cluster.ts';
 import type { ClusterView } from './read-cluster.ts';
 
 /** The output of `shortlink ring status --output json`. Scripts rely on it. */
-export interface RingStatus extends Omit<Ring, 'leaderNodeId' | 'nodes'> {
+export interface RingStatus extends Omit<Ring, 'leaderNodeId' | 'nodes' | 'readers'> {
   readonly nodes: readonly RingMember[];
 }
 

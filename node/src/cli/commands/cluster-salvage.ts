@@ -49,7 +49,7 @@ export const clusterSalvageCommand = command({
       .filter(({ id }) => id !== metaShardId)
       .map(({ id, replicas }) => ({
         id,
-        replicas: replicas.map(({ nodeId, role }) => ({ nodeId, isLearner: role === 'learner' })),
+        replicas: replicas.map(({ nodeId, role }) => ({ nodeId, isLearner: role !== 'voter' })),
       }));
     const report = await runSalvage(
       { ...cluster, shards },

@@ -25,12 +25,12 @@ export function reshardCandidates(
   trends: ReadonlyMap<ShardId, ShardTrend>,
   settings: BalancingSettings & { readonly hasObjectStore: boolean },
 ): readonly ReshardCandidate[] {
-  const shards = map.shards.flatMap(({ id, isAutoCut }) => {
+  const shards = map.shards.flatMap(({ id, isAutoCut, home }) => {
     const trend = trends.get(id);
     if (trend === undefined) return [];
     // A split makes cold rows hot, and so several times larger, until they are uploaded. That must not cause the next split.
     const sizeBytes = settings.hasObjectStore ? trend.size.chunkBytes : trend.size.hotBytes;
-    return [{ shard: id, isAutoCut, sizeBytes, ...trend }];
+    return [{ shard: id, isAutoCut, home, sizeBytes, ...trend }];
   });
   if (shards.length < map.shards.length) return [];
   const overloaded = shards
@@ -49,7 +49,7 @@ export function reshardCandidates(
     );
   const merges = shards.flatMap((upper, i): readonly ReshardCandidate[] => {
     const lower = shards[i - 1];
-    if (lower === undefined || upper.isAutoCut !== true) return [];
+    if (lower === undefined || upper.isAutoCut !== true || lower.home !== upper.home) return [];
     const isSmall = sizeOf(lower.size) + sizeOf(upper.size) < mergeShare * settings.splitSizeBytes;
     if (!isSmall || Math.min(lower.quietMs, upper.quietMs) < settings.mergeAfterMs) return [];
     return [{ kind: 'merge', shard: lower.shard, withShard: upper.shard, reason: 'both are small and quiet' }];

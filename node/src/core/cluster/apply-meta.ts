@@ -5,6 +5,7 @@ import { applyDomainCommand } from './apply-domains.ts';
 import { raiseLevel } from './apply-level.ts';
 import { markBack, markOut, putNode, removeNode, setNodeState } from './apply-nodes.ts';
 import { applyOperatorOrder, takeOperatorEpoch } from './apply-orders.ts';
+import { setRegions, setShardHome } from './apply-regions.ts';
 import { addReplica, changeReplicas } from './apply-replicas.ts';
 import { abandonSuccession, cleanUpShard, completeSuccession, planSuccession } from './apply-successions.ts';
 import { initialize } from './initialize.ts';
@@ -53,12 +54,22 @@ export function applyMetaCommand(before: MetaState, command: MetaCommand, timeMs
       return abandonSuccession(state, map, { ...command, why });
     case 'cleanUpShard':
       return cleanUpShard(state, map, command);
+    case 'setRegions':
+      return setRegions(state, map, { ...command, why });
+    case 'setShardHome':
+      return setShardHome(state, map, { ...command, why });
     case 'takeOperatorEpoch':
-      return takeOperatorEpoch(state, map);
+      return takeOperatorEpoch(state, map, command.region);
     case 'order':
       return applyOperatorOrder(state, map, command);
     case 'addReplica':
       return addReplica(state, map, { ...command, why });
+    case 'enlistReader':
+      return changeReplicas(state, map, { ...command, why, kind: 'replicaAdded' }, (replicas) =>
+        replicas.map((replica) =>
+          replica.id === command.replicaId && replica.role === 'reader' ? { ...replica, role: 'learner' } : replica,
+        ),
+      );
     case 'promoteReplica':
       return changeReplicas(state, map, { ...command, why, kind: 'replicaPromoted' }, (replicas) =>
         replicas.map((replica) =>

@@ -2,11 +2,13 @@
 // Adds, drains and removes nodes in the cluster map, and marks them OUT or back.
 import type { NodeId } from '@shortlink/common/ids.ts';
 import { firstLevel, levelRefusal } from '@shortlink/common/levels.ts';
+import { regionLevelObjection } from './apply-regions.ts';
 import { isSameDescription, levelOf, liveShards, takesData } from './cluster-map.ts';
 import type { ClusterMap, NodeDescription, NodeInfo } from './cluster-map.ts';
 import type { MetaCommand } from './meta-commands.ts';
 import { changed, isHeld, noted, refused, unchanged } from './meta-state.ts';
 import type { MetaState, NewEvent, Outcome } from './meta-state.ts';
+import { describeRegion, firstHome, nodesIn, regionOf, regionOfNode, regionsOf } from './regions.ts';
 
 interface Change {
   readonly nodeId: NodeId;
@@ -55,6 +57,8 @@ export function putNode(
   // The level may have been raised since the node was let in.
   const tooOld = known === undefined ? levelRefusal(levelOf(map), supportedLevel) : undefined;
   if (tooOld !== undefined) return refused(state, tooOld);
+  const objection = regionObjection(map, node);
+  if (objection !== undefined) return refused(state, objection.message);
   const next: NodeInfo = { ...node, state: known?.state ?? 'active', isOut: known?.isOut ?? false };
   if (known !== undefined && isSameDescription(known, next)) return unchanged(state, map);
   // The node that had the name before has lost its volume and cannot return under another id, so its replicas move
@@ -64,10 +68,38 @@ export function putNode(
     .filter((n) => n.id !== node.id)
     .map((n) => (n.name === node.name ? { ...n, state: 'draining' as const } : n));
   const nodes = [...others, next].sort((a, b) => (a.id < b.id ? -1 : 1));
-  const outcome = changed(state, { ...map, nodes }, eventOf(known, node));
+  const outcome = changed(state, { ...withRegionOf(map, node), nodes }, eventOf(known, node));
   if (replaced === undefined) return outcome;
   const reason = `node ${node.id} has taken its name ${node.name}`;
   return { ...outcome, state: noted(outcome.state, { kind: 'nodeDraining', nodeId: replaced.id, reason }) };
+}
+
+/** Returns why a node cannot join the cluster, or stay in it, with this region. */
+export function regionObjection(
+  map: ClusterMap,
+  node: Pick<NodeDescription, 'id' | 'name' | 'region'>,
+): { readonly reason: 'LevelTooLow' | 'RegionChanged' | 'NameTaken'; readonly message: string } | undefined {
+  const tooLow = node.region === undefined ? undefined : regionLevelObjection(map);
+  if (tooLow !== undefined) return { reason: 'LevelTooLow', message: tooLow };
+  const region = regionOf(map, node);
+  const known = map.nodes.find(({ id }) => id === node.id);
+  if (known !== undefined) {
+    const listed = regionOf(map, known);
+    if (listed === '' || listed === region) return undefined;
+    const message = `node ${node.name} is a member of region ${listed}, but its node.region is ${node.region ?? 'not set'}; restore the option, or remove the node and empty its data.dir`;
+    return { reason: 'RegionChanged', message };
+  }
+  const namesake = map.nodes.find((other) => other.name === node.name && regionOf(map, other) !== region);
+  if (namesake === undefined) return undefined;
+  const message = `the name ${node.name} belongs to a node in ${describeRegion(regionOf(map, namesake))}; choose another node.name`;
+  return { reason: 'NameTaken', message };
+}
+
+/** The first member that is given a region names the first home. A node that joins with a region does not. */
+function withRegionOf(map: ClusterMap, { id, region }: NodeDescription): ClusterMap {
+  if (region === undefined) return map;
+  const namesHome = nodesIn(map, '').some((node) => node.id === id);
+  return { ...map, regions: namesHome ? { ...regionsOf(map), homes: [region] } : regionsOf(map) };
 }
 
 function eventOf(known: NodeInfo | undefined, node: NodeDescription): NewEvent | undefined {
@@ -87,7 +119,13 @@ export function setNodeState(
   if (known === undefined) return refused(state, `node ${nodeId} not found`);
   if (known.state === next) return unchanged(state, map);
   if (next === 'draining' && isLast(map, nodeId)) {
-    return refused(state, `node ${nodeId} is the last active node; add another node first`);
+    const region = regionOf(map, known);
+    if (region === firstHome(map))
+      return refused(state, `node ${nodeId} is the last active node${inHome(map)}; add another node first`);
+    return refused(
+      state,
+      `node ${nodeId} is the last active node of home ${region}; remove ${region} from the homes first`,
+    );
   }
   const successor = activeNamesake(map, known);
   if (next === 'active' && successor !== undefined)
@@ -146,15 +184,20 @@ function activeNamesake(map: ClusterMap, { id, name }: NodeDescription): NodeInf
   return map.nodes.find((n) => n.id !== id && n.name === name && n.state === 'active');
 }
 
-/** Returns true if no other node takes data. */
+/** Returns true if the node is in a home in which no other node takes data. */
 function isLast(map: ClusterMap, nodeId: NodeId): boolean {
-  return map.nodes.every((n) => n.id === nodeId || !takesData(n));
+  const region = regionOfNode(map, nodeId);
+  return regionsOf(map).homes.includes(region) && nodesIn(map, region).every((n) => n.id === nodeId || !takesData(n));
+}
+
+function inHome(map: ClusterMap): string {
+  return map.regions === undefined ? '' : ` of ${describeRegion(firstHome(map))}`;
 }
 
 function withNode(map: ClusterMap, node: NodeInfo): ClusterMap {
   return { ...map, nodes: map.nodes.map((n) => (n.id === node.id ? node : n)) };
 }
 
-function placementText({ zone, machine, weight }: NodeDescription): string {
-  return `${zone === '' ? '' : `, zone ${zone}`}${machine === undefined ? '' : `, machine ${machine}`}, weight ${weight}`;
+function placementText({ region, zone, machine, weight }: NodeDescription): string {
+  return `${region === undefined ? '' : `, region ${region}`}${zone === '' ? '' : `, zone ${zone}`}${machine === undefined ? '' : `, machine ${machine}`}, weight ${weight}`;
 }

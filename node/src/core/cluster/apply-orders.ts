@@ -7,13 +7,21 @@ import type { ClusterMap } from './cluster-map.ts';
 import type { OperatorOrder } from './meta-commands.ts';
 import { noted, refused, unchanged } from './meta-state.ts';
 import type { MetaState, Outcome } from './meta-state.ts';
+import { firstHome, regionOfNode } from './regions.ts';
 
-/** Gives the caller a new operator epoch; orders of earlier operators are refused from then on. */
-export function takeOperatorEpoch(state: MetaState, map: ClusterMap): Outcome {
-  const operatorEpoch = state.operatorEpoch + 1;
+export function operatorEpochOf(state: MetaState, map: ClusterMap, region: string): number {
+  if (region === firstHome(map)) return state.operatorEpoch;
+  return state.regionEpochs?.find((one) => one.region === region)?.epoch ?? 0;
+}
+
+/** Gives the caller a new operator epoch; orders of the region's earlier operators are refused from then on. */
+export function takeOperatorEpoch(state: MetaState, map: ClusterMap, region: string = firstHome(map)): Outcome {
+  const operatorEpoch = operatorEpochOf(state, map, region) + 1;
+  const isFirst = region === firstHome(map);
+  const others = (state.regionEpochs ?? []).filter((one) => one.region !== region);
   const next = noted(
-    { ...state, operatorEpoch },
-    { kind: 'operatorEpoch', reason: `epoch ${operatorEpoch} was taken` },
+    isFirst ? { ...state, operatorEpoch } : { ...state, regionEpochs: [...others, { region, epoch: operatorEpoch }] },
+    { kind: 'operatorEpoch', reason: `epoch ${operatorEpoch} was taken${isFirst ? '' : ` in region ${region}`}` },
   );
   return { state: next, result: { ok: true, epoch: map.epoch, operatorEpoch } };
 }
@@ -23,19 +31,22 @@ export function applyOperatorOrder(
   map: ClusterMap,
   { operatorEpoch, order }: { readonly operatorEpoch: number; readonly order: OperatorOrder },
 ): Outcome {
-  if (operatorEpoch !== state.operatorEpoch) {
+  const { nodeId } = order;
+  const current = operatorEpochOf(state, map, regionOfNode(map, nodeId));
+  const isMember = map.nodes.some((node) => node.id === nodeId);
+  // The region of a node that has left is unknown, and its operator must not conclude that it was replaced.
+  if (operatorEpoch !== current && (isMember || map.regions === undefined)) {
     const message =
-      `operator epoch ${operatorEpoch} does not match the current epoch ${state.operatorEpoch}: another operator ` +
+      `operator epoch ${operatorEpoch} does not match the current epoch ${current}: another operator ` +
       'has taken over';
     return refused(state, message);
   }
-  const { nodeId } = order;
-  if (!map.nodes.some((node) => node.id === nodeId)) return refused(state, `node ${nodeId} not found`);
+  if (!isMember) return refused(state, `node ${nodeId} not found`);
   switch (order.type) {
     case 'hold':
-      return hold(state, map, order);
+      return hold(state, map, { ...order, operatorEpoch });
     case 'release':
-      return release(state, map, order);
+      return release(state, map, { nodeId, operatorEpoch });
     case 'hasten':
       return putOut(state, map, { nodeId, why: `operator ${operatorEpoch}: gone for good` });
     case 'drain':
@@ -45,22 +56,27 @@ export function applyOperatorOrder(
   }
 }
 
+interface Target {
+  readonly nodeId: string;
+  readonly operatorEpoch: number;
+}
+
 function hold(
   state: MetaState,
   map: ClusterMap,
-  { nodeId, durationMs }: { readonly nodeId: string; readonly durationMs: number },
+  { nodeId, durationMs, operatorEpoch }: Target & { readonly durationMs: number },
 ): Outcome {
   if (!Number.isInteger(durationMs) || durationMs < 1 || durationMs > limits.holdMaxMs)
     return refused(state, `hold duration must be 1 to ${limits.holdMaxMs} ms, got ${durationMs}`);
   const others = withoutHold(state, nodeId);
   const next = { ...others, holds: [...others.holds, { nodeId, untilMs: state.timeMs + durationMs }] };
-  const reason = `operator ${state.operatorEpoch}: may be away for ${durationMs} ms`;
+  const reason = `operator ${operatorEpoch}: may be away for ${durationMs} ms`;
   return unchanged(noted(next, { kind: 'held', nodeId, reason }), map);
 }
 
-function release(state: MetaState, map: ClusterMap, { nodeId }: { readonly nodeId: string }): Outcome {
+function release(state: MetaState, map: ClusterMap, { nodeId, operatorEpoch }: Target): Outcome {
   const next = withoutHold(state, nodeId);
   if (next === state) return unchanged(state, map);
-  const reason = `operator ${state.operatorEpoch}: is expected to be back`;
+  const reason = `operator ${operatorEpoch}: is expected to be back`;
   return unchanged(noted(next, { kind: 'released', nodeId, reason }), map);
 }

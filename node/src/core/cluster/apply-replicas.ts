@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // Adds, promotes and removes replicas of shards in the cluster map.
-import type { NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
+import type { ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap, ReplicaInfo } from './cluster-map.ts';
+import type { MetaCommand } from './meta-commands.ts';
 import { changed, refused, replicasOf, unchanged } from './meta-state.ts';
 import type { MetaState, Outcome } from './meta-state.ts';
 
 export function addReplica(
   state: MetaState,
   map: ClusterMap,
-  { shard, nodeId, why }: { readonly shard: ShardId; readonly nodeId: NodeId; readonly why: string },
+  { shard, nodeId, isReader, why }: Extract<MetaCommand, { readonly type: 'addReplica' }> & { readonly why: string },
 ): Outcome {
   const replicas = replicasOf(map, shard);
   if (replicas === undefined) return refused(state, `shard ${shard} not found`);
@@ -17,7 +18,8 @@ export function addReplica(
   if (replicas.some((r) => r.nodeId === nodeId))
     return refused(state, `node ${nodeId} already has a replica of shard ${shard}`);
   const replicaId = state.nextReplicaId;
-  const next = withReplicas(map, shard, [...replicas, { id: replicaId, nodeId, role: 'learner' }]);
+  const role = isReader === true ? 'reader' : 'learner';
+  const next = withReplicas(map, shard, [...replicas, { id: replicaId, nodeId, role }]);
   const outcome = changed({ ...state, nextReplicaId: replicaId + 1 }, next, {
     kind: 'replicaAdded',
     nodeId,
@@ -34,7 +36,7 @@ export function changeReplicas(
   target: {
     readonly shard: ShardId;
     readonly replicaId: ReplicaId;
-    readonly kind: 'replicaPromoted' | 'replicaRemoved';
+    readonly kind: 'replicaAdded' | 'replicaPromoted' | 'replicaRemoved';
     readonly why: string;
   },
   change: (replicas: readonly ReplicaInfo[]) => readonly ReplicaInfo[],

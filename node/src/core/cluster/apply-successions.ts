@@ -4,10 +4,12 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { compareBytes } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
+import { takesData } from './cluster-map.ts';
 import type { ClusterMap, ReplicaInfo, ShardInfo } from './cluster-map.ts';
 import type { CleanupStep, MetaCommand } from './meta-commands.ts';
 import { changed, refused, unchanged } from './meta-state.ts';
 import type { MetaState, Outcome } from './meta-state.ts';
+import { withoutReaders } from './regions.ts';
 import { describeSuccession, predecessorsOf, successionObjection, successorRanges } from './succession-plan.ts';
 
 export function planSuccession(
@@ -24,18 +26,22 @@ export function planSuccession(
   if (objection !== undefined) return refused(state, objection);
   const predecessors = predecessorsOf(map, plan);
   const from = predecessors.map((shard) => shard.id);
-  const nodes = defined(predecessors[0], 'predecessor').replicas.map(({ nodeId }) => nodeId);
+  const { home, replicas: hosts } = defined(predecessors[0], 'predecessor');
+  const voters = withoutReaders(hosts);
+  // Readers are filled through the log like the voters, so that their regions serve the successors from the start.
+  const readers = hosts.filter(
+    ({ role, nodeId }) => role === 'reader' && map.nodes.some((node) => node.id === nodeId && takesData(node)),
+  );
   const id = map.nextShardId ?? Math.max(...map.shards.map((shard) => shard.id)) + 1;
   let { nextReplicaId } = state;
   const into = successorRanges(map, plan, isAutomatic).map((range, i): ShardInfo => {
     // The first founder campaigns first, so rotating the list spreads the leaders.
-    const first = (id + i) % nodes.length;
-    const replicas = [...nodes.slice(first), ...nodes.slice(0, first)].map((nodeId): ReplicaInfo => ({
-      id: nextReplicaId++,
-      nodeId,
-      role: 'voter',
-    }));
-    return { id: id + i, ...range, founders: replicas, replicas, predecessors: from, createdAtMs: state.timeMs };
+    const first = (id + i) % voters.length;
+    const replicas = [...voters.slice(first), ...voters.slice(0, first), ...readers].map(
+      ({ nodeId, role }): ReplicaInfo => ({ id: nextReplicaId++, nodeId, role }),
+    );
+    const origin = { predecessors: from, createdAtMs: state.timeMs, ...(home !== undefined && { home }) };
+    return { id: id + i, ...range, founders: replicas, replicas, ...origin };
   });
   const succession = { id, from, into, isAutomatic, keeps, startedAtMs: state.timeMs };
   const next = { ...map, succession, nextShardId: id + into.length };

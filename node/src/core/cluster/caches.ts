@@ -4,6 +4,7 @@ import type { NodeId } from '@shortlink/common/ids.ts';
 import type { CacheDefinition, CacheInfo, ClusterMap } from './cluster-map.ts';
 import { takesData } from './cluster-map.ts';
 import type { ClusterLiveness, NodeLiveness } from './liveness.ts';
+import { firstHome, nodesIn } from './regions.ts';
 
 /** Takes effect only while the cache still has the claim `replaces`. */
 interface OwnerChange {
@@ -28,11 +29,15 @@ export function cacheNamed(map: ClusterMap | undefined, name: string): CacheInfo
   return map?.caches?.find((cache) => cache.name === name);
 }
 
-/** Returns the nodes that may own a cache, starting with the one whose caches are smallest in total. */
-export function ownerCandidates({ nodes, caches = [] }: ClusterMap): readonly NodeId[] {
+/**
+ * Returns the nodes that may own a cache, starting with the one whose caches are smallest in total. They are in the first
+ * home, because an owner depends on the meta group.
+ */
+export function ownerCandidates(map: ClusterMap): readonly NodeId[] {
+  const { caches = [] } = map;
   const bytesOf = (id: NodeId): number =>
     caches.reduce((sum, { owner, sizeBytes }) => sum + (owner === id ? sizeBytes : 0), 0);
-  return nodes
+  return nodesIn(map, firstHome(map))
     .filter(takesData)
     .map(({ id }) => id)
     .sort((a, b) => bytesOf(a) - bytesOf(b));

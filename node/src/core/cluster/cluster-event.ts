@@ -20,6 +20,8 @@ export type ClusterEventKind =
   | 'operatorEpoch'
   | 'held'
   | 'released'
+  | 'regionsChanged'
+  | 'homeChanged'
   | 'levelRaised';
 
 /** A change of the cluster and its reason, for administrators. Events are part of the meta group's state. */

@@ -17,6 +17,8 @@ export interface NodeAddresses {
 export interface NodeDescription {
   readonly id: NodeId;
   readonly name: string;
+  /** Undefined for a node of the first home that has no `node.region`, and below `regionLevel`. */
+  readonly region?: string | undefined;
   readonly zone: string;
   /** The failure domain within the zone. Undefined if it is not configured, and below `machineLevel`. */
   readonly machine?: string | undefined;
@@ -37,7 +39,8 @@ export interface NodeInfo extends NodeDescription {
 export interface ReplicaInfo {
   readonly id: ReplicaId;
   readonly nodeId: NodeId;
-  readonly role: 'voter' | 'learner';
+  /** A `learner` is on its way to becoming a voter. A `reader` is a Raft learner outside the home region that stays one. */
+  readonly role: 'voter' | 'learner' | 'reader';
 }
 
 /** A contiguous range [start, end) of routing keys; without `end` it reaches to the last key. */
@@ -51,6 +54,8 @@ export interface ShardInfo {
   readonly founders: readonly ReplicaInfo[];
   /** The replicas that the meta group plans. The shard's own Raft configuration decides which of them vote. */
   readonly replicas: readonly ReplicaInfo[];
+  /** The region of the voters; undefined for the first home. */
+  readonly home?: string | undefined;
   /** The shards that this one replaced in a split or merge; undefined for a shard that the cluster was formed with. */
   readonly predecessors?: readonly ShardId[] | undefined;
   /** When that split or merge began. */
@@ -98,6 +103,14 @@ export interface ClusterPolicy {
   readonly rebuilt?: Rebuilt | undefined;
 }
 
+/** See docs/spec/regions.md. */
+export interface Regions {
+  /** The regions that may have voters. The first one has the meta group, and its name is empty until it is given one. */
+  readonly homes: readonly string[];
+  /** The number of readers of each shard in each region other than its home. */
+  readonly readers: number;
+}
+
 export interface Rebuilt {
   /** The first of the clusters that this one descends from. */
   readonly origin: ClusterId;
@@ -139,6 +152,8 @@ export interface ClusterMap {
   readonly deniedTokens?: readonly DeniedTokens[] | undefined;
   /** Sorted by name. Undefined until a cache is created. */
   readonly caches?: readonly CacheInfo[] | undefined;
+  /** Undefined until a region is named. */
+  readonly regions?: Regions | undefined;
   /** Sorted by name. Undefined until a domain is configured. */
   readonly domains?: readonly Domain[] | undefined;
 }
@@ -187,6 +202,7 @@ export function isSameDescription(a: NodeDescription, b: NodeDescription): boole
     JSON.stringify([
       node.id,
       node.name,
+      node.region,
       node.zone,
       node.machine,
       node.weight,
@@ -206,11 +222,13 @@ export function takesData(node: NodeInfo): boolean {
 
 /** Returns the members of the ring, sorted by id. */
 export function ringMembers(nodes: readonly NodeInfo[]): readonly RingMember[] {
-  return nodes
-    .filter(takesData)
-    .map(({ id, zone, weight, machine }) =>
-      machine === undefined ? { id, zone, weight } : { id, zone, weight, machine },
-    );
+  return nodes.filter(takesData).map(({ id, zone, weight, machine, region }) => ({
+    id,
+    zone,
+    weight,
+    ...(machine !== undefined && { machine }),
+    ...(region !== undefined && { region }),
+  }));
 }
 
 /** Returns the shards that serve or are being filled. */

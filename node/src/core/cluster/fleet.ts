@@ -3,7 +3,9 @@ import type { NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import { overlap } from '../placement/failure-domains.ts';
 import { takesData } from './cluster-map.ts';
 import type { ClusterMap, NodeInfo, ReplicaInfo } from './cluster-map.ts';
+import { brakeIn } from './liveness.ts';
 import type { ClusterLiveness } from './liveness.ts';
+import { firstHome, nodesIn, regionOf, regionsOf } from './regions.ts';
 
 /** What the leader of the meta group knows beside the map and the liveness of the nodes. */
 export interface PlacementConstraints {
@@ -17,9 +19,12 @@ export interface PlacementConstraints {
   readonly weights?: ReadonlyMap<ShardId, number> | undefined;
 }
 
-/** Tells which nodes may keep or get replicas, from the cluster map and the liveness of the nodes. */
+/** Tells which nodes of one region may keep or get replicas, from the cluster map and the liveness of the nodes. */
 export class Fleet {
   readonly map: ClusterMap;
+  readonly region: string;
+  /** True while too many nodes of the region are DOWN to move replicas. */
+  readonly isBraked: boolean;
   readonly #nodes: ReadonlyMap<NodeId, NodeInfo>;
   readonly #alive: ReadonlySet<NodeId>;
   readonly #silent: ReadonlySet<NodeId>;
@@ -27,8 +32,15 @@ export class Fleet {
   readonly #full: ReadonlySet<NodeId>;
   readonly #weights: PlacementConstraints['weights'];
 
-  constructor(map: ClusterMap, liveness: ClusterLiveness, { paused, full, weights }: PlacementConstraints) {
+  constructor(
+    map: ClusterMap,
+    liveness: ClusterLiveness,
+    { paused, full, weights }: PlacementConstraints,
+    region: string = firstHome(map),
+  ) {
     this.map = map;
+    this.region = region;
+    this.isBraked = brakeIn(liveness, region) !== undefined;
     this.#paused = paused;
     this.#full = full;
     this.#weights = weights;
@@ -39,10 +51,14 @@ export class Fleet {
     this.#silent = new Set(liveness.nodes.filter(({ isSilent }) => isSilent).map(({ id }) => id));
   }
 
-  /** Returns true if replicas may stay on the node, because it is neither draining nor OUT. */
+  /** Returns true if replicas may stay on the node, because it is in the region, and neither draining nor OUT. */
   keeps(id: NodeId): boolean {
     const node = this.#nodes.get(id);
-    return node !== undefined && takesData(node);
+    return node !== undefined && takesData(node) && this.has(id);
+  }
+
+  has(id: NodeId): boolean {
+    return regionOf(this.map, this.#nodes.get(id)) === this.region;
   }
 
   /** Returns true if the node is ALIVE, and its replicas may stay. */
@@ -80,7 +96,7 @@ export class Fleet {
     let sum = 0;
     for (const { nodeId } of replicas) {
       const other = this.#nodes.get(nodeId);
-      if (node !== undefined && other !== undefined && takesData(other)) sum += overlap(node, other);
+      if (node !== undefined && other !== undefined && this.keeps(nodeId)) sum += overlap(node, other);
     }
     return sum;
   }
@@ -90,7 +106,15 @@ export class Fleet {
    * nodes do not.
    */
   get wantedReplicas(): number {
-    const active = this.map.nodes.filter((node) => node.state === 'active').length;
-    return Math.max(1, Math.min(this.map.policy.shardReplicas, active));
+    return Math.max(1, Math.min(this.map.policy.shardReplicas, this.#activeNodes));
+  }
+
+  /** Returns the number of readers that a shard with another home should have here. */
+  get wantedReaders(): number {
+    return Math.min(regionsOf(this.map).readers, this.#activeNodes);
+  }
+
+  get #activeNodes(): number {
+    return nodesIn(this.map, this.region).filter((node) => node.state === 'active').length;
   }
 }

@@ -39,8 +39,14 @@ export interface NodeLiveness extends HeartbeatHistory {
 
 export interface ClusterLiveness {
   readonly nodes: readonly NodeLiveness[];
-  /** The reason why nothing is moved, as a text; undefined while moves are permitted. */
+  /** The reason why nothing is moved in the first home, as a text; undefined while moves are permitted. */
   readonly brake: string | undefined;
+  /** The same for the other regions, each of which counts only its own nodes. */
+  readonly otherBrakes?: ReadonlyMap<string, string | undefined> | undefined;
+}
+
+export function brakeIn({ brake, otherBrakes }: ClusterLiveness, region: string): string | undefined {
+  return otherBrakes?.has(region) === true ? otherBrakes.get(region) : brake;
 }
 
 /**
@@ -51,13 +57,18 @@ export function assessLiveness(
   nodes: readonly NodeInfo[],
   heardOf: (id: NodeId) => HeartbeatHistory,
   settings: RingSettings,
+  firstHome = '',
 ): ClusterLiveness {
   const judged = nodes.map((node): NodeLiveness => {
     const heard = heardOf(node.id);
     const isSilent = heard.silentMs >= settings.downAfterMs;
     return { id: node.id, ...heard, isSilent, state: node.isOut ? 'OUT' : stateOf(heard.silentMs, settings) };
   });
-  return { nodes: judged, brake: brakeOf(nodes, judged, settings) };
+  const regions = Map.groupBy(nodes, ({ region }) => region ?? firstHome);
+  const brakes = new Map([...regions].map(([region, members]) => [region, brakeOf(members, judged, settings)]));
+  const brake = brakes.get(firstHome);
+  brakes.delete(firstHome);
+  return { nodes: judged, brake, ...(brakes.size > 0 && { otherBrakes: brakes }) };
 }
 
 function stateOf(silentMs: number, { suspectAfterMs, downAfterMs }: RingSettings): Liveness {

@@ -22,6 +22,7 @@ import type {
   Domain,
   NodeDescription,
   Rebuilt,
+  Regions,
   ReplicaInfo,
   RetiredShard,
   ShardInfo,
@@ -40,6 +41,7 @@ const addresses = hasFields<NodeDescription['addresses']>({
 const description = {
   id: isText,
   name: isText,
+  region: isOptional(isText),
   zone: isText,
   machine: isOptional(isText),
   weight: isCount,
@@ -48,7 +50,7 @@ const description = {
 };
 export const isNodeDescription: Shape<NodeDescription> = hasFields<NodeDescription>(description);
 
-const isReplica = hasFields<ReplicaInfo>({ id: isCount, nodeId: isText, role: isOneOf('voter', 'learner') });
+const isReplica = hasFields<ReplicaInfo>({ id: isCount, nodeId: isText, role: isOneOf('voter', 'learner', 'reader') });
 const isPolicy = hasFields<ClusterPolicy>({
   shardReplicas: isWithin(1, Number.MAX_SAFE_INTEGER),
   reuseDeadCodes: isFlag,
@@ -71,6 +73,7 @@ const shardFields = {
   end: isOptional(isBytes),
   founders: isListOf(isReplica),
   replicas: isListOf(isReplica),
+  home: isOptional(isText),
   predecessors: isOptional(isListOf(isCount)),
   createdAtMs: isOptional(isCount),
   isAutoCut: isOptional(isFlag),
@@ -112,6 +115,7 @@ export const isClusterMap: Shape<ClusterMap> = hasFields<ClusterMap>({
     isListOf(hasFields<RetiredShard>({ ...shardFields, retiredAtMs: isCount, unlistedAtMs: isOptional(isCount) })),
   ),
   nextShardId: isOptional(isCount),
+  regions: isOptional(hasFields<Regions>({ homes: isListOf(isText), readers: isCount })),
 });
 
 const isShardCount = isWithin(1, initialShardsMax);
@@ -170,9 +174,12 @@ const isMutation = isVariant<'type', MetaMutation>('type', {
     shard: isCount,
     step: isOneOf('dropReplicas', 'unlisted', 'forget'),
   }),
-  takeOperatorEpoch: hasFields<object>({}),
+  setRegions: hasFields<FieldsOf<'setRegions'>>({ homes: isOptional(isListOf(isText)), readers: isOptional(isCount) }),
+  setShardHome: hasFields<FieldsOf<'setShardHome'>>({ shard: isCount, region: isText }),
+  takeOperatorEpoch: hasFields<FieldsOf<'takeOperatorEpoch'>>({ region: isOptional(isText) }),
   order: hasFields<FieldsOf<'order'>>({ operatorEpoch: isCount, order: isOrder }),
-  addReplica: hasFields<FieldsOf<'addReplica'>>({ shard: isCount, nodeId: isText }),
+  addReplica: hasFields<FieldsOf<'addReplica'>>({ shard: isCount, nodeId: isText, isReader: isOptional(isFlag) }),
+  enlistReader: ofReplica,
   promoteReplica: ofReplica,
   removeReplica: ofReplica,
 });

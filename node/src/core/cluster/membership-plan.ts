@@ -4,10 +4,9 @@
 // caught up, one joint consensus change promotes it and removes the voter that it replaces. Otherwise, a voter is
 // removed only if the group has too many, and a leader transfers leadership first. While too many nodes are DOWN (the
 // brake), the planner only updates the map and moves leadership off unresponsive nodes (P-I7).
-import type { ReplicaId, ShardId } from '@shortlink/common/ids.ts';
+import { defined } from '@shortlink/common/assert.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { ConfChangeSingle } from '../raft/model/conf-change.ts';
-import type { ConfState } from '../raft/model/types.ts';
 import { balanceLeaders, balanceReplicas, spreadReplicas } from './balance-plan.ts';
 import type { ClusterMap, ReplicaInfo } from './cluster-map.ts';
 import { Fleet } from './fleet.ts';
@@ -15,25 +14,12 @@ import type { PlacementConstraints } from './fleet.ts';
 import { isCaughtUp, isReadyVoter, isVoter } from './group-view.ts';
 import type { GroupObservation, GroupView } from './group-view.ts';
 import type { ClusterLiveness } from './liveness.ts';
-import type { MetaCommand } from './meta-commands.ts';
+import { change, meta, removeLearner } from './membership-action.ts';
+import type { PlannedAction } from './membership-action.ts';
 import { replicasOf } from './meta-state.ts';
+import { planReaders } from './reader-plan.ts';
+import { homeOfGroup, nodesIn, regionNames, withoutReaders } from './regions.ts';
 import { bestNode, surplusReplica } from './replica-choice.ts';
-
-export type MembershipAction =
-  | { readonly type: 'meta'; readonly command: MetaCommand }
-  | {
-      readonly type: 'confChange';
-      readonly shard: ShardId;
-      readonly changes: readonly ConfChangeSingle[];
-      /** The configuration for which the changes are planned (P-I11). */
-      readonly observed: ConfState;
-    }
-  | { readonly type: 'transfer'; readonly shard: ShardId; readonly to: ReplicaId };
-
-export interface PlannedAction {
-  readonly action: MembershipAction;
-  readonly reason: string;
-}
 
 /** Returns at most one action per group. */
 export function planMembership(
@@ -42,26 +28,59 @@ export function planMembership(
   liveness: ClusterLiveness,
   restraints: PlacementConstraints = { paused: new Set(), full: new Set() },
 ): readonly PlannedAction[] {
-  const fleet = new Fleet(map, liveness, restraints);
+  const fleets = regionNames(map).map((region) => new Fleet(map, liveness, restraints, region));
   const groups = observations.flatMap((observed): GroupView[] => {
     const planned = replicasOf(map, observed.shard);
     return planned === undefined ? [] : [{ shard: observed.shard, planned, observed }];
   });
-  const isBraked = liveness.brake !== undefined;
-  const steps = groups.flatMap((group) => planGroup(fleet, group, isBraked) ?? []);
-  if (steps.length > 0 || isBraked) return steps;
-  const empty = removeEmptyNodes(map);
-  return empty.length > 0 ? empty : balance(fleet, groups, restraints.isAnyHeld === true);
+  const steps = groups.flatMap((group) => planGroup(fleets, group) ?? []);
+  if (steps.length > 0) return steps;
+  const free = fleets.filter(({ isBraked }) => !isBraked);
+  const empty = free.flatMap(removeEmptyNodes);
+  if (empty.length > 0) return empty;
+  return free.flatMap((fleet) => balance(fleet, groups, restraints.isAnyHeld === true)).slice(0, 1);
 }
 
-function planGroup(fleet: Fleet, group: GroupView, isBraked: boolean): PlannedAction | undefined {
+/** Voters come first, then the readers of each other region. */
+function planGroup(fleets: readonly Fleet[], group: GroupView): PlannedAction | undefined {
   // The leader leaves a joint configuration by itself; until then it accepts no other change.
   if (group.observed.confState.votersOutgoing.length > 0) return undefined;
   const followed = followRaft(group);
   if (followed?.action.type === 'meta') return followed;
-  const transfer = leaveUnfit(fleet, group);
-  if (isBraked || transfer !== undefined) return transfer;
-  return followed ?? growLearner(fleet, group) ?? wantReplica(fleet, group) ?? dropReplica(fleet, group);
+  const home = defined(
+    fleets.find((fleet) => isHome(fleet, group)),
+    'home of the group',
+  );
+  const voters = partIn(home, group);
+  const transfer = leaveUnfit(home, voters);
+  if (home.isBraked || transfer !== undefined) return transfer;
+  const step =
+    followed ??
+    enlistReader(home, group) ??
+    growLearner(home, voters) ??
+    wantReplica(home, voters) ??
+    dropReplica(home, voters);
+  if (step !== undefined || group.shard === metaShardId) return step;
+  return fleets.filter((fleet) => fleet !== home).flatMap((fleet) => planReaders(fleet, partIn(fleet, group)) ?? [])[0];
+}
+
+function isHome({ map, region }: Fleet, { shard }: GroupView): boolean {
+  return homeOfGroup(map, shard) === region;
+}
+
+/** Returns the replicas that a region plans: for the home all but the readers, and for another region those on its nodes. */
+function partIn(fleet: Fleet, group: GroupView): GroupView {
+  const { planned } = group;
+  return {
+    ...group,
+    planned: isHome(fleet, group) ? withoutReaders(planned) : planned.filter(({ nodeId }) => fleet.has(nodeId)),
+  };
+}
+
+/** When a shard moves to another home, the readers there already have its rows, and become its first voters. */
+function enlistReader(home: Fleet, { shard, planned }: GroupView): PlannedAction | undefined {
+  const reader = planned.find(({ role, nodeId }) => role === 'reader' && home.has(nodeId));
+  return reader && meta({ type: 'enlistReader', shard, replicaId: reader.id }, `reader ${reader.id} is in the home`);
 }
 
 /** Updates the map after a change was committed in the group, whose own configuration is authoritative. */
@@ -96,17 +115,14 @@ function handOver(fleet: Fleet, group: GroupView, reason: string): PlannedAction
 }
 
 function growLearner(fleet: Fleet, group: GroupView): PlannedAction | undefined {
-  const { shard, planned, observed } = group;
+  const { planned, observed } = group;
   for (const replica of planned) {
     // The role in the map does not count: a late order of release 0.1 may have made a voter a learner again.
     if (isVoter(group, replica.id)) continue;
     const isLearning = observed.confState.learners.includes(replica.id);
     // The group would wait for a learner on a silent or full node, so another node takes its place.
     if (!fleet.keeps(replica.nodeId) || fleet.isSilent(replica.nodeId) || isBetterElsewhere(fleet, group, replica)) {
-      const reason = `node ${replica.nodeId} ${absenceOf(fleet, replica)}`;
-      return isLearning
-        ? change(group, [{ type: 'removeNode', nodeId: replica.id }], reason)
-        : meta({ type: 'removeReplica', shard, replicaId: replica.id }, reason);
+      return removeLearner(group, replica, `node ${replica.nodeId} ${absenceOf(fleet, replica)}`);
     }
     if (!isLearning) {
       return change(
@@ -184,9 +200,9 @@ function dropReplica(fleet: Fleet, group: GroupView): PlannedAction | undefined 
   );
 }
 
-function removeEmptyNodes(map: ClusterMap): readonly PlannedAction[] {
+function removeEmptyNodes({ map, region }: Fleet): readonly PlannedAction[] {
   const groups = [map.meta, ...map.shards.map((shard) => shard.replicas)];
-  return map.nodes
+  return nodesIn(map, region)
     .filter(
       (node) =>
         node.state === 'draining' &&
@@ -195,21 +211,33 @@ function removeEmptyNodes(map: ClusterMap): readonly PlannedAction[] {
     .map((node) => meta({ type: 'removeNode', nodeId: node.id }, `node ${node.id} is drained`));
 }
 
-function balance(fleet: Fleet, groups: readonly GroupView[], isAnyHeld: boolean): readonly PlannedAction[] {
+function balance(fleet: Fleet, all: readonly GroupView[], isAnyHeld: boolean): readonly PlannedAction[] {
+  const groups = all
+    .filter((group) => group.shard !== metaShardId || isHome(fleet, group))
+    .map((group) => partIn(fleet, group));
   const shards = groups.filter(({ shard }) => shard !== metaShardId);
-  const leader = balanceLeaders(fleet, shards);
+  const leader = balanceLeaders(
+    fleet,
+    shards.filter((group) => isHome(fleet, group)),
+  );
   if (leader !== undefined)
     return [{ action: { type: 'transfer', shard: leader.shard, to: leader.to }, reason: leader.reason }];
   if (isAnyHeld || fleet.map.succession !== undefined) return [];
   // Replicas are balanced only if each shard has reported, because others may be in the middle of a change.
-  const isSettled = groups.length === fleet.map.shards.length + 1 && groups.every((group) => isComplete(fleet, group));
+  const isSettled = all.length === fleet.map.shards.length + 1 && groups.every((group) => isComplete(fleet, group));
   const replica = isSettled ? (spreadReplicas(fleet, groups) ?? balanceReplicas(fleet, shards)) : undefined;
   if (replica === undefined) return [];
-  return [meta({ type: 'addReplica', shard: replica.shard, nodeId: replica.toNodeId }, replica.reason)];
+  const role = homeOfGroup(fleet.map, replica.shard) === fleet.region ? {} : { isReader: true };
+  return [meta({ type: 'addReplica', shard: replica.shard, nodeId: replica.toNodeId, ...role }, replica.reason)];
 }
 
 function isComplete(fleet: Fleet, group: GroupView): boolean {
   const { planned } = group;
+  if (!isHome(fleet, group))
+    return (
+      planned.length === fleet.wantedReaders &&
+      planned.every(({ id, nodeId, role }) => role === 'reader' && isCaughtUp(group, id) && fleet.isFit(nodeId))
+    );
   return (
     planned.length === fleet.wantedReplicas &&
     planned.every(({ id, nodeId, role }) => role === 'voter' && isVoter(group, id) && fleet.isFit(nodeId))
@@ -220,14 +248,7 @@ function absenceOf(fleet: Fleet, replica: ReplicaInfo): string {
   const node = fleet.map.nodes.find(({ id }) => id === replica.nodeId);
   if (node?.state === 'draining') return 'is draining';
   if (node?.isOut === true) return 'is OUT';
+  if (!fleet.has(replica.nodeId)) return 'is outside the home region';
   if (fleet.isSilent(replica.nodeId)) return 'is DOWN';
   return fleet.isFull(replica.nodeId) ? 'has a full disk' : 'is not a member';
-}
-
-function meta(command: MetaCommand, reason: string): PlannedAction {
-  return { action: { type: 'meta', command }, reason };
-}
-
-function change({ shard, observed }: GroupView, changes: readonly ConfChangeSingle[], reason: string): PlannedAction {
-  return { action: { type: 'confChange', shard, changes, observed: observed.confState }, reason };
 }

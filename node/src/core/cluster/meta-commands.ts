@@ -35,6 +35,12 @@ export type SuccessionPlan =
   | { readonly kind: 'split'; readonly shard: ShardId; readonly at: Uint8Array }
   | { readonly kind: 'merge'; readonly shards: readonly ShardId[] };
 
+/** A field that is undefined keeps its value. */
+export interface RegionChange {
+  readonly homes?: readonly string[] | undefined;
+  readonly readers?: number | undefined;
+}
+
 /** The steps by which a retired shard disappears: see `RetiredShard`. */
 export type CleanupStep = 'dropReplicas' | 'unlisted' | 'forget';
 
@@ -82,10 +88,20 @@ export type MetaMutation =
   | { readonly type: 'completeSuccession'; readonly id: ShardId }
   | { readonly type: 'abandonSuccession'; readonly id: ShardId }
   | { readonly type: 'cleanUpShard'; readonly shard: ShardId; readonly step: CleanupStep }
-  | { readonly type: 'takeOperatorEpoch' }
+  | ({ readonly type: 'setRegions' } & RegionChange)
+  | { readonly type: 'setShardHome'; readonly shard: ShardId; readonly region: string }
+  /** Each region has its own operator and epoch. `region` is undefined in a cluster without regions. */
+  | { readonly type: 'takeOperatorEpoch'; readonly region?: string | undefined }
   /** Obeyed only under the current epoch. An operator that takes a later epoch replaces the previous one. */
   | { readonly type: 'order'; readonly operatorEpoch: number; readonly order: OperatorOrder }
-  | { readonly type: 'addReplica'; readonly shard: ShardId; readonly nodeId: NodeId }
+  | {
+      readonly type: 'addReplica';
+      readonly shard: ShardId;
+      readonly nodeId: NodeId;
+      readonly isReader?: boolean | undefined;
+    }
+  /** Makes a reader a learner, because its region has become the home of the shard. */
+  | { readonly type: 'enlistReader'; readonly shard: ShardId; readonly replicaId: ReplicaId }
   | { readonly type: 'promoteReplica'; readonly shard: ShardId; readonly replicaId: ReplicaId }
   | { readonly type: 'removeReplica'; readonly shard: ShardId; readonly replicaId: ReplicaId };
 

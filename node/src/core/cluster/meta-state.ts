@@ -29,8 +29,10 @@ export interface MetaState extends EventLog {
   readonly nextReplicaId: ReplicaId;
   /** The time of the newest entry; it never falls. */
   readonly timeMs: number;
-  /** The epoch of the operator in charge; 0 if there never was one. */
+  /** The epoch of the operator in charge of the first home; 0 if there never was one. */
   readonly operatorEpoch: number;
+  /** The same for the other regions. */
+  readonly regionEpochs?: readonly { readonly region: string; readonly epoch: number }[] | undefined;
   readonly holds: readonly NodeHold[];
   /** The members of the ring before its last change, from which the moved share of the chunks is computed. */
   readonly previousRing: readonly RingMember[];

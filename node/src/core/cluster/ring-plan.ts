@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ClusterMap } from './cluster-map.ts';
+import { brakeIn } from './liveness.ts';
 import type { ClusterLiveness, NodeLiveness, RingSettings } from './liveness.ts';
 import type { MetaCommand } from './meta-commands.ts';
 import { isHeld } from './meta-state.ts';
 import type { NodeHold } from './meta-state.ts';
+import { regionOfNode } from './regions.ts';
 
 export interface RingSituation {
   readonly map: ClusterMap;
@@ -25,9 +27,12 @@ export function planRing(situation: RingSituation, settings: RingSettings): Meta
     const reason = `heartbeats have been steady for ${Math.round(back.steadyMs)} ms`;
     return { type: 'markBack', nodeId: back.id, reason };
   }
-  if (liveness.brake !== undefined) return undefined;
   const gone = liveness.nodes.find(
-    ({ id, state, silentMs }) => state === 'DOWN' && silentMs >= settings.outAfterMs && !isHeld(holds, id, nowMs),
+    ({ id, state, silentMs }) =>
+      state === 'DOWN' &&
+      silentMs >= settings.outAfterMs &&
+      !isHeld(holds, id, nowMs) &&
+      brakeIn(liveness, regionOfNode(map, id)) === undefined,
   );
   if (gone === undefined) return undefined;
   const reason = `no heartbeat for ${Math.round(gone.silentMs)} ms`;

@@ -9,6 +9,7 @@ import { levelOf, takesData } from './cluster-map.ts';
 import type { ClusterMap, ShardInfo, Succession } from './cluster-map.ts';
 import { initialShardsMax } from './initial-splits.ts';
 import type { SuccessionPlan } from './meta-commands.ts';
+import { isRemote, withoutReaders } from './regions.ts';
 
 export type SuccessorRange = Pick<ShardInfo, 'start' | 'end' | 'isAutoCut'>;
 
@@ -63,16 +64,19 @@ function splitObjection(map: ClusterMap, { id, start, end }: ShardInfo, at: Uint
 
 function mergeObjection(ids: readonly ShardId[], [left, right]: readonly ShardInfo[]): string | undefined {
   if (ids.length !== 2 || left === undefined || right === undefined) return 'a merge requires two different shards';
+  if (left.home !== right.home)
+    return `shards ${left.id} and ${right.id} have different home regions; move one of them first`;
   const areAdjacent = left.end !== undefined && equalBytes(left.end, right.start);
   return areAdjacent ? undefined : `shards ${left.id} and ${right.id} are not adjacent`;
 }
 
 /** Successors are placed on the nodes of a predecessor, so those must be staying. */
 export function placementObjection(map: ClusterMap, { id, replicas }: ShardInfo): string | undefined {
-  for (const { nodeId, role } of replicas) {
+  for (const { nodeId, role } of withoutReaders(replicas)) {
     const node = map.nodes.find((one) => one.id === nodeId);
     if (node === undefined || !takesData(node))
       return `node ${node?.name ?? nodeId}, which hosts shard ${id}, is ${node?.isOut === true ? 'OUT' : 'being removed'}`;
+    if (isRemote(map, id, nodeId)) return `shard ${id} is moving to another region; wait until it has arrived`;
     if (role === 'learner') return `a replica of shard ${id} is moving to node ${node.name}; wait until it is a voter`;
   }
   return undefined;

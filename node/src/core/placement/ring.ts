@@ -9,6 +9,8 @@ import { hashText, mix32 } from './hash.ts';
 export interface RingMember extends Located {
   /** Capacity in percent of a normal node: an integer from 1 to 1000. A node gets chunks in proportion to it. */
   readonly weight: number;
+  /** Each region has a ring of its own. */
+  readonly region?: string | undefined;
 }
 
 /**

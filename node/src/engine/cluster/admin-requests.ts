@@ -13,12 +13,15 @@ import {
 import { noCachesYet } from '../../core/cluster/apply-caches.ts';
 import { noDenialsYet } from '../../core/cluster/apply-denials.ts';
 import { noDomainsYet } from '../../core/cluster/apply-domains.ts';
+import { regionLevelObjection } from '../../core/cluster/apply-regions.ts';
 import { levelOf, liveShards } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { decodeMap, readShape } from '../../core/cluster/map-codec.ts';
 import type { MetaCommand, MetaResult } from '../../core/cluster/meta-commands.ts';
 import { replicasOf } from '../../core/cluster/meta-state.ts';
+import { regionOfNode } from '../../core/cluster/regions.ts';
 import type { AdminRequest, AdminResponse, NodeStatus, ReplicaStatus } from '../../ports/admin.ts';
+import type { Peers } from '../../ports/peers.ts';
 import type { LevelReport, RingReport } from '../../ports/ring-report.ts';
 import type { EngineHealth } from '../contract/engine-api.ts';
 import type { EngineConfig } from '../contract/engine-config.ts';
@@ -30,21 +33,25 @@ import { ShardCalls } from '../successions/shard-calls.ts';
 import { SuccessionRequests } from '../successions/succession-requests.ts';
 import { readModes } from '../wire/shard-payload.ts';
 import { isRingReport } from './answer-shapes.ts';
+import type { ClusterMember } from './cluster-member.ts';
 import type { DiskSpaceGuard } from './disk-space-guard.ts';
 import { encodeOrder } from './group-control.ts';
-import type { MembershipDriver } from './membership-driver.ts';
+import type { OwnDescription } from './own-description.ts';
+import { prepareRegions } from './region-requests.ts';
 import type { RingWatch } from './ring-watch.ts';
 import { ShardInspector } from './shard-inspector.ts';
 import type { Volume } from './volume.ts';
 
 /** The parts of a node that requests of administrators need. */
 export interface AdminParts {
-  readonly config: Pick<EngineConfig, 'name' | 'maxHotBytes'>;
+  readonly config: Pick<EngineConfig, 'name' | 'region' | 'maxHotBytes'>;
   readonly volume: Volume;
   readonly replicas: Replicas;
   readonly router: Router;
   readonly ring: RingWatch;
-  readonly driver: MembershipDriver;
+  readonly member: Pick<ClusterMember, 'driver' | 'formation'>;
+  readonly self: Pick<OwnDescription, 'regionProblem'>;
+  readonly peers: Pick<Peers, 'isConnected'>;
   readonly departure: Departure;
   readonly health: () => EngineHealth;
   readonly room: Pick<DiskSpaceGuard, 'of'>;
@@ -88,7 +95,7 @@ export class Admin {
         return { type: 'status', status: this.#nodeStatus() };
       case 'ring': {
         const report = await this.#askForRing();
-        return report === undefined ? noLeader : { type: 'ring', report };
+        return report === undefined ? noLeader : { type: 'ring', report: this.#forOwnRegion(report) };
       }
       case 'salvage':
         if (request.survivors !== undefined) await this.#parts.departure.leave(request.survivors);
@@ -99,12 +106,11 @@ export class Admin {
         return this.#proposeAt(cacheLevel, noCachesYet, { ...request.command, actor });
       case 'changeDomains':
         return this.#proposeAt(domainLevel, noDomainsYet, { ...request.command, actor });
-      case 'takeOperatorEpoch': {
-        const result = await this.#send({ type: 'takeOperatorEpoch', actor });
-        return result?.ok === true && result.operatorEpoch !== undefined
-          ? { type: 'operatorEpoch', operatorEpoch: result.operatorEpoch }
-          : answered(result);
-      }
+      case 'setRegions':
+      case 'setShardHome':
+        return this.#changeRegions(request);
+      case 'takeOperatorEpoch':
+        return this.#takeOperatorEpoch(actor);
       case 'raiseLevel':
         return this.#raiseLevel(request.to, actor);
       case 'denyTokens':
@@ -144,15 +150,44 @@ export class Admin {
     }
   }
 
+  async #changeRegions(
+    request: Extract<AdminRequest, { type: 'setRegions' | 'setShardHome' }>,
+  ): Promise<AdminResponse> {
+    const current = await this.#readMap();
+    if (current.type !== 'map') return current;
+    // Replicas of older releases cannot apply the commands.
+    const message = regionLevelObjection(current.map);
+    if (message !== undefined) return { type: 'refused', message };
+    const early =
+      request.type === 'setRegions' ? await prepareRegions(current.map, request, this.#successions) : undefined;
+    return early ?? this.#propose({ ...request, ...byAdministrator });
+  }
+
+  /** An operator manages the nodes of one region, and calls only those. */
+  async #takeOperatorEpoch(actor: string | undefined): Promise<AdminResponse> {
+    const { map, nodeId } = this.#parts.volume;
+    const region = map?.nodes.find(({ id }) => id === nodeId)?.region;
+    const result = await this.#send({ type: 'takeOperatorEpoch', actor, ...(region !== undefined && { region }) });
+    return result?.ok === true && result.operatorEpoch !== undefined
+      ? { type: 'operatorEpoch', operatorEpoch: result.operatorEpoch }
+      : answered(result);
+  }
+
+  #forOwnRegion(report: RingReport): RingReport {
+    const { map, nodeId } = this.#parts.volume;
+    const own = map && report.regions?.find(({ name }) => name === regionOfNode(map, nodeId));
+    return own === undefined ? report : { ...report, operatorEpoch: own.operatorEpoch, brake: own.brake };
+  }
+
   async #propose(command: MetaCommand): Promise<AdminResponse> {
     return answered(await this.#send(command));
   }
 
   /** Leaves the actor out below its level. An entry that raises the level is written at the new one. */
   async #send(command: MetaCommand): Promise<MetaResult | undefined> {
-    const { volume, driver } = this.#parts;
+    const { volume, member } = this.#parts;
     const level = command.type === 'raiseLevel' ? command.to : levelOf(volume.map);
-    return driver.propose(level < actorLevel ? { ...command, actor: undefined } : command);
+    return member.driver.propose(level < actorLevel ? { ...command, actor: undefined } : command);
   }
 
   async #readMap(): Promise<AdminResponse> {
@@ -231,13 +266,16 @@ export class Admin {
   }
 
   #nodeStatus(): NodeStatus {
-    const { config, volume, replicas, router, health, room } = this.#parts;
+    const { config, volume, replicas, router, health, room, member, self, peers } = this.#parts;
     const { nodeId, map } = volume;
     const shards = [metaShardId, ...(map === undefined ? [] : liveShards(map)).map((shard) => shard.id)];
     return {
       nodeId,
       name: config.name,
       waitingFor: health().waitingFor,
+      region: map?.regions === undefined ? config.region : regionOfNode(map, nodeId),
+      joinProblem: member.formation.problem ?? self.regionProblem,
+      unreachable: map?.nodes.map(({ id }) => id).filter((id) => id !== nodeId && !peers.isConnected(id)),
       map,
       replicas: [...replicas.byShard.values()].map((replica) =>
         replicaStatus(replica, replicas.departure !== undefined),

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { levelRefusal } from '@shortlink/common/levels.ts';
+import { regionObjection } from '../../core/cluster/apply-nodes.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { NodeDescription } from '../../core/cluster/cluster-map.ts';
 import type { Peers } from '../../ports/peers.ts';
@@ -22,8 +23,15 @@ export async function admitNode(
   supportedLevel: number,
   { volume, peers, driver }: AdmissionParts,
 ): Promise<FormationAnswer> {
-  const refusal = levelRefusal(levelOf(volume.map), supportedLevel) ?? nameRefusal(node, volume, peers);
-  if (refusal !== undefined) return { kind: 'refused', message: refusal };
+  const tooOld = levelRefusal(levelOf(volume.map), supportedLevel);
+  if (tooOld !== undefined) return { kind: 'refused', message: tooOld };
+  const objection = volume.map && regionObjection(volume.map, node);
+  if (objection !== undefined) return { kind: 'refused', ...objection };
+  const taken = nameRefusal(node, volume, peers);
+  if (taken !== undefined) return { kind: 'refused', reason: 'NameTaken', message: taken };
+  // Replicas of older releases would apply the command without the check above.
+  if (volume.map === undefined && node.region !== undefined)
+    return { kind: 'refused', message: 'the cluster has not formed yet' };
   const result = await driver.propose({ type: 'putNode', node, supportedLevel });
   const map = volume.map;
   if (result?.ok !== true || map === undefined)

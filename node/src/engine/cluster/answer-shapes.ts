@@ -2,7 +2,7 @@
 // Checks the answers of other nodes to proposals and orders, since an error in the background work would end this node.
 import { hasFields, isCount, isFlag, isListOf, isOptional, isText } from '@shortlink/common/shape.ts';
 import type { Shape } from '@shortlink/common/shape.ts';
-import type { GroupObservation } from '../../core/cluster/group-view.ts';
+import type { GroupObservation, LearnerLag } from '../../core/cluster/group-view.ts';
 import type { MetaResult } from '../../core/cluster/meta-commands.ts';
 import { isShardLoad } from '../../core/cluster/shard-load.ts';
 import type { RingReport } from '../../ports/ring-report.ts';
@@ -32,6 +32,9 @@ export const isObservation: Shape<GroupObservation> = hasFields<GroupObservation
   progress: isListOf(
     hasFields<GroupObservation['progress'][number]>({ id: isCount, match: isCount, recentActive: isFlag }),
   ),
+  lags: isOptional(
+    isListOf(hasFields<LearnerLag>({ id: isCount, lagEntries: isCount, lagMs: isCount, isResponding: isFlag })),
+  ),
   load: isOptional(isShardLoad),
 });
 
@@ -40,6 +43,7 @@ const hasLists = hasFields({
   nodes: isListOf(hasFields({ id: isText, state: isText })),
   chunks: hasFields({ total: isCount }),
   level: isOptional(hasFields({ current: isCount, behind: isListOf(hasFields({ nodeId: isText })) })),
+  regions: isOptional(isListOf(hasFields({ name: isText, operatorEpoch: isCount }))),
   events: isListOf(hasFields({ kind: isText })),
 });
 /** Checks only what this node reads of it; the rest goes on to clients as it is. */

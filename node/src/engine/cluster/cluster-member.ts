@@ -90,6 +90,7 @@ export class ClusterMember {
         return meta !== undefined && meta.status().lastIndex > meta.machine.appliedIndex;
       },
       isAnyHeld: () => ring.isAnyHeld(),
+      onReaderLags: (readers) => ring.setReaderLags(readers),
       balancing: config.balancing,
       drainUploadMs: config.drainUploadMs,
       removalNoticeMs: config.removalNoticeMs,

@@ -3,6 +3,7 @@ import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { GroupObservation } from '../../core/cluster/group-view.ts';
 import type { ClusterLiveness } from '../../core/cluster/liveness.ts';
+import { withoutReaders } from '../../core/cluster/regions.ts';
 
 /** The observed state of the cluster. */
 export interface DrainSituation {
@@ -51,7 +52,7 @@ export class DrainUploads {
     const draining = new Set(map.nodes.filter(({ state }) => state === 'draining').map(({ id }) => id));
     const groups = new Map(observations.map((group) => [group.shard, group]));
     for (const { id: shard, replicas } of map.shards) {
-      const nodes = replicas.map(({ nodeId }) => nodeId);
+      const nodes = withoutReaders(replicas).map(({ nodeId }) => nodeId);
       const group = groups.get(shard);
       if (!nodes.some((node) => draining.has(node))) this.#uploads.delete(shard);
       else if (group !== undefined && this.#limitMs > 0) {

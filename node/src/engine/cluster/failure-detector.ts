@@ -3,6 +3,7 @@ import type { NodeId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { assessLiveness } from '../../core/cluster/liveness.ts';
 import type { ClusterLiveness, HeartbeatHistory, RingSettings } from '../../core/cluster/liveness.ts';
+import { firstHome } from '../../core/cluster/regions.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { NodeHeartbeat } from '../../ports/peers.ts';
 
@@ -54,7 +55,7 @@ export class FailureDetector {
     }
     const listed = new Set(map.nodes.map((node) => node.id));
     for (const id of this.#listenedById.keys()) if (!listed.has(id)) this.#listenedById.delete(id);
-    return assessLiveness(map.nodes, (id) => this.#heardOf(id), this.#settings);
+    return assessLiveness(map.nodes, (id) => this.#heardOf(id), this.#settings, firstHome(map));
   }
 
   /** Returns the content of a node's last heartbeat; undefined when that is old. */

@@ -2,11 +2,12 @@
 // Carries questions between nodes that have no stream to each other: before they share a cluster, and when addresses
 // have changed.
 import type { ClusterId, NodeId } from '@shortlink/common/ids.ts';
-import { hasFields, isCount, isListOf, isOptional, isText, isVariant } from '@shortlink/common/shape.ts';
+import { hasFields, isCount, isListOf, isOneOf, isOptional, isText, isVariant } from '@shortlink/common/shape.ts';
 import type { ClusterMap, NodeDescription } from '../../core/cluster/cluster-map.ts';
 import { encodeJson, readShape } from '../../core/cluster/map-codec.ts';
 import { isClusterMap, isFormationRecord, isNodeDescription } from '../../core/cluster/map-shapes.ts';
 import type { FormationRecord } from '../../core/cluster/meta-commands.ts';
+import type { JoinProblem } from '../../ports/admin.ts';
 import type { Peers } from '../../ports/peers.ts';
 
 /** The address at which a member of a cluster can be reached by other nodes. */
@@ -25,17 +26,26 @@ export type FormationQuestion =
   /** Starts the formation, after every founder has promised. */
   | { readonly kind: 'start'; readonly clusterId: ClusterId }
   /** `supportedLevel` is the highest feature level of the new node; release 0.1 does not send it. */
-  | {
-      readonly kind: 'join';
-      readonly node: NodeDescription;
-      readonly supportedLevel?: number | undefined;
-      /** Separate from `node`, because only the receiver knows whether the feature level allows it in the map. */
-      readonly machine?: string | undefined;
-    };
+  | ({ readonly kind: 'join' } & Joining)
+  /** A kind of its own, because an older node would ignore the region and make the new node a voter. */
+  | ({ readonly kind: 'joinRegion'; readonly region: string } & Joining);
+
+interface Joining {
+  readonly node: NodeDescription;
+  readonly supportedLevel?: number | undefined;
+  /** Separate from `node`, because only the receiver knows whether the feature level allows it in the map. */
+  readonly machine?: string | undefined;
+}
 
 export type FormationAnswer =
   /** `supportedLevel` is as in `join`. */
-  | { readonly kind: 'empty'; readonly node: NodeDescription; readonly supportedLevel?: number | undefined }
+  | {
+      readonly kind: 'empty';
+      readonly node: NodeDescription;
+      readonly supportedLevel?: number | undefined;
+      /** The configured region, which must be the same on all founders. */
+      readonly region?: string | undefined;
+    }
   | {
       readonly kind: 'promised';
       readonly node: NodeDescription;
@@ -50,7 +60,7 @@ export type FormationAnswer =
       readonly moved?: readonly MemberPlace[] | undefined;
     }
   | { readonly kind: 'joined'; readonly clusterId: ClusterId; readonly map: ClusterMap }
-  | { readonly kind: 'refused'; readonly message: string };
+  | { readonly kind: 'refused'; readonly message: string; readonly reason?: JoinProblem['reason'] | undefined };
 
 const isPlace = hasFields<MemberPlace>({ clusterId: isText, nodeId: isText, address: isText });
 
@@ -58,19 +68,18 @@ type FieldsOf<T extends { readonly kind: string }, K extends T['kind']> = Omit<
   Extract<T, { readonly kind: K }>,
   'kind'
 >;
+const joining = { node: isNodeDescription, supportedLevel: isOptional(isCount), machine: isOptional(isText) };
 const isQuestion = isVariant<'kind', FormationQuestion>('kind', {
   hello: hasFields<FieldsOf<FormationQuestion, 'hello'>>({ name: isText, member: isOptional(isPlace) }),
   promise: hasFields<FieldsOf<FormationQuestion, 'promise'>>({ record: isFormationRecord }),
   start: hasFields<FieldsOf<FormationQuestion, 'start'>>({ clusterId: isText }),
-  join: hasFields<FieldsOf<FormationQuestion, 'join'>>({
-    node: isNodeDescription,
-    supportedLevel: isOptional(isCount),
-    machine: isOptional(isText),
-  }),
+  join: hasFields<FieldsOf<FormationQuestion, 'join'>>(joining),
+  joinRegion: hasFields<FieldsOf<FormationQuestion, 'joinRegion'>>({ ...joining, region: isText }),
 });
 const isAnswer = isVariant<'kind', FormationAnswer>('kind', {
   empty: hasFields<FieldsOf<FormationAnswer, 'empty'>>({
     node: isNodeDescription,
+    region: isOptional(isText),
     supportedLevel: isOptional(isCount),
   }),
   promised: hasFields<FieldsOf<FormationAnswer, 'promised'>>({
@@ -84,7 +93,10 @@ const isAnswer = isVariant<'kind', FormationAnswer>('kind', {
     moved: isOptional(isListOf(isPlace)),
   }),
   joined: hasFields<FieldsOf<FormationAnswer, 'joined'>>({ clusterId: isText, map: isClusterMap }),
-  refused: hasFields<FieldsOf<FormationAnswer, 'refused'>>({ message: isText }),
+  refused: hasFields<FieldsOf<FormationAnswer, 'refused'>>({
+    message: isText,
+    reason: isOptional(isOneOf('NameTaken', 'LevelTooLow', 'RegionChanged')),
+  }),
 });
 
 /** Returns undefined for a question of a kind that this node does not know, or without a field that it needs. */

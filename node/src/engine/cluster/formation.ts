@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { firstLevel, levelRefusal, releaseFor, streamLevel } from '@shortlink/common/levels.ts';
-import { membershipNotices } from '@shortlink/common/membership-notices.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap, ClusterPolicy, NodeDescription } from '../../core/cluster/cluster-map.ts';
 import type { InitialShards } from '../../core/cluster/initial-splits.ts';
 import { encodeJson } from '../../core/cluster/map-codec.ts';
 import type { FormationRecord } from '../../core/cluster/meta-commands.ts';
+import type { JoinProblem } from '../../ports/admin.ts';
 import type { FormationGuard } from '../../ports/formation-guard.ts';
 import type { Peers } from '../../ports/peers.ts';
 import type { Random } from '../../ports/random.ts';
@@ -14,6 +14,8 @@ import type { EngineObserver } from '../contract/engine-observer.ts';
 import { mintClusterId } from './cluster-ids.ts';
 import { askNode, readQuestion } from './formation-messages.ts';
 import type { FormationAnswer, FormationQuestion, MemberPlace } from './formation-messages.ts';
+import type { Refusal } from './join-problem.ts';
+import { joinProblem } from './join-problem.ts';
 import { withMachine } from './own-description.ts';
 import type { Volume } from './volume.ts';
 
@@ -40,6 +42,7 @@ export interface FormationOptions {
   /** The highest feature level that this node supports. */
   readonly supportedLevel: number;
   readonly machine: string | undefined;
+  readonly region?: string | undefined;
 }
 
 /** After a refusal, the object store is checked again once in this many attempts: its place may have been cleared. */
@@ -61,6 +64,7 @@ export class Formation {
   #refused: string | undefined;
   /** Number of attempts since the first refusal. */
   #attempts = 0;
+  #problem: JoinProblem | undefined;
   #waitingFor: string | undefined = 'the other initial nodes';
 
   constructor(options: FormationOptions) {
@@ -70,6 +74,11 @@ export class Formation {
   /** What an empty node waits for, as a message; undefined once it is a member. */
   get waitingFor(): string | undefined {
     return this.#options.volume.clusterId === undefined ? this.#waitingFor : undefined;
+  }
+
+  /** Why the last attempt to join with a region failed; undefined once this node is a member. */
+  get problem(): JoinProblem | undefined {
+    return this.#options.volume.clusterId === undefined ? this.#problem : undefined;
   }
 
   /** Tries the next step; to be called regularly. Does nothing for a member, or while a step is under way. */
@@ -101,24 +110,27 @@ export class Formation {
           this.#found(volume.promise);
         return this.#whoAmI();
       case 'join':
+      case 'joinRegion': {
         if (volume.clusterId === undefined)
           return { kind: 'refused', message: `node ${this.#options.self().name} is not a member yet` };
+        const node = question.kind === 'join' ? question.node : { ...question.node, region: question.region };
         return this.#options.admit(
-          withMachine(question.node, question.machine, this.#options.volume.map),
+          withMachine(node, question.machine, volume.map),
           question.supportedLevel ?? firstLevel,
         );
+      }
       default:
         return { kind: 'refused', message: 'unknown formation request; the nodes run different versions' };
     }
   }
 
   #whoAmI(): FormationAnswer {
-    const { volume, self, moved, supportedLevel } = this.#options;
+    const { volume, self, moved, supportedLevel, region } = this.#options;
     const node = self();
     if (volume.clusterId !== undefined) return { kind: 'member', node, clusterId: volume.clusterId, moved: moved() };
     if (volume.promise !== undefined)
       return { kind: 'promised', node, clusterId: volume.promise.clusterId, supportedLevel };
-    return { kind: 'empty', node, supportedLevel };
+    return { kind: 'empty', node, supportedLevel, region };
   }
 
   /**
@@ -164,7 +176,7 @@ export class Formation {
       this.#waitingFor = `unreachable initial nodes: ${missing.map((node) => `${node.name} (${node.address})`).join(', ')}`;
       return;
     }
-    const refusal = await this.#refusal();
+    const refusal = this.#regionRefusal(answers) ?? (await this.#refusal());
     if (refusal !== undefined) {
       this.#waitingFor = refusal;
       return;
@@ -173,6 +185,14 @@ export class Formation {
     const coordinator = initialNodes.map((node) => node.name).sort()[0];
     this.#waitingFor = `node ${coordinator}, which coordinates cluster formation`;
     if (coordinator === self().name) await this.#coordinate(others, answers);
+  }
+
+  /** The founders become the voters of all groups, so they must share a region. */
+  #regionRefusal(answers: readonly (FormationAnswer | undefined)[]): string | undefined {
+    const named = answers.map((answer) => (answer?.kind === 'empty' ? answer.region : undefined));
+    const regions = new Set([this.#options.region, ...named].filter((region) => region !== undefined));
+    if (regions.size <= 1) return undefined;
+    return `cluster.initialNodes with nodes of one region, not of ${[...regions].sort().join(' and ')}: nodes of other regions use cluster.join`;
   }
 
   /**
@@ -240,23 +260,25 @@ export class Formation {
   }
 
   async #join(addresses: readonly string[]): Promise<void> {
-    const { volume, self, peers, onJoined, observer, supportedLevel, machine } = this.#options;
+    const { volume, self, peers, onJoined, observer, supportedLevel, machine, region } = this.#options;
     const node = self();
     const others = addresses.filter((address) => address !== node.addresses.peer);
-    const waiting = `${membershipNotices.joining}: ${others.join(', ')}`;
+    const waiting = `a member to accept this node’s join request: ${others.join(', ')}`;
     // The cause of the previous attempt stays visible until this one has a result.
     if (!this.#hasTriedToJoin) this.#waitingFor = waiting;
     this.#hasTriedToJoin = true;
-    let refusal: string | undefined;
+    let refusal: Refusal | undefined;
     const failures: string[] = [];
+    const joining = { node, supportedLevel, machine };
+    const question: FormationQuestion =
+      region === undefined ? { kind: 'join', ...joining } : { kind: 'joinRegion', region, ...joining };
     for (const address of others) {
-      const question = { kind: 'join', node, supportedLevel, machine } as const;
       const answer = await askNode(peers, address, question, (cause) => failures.push(cause));
-      if (answer?.kind === 'refused') refusal = answer.message;
+      if (answer?.kind === 'refused') refusal = answer;
       if (answer?.kind !== 'joined') continue;
       const tooNew = levelRefusal(levelOf(answer.map), supportedLevel);
       if (tooNew !== undefined) {
-        refusal = tooNew;
+        refusal = { message: tooNew };
         continue;
       }
       volume.joinCluster(answer.clusterId, answer.map);
@@ -264,7 +286,8 @@ export class Formation {
       onJoined(answer.map);
       return;
     }
-    this.#waitingFor = refusal ?? [waiting, ...failures.slice(0, 1)].join('; ');
+    this.#waitingFor = refusal?.message ?? [waiting, ...failures.slice(0, 1)].join('; ');
+    if (region !== undefined) this.#problem = joinProblem(refusal, failures);
   }
 
   async #ask(address: string, question: FormationQuestion): Promise<FormationAnswer | undefined> {

@@ -153,5 +153,6 @@ export function observe(replica: Replica, nowMs: number): GroupObservation {
       recentActive,
     })),
     load: replica.load(nowMs),
+    ...(status.confState.learners.length > 0 && { lags: replica.lags.report(nowMs) }),
   };
 }

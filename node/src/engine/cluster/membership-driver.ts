@@ -4,10 +4,11 @@ import { metaShardId } from '@shortlink/common/ids.ts';
 import { LoadHistory } from '../../core/balance/load-history.ts';
 import type { ShardTrend } from '../../core/balance/load-history.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
-import type { GroupObservation } from '../../core/cluster/group-view.ts';
+import { readerLags } from '../../core/cluster/group-view.ts';
+import type { GroupObservation, ReaderLag } from '../../core/cluster/group-view.ts';
 import { encodeJson, readShape } from '../../core/cluster/map-codec.ts';
+import type { PlannedAction } from '../../core/cluster/membership-action.ts';
 import { planMembership } from '../../core/cluster/membership-plan.ts';
-import type { PlannedAction } from '../../core/cluster/membership-plan.ts';
 import type { MetaCommand, MetaResult } from '../../core/cluster/meta-commands.ts';
 import type { BalancingSettings } from '../../core/cluster/shard-load.ts';
 import { defaultChunkFormat } from '../../core/lifecycle/default-format.ts';
@@ -38,6 +39,7 @@ export interface DriverOptions {
   readonly hasUnapplied: () => boolean;
   /** Returns true while a node is on hold, as during a rolling update. */
   readonly isAnyHeld: () => boolean;
+  readonly onReaderLags?: (readers: readonly ReaderLag[]) => void;
   readonly router: Pick<Router, 'call'>;
   readonly room: Pick<DiskSpaceGuard, 'wasFull'>;
   readonly clock: Clock;
@@ -87,6 +89,8 @@ export class MembershipDriver {
       if (!hasSameMembers(map(), current) || view === undefined || view.term !== term) return;
       const heard = view.liveness;
       const known = observations.filter((observation) => observation !== undefined);
+      const lagsOf = (id: ShardId) => known.find(({ shard }) => shard === id)?.lags ?? [];
+      this.#options.onReaderLags?.(current.shards.flatMap((shard) => readerLags(shard, lagsOf(shard.id))));
       const waiting = await this.#uploadBeforeDrains({ map: current, observations: known, liveness: heard });
       const free = known.filter(({ shard }) => !waiting.has(shard));
       const nowMs = this.#options.clock.monotonicMs();

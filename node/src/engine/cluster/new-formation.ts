@@ -50,6 +50,7 @@ export function newFormation(options: NewFormationOptions): Formation {
     onMemberPlace: (place) => void peerAddresses.hear(place).catch(onFatal),
     supportedLevel: config.supportedLevel,
     machine: config.machine,
+    region: config.region,
     admit: async (node, supportedLevel) => admitNode(node, supportedLevel, options),
   });
 }

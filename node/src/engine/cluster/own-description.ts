@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import { machineLevel, signedTokenLevel } from '@shortlink/common/levels.ts';
+import { machineLevel, regionLevel, signedTokenLevel } from '@shortlink/common/levels.ts';
+import { regionObjection } from '../../core/cluster/apply-nodes.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap, NodeDescription } from '../../core/cluster/cluster-map.ts';
+import type { JoinProblem } from '../../ports/admin.ts';
 import type { EngineConfig } from '../contract/engine-config.ts';
 import type { Volume } from './volume.ts';
 
@@ -29,8 +31,25 @@ export class OwnDescription {
       machine,
       this.#volume.map,
     );
+    const region = this.#region();
+    const placed = region === undefined ? description : { ...description, region };
     // Older nodes would keep another map.
-    return levelOf(this.#volume.map) < signedTokenLevel ? description : { ...description, tokenKey };
+    return levelOf(this.#volume.map) < signedTokenLevel ? placed : { ...placed, tokenKey };
+  }
+
+  /** Set if this member is configured with another region than it has in the map. */
+  get regionProblem(): JoinProblem | undefined {
+    const { map, nodeId: id } = this.#volume;
+    const { name, region } = this.#config;
+    const objection = map?.regions && regionObjection(map, { id, name, region });
+    return objection?.reason === 'RegionChanged' ? objection : undefined;
+  }
+
+  #region(): string | undefined {
+    const { map, nodeId } = this.#volume;
+    if (levelOf(map) < regionLevel) return undefined;
+    const listed = map?.nodes.find((node) => node.id === nodeId)?.region;
+    return this.regionProblem === undefined ? (this.#config.region ?? listed) : listed;
   }
 
   useZone(zone: string): void {

@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId } from '@shortlink/common/ids.ts';
+import { operatorEpochOf } from '../../core/cluster/apply-orders.ts';
 import { ringMembers } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
+import type { ReaderLag } from '../../core/cluster/group-view.ts';
+import { brakeIn } from '../../core/cluster/liveness.ts';
 import type { ClusterLiveness } from '../../core/cluster/liveness.ts';
 import { isHeld } from '../../core/cluster/meta-state.ts';
 import type { MetaState } from '../../core/cluster/meta-state.ts';
+import { firstHome, regionNames, regionOf } from '../../core/cluster/regions.ts';
 import { movedShare } from '../../core/placement/moved-share.ts';
 import type { MovedShare } from '../../core/placement/moved-share.ts';
+import type { RingMember } from '../../core/placement/ring.ts';
 import type { NodeHeartbeat } from '../../ports/peers.ts';
 import type { ChunkCounts, LevelReport, RingNode, RingReport } from '../../ports/ring-report.ts';
 
@@ -18,6 +23,7 @@ export interface ReportInput {
   readonly factsOf: (id: NodeId) => NodeHeartbeat | undefined;
   readonly chunks: ChunkCounts;
   readonly level: LevelReport;
+  readonly readers: readonly ReaderLag[];
   readonly nowMs: number;
 }
 
@@ -28,7 +34,7 @@ export interface ReportInput {
 export class RingReporter {
   #measured: { readonly epoch: number; readonly share: MovedShare | undefined } | undefined;
 
-  report({ leaderNodeId, map, state, liveness, factsOf, chunks, level, nowMs }: ReportInput): RingReport {
+  report({ leaderNodeId, map, state, liveness, factsOf, chunks, level, readers, nowMs }: ReportInput): RingReport {
     const nodes = liveness.nodes.map(({ id, state: nodeState, silentMs }): RingNode => {
       const facts = factsOf(id);
       const hold = isHeld(state.holds, id, nowMs) ? state.holds.find(({ nodeId }) => nodeId === id) : undefined;
@@ -44,6 +50,11 @@ export class RingReporter {
         storeProblem: facts?.objectStoreProblem,
       };
     });
+    const regions = regionNames(map).map((name) => ({
+      name,
+      operatorEpoch: operatorEpochOf(state, map, name),
+      brake: brakeIn(liveness, name),
+    }));
     return {
       leaderNodeId,
       epoch: map.ringEpoch,
@@ -52,14 +63,20 @@ export class RingReporter {
       nodes,
       chunks,
       level,
+      ...(map.regions && { regions, readers }),
       lastChange: this.#lastChange(map, state),
       events: state.events,
     };
   }
 
   #lastChange(map: ClusterMap, { previousRing }: MetaState): MovedShare | undefined {
+    const atHome = (members: readonly RingMember[]): readonly RingMember[] =>
+      members.filter((member) => regionOf(map, member) === firstHome(map));
     if (this.#measured?.epoch !== map.ringEpoch)
-      this.#measured = { epoch: map.ringEpoch, share: movedShare(previousRing, ringMembers(map.nodes)) };
+      this.#measured = {
+        epoch: map.ringEpoch,
+        share: movedShare(atHome(previousRing), atHome(ringMembers(map.nodes))),
+      };
     return this.#measured.share;
   }
 }

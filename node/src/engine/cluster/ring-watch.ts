@@ -2,6 +2,7 @@
 import type { NodeId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
+import type { ReaderLag } from '../../core/cluster/group-view.ts';
 import type { ClusterLiveness, RingSettings } from '../../core/cluster/liveness.ts';
 import { isHeld } from '../../core/cluster/meta-state.ts';
 import type { MetaState } from '../../core/cluster/meta-state.ts';
@@ -47,6 +48,7 @@ export class RingWatch {
   /** The view of this tick; undefined until it is needed. */
   #view: LeaderView | undefined;
   #chunkCounts = noChunks;
+  #readers: readonly ReaderLag[] = [];
   /** The silent nodes in the last message of the leader of the meta group. */
   #told: { readonly silent: ReadonlySet<NodeId>; readonly atMs: number } = { silent: new Set(), atMs: 0 };
 
@@ -105,6 +107,11 @@ export class RingWatch {
     this.#chunkCounts = counts;
   }
 
+  /** Sets the lags that reports contain. */
+  setReaderLags(readers: readonly ReaderLag[]): void {
+    this.#readers = readers;
+  }
+
   /** Returns undefined on every node but the leader of the meta group. */
   report(): RingReport | undefined {
     const view = this.view();
@@ -115,6 +122,7 @@ export class RingWatch {
       leaderNodeId: this.#options.nodeId,
       factsOf: (id) => this.#detector.factsOf(id),
       chunks: this.#chunkCounts,
+      readers: this.#readers,
       nowMs: this.#options.readNowMs(),
     });
   }

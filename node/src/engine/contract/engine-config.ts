@@ -14,6 +14,8 @@ export interface InitialNode {
 /** Declares the settings of the engine, which are plain values because they are posted to its thread. */
 export interface EngineConfig {
   readonly name: string;
+  /** Undefined for a node of the first home that has no region configured. */
+  readonly region?: string | undefined;
   /** Undefined while it is not known; until then the zone in the cluster map stays. */
   readonly zone: string | undefined;
   /** Undefined if the node does not share its machine. */

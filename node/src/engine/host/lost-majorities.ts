@@ -2,6 +2,7 @@
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { replicasOf } from '../../core/cluster/meta-state.ts';
+import { withoutReaders } from '../../core/cluster/regions.ts';
 import type { Peers } from '../../ports/peers.ts';
 import type { Replicas } from './replicas.ts';
 
@@ -48,7 +49,7 @@ export class LostMajorities {
       if (!replicas.byShard.has(id))
         this.#count(
           id,
-          places.some(({ nodeId }) => this.#options.peers.isConnected(nodeId)),
+          withoutReaders(places).some(({ nodeId }) => this.#options.peers.isConnected(nodeId)),
           ticks,
         );
   }
@@ -59,11 +60,14 @@ export class LostMajorities {
 
   /** True once when the replicas that can be reached, this one included, have become a majority. */
   #reachesAgain(shard: ShardId): boolean {
-    const { map, peers } = this.#options;
+    const { map, peers, replicas } = this.#options;
     const clusterMap = map();
-    const places = (clusterMap === undefined ? undefined : replicasOf(clusterMap, shard)) ?? [];
+    const all = (clusterMap === undefined ? undefined : replicasOf(clusterMap, shard)) ?? [];
+    const places = withoutReaders(all);
+    const own = replicas.byShard.get(shard)?.replicaId;
+    const isReader = all.some(({ id, role }) => id === own && role === 'reader');
     const others = places.filter(({ nodeId }) => peers.isConnected(nodeId)).length;
-    const reaches = 2 * (others + 1) > places.length;
+    const reaches = 2 * (others + Number(!isReader)) > places.length;
     const isNew = reaches && !this.#reached.has(shard);
     if (reaches) this.#reached.add(shard);
     else this.#reached.delete(shard);

@@ -5,6 +5,7 @@ import { hostedShards } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap, ShardInfo } from '../../core/cluster/cluster-map.ts';
 import { foundingMap } from '../../core/cluster/initialize.ts';
 import type { FormationRecord } from '../../core/cluster/meta-commands.ts';
+import { withoutReaders } from '../../core/cluster/regions.ts';
 import type { ConfState } from '../../core/raft/model/types.ts';
 import { shardStateKey } from '../../core/statemachine/rows/keys.ts';
 import { emptyConfState, successorState } from '../../core/statemachine/state/shard-state.ts';
@@ -101,8 +102,10 @@ export class ReplicaLifecycle {
     // H-I5: a replica id that this node has used never starts a second time with an empty state.
     if (mine.id <= highest) return;
     const founder = plan.founders.some((replica) => replica.id === mine.id);
-    const voters = plan.founders.map((replica) => replica.id);
-    this.#create(shard, mine.id, founder ? { ...emptyConfState, voters } : undefined, plan.predecessors !== undefined);
+    const voters = withoutReaders(plan.founders).map((replica) => replica.id);
+    const learners = plan.founders.map((replica) => replica.id).filter((id) => !voters.includes(id));
+    const founding = founder ? { ...emptyConfState, voters, learners } : undefined;
+    this.#create(shard, mine.id, founding, plan.predecessors !== undefined);
   }
 
   #create(shard: ShardId, replicaId: ReplicaId, founding: ConfState | undefined, isSuccessor: boolean): void {

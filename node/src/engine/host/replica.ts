@@ -18,6 +18,7 @@ import { GroupLog } from '../storage/group-log.ts';
 import type { WriteRequest } from '../wire/answer.ts';
 import { Acknowledgements } from './acknowledgements.ts';
 import { FollowerSilence } from './follower-silence.ts';
+import { LearnerLags } from './learner-lags.ts';
 import { isLowPriorityWrite } from './low-priority.ts';
 import { ProposalPace } from './proposal-pace.ts';
 import { ProposalQueue } from './proposal-queue.ts';
@@ -69,6 +70,7 @@ export class Replica {
   readonly leases: ReplicaLeases;
   readonly spares: SpareFollowers;
   readonly silence: FollowerSilence;
+  readonly lags: LearnerLags;
   readonly snapshotPauses: SnapshotPauses;
   readonly meter: LoadMeter;
   readonly pace = new ProposalPace();
@@ -128,6 +130,7 @@ export class Replica {
     });
     this.spares = new SpareFollowers(options.key.replicaId, this.raw);
     this.silence = new FollowerSilence(options.settings.electionTicks);
+    this.lags = new LearnerLags(this.raw, this.silence);
     this.snapshotPauses = new SnapshotPauses(options.settings.electionTicks);
     this.leases = new ReplicaLeases(this, options.leases, this.log.knownChanges(), salt);
   }
@@ -209,6 +212,7 @@ export class Replica {
     if (!this.isLeader) this.reads.failBehind();
     this.proposals.expire(nowMs);
     this.leases.tick(nowMs);
+    this.lags.tick(this.isLeader ? this.machine.confState.learners : [], nowMs);
     if (this.#offered !== undefined && ++this.#offered.ticks > offeredSnapshotTicks) this.#dropOffered();
   }
 

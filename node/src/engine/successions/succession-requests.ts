@@ -105,8 +105,9 @@ export class SuccessionRequests {
     const report = await ringReport();
     if (report === undefined) throw new StepError('the meta group has no leader at the moment');
     const nameOf = (id: NodeId): string => map.nodes.find((node) => node.id === id)?.name ?? id;
-    const hosts = report.nodes.filter(({ id }) => from[0]?.replicas.some(({ nodeId }) => nodeId === id));
-    const down = hosts.find(({ state }) => state !== 'ALIVE');
+    const roleOf = (id: NodeId) => from[0]?.replicas.find(({ nodeId }) => nodeId === id)?.role;
+    const hosts = report.nodes.filter(({ id }) => roleOf(id) !== undefined);
+    const down = hosts.find(({ id, state }) => state !== 'ALIVE' && roleOf(id) !== 'reader');
     if (down !== undefined) return `node ${nameOf(down.id)}, which would host the new shards, is ${down.state}`;
     const failing = report.nodes.find(({ state, storeProblem }) => state === 'ALIVE' && storeProblem !== undefined);
     if (failing !== undefined)

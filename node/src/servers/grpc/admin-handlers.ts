@@ -14,10 +14,13 @@ import {
   RemoveNodeResponseSchema,
   ReplicaRole,
   ReplicaStatusSchema,
+  SetRegionsResponseSchema,
+  SetShardHomeResponseSchema,
   TakeOperatorEpochResponseSchema,
   TransferLeadershipResponseSchema,
 } from '@shortlink/proto/admin.ts';
 import type { ClusterMap, ReplicaInfo } from '../../core/cluster/cluster-map.ts';
+import { homeOf, regionOf } from '../../core/cluster/regions.ts';
 import type { NodeStatus, ReplicaStatus } from '../../ports/admin.ts';
 import type { RingReport } from '../../ports/ring-report.ts';
 import type { AdminService } from '../../services/admin/nodes.ts';
@@ -51,6 +54,14 @@ export function adminHandlers(
     raiseLevel: unary(context, method.raiseLevel, async ({ level }, timeoutMs, actor) => {
       await admin.raiseLevel(level, { timeoutMs, actor });
       return create(RaiseLevelResponseSchema);
+    }),
+    setRegions: unary(context, method.setRegions, async ({ homes, readers }, timeoutMs, actor) => {
+      await admin.setRegions({ homes: homes.length === 0 ? undefined : homes, readers }, { timeoutMs, actor });
+      return create(SetRegionsResponseSchema);
+    }),
+    setShardHome: unary(context, method.setShardHome, async ({ shardId, region }, timeoutMs, actor) => {
+      await admin.setShardHome(shardId, region, { timeoutMs, actor });
+      return create(SetShardHomeResponseSchema);
     }),
     holdNode: unary(context, method.holdNode, async ({ nodeId, operatorEpoch, durationMs }, timeoutMs, actor) => {
       const order = { type: 'hold', nodeId, durationMs: numberOf(durationMs) } as const;
@@ -87,7 +98,8 @@ function numberOf(value: bigint): number {
   return Number(value);
 }
 
-function statusMessage({ nodeId, name, waitingFor, map, replicas, leaders }: NodeStatus, ring: RingReport | undefined) {
+function statusMessage(status: NodeStatus, ring: RingReport | undefined) {
+  const { nodeId, name, waitingFor, map, replicas, leaders, region = '', joinProblem, unreachable = [] } = status;
   return create(GetStatusResponseSchema, {
     nodeId: nodeId ?? '',
     name,
@@ -97,6 +109,9 @@ function statusMessage({ nodeId, name, waitingFor, map, replicas, leaders }: Nod
     leaders: leaders.map(({ shard, nodeId: leader }) => ({ shardId: shard, nodeId: leader })),
     ...(ring === undefined ? {} : { ring: ringMessage(ring) }),
     version,
+    region,
+    ...(joinProblem && { joinProblem }),
+    unreachableNodeIds: [...unreachable],
   });
 }
 
@@ -108,9 +123,10 @@ function mapMessage(map: ClusterMap) {
     ringEpoch: BigInt(ringEpoch),
     shardReplicas: policy.shardReplicas,
     reuseDeadCodes: policy.reuseDeadCodes,
-    nodes: nodes.map(({ id, name, zone, weight, addresses, state, isOut }) => ({
+    nodes: nodes.map(({ id, name, region, zone, weight, addresses, state, isOut }) => ({
       id,
       name,
+      region: regionOf(map, { region }),
       zone,
       weight,
       isOut,
@@ -123,14 +139,22 @@ function mapMessage(map: ClusterMap) {
     meta: meta.map(replicaMessage),
     caches: cacheStatuses(map).map(cacheMessage),
     reshardingId: map.succession?.id,
-    shards: shards.map(({ id, start, end, replicas }) => {
-      return { id, start, ...(end === undefined ? {} : { end }), replicas: replicas.map(replicaMessage) };
+    homes: [...(map.regions?.homes ?? [])],
+    readers: map.regions?.readers ?? 0,
+    shards: shards.map(({ id, start, end, home, replicas }) => {
+      return {
+        id,
+        start,
+        home: homeOf(map, { home }),
+        ...(end === undefined ? {} : { end }),
+        replicas: replicas.map(replicaMessage),
+      };
     }),
   });
 }
 
 function replicaMessage({ id, nodeId, role }: ReplicaInfo) {
-  return { id: BigInt(id), nodeId, learner: role === 'learner' };
+  return { id: BigInt(id), nodeId, learner: role !== 'voter', reader: role === 'reader' };
 }
 
 const roles = {

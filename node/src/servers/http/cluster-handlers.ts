@@ -14,6 +14,8 @@ export function clusterHandlers(admin: AdminService): Handlers<typeof clusterOpe
     cancelRemoveNode: async ({ id }, { options }) => admin.cancelRemoveNode(id, options),
     transferLeadership: async ({ id, body }, { options }) =>
       admin.transferLeadership(id, body.toNodeId, { timeoutMs: options.timeoutMs }),
+    setRegions: async ({ body }, { options }) => admin.setRegions(body, options),
+    setShardHome: async ({ id, body }, { options }) => admin.setShardHome(id, body.region, options),
     takeOperatorEpoch: async (_input, { options }) => ({ operatorEpoch: await admin.takeOperatorEpoch(options) }),
     holdNode: async ({ id, body }, { options }) =>
       admin.order({ type: 'hold', nodeId: id, durationMs: body.durationMs }, body.operatorEpoch, options),

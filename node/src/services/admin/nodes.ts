@@ -4,7 +4,7 @@ import { assert } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import { levels, newestLevel } from '@shortlink/common/levels.ts';
-import type { OperatorOrder } from '../../core/cluster/meta-commands.ts';
+import type { OperatorOrder, RegionChange } from '../../core/cluster/meta-commands.ts';
 import type { AdminRequest, NodeStatus } from '../../ports/admin.ts';
 import type { RingReport } from '../../ports/ring-report.ts';
 import type { CallOptions, Shards } from '../../ports/shards.ts';
@@ -32,6 +32,9 @@ export interface AdminService {
   /** Starts to move the node's replicas to other nodes; then the cluster forgets the node. Poll `status`. */
   removeNode(nodeId: NodeId, options: WriteOptions): Promise<void>;
   cancelRemoveNode(nodeId: NodeId, options: WriteOptions): Promise<void>;
+  /** Fails with `unavailable` while a shard is being split for a new home. The replicas move in the background. */
+  setRegions(change: RegionChange, options: WriteOptions): Promise<void>;
+  setShardHome(shard: ShardId, region: string, options: WriteOptions): Promise<void>;
   transferLeadership(shard: ShardId, toNodeId: NodeId, options: CallOptions): Promise<void>;
 }
 
@@ -69,6 +72,8 @@ export function newAdminService(shards: Shards): AdminService {
     order: async (what, operatorEpoch, options) => {
       await order({ type: 'order', operatorEpoch, order: { ...what, nodeId: checkNodeId(what.nodeId) } }, options);
     },
+    setRegions: ({ homes, readers }, options) => order({ type: 'setRegions', homes, readers }, options),
+    setShardHome: (shard, region, options) => order({ type: 'setShardHome', shard, region }, options),
     denyTokens: (ids, nowMs, options) => order({ type: 'denyTokens', ids, nowMs }, options),
     removeNode: (nodeId, options) => order({ type: 'removeNode', nodeId: checkNodeId(nodeId) }, options),
     cancelRemoveNode: (nodeId, options) => order({ type: 'cancelRemoveNode', nodeId: checkNodeId(nodeId) }, options),

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+// All voters of a group are in its home region, so a write commits without leaving that region. Every other region has
+// readers: Raft learners that are never promoted, and that serve redirects under read leases. A cluster without regions
+// is one home with an empty name, so the same code places its replicas. See docs/spec/regions.md.
+import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
+import { codeSpace } from '../statemachine/codes/code-space.ts';
+import { findShard } from './cluster-map.ts';
+import type { ClusterMap, NodeInfo, Regions, ReplicaInfo, ShardInfo } from './cluster-map.ts';
+
+type WithRegions = Pick<ClusterMap, 'regions'>;
+
+/** Two readers keep a region's redirects local while one of its nodes restarts. */
+const unnamed: Regions = { homes: [''], readers: 2 };
+
+export function regionsOf(map: WithRegions): Regions {
+  return map.regions ?? unnamed;
+}
+
+export function firstHome(map: WithRegions): string {
+  return regionsOf(map).homes[0] ?? '';
+}
+
+export function regionOf(map: WithRegions, node: { readonly region?: string | undefined } | undefined): string {
+  return node?.region ?? firstHome(map);
+}
+
+export function regionOfNode(map: ClusterMap, id: NodeId | undefined): string {
+  return map.regions === undefined
+    ? ''
+    : regionOf(
+        map,
+        map.nodes.find((node) => node.id === id),
+      );
+}
+
+export function homeOf(map: WithRegions, shard: Pick<ShardInfo, 'home'> | undefined): string {
+  return shard?.home ?? firstHome(map);
+}
+
+/** Returns the home of a shard or of the meta group. */
+export function homeOfGroup(map: ClusterMap, shard: ShardId): string {
+  return map.regions === undefined ? '' : homeOf(map, findShard(map, shard));
+}
+
+/** Returns whether a node is outside the home of a group. */
+export function isRemote(map: ClusterMap | undefined, shard: ShardId, node: NodeId | undefined): boolean {
+  return map !== undefined && regionOfNode(map, node) !== homeOfGroup(map, shard);
+}
+
+/** Returns the homes in their order, followed by the other regions that have nodes. */
+export function regionNames(map: ClusterMap): readonly string[] {
+  return [...new Set([...regionsOf(map).homes, ...map.nodes.map((node) => regionOf(map, node)).sort()])];
+}
+
+export function nodesIn(map: ClusterMap, region: string): readonly NodeInfo[] {
+  return map.nodes.filter((node) => regionOf(map, node) === region);
+}
+
+export function withoutReaders(replicas: readonly ReplicaInfo[]): readonly ReplicaInfo[] {
+  return replicas.filter(({ role }) => role !== 'reader');
+}
+
+/** Returns whether generated link codes fall into the shard. Those of four characters are enough to tell. */
+export function hasCodes(shard: ShardInfo): boolean {
+  return codeSpace(shard, 4).count > 0n;
+}
+
+/** Returns "region eu", or a description if the region has no name. */
+export function describeRegion(region: string): string {
+  return region === '' ? 'the first home region' : `region ${region}`;
+}
