@@ -771,6 +771,18 @@ export interface Change {
     readonly tags?: ReadonlyArray<string> | null;
     /** Free-form notes. */
     readonly notes?: string | null;
+    /** Visitors get 404 until this time. */
+    readonly validFrom?: string | null;
+    /** Where visitors go instead of 410 after expiresAt or maxVisits is reached. */
+    readonly expiredUrl?: string | null;
+    /** Visitors must enter it. Only a hash is stored. */
+    readonly password?: string | null;
+    /** The exact number of visits that are redirected. */
+    readonly maxVisits?: number | null;
+    /** Appends the visitor's query parameters to the destination. */
+    readonly forwardQuery?: boolean | null;
+    /** The first rule that matches the visitor replaces the destination. */
+    readonly rules?: ReadonlyArray<RedirectRule> | null;
     /** The required revision. */
     readonly ifRevision?: number;
   };
@@ -1069,6 +1081,22 @@ export interface ExportedLink {
   readonly tags?: ReadonlyArray<string>;
   /** Free-form notes. */
   readonly notes?: string;
+  /** Visitors get 404 until this time. */
+  readonly validFrom?: string;
+  /** Where visitors go instead of 410 after expiresAt or maxVisits is reached. */
+  readonly expiredUrl?: string;
+  /** True if visitors must enter a password. */
+  readonly hasPassword?: boolean;
+  /** The exact number of visits that are redirected. */
+  readonly maxVisits?: number;
+  /** Appends the visitor's query parameters to the destination. */
+  readonly forwardQuery?: boolean;
+  /** The first rule that matches the visitor replaces the destination. */
+  readonly rules?: ReadonlyArray<RedirectRule>;
+  /** Only administrators export it. A link with hasPassword but no hash is imported as disabled. */
+  readonly passwordHash?: string;
+  /** The visits that already count towards maxVisits. */
+  readonly usedVisits?: number;
 }
 
 export interface FoundLink {
@@ -1091,6 +1119,18 @@ export interface FoundLink {
   readonly tags?: ReadonlyArray<string>;
   /** Free-form notes. */
   readonly notes?: string;
+  /** Visitors get 404 until this time. */
+  readonly validFrom?: string;
+  /** Where visitors go instead of 410 after expiresAt or maxVisits is reached. */
+  readonly expiredUrl?: string;
+  /** True if visitors must enter a password. */
+  readonly hasPassword?: boolean;
+  /** The exact number of visits that are redirected. */
+  readonly maxVisits?: number;
+  /** Appends the visitor's query parameters to the destination. */
+  readonly forwardQuery?: boolean;
+  /** The first rule that matches the visitor replaces the destination. */
+  readonly rules?: ReadonlyArray<RedirectRule>;
   /** All-time clicks, if requested. */
   readonly clicks?: number;
 }
@@ -1170,6 +1210,21 @@ export interface ImportedLink {
   readonly tags?: ReadonlyArray<string>;
   /** Free-form notes. */
   readonly notes?: string;
+  readonly validFrom?: string;
+  /** Where visitors go instead of 410 after expiresAt or maxVisits is reached. */
+  readonly expiredUrl?: string;
+  /** True if visitors must enter a password. */
+  readonly hasPassword?: boolean;
+  /** The exact number of visits that are redirected. */
+  readonly maxVisits?: number;
+  /** Appends the visitor's query parameters to the destination. */
+  readonly forwardQuery?: boolean;
+  /** The first rule that matches the visitor replaces the destination. */
+  readonly rules?: ReadonlyArray<RedirectRule>;
+  /** Only administrators export it. A link with hasPassword but no hash is imported as disabled. */
+  readonly passwordHash?: string;
+  /** The visits that already count towards maxVisits. */
+  readonly usedVisits?: number;
 }
 
 export interface ImportedVisits {
@@ -1253,6 +1308,18 @@ export interface Link {
   readonly tags?: ReadonlyArray<string>;
   /** Free-form notes. */
   readonly notes?: string;
+  /** Visitors get 404 until this time. */
+  readonly validFrom?: string;
+  /** Where visitors go instead of 410 after expiresAt or maxVisits is reached. */
+  readonly expiredUrl?: string;
+  /** True if visitors must enter a password. */
+  readonly hasPassword?: boolean;
+  /** The exact number of visits that are redirected. */
+  readonly maxVisits?: number;
+  /** Appends the visitor's query parameters to the destination. */
+  readonly forwardQuery?: boolean;
+  /** The first rule that matches the visitor replaces the destination. */
+  readonly rules?: ReadonlyArray<RedirectRule>;
 }
 
 export interface LinkChanges {
@@ -1266,6 +1333,18 @@ export interface LinkChanges {
   readonly tags?: ReadonlyArray<string> | null;
   /** Free-form notes. */
   readonly notes?: string | null;
+  /** Visitors get 404 until this time. */
+  readonly validFrom?: string | null;
+  /** Where visitors go instead of 410 after expiresAt or maxVisits is reached. */
+  readonly expiredUrl?: string | null;
+  /** Visitors must enter it. Only a hash is stored. */
+  readonly password?: string | null;
+  /** The exact number of visits that are redirected. */
+  readonly maxVisits?: number | null;
+  /** Appends the visitor's query parameters to the destination. */
+  readonly forwardQuery?: boolean | null;
+  /** The first rule that matches the visitor replaces the destination. */
+  readonly rules?: ReadonlyArray<RedirectRule> | null;
 }
 
 export interface LinkHistory {
@@ -1395,6 +1474,18 @@ export interface NewLink {
   readonly tags?: ReadonlyArray<string> | null;
   /** Free-form notes. */
   readonly notes?: string | null;
+  /** Visitors get 404 until this time. */
+  readonly validFrom?: string | null;
+  /** Where visitors go instead of 410 after expiresAt or maxVisits is reached. */
+  readonly expiredUrl?: string | null;
+  /** Visitors must enter it. Only a hash is stored. */
+  readonly password?: string | null;
+  /** The exact number of visits that are redirected. */
+  readonly maxVisits?: number | null;
+  /** Appends the visitor's query parameters to the destination. */
+  readonly forwardQuery?: boolean | null;
+  /** The first rule that matches the visitor replaces the destination. */
+  readonly rules?: ReadonlyArray<RedirectRule> | null;
 }
 
 export interface NewLinks {
@@ -1492,6 +1583,16 @@ export interface ReaderLag {
   /** How long ago the oldest entry that the reader has not acknowledged was committed. */
   readonly lagMs: number;
   readonly isResponding: boolean;
+}
+
+export interface RedirectRule {
+  /** Any of: mobile, tablet, desktop, ios, android, windows, macos, linux. */
+  readonly devices?: ReadonlyArray<string>;
+  /** Language tags, compared with the visitor's preferred language. */
+  readonly languages?: ReadonlyArray<string>;
+  /** ISO 3166-1 alpha-2 codes. Requires redirect.countryFile. */
+  readonly countries?: ReadonlyArray<string>;
+  readonly url: string;
 }
 
 export interface Region {
@@ -1897,6 +1998,18 @@ export interface TrashedLink {
   readonly tags?: ReadonlyArray<string>;
   /** Free-form notes. */
   readonly notes?: string;
+  /** Visitors get 404 until this time. */
+  readonly validFrom?: string;
+  /** Where visitors go instead of 410 after expiresAt or maxVisits is reached. */
+  readonly expiredUrl?: string;
+  /** True if visitors must enter a password. */
+  readonly hasPassword?: boolean;
+  /** The exact number of visits that are redirected. */
+  readonly maxVisits?: number;
+  /** Appends the visitor's query parameters to the destination. */
+  readonly forwardQuery?: boolean;
+  /** The first rule that matches the visitor replaces the destination. */
+  readonly rules?: ReadonlyArray<RedirectRule>;
   readonly removedAt: string;
   readonly reason: "deleted" | "expired";
   /** The name of the token that made the change, if it was recorded. */

@@ -10,6 +10,9 @@ export const limits = {
   generatedCodeMinLength: 4,
   generatedCodeMaxLength: 64,
   urlMaxBytes: 8192,
+  passwordMaxBytes: 128,
+  /** Each takes about 60 ms to hash. */
+  batchMaxPasswords: 20,
   creatorIdMaxBytes: 128,
   /** Bytes of a token's name that are kept. */
   tokenNameMaxBytes: 128,

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// The optional fields of a link. Storage, validation, history, the APIs and the CLI flags all derive from this table.
+// The optional fields of a link. Storage, validation and history derive from these tables, and so do the API fields and
+// CLI flags of the descriptive attributes.
 import { fitsUtf8, utf8 } from './bytes.ts';
 import { recordLevel } from './levels.ts';
+import { normalizeRule, rulesBytes, rulesProblem } from './redirect-rules.ts';
+import type { RedirectRule } from './redirect-rules.ts';
 
 export interface AttributeSpec {
   /** Identifies the field in stored rows. Never change or reuse a tag. */
@@ -17,7 +20,7 @@ export interface AttributeSpec {
   readonly description: string;
 }
 
-/** The attributes that clients read and write. */
+/** The descriptive attributes, which clients read and write as they are stored. */
 export const publicAttributes = {
   title: {
     tag: 1,
@@ -38,12 +41,34 @@ export const publicAttributes = {
   notes: { tag: 3, level: recordLevel, kind: 'text', maxBytes: 4096, flag: 'notes', description: 'Free-form notes.' },
 } as const satisfies Record<string, AttributeSpec>;
 
+type StoredSpec = Pick<AttributeSpec, 'tag' | 'level'> &
+  (
+    | Pick<AttributeSpec, 'kind' | 'maxBytes'>
+    | { readonly kind: 'number'; readonly max: number }
+    | { readonly kind: 'flag' | 'rules' }
+  );
+
+/** The attributes that change what a visitor gets. */
+export const optionAttributes = {
+  /** At most 9999-12-31T23:59:59.999Z, the latest time that RFC 3339 can express. */
+  validFromMs: { tag: 5, level: recordLevel, kind: 'number', max: 253_402_300_799_999 },
+  expiredUrl: { tag: 6, level: recordLevel, kind: 'line', maxBytes: 8192 },
+  /** Only an administrator's export may reveal it. */
+  passwordHash: { tag: 7, level: recordLevel, kind: 'line', maxBytes: 160 },
+  maxVisits: { tag: 8, level: recordLevel, kind: 'number', max: 1_000_000_000 },
+  forwardQuery: { tag: 9, level: recordLevel, kind: 'flag' },
+  rules: { tag: 10, level: recordLevel, kind: 'rules' },
+  /** The visits that counted towards `maxVisits` before the link was imported. */
+  importedVisits: { tag: 11, level: recordLevel, kind: 'number', max: 1_000_000_000 },
+} as const satisfies Record<string, StoredSpec>;
+
 /** In tag order. */
 export const linkAttributes = {
   ...publicAttributes,
   /** See `link-origin.ts`. */
   origin: { tag: 4, level: recordLevel, kind: 'line', maxBytes: 40 },
-} as const satisfies Record<string, Omit<AttributeSpec, 'flag' | 'description'>>;
+  ...optionAttributes,
+} as const satisfies Record<string, StoredSpec>;
 
 export const maxLabels = 20;
 
@@ -53,32 +78,65 @@ export const linkAttributeNames = Object.keys(linkAttributes) as readonly LinkAt
 export type PublicAttributeName = keyof typeof publicAttributes;
 export const publicAttributeNames = Object.keys(publicAttributes) as readonly PublicAttributeName[];
 
-export type AttributeValue = string | readonly string[];
+export type OptionName = keyof typeof optionAttributes;
+const optionNames = Object.keys(optionAttributes) as readonly OptionName[];
+
+export interface AttributeValues {
+  readonly line: string;
+  readonly text: string;
+  readonly labels: readonly string[];
+  readonly number: number;
+  readonly flag: boolean;
+  readonly rules: readonly RedirectRule[];
+}
+export type AttributeValue = AttributeValues[keyof AttributeValues];
+
+const emptyValues: AttributeValues = { line: '', text: '', labels: [], number: 0, flag: false, rules: [] };
+
+export function isEmptyValue(value: AttributeValue): boolean {
+  return typeof value === 'object' ? value.length === 0 : value === '' || value === 0 || value === false;
+}
 
 /** A stored link has no empty attributes. In a change, an empty value clears the attribute. */
 export type LinkAttributes = {
-  readonly [Name in LinkAttributeName]?:
-    | ((typeof linkAttributes)[Name]['kind'] extends 'labels' ? readonly string[] : string)
-    | undefined;
+  readonly [Name in LinkAttributeName]?: AttributeValues[(typeof linkAttributes)[Name]['kind']] | undefined;
 };
+
+export type LinkOptions = Pick<LinkAttributes, OptionName>;
 
 /** Attributes as clients send them: null is the same as an empty value. */
 export type LinkAttributeChanges = { readonly [Name in LinkAttributeName]?: LinkAttributes[Name] | null };
+
+/** Returns the name by which clients know an attribute. */
+export function apiNameOf(name: LinkAttributeName): string {
+  const names: Partial<Record<LinkAttributeName, string>> = {
+    validFromMs: 'validFrom',
+    passwordHash: 'password',
+    importedVisits: 'usedVisits',
+  };
+  return names[name] ?? name;
+}
 
 /** Returns the attributes that are set and not empty; undefined if there are none. */
 export function attributesOf(link: LinkAttributes): LinkAttributes | undefined {
   return pick(link, linkAttributeNames);
 }
 
-export function publicAttributesOf(link: LinkAttributes): Pick<LinkAttributes, PublicAttributeName> | undefined {
+export function publicAttributesOf(
+  link: Pick<LinkAttributes, PublicAttributeName>,
+): Pick<LinkAttributes, PublicAttributeName> | undefined {
   return pick(link, publicAttributeNames);
+}
+
+export function optionsOf(link: LinkOptions): LinkOptions | undefined {
+  return pick(link, optionNames);
 }
 
 function pick(link: LinkAttributes, names: readonly LinkAttributeName[]): LinkAttributes | undefined {
   let attributes: LinkAttributes | undefined;
   for (const name of names) {
     const value = link[name];
-    if (value !== undefined && value.length > 0) attributes = Object.assign(attributes ?? {}, { [name]: value });
+    if (value !== undefined && !isEmptyValue(value)) attributes = Object.assign(attributes ?? {}, { [name]: value });
   }
   return attributes;
 }
@@ -86,10 +144,10 @@ function pick(link: LinkAttributes, names: readonly LinkAttributeName[]): LinkAt
 /** Returns an upper bound for the size of the attributes in a row or a protobuf message. */
 export function attributeBytes(link: LinkAttributes): number {
   const framingBytes = 8;
-  let bytes = 0;
+  let bytes = link.rules === undefined ? 0 : rulesBytes(link.rules);
   for (const name of linkAttributeNames) {
-    const value = link[name];
-    if (value !== undefined) for (const text of [value].flat()) bytes += utf8(text).length + framingBytes;
+    const value = name === 'rules' ? undefined : link[name];
+    if (value !== undefined) for (const item of [value].flat()) bytes += utf8(String(item)).length + framingBytes;
   }
   return bytes;
 }
@@ -102,9 +160,11 @@ export function normalizeTag(tag: string): string {
 /** Returns a value as it is stored. */
 export function normalizeAttribute(name: LinkAttributeName, value: AttributeValue | null): AttributeValue {
   const { kind } = linkAttributes[name];
-  if (value === null) return kind === 'labels' ? [] : '';
-  if (typeof value !== 'string') return [...new Set(value.map(normalizeTag))].filter((label) => label !== '');
-  return kind === 'line' ? value.trim() : value.replaceAll(/\r\n?/g, '\n');
+  if (value === null) return emptyValues[kind];
+  if (typeof value === 'string') return kind === 'line' ? value.trim() : value.replaceAll(/\r\n?/g, '\n');
+  if (kind === 'rules') return (value as AttributeValues['rules']).map(normalizeRule);
+  if (kind !== 'labels') return value;
+  return [...new Set((value as AttributeValues['labels']).map(normalizeTag))].filter((label) => label !== '');
 }
 
 const forbidden = {
@@ -115,8 +175,17 @@ const forbidden = {
 
 /** Returns why a normalized value is invalid, or undefined. */
 export function attributeProblem(name: LinkAttributeName, value: AttributeValue): string | undefined {
-  const { kind, maxBytes } = linkAttributes[name];
-  const texts = [value].flat();
+  const spec = linkAttributes[name];
+  if (spec.kind === 'flag') return undefined;
+  if (spec.kind === 'rules') return rulesProblem(value as AttributeValues['rules']);
+  if (spec.kind === 'number') {
+    if (typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= spec.max) return undefined;
+    return name === 'validFromMs'
+      ? 'validFrom must be between the years 1970 and 9999'
+      : `${apiNameOf(name)} must be between 1 and ${spec.max}`;
+  }
+  const { kind, maxBytes } = spec;
+  const texts = [value as AttributeValues[typeof kind]].flat();
   if (texts.length > maxLabels) return `a link can have at most ${maxLabels} ${name}, got ${texts.length}`;
   for (const text of texts) {
     if (!fitsUtf8(text, maxBytes))

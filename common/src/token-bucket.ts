@@ -40,6 +40,12 @@ export class TokenBucket {
     return true;
   }
 
+  /** Returns the milliseconds until a token is free. */
+  waitMs(nowMs: number): number {
+    this.#refill(nowMs);
+    return Math.max(0, (1 - this.#tokens) / this.#perMs);
+  }
+
   /** Returns a reserved token that was not used. */
   giveBack(): void {
     this.#tokens = Math.min(this.#burst, this.#tokens + 1);

@@ -3,6 +3,7 @@
 import { limits } from '@shortlink/common/limits.ts';
 import { z } from 'zod';
 import { attributeFields } from '../link-attributes.ts';
+import { optionTransferFields } from '../link-options.ts';
 import { operation } from '../operation.ts';
 import { read, write } from '../permissions.ts';
 import { boundedArray, cursor, describedEnum, natural, timestamp, timestampMs } from '../schemas.ts';
@@ -20,6 +21,8 @@ const importedLink = z
     disabled: z.boolean().optional(),
     clicks: natural.optional().describe('The click total in the previous system.'),
     ...attributeFields,
+    ...optionTransferFields,
+    validFrom: timestampMs.optional(),
     // One row with too many tags must not fail the others.
     tags: z.array(z.string()).optional(),
   })
@@ -50,6 +53,7 @@ const exportedLink = z
     disabled: z.boolean(),
     clicks: natural,
     ...attributeFields,
+    ...optionTransferFields,
   })
   .meta({ id: 'ExportedLink' });
 

@@ -3,6 +3,7 @@
 import { limits } from '@shortlink/common/limits.ts';
 import { z } from 'zod';
 import { attributeChangeFields, attributeFields } from '../link-attributes.ts';
+import { optionChangeFields, optionFields } from '../link-options.ts';
 import { operation } from '../operation.ts';
 import { permissionsForNewLink, read, write } from '../permissions.ts';
 import {
@@ -33,6 +34,7 @@ export const link = z
     disabled: z.boolean(),
     revision: revision.min(1),
     ...attributeFields,
+    ...optionFields,
   })
   .meta({ id: 'Link' });
 
@@ -49,6 +51,7 @@ export const newLink = z
     expiresAt: timestampMs.nullish(),
     creatorId: creatorId.optional(),
     ...attributeChangeFields,
+    ...optionChangeFields,
   })
   .meta({ id: 'NewLink' });
 
@@ -58,6 +61,7 @@ export const linkChanges = z
     expiresAt: timestampMs.nullish().describe('Null removes the expiry.'),
     disabled: z.boolean().optional(),
     ...attributeChangeFields,
+    ...optionChangeFields,
   })
   .meta({ id: 'LinkChanges', minProperties: 1 });
 

@@ -23,6 +23,13 @@ export const clickOptions = {
     path: true,
     help: 'MMDB file that maps IP addresses to countries, such as GeoLite2 Country or DB-IP Lite. It is reloaded when it changes. If empty, countries are unknown.',
   },
+  'redirect.missesPerMinute': {
+    kind: 'int',
+    default: 0,
+    min: 0,
+    max: 1_000_000,
+    help: 'Requests for unknown codes that one /24 or /56 network may make per minute on each redirect thread. Beyond that, all its requests get 429. Behind a proxy, also set redirect.trustedProxies. 0 disables the limit.',
+  },
   'redirect.trustedProxies': {
     kind: 'list',
     default: [],

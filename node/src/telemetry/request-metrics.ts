@@ -6,7 +6,7 @@ import { counts, secondsCoarse, secondsFine } from './buckets.ts';
 export const requestMetrics = {
   shortlink_node_redirects_total: {
     type: 'counter',
-    labels: { result: ['found', 'stale', 'notFound', 'gone', 'unavailable', 'refused'] },
+    labels: { result: ['found', 'stale', 'notFound', 'gone', 'unavailable', 'refused', 'form', 'rateLimited'] },
     help: 'Redirect requests, by result.',
   },
   shortlink_node_leased_redirects_total: {

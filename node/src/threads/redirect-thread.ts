@@ -2,9 +2,12 @@
 // Runs a thread that serves redirects and does nothing else.
 import { checkedHostPort } from '@shortlink/common/host-port.ts';
 import { attachReader } from '../adapters/rocksdb/rocks-kv-engine.ts';
+import { newQueuedScrypt } from '../adapters/system/queued-scrypt.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { SystemRandom } from '../adapters/system/system-random.ts';
 import { systemTimers } from '../adapters/system/system-timers.ts';
+import { FileGeolocator } from '../adapters/visitors/file-geolocator.ts';
+import { TrustedProxies } from '../adapters/visitors/trusted-proxies.ts';
 import { RemoteColdTier } from '../engine/client/cold-channel.ts';
 import { LeasedLinks } from '../engine/client/leased-links.ts';
 import { LinkCache } from '../engine/client/link-cache.ts';
@@ -15,11 +18,14 @@ import { LinkVersions } from '../engine/contract/link-versions.ts';
 import { noColdTier } from '../ports/cold-tier.ts';
 import { captureVisits } from '../servers/redirect/capture-visits.ts';
 import { DomainTable } from '../servers/redirect/domain-table.ts';
+import { MissLimiter } from '../servers/redirect/miss-limiter.ts';
 import { RedirectServer } from '../servers/redirect/redirect-server.ts';
 import { VisitQueue } from '../servers/redirect/visit-queue.ts';
 import { queuesVisits } from '../services/clicks/click-policy.ts';
+import { LinkGate } from '../services/links/link-gate.ts';
 import { newRedirectService } from '../services/links/redirect.ts';
 import { StaleLinks } from '../services/links/stale-links.ts';
+import { VisitorClassifier } from '../services/visitors/visitors.ts';
 import type { MetricsSink } from '../telemetry/sink.ts';
 import { limitConnections } from './connection-budget.ts';
 import { staleMaxMsOf } from './engine-settings.ts';
@@ -37,6 +43,30 @@ function publishCache(cache: LinkCache, sink: MetricsSink): void {
   sink.add('shortlink_node_link_cache_lookups_total', hits, { result: 'hit' });
   sink.add('shortlink_node_link_cache_lookups_total', misses, { result: 'miss' });
   sink.set('shortlink_node_link_cache_bytes', bytes);
+}
+
+function newGate(shards: ShardsClient): LinkGate {
+  // The database is loaded at the first visit that needs it. The clicks thread reports problems with the file.
+  let geolocator: FileGeolocator | undefined;
+  parts.defer(() => geolocator?.stop());
+  const visitors = new VisitorClassifier({
+    countryOf: (...client) =>
+      (geolocator ??= new FileGeolocator(config.redirect, () => undefined)).countryOf(...client),
+  });
+  const { timeoutMs } = config.request;
+  const random = new SystemRandom();
+  return new LinkGate({ shards, clock: systemClock, random, scrypt: newQueuedScrypt(), visitors, timeoutMs });
+}
+
+function newMissLimiter(): MissLimiter | undefined {
+  const { missesPerMinute: perMinute, trustedProxies } = config.redirect;
+  if (perMinute === 0) return undefined;
+  const proxies = new TrustedProxies(trustedProxies);
+  return new MissLimiter({
+    perMinute,
+    clientAddress: (peerAddress, forwardedFor) => proxies.clientAddress(peerAddress, forwardedFor),
+    monotonicMs: () => systemClock.monotonicMs(),
+  });
 }
 
 root.run(async () => {
@@ -76,6 +106,8 @@ root.run(async () => {
         ? undefined
         : new StaleLinks({ afterMs: config.redirect.staleAfterMs, maxMs, clock: systemClock, timers: systemTimers }),
     ),
+    gate: newGate(shards),
+    misses: newMissLimiter(),
     clock: systemClock,
     metrics,
     status: config.redirect.status,

@@ -3,6 +3,7 @@
 import { createHash, hash } from 'node:crypto';
 import type { MessagePort } from 'node:worker_threads';
 import { attachReader } from '../adapters/rocksdb/rocks-kv-engine.ts';
+import { newQueuedScrypt } from '../adapters/system/queued-scrypt.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { SystemRandom } from '../adapters/system/system-random.ts';
 import { systemTimers } from '../adapters/system/system-timers.ts';
@@ -137,6 +138,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     clock: systemClock,
     random,
     sha256: (bytes: Uint8Array): Uint8Array => hash('sha256', bytes, 'buffer'),
+    scrypt: newQueuedScrypt(),
     streamMaxBytes: config.streams.maxBytes,
   };
   const followed = { ...dependencies, timers: systemTimers };

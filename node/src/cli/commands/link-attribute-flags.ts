@@ -1,13 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Derives the flags for a link's optional fields from their table.
 import { publicAttributes, maxLabels } from '@shortlink/common/link-attributes.ts';
-import type {
-  AttributeSpec,
-  AttributeValue,
-  PublicAttributeName,
-  LinkAttributes,
-} from '@shortlink/common/link-attributes.ts';
+import type { AttributeSpec, PublicAttributeName, LinkAttributes } from '@shortlink/common/link-attributes.ts';
 
+type AttributeValue = string | readonly string[];
 type AttributeFlag = (typeof publicAttributes)[PublicAttributeName]['flag'];
 
 function flagOf({ kind, description }: AttributeSpec) {
@@ -29,7 +25,9 @@ export const attributeFlags = Object.fromEntries(
 ) as Readonly<Record<AttributeFlag, ReturnType<typeof flagOf>>>;
 
 /** Returns the attributes whose flags were given. */
-export function attributesOfFlags(flags: Readonly<Record<AttributeFlag, AttributeValue | undefined>>): LinkAttributes {
+export function attributesOfFlags(
+  flags: Readonly<Record<AttributeFlag, AttributeValue | undefined>>,
+): Pick<LinkAttributes, PublicAttributeName> {
   return Object.fromEntries(Object.entries(publicAttributes).map(([name, { flag }]) => [name, valueOf(flags[flag])]));
 }
 

@@ -13,6 +13,7 @@ import { AnswerAge } from '../output/answer-age.ts';
 import { linkListText, linkText } from '../output/link-text.ts';
 import { printResult } from '../output/print-result.ts';
 import { attributeFlags, attributesOfFlags } from './link-attribute-flags.ts';
+import { optionFlags, optionRemovalFlags, optionsOfFlags } from './link-option-flags.ts';
 
 export const codeArgument = { name: 'code', help: 'the code of the link' } as const;
 export const mutationFlags = {
@@ -48,6 +49,7 @@ export const linkCreate = command({
     'creator-id': { kind: 'string', verbatim: true, help: 'ID of the creator who owns the link.' },
     ...attributeFlags,
     ...expiryFlags,
+    ...optionFlags,
     ...mutationFlags,
     ...clientFlags,
   },
@@ -60,6 +62,7 @@ export const linkCreate = command({
       creatorId: flags['creator-id'],
       expiresAt: expiryOf(flags),
       ...attributesOfFlags(flags),
+      ...(await optionsOfFlags(flags)),
     };
     const link = await clientOf(apiOf(flags)).createLink({ body, idempotencyKey: flags['idempotency-key'] });
     printResult(io, flags.output, link, () => linkText(link));
@@ -96,6 +99,8 @@ export const linkUpdate = command({
     'no-expiry': { kind: 'bool', default: false, help: 'Remove the expiry.' },
     ...attributeFlags,
     ...expiryFlags,
+    ...optionFlags,
+    ...optionRemovalFlags,
     ...revisionFlags,
     ...mutationFlags,
     ...clientFlags,
@@ -110,6 +115,7 @@ export const linkUpdate = command({
       disabled: flags.disabled === 'keep' ? undefined : flags.disabled === 'true',
       expiresAt: flags['no-expiry'] ? null : expiresAt,
       ...attributesOfFlags(flags),
+      ...(await optionsOfFlags(flags)),
     };
     if (Object.values(body).every((value) => value === undefined))
       throw new CliError('usage', 'nothing to change; pass at least one field, such as --url or --title');

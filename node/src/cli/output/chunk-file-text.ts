@@ -136,8 +136,8 @@ function knownRow(key: Uint8Array, value: Uint8Array): Record<string, unknown> {
 function linkJson(code: string, value: Uint8Array): Record<string, unknown> {
   const row = decodeLinkRow(code, value);
   if (row.kind === 'dead') {
-    const { reason, timeMs, revision } = row.dead;
-    return { code, dead: reason, at: timeText(timeMs), revision };
+    const { reason, timeMs, ...rest } = row.dead;
+    return { code, dead: reason, at: timeText(timeMs), ...rest };
   }
   const { url, creatorId, createdAtMs, updatedAtMs, expiresAtMs, disabled, createRevision, revision } = row.link;
   return {
@@ -148,7 +148,7 @@ function linkJson(code: string, value: Uint8Array): Record<string, unknown> {
     updatedAt: timeText(updatedAtMs),
     expiresAt: expiresAtMs === undefined ? null : timeText(expiresAtMs),
     disabled,
-    ...attributesOf(row.link),
+    ...attributesOf({ ...row.link, passwordHash: row.link.passwordHash && '(hidden)' }),
     createRevision,
     revision,
   };

@@ -2,11 +2,14 @@
 import type { Link } from '@shortlink/client/api.gen.ts';
 import { textOf } from '@shortlink/common/cli/json.ts';
 import { renderPairs, renderTable } from '@shortlink/common/cli/table.ts';
+import { ruleText } from '../commands/link-option-flags.ts';
 import { cells } from './cells.ts';
 
 /** A link as `link create`, `link get` and `link update` print it: a line for each field that has a value. */
 export function linkText(link: Link): string {
-  const fields = Object.entries(link);
+  const fields = Object.entries(
+    link.rules === undefined ? link : { ...link, rules: link.rules.map(ruleText).join('\n') },
+  );
   // Further lines of a note are indented, so that they cannot be mistaken for fields.
   const indent = ' '.repeat(Math.max(0, ...fields.map(([name]) => name.length)) + 2);
   const shown = (value: unknown) =>

@@ -3,6 +3,7 @@
 import { timestampMs } from '@bufbuild/protobuf/wkt';
 import { jsonLine, visibleText } from '@shortlink/common/cli/visible-text.ts';
 import { publicAttributesOf } from '@shortlink/common/link-attributes.ts';
+import { normalizeRule } from '@shortlink/common/redirect-rules.ts';
 import type { Link } from '@shortlink/proto/links.ts';
 import type { Change, StreamState, WatchResponse } from '@shortlink/proto/watch.ts';
 import { bytesJson, bytesText } from './bytes-text.ts';
@@ -65,6 +66,12 @@ function linkJson(link: Link): Readonly<Record<string, unknown>> {
     disabled: link.disabled,
     revision: Number(link.revision),
     ...publicAttributesOf(link),
+    validFrom: timeOf(link.validFrom) ?? undefined,
+    expiredUrl: link.expiredUrl || undefined,
+    hasPassword: link.hasPassword || undefined,
+    maxVisits: link.maxVisits || undefined,
+    forwardQuery: link.forwardQuery || undefined,
+    rules: link.rules.length === 0 ? undefined : link.rules.map(normalizeRule),
   };
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads links from the local hot tier for redirects served under a read lease.
-import { resolutionOf } from '../../core/statemachine/reads/resolution.ts';
+import { isLive, resolutionOf } from '../../core/statemachine/reads/resolution.ts';
 import type { LinkResolution } from '../../core/statemachine/reads/resolution.ts';
 import { generationKey, linkSuffix, namespaces } from '../../core/statemachine/rows/keys.ts';
 import type { ShardScope } from '../../core/statemachine/rows/keys.ts';
@@ -43,6 +43,8 @@ function resolve(code: string, rows: readonly (Uint8Array | undefined)[]): LinkR
   if (newest === undefined) return undefined;
   const row = decodeLinkRow(code, newest);
   if (row.kind === 'dead') return undefined;
-  const resolution = resolutionOf({ kind: 'link', link: row.link });
-  return resolution.kind === 'found' ? resolution : undefined;
+  // The caller compares the start and the expiry with the time.
+  const result = { kind: 'link', link: row.link } as const;
+  const resolution = resolutionOf(row.link.validFromMs === undefined ? result : { ...result, isEarly: true });
+  return isLive(resolution) ? resolution : undefined;
 }

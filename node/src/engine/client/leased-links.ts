@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { resolutionAt } from '../../core/statemachine/reads/resolution.ts';
+import { isLive, resolutionAt } from '../../core/statemachine/reads/resolution.ts';
 import type { LinkResolution } from '../../core/statemachine/reads/resolution.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { KvReader } from '../../ports/kv-engine.ts';
@@ -41,7 +41,7 @@ export class LeasedLinks {
     const lease = leases.read(shard);
     if (lease === undefined || versions.isChanging(versions.placeOf(shard, code))) return undefined;
     const resolution = cache.findLink(code, lease) ?? this.#read(shard, code, lease.slot);
-    if (resolution?.kind !== 'found') return undefined;
+    if (!isLive(resolution)) return undefined;
     const nowMs = clock.monotonicMs();
     if (!leases.holds(lease, shard, nowMs)) return undefined;
     return resolutionAt(resolution, expiryClockMs(lease, nowMs));

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId } from '@shortlink/common/ids.ts';
+import { attributeBytes } from '@shortlink/common/link-attributes.ts';
 import { resolutionAt } from '../../core/statemachine/reads/resolution.ts';
 import type { LinkResolution } from '../../core/statemachine/reads/resolution.ts';
 import type { ReadView } from '../contract/engine-api.ts';
@@ -93,15 +94,13 @@ export class LinkCache {
 
   /** Caches the result of a complete read that began after `stamp` was taken. */
   keep(code: string, stamp: LinkStamp, { slot, resolution }: Pick<Entry, 'slot' | 'resolution'>): void {
-    const characters =
-      code.length + (resolution.kind === 'found' ? resolution.url.length + resolution.creatorId.length : 0);
     // After a spread, V8 would keep the other fields in a second object, and each hit would wait for its memory, too.
     this.#links.set(code, {
       place: stamp.place,
       version: stamp.version,
       slot,
       resolution,
-      bytes: entryBytes + characters,
+      bytes: entryBytes + code.length + bytesOf(resolution),
     });
   }
 
@@ -122,4 +121,13 @@ export class LinkCache {
   #isValid({ slot, place, version }: LinkStamp & { readonly slot: number }, view: Pick<ReadView, 'slot'>): boolean {
     return slot === view.slot && this.#versions.at(place) === version;
   }
+}
+
+function bytesOf(resolution: LinkResolution): number {
+  if (resolution.kind === 'notFound') return 0;
+  if (resolution.kind === 'gone') return resolution.expiredUrl?.length ?? 0;
+  const characters = resolution.url.length + resolution.creatorId.length;
+  if (resolution.kind === 'found') return characters;
+  const { options } = resolution;
+  return characters + attributeBytes(options) + entryBytes * (1 + (options.rules?.length ?? 0));
 }

@@ -6,6 +6,7 @@ import { publicAttributesOf } from '@shortlink/common/link-attributes.ts';
 import { originalCreationMs } from '@shortlink/common/link-origin.ts';
 import { LinkSchema } from '@shortlink/proto/links.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
+import { optionFieldsOf } from './link-message.ts';
 
 /** The wire types of Protobuf that a link needs. */
 const varintType = 0;
@@ -67,7 +68,8 @@ function encodeWithLink(requestId: bigint, field: number, link: Link): Buffer {
 /** Attributes have the highest field numbers, so the general encoder's output for them can be appended. */
 function attributeFields(link: Link): Uint8Array | undefined {
   const attributes = publicAttributesOf(link);
-  return attributes && toBinary(LinkSchema, Object.assign(create(LinkSchema), attributes));
+  const options = optionFieldsOf(link);
+  return (attributes ?? options) && toBinary(LinkSchema, Object.assign(create(LinkSchema), attributes, options));
 }
 
 function textSize(bytes: number): number {

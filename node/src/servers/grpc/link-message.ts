@@ -2,12 +2,13 @@
 // Converts links between gRPC messages and the form that the services use.
 import { create } from '@bufbuild/protobuf';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { publicAttributesOf, publicAttributeNames, publicAttributes } from '@shortlink/common/link-attributes.ts';
-import type { AttributeValue, LinkAttributeChanges } from '@shortlink/common/link-attributes.ts';
+import { optionsOf, publicAttributesOf, publicAttributeNames } from '@shortlink/common/link-attributes.ts';
+import type { LinkOptions } from '@shortlink/common/link-attributes.ts';
 import { originalCreationMs } from '@shortlink/common/link-origin.ts';
-import { LinkSchema } from '@shortlink/proto/links.ts';
+import { LinkSchema, RedirectRuleSchema } from '@shortlink/proto/links.ts';
 import type { Link as LinkMessage, NewLink as NewLinkMessage, UpdateLinkRequest } from '@shortlink/proto/links.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
+import { optionFields } from '../../services/links/change-links.ts';
 import type { LinkChanges } from '../../services/links/change-links.ts';
 import type { NewLink } from '../../services/links/link-fields.ts';
 import { millisecondsOf, numberOf, textOf, timestampOf } from './values.ts';
@@ -23,6 +24,7 @@ export function newLinkOf(message: NewLinkMessage | undefined, field: string): N
     expiresAtMs: millisecondsOf(message.expireTime, `${field}.expire_time`),
     creatorId: textOf(message.creatorId),
     ...publicAttributesOf(message),
+    ...optionsOfRequest(message),
   };
 }
 
@@ -44,8 +46,22 @@ export function changesOf(request: UpdateLinkRequest): LinkChanges {
   };
 }
 
-function attributeChangesOf(request: UpdateLinkRequest): LinkAttributeChanges {
-  const changes: Record<string, AttributeValue | null> = {};
+function optionsOfRequest(request: NewLinkMessage | UpdateLinkRequest): LinkOptions & Pick<NewLink, 'password'> {
+  const { validFrom, expiredUrl, password, maxVisits, forwardQuery } = request;
+  const rules = request.rules.length === 0 ? undefined : request.rules;
+  return { validFromMs: millisecondsOf(validFrom, 'valid_from'), expiredUrl, password, maxVisits, forwardQuery, rules };
+}
+
+/** Maps the names in `clear_attributes` to those of the service. */
+const clearable = new Map(
+  [...publicAttributeNames, ...optionFields].map((name) => [
+    name.replace(/[A-Z]/, (letter) => `_${letter.toLowerCase()}`),
+    name === 'validFrom' ? 'validFromMs' : name,
+  ]),
+);
+
+function attributeChangesOf(request: UpdateLinkRequest): LinkChanges {
+  const changes: Record<string, unknown> = optionsOfRequest(request);
   for (const name of publicAttributeNames) {
     const value = request[name];
     // Protobuf cannot distinguish an empty list from an absent one.
@@ -53,10 +69,12 @@ function attributeChangesOf(request: UpdateLinkRequest): LinkAttributeChanges {
   }
   const field = 'clear_attributes';
   for (const name of new Set(request.clearAttributes)) {
-    if (!Object.hasOwn(publicAttributes, name))
-      throw new ServiceError('invalid', `${field} must contain only: ${publicAttributeNames.join(', ')}`, { field });
-    if (name in changes) throw new ServiceError('invalid', `${name} cannot be both set and cleared`, { field });
-    changes[name] = null;
+    const key = clearable.get(name);
+    if (key === undefined)
+      throw new ServiceError('invalid', `${field} must contain only: ${[...clearable.keys()].join(', ')}`, { field });
+    if (changes[key] !== undefined)
+      throw new ServiceError('invalid', `${name} cannot be both set and cleared`, { field });
+    changes[key] = null;
   }
   return changes;
 }
@@ -72,5 +90,22 @@ export function linkMessage(link: Link): LinkMessage {
     disabled: link.disabled,
     revision: BigInt(link.revision),
   });
-  return Object.assign(message, publicAttributesOf(link));
+  return Object.assign(message, publicAttributesOf(link), optionFieldsOf(link));
+}
+
+/** Returns the fields of a link message for its options; undefined if it has none. */
+export function optionFieldsOf(link: Link): Partial<LinkMessage> | undefined {
+  const options = optionsOf(link);
+  if (options === undefined) return undefined;
+  const { validFromMs, expiredUrl = '', passwordHash, maxVisits = 0, forwardQuery = false, rules = [] } = options;
+  return {
+    ...(validFromMs === undefined ? {} : { validFrom: timestampOf(validFromMs) }),
+    expiredUrl,
+    hasPassword: passwordHash !== undefined,
+    maxVisits,
+    forwardQuery,
+    rules: rules.map(({ devices = [], languages = [], countries = [], url }) =>
+      create(RedirectRuleSchema, { devices: [...devices], languages: [...languages], countries: [...countries], url }),
+    ),
+  };
 }

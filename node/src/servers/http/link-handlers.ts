@@ -36,12 +36,12 @@ export function linkHandlers(links: LinksService): Handlers<typeof linkOperation
   };
 }
 
-export function newLinkOf({ expiresAt, ...fields }: Json<typeof newLink>): NewLink {
-  return { ...fields, expiresAtMs: expiresAt ?? undefined };
+export function newLinkOf({ expiresAt, validFrom, ...fields }: Json<typeof newLink>): NewLink {
+  return { ...fields, expiresAtMs: expiresAt ?? undefined, validFromMs: validFrom };
 }
 
-export function linkChangesOf({ expiresAt, ...fields }: Json<typeof linkChanges>): LinkChanges {
-  return { ...fields, expiresAtMs: expiresAt };
+export function linkChangesOf({ expiresAt, validFrom, ...fields }: Json<typeof linkChanges>): LinkChanges {
+  return { ...fields, expiresAtMs: expiresAt, validFromMs: validFrom };
 }
 
 function batchResult(outcome: CreateOutcome) {

@@ -4,6 +4,7 @@ import { splitCode } from '@shortlink/common/domains.ts';
 import { publicAttributesOf } from '@shortlink/common/link-attributes.ts';
 import { originalCreationMs } from '@shortlink/common/link-origin.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
+import { optionsJson } from './options-json.ts';
 
 /** The JSON representation of a link in responses and watch events. */
 export function linkJson(link: Link) {
@@ -18,5 +19,6 @@ export function linkJson(link: Link) {
     disabled: link.disabled,
     revision: link.revision,
     ...publicAttributesOf(link),
+    ...optionsJson(link),
   };
 }

@@ -12,19 +12,24 @@ export function linkTransferHandlers(
 ): Handlers<typeof linkTransferOperations> {
   return {
     importLinks: async ({ body: { links: rows, ...settings } }, { options }) => {
-      const imported = rows.map(({ createdAt, expiresAt, ...row }) => ({
+      const imported = rows.map(({ createdAt, expiresAt, validFrom, usedVisits, ...row }) => ({
         ...row,
         createdAtMs: createdAt,
         expiresAtMs: expiresAt,
+        validFromMs: validFrom,
+        importedVisits: usedVisits,
       }));
       return { results: await transfer.import(imported, { ...options, ...settings }) };
     },
-    exportLinks: async ({ cursor = '' }, { options }) => {
+    exportLinks: async ({ cursor = '' }, { options, principal }) => {
       const page = await transfer.export(cursor, options);
       const totals = await clicks.totals(page.links, options);
+      const used = await transfer.usedVisits(page.links, options);
       const exported = page.links.map((link, i) => {
         const { domain: _domain, revision: _revision, updatedAt: _updatedAt, expiresAt, ...fields } = linkJson(link);
-        return { ...fields, expiresAt: expiresAt ?? undefined, clicks: totals[i] ?? 0 };
+        const passwordHash = principal?.scope === 'admin' ? link.passwordHash : undefined;
+        const usedVisits = used[i] === 0 ? undefined : used[i];
+        return { ...fields, expiresAt: expiresAt ?? undefined, clicks: totals[i] ?? 0, passwordHash, usedVisits };
       });
       return { links: exported, nextCursor: page.next };
     },

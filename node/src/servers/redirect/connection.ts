@@ -3,19 +3,31 @@
 import type { Socket } from 'node:net';
 import { joinCode, splitCode } from '@shortlink/common/domains.ts';
 import type { Domain } from '../../core/cluster/cluster-map.ts';
-import type { LinkIdentity } from '../../core/statemachine/reads/resolution.ts';
+import type { ConditionalLink, LinkIdentity } from '../../core/statemachine/reads/resolution.ts';
 import { isCodePath } from '../../services/links/link-codes.ts';
+import { acceptsForm } from '../../services/links/link-gate.ts';
+import type { GateOutcome, LinkGate } from '../../services/links/link-gate.ts';
 import { pastedCode } from '../../services/links/pasted-code.ts';
 import type { Resolution } from '../../services/links/redirect.ts';
 import { firstRequestGraceMs } from '../shared/late-clients.ts';
 import type { CodeBatcher } from './code-batcher.ts';
 import type { DomainTable } from './domain-table.ts';
+import { passwordOf } from './form-pages.ts';
+import type { MissLimiter } from './miss-limiter.ts';
 import { RequestReader } from './request-reader.ts';
 import type { PageStatus, Responses } from './responses.ts';
 import type { RequestHead } from './visit-queue.ts';
 
 /** Results of requests, as the metrics name them. */
-export type RedirectResult = 'found' | 'stale' | 'notFound' | 'gone' | 'unavailable' | 'refused';
+export type RedirectResult =
+  | 'found'
+  | 'stale'
+  | 'notFound'
+  | 'gone'
+  | 'unavailable'
+  | 'refused'
+  | 'form'
+  | 'rateLimited';
 
 export interface ConnectionLimits {
   /** Most requests of one connection that wait for answers; further ones are not read yet. */
@@ -38,6 +50,10 @@ export interface ConnectionContext {
   readonly isDraining: () => boolean;
   readonly count: (result: RedirectResult) => void;
   readonly onVisit?: OnVisit | undefined;
+  /** Without it, links with options are unavailable. */
+  readonly gate?: Pick<LinkGate, 'decide'> | undefined;
+  readonly misses?: MissLimiter | undefined;
+  readonly onError?: (error: unknown) => void;
   /** Called when the connection has answers to write at the end of this turn. */
   readonly dirty: (connection: Connection) => void;
 }
@@ -47,6 +63,8 @@ interface Slot {
   readonly isHead: boolean;
   readonly close: boolean;
   readonly domain?: Domain | undefined;
+  /** The body of a POST. */
+  readonly form?: string | undefined;
   response: string | undefined;
 }
 
@@ -146,10 +164,10 @@ export class Connection {
       requests++;
       const close = !head.keepAlive || this.#context.isDraining();
       const domain = domains?.find(bytes, head.host, head.hostEnd);
-      const slot: Slot = { isHead: head.isHead, close, domain, response: undefined };
+      const slot: Slot = { isHead: head.isHead, close, domain, form: head.form, response: undefined };
       this.#slots.push(slot);
       if (close) this.#closing = true;
-      this.#lookUp(slot, head.code, { bytes, start, end: head.end });
+      this.#lookUp(slot, head.code, { bytes, start, end: head.end - (head.form?.length ?? 0) });
     }
     if (this.#ended) this.#close();
     // The time limit of a head counts from its first byte: further bytes do not extend it, nor empty lines the idle time.
@@ -157,7 +175,8 @@ export class Connection {
   }
 
   #lookUp(slot: Slot, path: string, head: RequestHead): void {
-    const { batcher, count } = this.#context;
+    const { batcher, count, misses } = this.#context;
+    if (misses !== undefined && this.#rejectIfBlocked(slot, head)) return;
     if (!isCodePath(path)) return this.#miss(slot, path, head);
     const code = joinCode(path, slot.domain?.name);
     if (batcher.add(code, (resolution) => this.#answer(slot, code, head, resolution))) return;
@@ -167,8 +186,10 @@ export class Connection {
 
   #answer(slot: Slot, code: string, head: RequestHead, resolution: Resolution): void {
     if (this.#socket.destroyed) return;
-    const { count, onVisit, responses } = this.#context;
-    if (resolution.kind === 'found' || resolution.kind === 'stale') {
+    const { count, onVisit, responses, misses } = this.#context;
+    // Pipelined requests all pass the first check before any of them is known to be a miss.
+    if (misses !== undefined && this.#rejectIfBlocked(slot, head)) return;
+    if ((resolution.kind === 'found' || resolution.kind === 'stale') && slot.form === undefined) {
       const response =
         resolution.kind === 'found'
           ? responses.redirect(resolution.url, resolution.expiresAtMs, slot.close)
@@ -176,30 +197,92 @@ export class Connection {
       if (response !== undefined) {
         count(resolution.kind);
         onVisit?.(code, resolution, this.#socket, head);
-        slot.response = response;
-        this.#markDirty();
-        return;
+        return this.#send(slot, response);
       }
     }
+    if (resolution.kind === 'conditional' && (slot.form === undefined || acceptsForm(resolution)))
+      return this.#evaluate(slot, code, head, resolution);
     if (resolution.kind === 'notFound' || resolution.kind === 'impossibleCode')
       return this.#miss(slot, splitCode(code).path, head);
-    if (resolution.kind !== 'gone' && resolution.kind !== 'unavailable') return this.#notFound(slot);
-    count(resolution.kind);
-    this.#fill(slot, resolution.kind === 'gone' ? 410 : 503);
+    const isKnown = resolution.kind === 'gone' || resolution.kind === 'unavailable';
+    this.#withoutRedirect(slot, code, head, isKnown ? resolution : { kind: 'notFound' });
   }
 
   /** Handles a path that is not the code of a link. */
   #miss(slot: Slot, path: string, head: RequestHead): void {
     const repaired = pastedCode(path);
-    if (repaired === undefined) this.#notFound(slot, path === '' ? slot.domain?.rootUrl : undefined);
+    if (repaired === undefined) this.#notFound(slot, path, head);
     else this.#lookUp(slot, repaired, head);
   }
 
-  #notFound(slot: Slot, url = slot.domain?.notFoundUrl): void {
+  #notFound(slot: Slot, path: string, head: RequestHead): void {
+    const { count, misses, responses } = this.#context;
+    misses?.countMiss(path, this.#socket, head);
+    count(slot.form === undefined ? 'notFound' : 'refused');
+    if (slot.form !== undefined) return this.#fill(slot, 405);
+    const url = (path === '' ? slot.domain?.rootUrl : undefined) ?? slot.domain?.notFoundUrl;
+    this.#send(slot, (url && responses.temporaryRedirect(url, slot)) ?? responses.page(404, slot));
+  }
+
+  #evaluate(slot: Slot, code: string, head: RequestHead, link: ConditionalLink & { readonly ageMs?: number }): void {
+    const { gate, count, onVisit, responses, onError } = this.#context;
+    const { ageMs } = link;
+    const finish = (outcome: GateOutcome): void => {
+      if (outcome.kind !== 'redirect') return this.#withoutRedirect(slot, code, head, outcome);
+      const response = responses.temporaryRedirect(outcome.url, slot, ageMs);
+      if (response === undefined) return this.#withoutRedirect(slot, code, head, { kind: 'notFound' });
+      count(ageMs === undefined ? 'found' : 'stale');
+      onVisit?.(code, link, this.#socket, head);
+      this.#send(slot, response);
+    };
+    const outcome = gate?.decide(link, {
+      code,
+      head: head.bytes.toString('latin1', head.start, head.end),
+      peerAddress: link.options.rules === undefined ? '' : (this.#socket.remoteAddress ?? ''),
+      form: slot.form === undefined ? undefined : { password: passwordOf(slot.form) },
+    });
+    if (!(outcome instanceof Promise)) return finish(outcome ?? { kind: 'unavailable' });
+    outcome.then(finish, (error: unknown) => {
+      onError?.(error);
+      finish({ kind: 'unavailable' });
+    });
+  }
+
+  #withoutRedirect(
+    slot: Slot,
+    code: string,
+    head: RequestHead,
+    outcome: Exclude<GateOutcome, { readonly kind: 'redirect' }>,
+  ): void {
     const { count, responses } = this.#context;
-    count('notFound');
-    slot.response = (url && responses.temporaryRedirect(url, slot.close)) ?? responses.page(404, slot);
-    this.#markDirty();
+    switch (outcome.kind) {
+      case 'notFound':
+        return this.#notFound(slot, splitCode(code).path, head);
+      case 'gone': {
+        count('gone');
+        const { expiredUrl } = outcome;
+        const redirect = expiredUrl && responses.temporaryRedirect(expiredUrl, slot);
+        return this.#send(slot, redirect ?? responses.page(410, slot));
+      }
+      case 'unavailable':
+        count('unavailable');
+        return this.#fill(slot, 503);
+      case 'tooManyAttempts':
+        count('rateLimited');
+        return this.#send(slot, responses.form(outcome.kind, { ...slot, retryAfterMs: outcome.retryAfterMs }));
+      default:
+        count('form');
+        return this.#send(slot, responses.form(outcome.kind, slot));
+    }
+  }
+
+  #rejectIfBlocked(slot: Slot, head: RequestHead): boolean {
+    const { misses, count, responses } = this.#context;
+    const retryAfterMs = misses?.waitMs(this.#socket, head) ?? 0;
+    if (retryAfterMs === 0) return false;
+    count('rateLimited');
+    this.#send(slot, responses.page(429, { ...slot, retryAfterMs }));
+    return true;
   }
 
   #refuse(status: PageStatus): void {
@@ -211,7 +294,11 @@ export class Connection {
   }
 
   #fill(slot: Slot, status: PageStatus): void {
-    slot.response = this.#context.responses.page(status, slot);
+    this.#send(slot, this.#context.responses.page(status, slot));
+  }
+
+  #send(slot: Slot, response: string): void {
+    slot.response = response;
     this.#markDirty();
   }
 

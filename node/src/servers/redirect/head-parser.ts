@@ -7,6 +7,8 @@ import { codeOfTarget, hostOfTarget } from './target.ts';
  */
 const headMaxBytes = 16 * 1024;
 const lineMaxBytes = 8 * 1024;
+/** Enough for a percent-encoded password of the maximum length. */
+const formMaxBytes = 1024;
 
 export type RefusedStatus = 400 | 405 | 413 | 414 | 431 | 505;
 
@@ -20,6 +22,8 @@ export type HeadResult =
       readonly hostEnd: number;
       readonly isHead: boolean;
       readonly keepAlive: boolean;
+      /** The body of a POST, with one character per byte; absent for other methods. */
+      readonly form?: string;
       /** Where the next request starts. */
       readonly end: number;
     }
@@ -44,7 +48,8 @@ for (const character of "!#$%&'*+-.^_`|~0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcd
 
 /**
  * Parses one HTTP/1.x request head (RFC 9112) that begins at `start`. Refuses it at the first wrong byte, so that the result
- * does not depend on how the bytes were divided into packets. Strict: no bare LF, no folded lines, no body.
+ * does not depend on how the bytes were divided into packets. Strict: no bare LF, no folded lines, and no body
+ * except a short form with a Content-Length.
  */
 export function parseHead(bytes: Buffer, start: number, end: number): HeadResult {
   const headMaxEnd = start + headMaxBytes;
@@ -78,13 +83,28 @@ export function parseHead(bytes: Buffer, start: number, end: number): HeadResult
   return readFields(bytes, { at: at + 10, end, headMaxEnd }, (fields, next) => {
     const isGet = methodEnd - method === 3 && equalsText(bytes, method, 'GET');
     const isHead = methodEnd - method === 4 && equalsText(bytes, method, 'HEAD');
-    if (!isGet && !isHead) return { kind: 'refused', status: 405 };
-    if (fields.hasBody) return { kind: 'refused', status: 413 };
+    const isPost = methodEnd - method === 4 && equalsText(bytes, method, 'POST') && fields.bodyBytes <= formMaxBytes;
+    if (!isGet && !isHead && !isPost) return { kind: 'refused', status: 405 };
+    if (!isPost && fields.bodyBytes > 0) return { kind: 'refused', status: 413 };
     if (fields.hosts > 1 || (minor > 0 && fields.hosts === 0)) return badRequest;
     const code = codeOfTarget(bytes, target, targetEnd);
     if (code === undefined) return badRequest;
     const { host, hostEnd } = hostOfTarget(bytes, target, targetEnd) ?? fields;
-    return { kind: 'request', code, host, hostEnd, isHead, keepAlive: minor > 0 && !fields.close, end: next };
+    const request = {
+      kind: 'request',
+      code,
+      host,
+      hostEnd,
+      isHead,
+      keepAlive: minor > 0 && !fields.close,
+      end: next,
+    } as const;
+    if (!isPost) return request;
+    const formEnd = next + fields.bodyBytes;
+    // Closing the connection after a body rules out request smuggling.
+    return formEnd > end
+      ? incomplete
+      : { ...request, keepAlive: false, form: bytes.toString('latin1', next, formEnd), end: formEnd };
   });
 }
 
@@ -118,7 +138,8 @@ interface Fields {
   host: number;
   hostEnd: number;
   close: boolean;
-  hasBody: boolean;
+  /** Infinity if the length is unknown or ambiguous. */
+  bodyBytes: number;
 }
 
 interface FieldsInput {
@@ -130,7 +151,7 @@ interface FieldsInput {
 
 function readFields(bytes: Buffer, input: FieldsInput, done: (fields: Fields, next: number) => HeadResult): HeadResult {
   const { end, headMaxEnd } = input;
-  const fields: Fields = { hosts: 0, host: 0, hostEnd: 0, close: false, hasBody: false };
+  const fields: Fields = { hosts: 0, host: 0, hostEnd: 0, close: false, bodyBytes: 0 };
   let at = input.at;
   for (;;) {
     const maxEnd = Math.min(headMaxEnd, at + lineMaxBytes);
@@ -184,11 +205,11 @@ function noteField(bytes: Buffer, fields: Fields, { name, nameEnd, value, valueE
     case 14: {
       if (!equalsText(bytes, name, 'content-length')) return true;
       const text = bytes.toString('latin1', value, valueEnd).trim();
-      fields.hasBody ||= !/^0+$/.test(text);
+      fields.bodyBytes = fields.bodyBytes > 0 ? Infinity : Number(text);
       return /^\d+$/.test(text);
     }
     case 17:
-      if (equalsText(bytes, name, 'transfer-encoding')) fields.hasBody = true;
+      if (equalsText(bytes, name, 'transfer-encoding')) fields.bodyBytes = Infinity;
       return true;
     default:
       return true;

@@ -10,12 +10,12 @@ import { untilNoneConnects } from '../shared/late-clients.ts';
 import { boundAddress, listen } from '../shared/listen.ts';
 import { CodeBatcher } from './code-batcher.ts';
 import { Connection } from './connection.ts';
-import type { ConnectionLimits, OnVisit, RedirectResult } from './connection.ts';
+import type { ConnectionContext, ConnectionLimits, OnVisit, RedirectResult } from './connection.ts';
 import type { DomainTable } from './domain-table.ts';
 import { Responses } from './responses.ts';
 import type { RedirectStatus } from './responses.ts';
 
-export interface RedirectServerOptions {
+export interface RedirectServerOptions extends Pick<ConnectionContext, 'gate' | 'misses'> {
   readonly resolver: Resolver;
   readonly domains?: DomainTable | undefined;
   readonly clock: Clock;
@@ -59,6 +59,8 @@ export class RedirectServer {
     gone: 0,
     unavailable: 0,
     refused: 0,
+    form: 0,
+    rateLimited: 0,
   };
   #dirty: Connection[] = [];
   #flushScheduled = false;
@@ -85,6 +87,9 @@ export class RedirectServer {
       isDraining: () => this.#draining,
       count: (result: RedirectResult) => void this.#counts[result]++,
       onVisit: options.onVisit,
+      gate: options.gate,
+      misses: options.misses,
+      onError,
       dirty: (connection: Connection) => this.#markDirty(connection),
     };
     // Half-open connections are allowed, so that a client that has closed its sending side still gets answers.
@@ -161,7 +166,7 @@ export class RedirectServer {
   #publish(): void {
     const { metrics } = this.#options;
     metrics.add('shortlink_node_leased_redirects_total', this.#batcher.measureKnown());
-    for (const result of ['found', 'stale', 'notFound', 'gone', 'unavailable', 'refused'] as const) {
+    for (const result of Object.keys(this.#counts) as RedirectResult[]) {
       const count = this.#counts[result];
       this.#counts[result] = 0;
       if (count > 0) metrics.add('shortlink_node_redirects_total', count, { result });

@@ -64,9 +64,20 @@ describe('accepts', () => {
   });
 });
 
+test('waits for the whole body of a form, and then closes the connection', () => {
+  const reader = new RequestReader();
+  reader.push(Buffer.from(`POST /abc HTTP/1.1\r\n${host}Content-Length: 3\r\n\r\na=`));
+  expect(reader.next()).toEqual({ kind: 'incomplete' });
+  reader.push(Buffer.from('bGET'));
+  expect(reader.next()).toMatchObject({ code: 'abc', form: 'a=b', keepAlive: false });
+});
+
 describe('refuses', () => {
   test.each([
-    [`POST /abc HTTP/1.1\r\n${host}Content-Length: 3\r\n\r\nabc`, 405],
+    [`PUT /abc HTTP/1.1\r\n${host}Content-Length: 3\r\n\r\nabc`, 405],
+    [`POST /abc HTTP/1.1\r\n${host}Content-Length: 1025\r\n\r\n`, 405],
+    [`POST /abc HTTP/1.1\r\n${host}Content-Length: 3\r\nContent-Length: 0\r\n\r\n`, 405],
+    [`POST /abc HTTP/1.1\r\n${host}Transfer-Encoding: chunked\r\nContent-Length: 3\r\n\r\n`, 405],
     [`get /abc HTTP/1.1\r\n${host}\r\n`, 405],
     [`OPTIONS * HTTP/1.1\r\n${host}\r\n`, 405],
     [`GET /abc HTTP/1.1\r\n${host}Content-Length: 3\r\n\r\nabc`, 413],

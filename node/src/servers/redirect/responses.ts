@@ -2,9 +2,11 @@
 // Writes the redirects (`redirect.status`, `redirect.maxAgeSeconds`) and the error pages that visitors get.
 import type { Clock } from '../../ports/clock.ts';
 import { encodeSpaces } from '../../services/links/allowed-urls.ts';
+import { formPages, formPolicy } from './form-pages.ts';
+import type { FormName } from './form-pages.ts';
 
 export type RedirectStatus = 301 | 302 | 303 | 307 | 308;
-export type PageStatus = 400 | 404 | 405 | 408 | 410 | 413 | 414 | 431 | 503 | 505;
+export type PageStatus = 400 | 404 | 405 | 408 | 410 | 413 | 414 | 429 | 431 | 503 | 505;
 
 const redirectReasons: Readonly<Record<RedirectStatus, string>> = {
   301: 'Moved Permanently',
@@ -28,6 +30,7 @@ const pages: Readonly<
   410: { reason: 'Gone', text: 'This link has been removed or has expired.' },
   413: { reason: 'Content Too Large', text: 'The request must not have a body.' },
   414: { reason: 'URI Too Long', text: 'The URL is too long.' },
+  429: { reason: 'Too Many Requests', text: 'Your network has requested too many unknown links. Try again later.' },
   431: { reason: 'Request Header Fields Too Large', text: 'The request headers are too large.' },
   503: {
     reason: 'Service Unavailable',
@@ -42,6 +45,17 @@ export interface ResponseOptions {
   /** How long clients may cache a redirect; 0: not at all (no-store). */
   readonly maxAgeSeconds: number;
   readonly clock: Clock;
+}
+
+interface PageResponse {
+  readonly isHead: boolean;
+  readonly close: boolean;
+  readonly retryAfterMs?: number | undefined;
+}
+
+interface RedirectRequest {
+  readonly close: boolean;
+  readonly form?: string | undefined;
 }
 
 const closeField = 'Connection: close\r\n';
@@ -61,7 +75,7 @@ export class Responses {
   constructor(options: ResponseOptions) {
     this.#options = options;
     this.#redirectStart = `HTTP/1.1 ${options.status} ${redirectReasons[options.status]}\r\nLocation: `;
-    for (const status of [400, 404, 405, 408, 410, 413, 414, 431, 503, 505] as const)
+    for (const status of [400, 404, 405, 408, 410, 413, 414, 429, 431, 503, 505] as const)
       this.#pages.set(status, pageParts(status));
   }
 
@@ -80,25 +94,35 @@ export class Responses {
 
   /** Makes a redirect to where a link led some time ago. Nobody may keep it, and its age is in the header. */
   staleRedirect(url: string, ageMs: number, close: boolean): string | undefined {
-    return this.temporaryRedirect(url, close, `Age: ${Math.ceil(ageMs / 1000)}\r\n`);
+    return this.temporaryRedirect(url, { close }, ageMs);
   }
 
-  /** Makes a redirect that is never cached, whatever the configured status is. */
-  temporaryRedirect(url: string, close: boolean, extraFields = ''): string | undefined {
+  /**
+   * Makes a redirect that is never cached, whatever the configured status is: a permanent one would be kept in spite of
+   * no-store. After a form it is a 303, so that the password is not sent on.
+   */
+  temporaryRedirect(url: string, { close, form }: RedirectRequest, ageMs?: number): string | undefined {
     const location = locationOf(url);
     if (location === undefined) return undefined;
     this.#tick();
-    const fields = `${redirectEnd(0, this.#dateField)}${extraFields}`;
-    // A permanent redirect would be kept in spite of no-store.
-    return `HTTP/1.1 302 Found\r\nLocation: ${location}${fields}${close ? closeField : ''}\r\n`;
+    const age = ageMs === undefined ? '' : `Age: ${Math.ceil(ageMs / 1000)}\r\n`;
+    const fields = `${redirectEnd(0, this.#dateField)}${age}${close ? closeField : ''}`;
+    return `HTTP/1.1 ${form === undefined ? '302 Found' : '303 See Other'}\r\nLocation: ${location}${fields}\r\n`;
+  }
+
+  form(name: FormName, { isHead, close, retryAfterMs }: PageResponse): string {
+    this.#tick();
+    const { status, body } = formPages[name];
+    const fields = `${htmlFields(body, formPolicy)}${this.#dateField}${retryField(retryAfterMs)}${close ? closeField : ''}`;
+    return `HTTP/1.1 ${status}\r\n${fields}\r\n${isHead ? '' : body}`;
   }
 
   /** Makes an error page. It is never cached (no-store): a link with this code may be created at any time. */
-  page(status: PageStatus, { isHead, close }: { readonly isHead: boolean; readonly close: boolean }): string {
+  page(status: PageStatus, { isHead, close, retryAfterMs }: PageResponse): string {
     this.#tick();
     const page = this.#pages.get(status);
     if (page === undefined) return '';
-    return `${page.start}${this.#dateField}${close ? closeField : ''}${page.end}${isHead ? '' : page.body}`;
+    return `${page.start}${this.#dateField}${retryField(retryAfterMs)}${close ? closeField : ''}${page.end}${isHead ? '' : page.body}`;
   }
 
   #tick(): number {
@@ -127,8 +151,17 @@ function redirectEnd(maxAgeSeconds: number, dateField: string): string {
 function pageParts(status: PageStatus) {
   const { reason, text, fields = '' } = pages[status];
   const body = `<!doctype html><html lang="en"><meta charset="utf-8"><title>${reason}</title><h1>${status} ${reason}</h1><p>${text}</p></html>\n`;
-  const start =
-    `HTTP/1.1 ${status} ${reason}\r\n${fields}Content-Type: text/html; charset=utf-8\r\nContent-Length: ${body.length}\r\n` +
-    `Cache-Control: no-store\r\nX-Robots-Tag: noindex\r\nX-Content-Type-Options: nosniff\r\nContent-Security-Policy: default-src 'none'\r\n`;
+  const start = `HTTP/1.1 ${status} ${reason}\r\n${fields}${htmlFields(body, "default-src 'none'")}`;
   return { start, end: '\r\n', body };
+}
+
+function htmlFields(body: string, policy: string): string {
+  return (
+    `Content-Type: text/html; charset=utf-8\r\nContent-Length: ${body.length}\r\nCache-Control: no-store\r\n` +
+    `X-Robots-Tag: noindex\r\nX-Content-Type-Options: nosniff\r\nContent-Security-Policy: ${policy}\r\n`
+  );
+}
+
+function retryField(retryAfterMs: number | undefined): string {
+  return retryAfterMs === undefined ? '' : `Retry-After: ${Math.ceil(retryAfterMs / 1000)}\r\n`;
 }

@@ -17,6 +17,7 @@ import { requireKnownCode, requireNewCode } from '../links/code-support.ts';
 import type { LinkPolicy, NewLink, OwnerRestriction } from '../links/link-fields.ts';
 import { checkNewLink, createLinkCommand } from '../links/new-links.ts';
 import type { CreateContext } from '../links/new-links.ts';
+import { withPasswordHash } from '../links/passwords.ts';
 import type { MutationOptions, ServiceDependencies } from '../shared/dependencies.ts';
 import { requestDedup, requestKey } from '../shared/idempotency-keys.ts';
 import type { Keyed } from '../shared/idempotency-keys.ts';
@@ -67,7 +68,7 @@ export function newChangeService(dependencies: ServiceDependencies, policy: Link
   return {
     change: async (parts, options) => {
       await requireLevel(dependencies, { level: streamLevel, feature: 'transactions' }, options);
-      const command = commandOf(context, parts, options);
+      const command = commandOf(context, await withPasswordHashes(context, parts, options), options);
       for (const part of command.parts) {
         if (!('code' in part)) continue;
         await requireLevelFor(dependencies, part, options);
@@ -80,6 +81,21 @@ export function newChangeService(dependencies: ServiceDependencies, policy: Link
       return { revision: result.revision, results: result.results as readonly ChangeResult[] };
     },
   };
+}
+
+async function withPasswordHashes(context: CreateContext, parts: readonly Change[], keyed: Keyed): Promise<Change[]> {
+  const hashed = async (part: Change, scope: string): Promise<Change> => {
+    if (part.type === 'createLink') return { ...part, link: await withPasswordHash(context, part.link, keyed, scope) };
+    if (part.type !== 'updateLink') return part;
+    return { ...part, changes: await withPasswordHash(context, part.changes, keyed, scope) };
+  };
+  return Promise.all(
+    parts.map(async (part, place) =>
+      hashed(part, `part ${place}`).catch((error: unknown) => {
+        throw error instanceof ServiceError ? errorOfPart(place, error) : error;
+      }),
+    ),
+  );
 }
 
 function commandOf(context: CreateContext, asked: readonly Change[], keyed: Keyed & OwnerRestriction): AtomicChange {

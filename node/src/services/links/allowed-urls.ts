@@ -23,9 +23,10 @@ export type Destination =
 const controlCharacter = /\p{Cc}/u;
 
 /** Returns the URL as it is stored. @throws ServiceError invalid when links may not lead there */
-export function checkUrl(url: string, policy: DestinationPolicy): string {
+export function checkUrl(url: string, policy: DestinationPolicy, field = 'url'): string {
   const destination = parseDestination(url, policy);
-  if (!destination.ok) throw new ServiceError('invalid', `the URL ${destination.reason}`, { field: 'url' });
+  const subject = field === 'url' ? 'the URL' : field;
+  if (!destination.ok) throw new ServiceError('invalid', `${subject} ${destination.reason}`, { field });
   return destination.url;
 }
 

@@ -14,19 +14,22 @@ import type { ServiceDependencies } from '../shared/dependencies.ts';
 import { requestDedup, writeOptionalNumber, writeOptionalText } from '../shared/idempotency-keys.ts';
 import type { Keyed } from '../shared/idempotency-keys.ts';
 import { checkUrl } from './allowed-urls.ts';
-import { checkAttributes } from './check-attributes.ts';
+import { checkAttributes, checkValidity } from './check-attributes.ts';
 import { knownCode } from './link-codes.ts';
 import { checkExpiry } from './link-fields.ts';
 import type { OwnerRestriction } from './link-fields.ts';
 import type { CreateContext } from './new-links.ts';
+import type { PasswordChange } from './passwords.ts';
 
-export interface LinkChanges extends LinkAttributeChanges {
+export interface LinkChanges extends LinkAttributeChanges, PasswordChange {
   readonly url?: string | undefined;
   /** Null removes the expiry; undefined leaves it as it is. */
   readonly expiresAtMs?: number | null | undefined;
   readonly disabled?: boolean | undefined;
   readonly ifRevision?: Revision | undefined;
 }
+
+export const optionFields = ['validFrom', 'expiredUrl', 'password', 'maxVisits', 'forwardQuery', 'rules'] as const;
 
 /** @throws ServiceError */
 export function updateCommand(
@@ -36,20 +39,21 @@ export function updateCommand(
   options: Keyed & OwnerRestriction,
 ): UpdateLink {
   const { expiresAtMs, disabled, ifRevision } = changes;
-  const extension = { attributes: checkAttributes(changes), ifCreator: options.ifCreator };
+  const extension = { attributes: checkAttributes(changes, context.policy.destinations), ifCreator: options.ifCreator };
   if (
     changes.url === undefined &&
     extension.attributes === undefined &&
     expiresAtMs === undefined &&
     disabled === undefined
   ) {
-    const fields = ['url', 'expiresAt', 'disabled', ...publicAttributeNames].join(', ');
+    const fields = ['url', 'expiresAt', 'disabled', ...publicAttributeNames, ...optionFields].join(', ');
     throw new ServiceError('invalid', `nothing to change; specify at least one of: ${fields}`);
   }
   const code = knownCode(given);
   checkRevision(ifRevision);
   const url = changes.url === undefined ? undefined : checkUrl(changes.url, context.policy.destinations);
   if (expiresAtMs !== null && expiresAtMs !== undefined) checkExpiry(expiresAtMs, context.clock.nowMs());
+  checkValidity(changes);
   const canonical = new ByteWriter().text('updateLink').text(code);
   writeOptionalText(canonical, url).uint8(expiresAtMs === null ? 1 : 0);
   writeOptionalNumber(canonical, expiresAtMs ?? undefined).uint8(disabled === undefined ? 2 : Number(disabled));

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Normalizes and validates the attributes in a request, and checks that the cluster can store them.
+import { assert } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { recordLevel } from '@shortlink/common/levels.ts';
 import {
+  apiNameOf,
   attributeProblem,
   linkAttributeNames,
   linkAttributes,
@@ -14,25 +16,62 @@ import type { CallOptions } from '../../ports/shards.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import type { LevelRequirement } from '../shared/require-level.ts';
+import { checkUrl } from './allowed-urls.ts';
+import type { DestinationPolicy } from './allowed-urls.ts';
+import { isPasswordHash } from './passwords.ts';
+import type { PasswordChange } from './passwords.ts';
 
 /** Returns the attributes that the request names, with an empty value for each one it clears. @throws ServiceError invalid */
-export function checkAttributes(request: LinkAttributeChanges): LinkAttributes | undefined {
+export function checkAttributes(
+  request: LinkAttributeChanges & PasswordChange,
+  destinations: DestinationPolicy,
+): LinkAttributes | undefined {
+  assert(request.password === undefined, 'a password is hashed before its link is checked');
+  // Zero would remove the limit, which is the opposite of what it says.
+  if (request.maxVisits === 0)
+    throw new ServiceError('invalid', 'maxVisits must be at least 1', { field: 'maxVisits' });
+  if (typeof request.passwordHash === 'string' && !isPasswordHash(request.passwordHash))
+    throw new ServiceError('invalid', 'passwordHash must be a hash from an export of this service', {
+      field: 'passwordHash',
+    });
+  const checked = withCheckedUrls(request, destinations);
   let attributes: LinkAttributes | undefined;
   for (const name of linkAttributeNames) {
-    const given = request[name];
+    const given = checked[name];
     if (given === undefined) continue;
     const value = normalizeAttribute(name, given);
     const problem = attributeProblem(name, value);
-    if (problem !== undefined) throw new ServiceError('invalid', problem, { field: name });
+    if (problem !== undefined) throw new ServiceError('invalid', problem, { field: apiNameOf(name) });
     attributes = Object.assign(attributes ?? {}, { [name]: value });
   }
   return attributes;
 }
 
+/** Returns the attributes with their destinations in the form that is stored. @throws ServiceError invalid */
+export function withCheckedUrls(request: LinkAttributeChanges, policy: DestinationPolicy): LinkAttributeChanges {
+  const { expiredUrl, rules } = request;
+  if (expiredUrl === undefined && rules === undefined) return request;
+  return {
+    ...request,
+    expiredUrl: expiredUrl && checkUrl(expiredUrl, policy, 'expiredUrl'),
+    rules: rules && rules.map((rule, i) => ({ ...rule, url: checkUrl(rule.url, policy, `rules[${i}].url`) })),
+  };
+}
+
+/** @throws ServiceError invalid if a request sets both times so that the link would never redirect. */
+export function checkValidity({
+  validFromMs,
+  expiresAtMs,
+}: LinkAttributeChanges & { readonly expiresAtMs?: number | null | undefined }): void {
+  if ((validFromMs ?? 0) >= (expiresAtMs ?? Infinity))
+    throw new ServiceError('invalid', 'validFrom must be before expiresAt', { field: 'validFrom' });
+}
+
 /** Returns the feature level that a link command needs; undefined if every release can apply it. */
 export function requirementOf({ attributes, ifCreator }: LinkExtension): LevelRequirement | undefined {
   const name = attributes && linkAttributeNames.findLast((one) => attributes[one] !== undefined);
-  if (name !== undefined) return { level: linkAttributes[name].level, feature: `links with the field "${name}"` };
+  if (name !== undefined)
+    return { level: linkAttributes[name].level, feature: `links with the field "${apiNameOf(name)}"` };
   return ifCreator === undefined ? undefined : { level: recordLevel, feature: 'permissions by link owner' };
 }
 

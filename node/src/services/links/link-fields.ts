@@ -6,8 +6,9 @@ import { limits } from '@shortlink/common/limits.ts';
 import type { LinkAttributeChanges } from '@shortlink/common/link-attributes.ts';
 import type { DestinationPolicy } from './allowed-urls.ts';
 import { describeCharacter } from './describe-character.ts';
+import type { PasswordChange } from './passwords.ts';
 
-export interface NewLink extends LinkAttributeChanges {
+export interface NewLink extends LinkAttributeChanges, PasswordChange {
   readonly url: string;
   /** Undefined: a code is generated. */
   readonly code?: string | undefined;

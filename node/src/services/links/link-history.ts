@@ -5,7 +5,7 @@ import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import { recordLevel } from '@shortlink/common/levels.ts';
-import { linkAttributeNames } from '@shortlink/common/link-attributes.ts';
+import { apiNameOf, linkAttributeNames } from '@shortlink/common/link-attributes.ts';
 import { versionToRestore } from '../../core/statemachine/rows/link-history.ts';
 import type { LinkVersion } from '../../core/statemachine/rows/link-history.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
@@ -18,6 +18,7 @@ import { requireLevel } from '../shared/require-level.ts';
 import { failureOf, gone, notFound } from '../shared/result-errors.ts';
 import { timeLeft } from '../shared/time-left.ts';
 import { checkUrl } from './allowed-urls.ts';
+import { withCheckedUrls } from './check-attributes.ts';
 import type { OwnerRestriction } from './link-fields.ts';
 import type { CreateContext } from './new-links.ts';
 
@@ -56,7 +57,9 @@ export async function linkHistory(
 function changedFields(link: Link, before = link): string[] {
   return (['url', 'expiresAtMs', 'disabled', ...linkAttributeNames] as const)
     .filter((field) => JSON.stringify(link[field]) !== JSON.stringify(before[field]))
-    .map((field) => (field === 'expiresAtMs' ? 'expiresAt' : field));
+    .map((field) =>
+      field === 'expiresAtMs' ? 'expiresAt' : field === 'url' || field === 'disabled' ? field : apiNameOf(field),
+    );
 }
 
 export async function restoreLink(context: CreateContext, code: string, options: RestoreOptions): Promise<Link> {
@@ -73,7 +76,10 @@ export async function restoreLink(context: CreateContext, code: string, options:
   });
   // The URL may have been allowed only under an earlier policy. A missing version is left to the shard, as this may be a retry.
   const wanted = versionToRestore(versions, revision);
-  if (wanted !== undefined) checkUrl(wanted.link.url, context.policy.destinations);
+  if (wanted !== undefined) {
+    checkUrl(wanted.link.url, context.policy.destinations);
+    withCheckedUrls(wanted.link, context.policy.destinations);
+  }
   const ifCreator = defined(versions[0], 'latest version').link.creatorId;
   const command = { type: 'restoreLink', dedup, code, revision, ifRevision, ifCreator } as const;
   const result = await proposeCommand(context.shards, command, left());

@@ -24,6 +24,7 @@ import { linkHistory, restoreLink } from './link-history.ts';
 import type { HistoryEntry, RestoreOptions } from './link-history.ts';
 import { listAcrossShards } from './link-pages.ts';
 import type { LinkPage, ListQuery } from './link-pages.ts';
+import { withPasswordHash } from './passwords.ts';
 import { newCreateMany } from './propose-links.ts';
 import type { CreateMany, CreateOutcome, CreateRequest } from './propose-links.ts';
 import { listTrash } from './trash.ts';
@@ -65,6 +66,10 @@ export function newLinksService(dependencies: ServiceDependencies, policy: LinkP
         const message = `a batch must have 1 to ${limits.batchMaxLinks} links, got ${links.length}`;
         throw new ServiceError('invalid', message, { field: 'links' });
       }
+      if (links.filter(({ password }) => typeof password === 'string').length > limits.batchMaxPasswords) {
+        const message = `a batch can have at most ${limits.batchMaxPasswords} links with a password`;
+        throw new ServiceError('invalid', message, { field: 'links' });
+      }
       // These two fail the batch, not each of its rows.
       currentMap(shards);
       if (idempotencyKey !== undefined) clientKey(idempotencyKey);
@@ -74,7 +79,7 @@ export function newLinksService(dependencies: ServiceDependencies, policy: LinkP
     createMany,
     get: async (code, options) => getLink(dependencies, knownCode(code), options),
     update: async (code, changes, options) => {
-      const command = updateCommand(context, code, changes, options);
+      const command = updateCommand(context, code, await withPasswordHash(context, changes, options, code), options);
       await requireKnownCode(dependencies, command.code, options);
       await requireLevelFor(dependencies, command, options);
       const result = await proposeCommand(shards, command, options);

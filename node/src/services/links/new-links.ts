@@ -15,7 +15,7 @@ import { currentMap } from '../shared/find-shard.ts';
 import { requestKey, rowDedup, writeOptionalNumber, writeOptionalText } from '../shared/idempotency-keys.ts';
 import type { RequestKey } from '../shared/idempotency-keys.ts';
 import { checkUrl } from './allowed-urls.ts';
-import { checkAttributes } from './check-attributes.ts';
+import { checkAttributes, checkValidity } from './check-attributes.ts';
 import { checkNewCode } from './link-codes.ts';
 import { anonymousCreatorId, checkCodeLength, checkCreatorId, checkExpiry } from './link-fields.ts';
 import type { LinkPolicy, NewLink } from './link-fields.ts';
@@ -25,7 +25,7 @@ export interface CreateContext extends ServiceDependencies {
 }
 
 /** A new link that has passed all checks, with its URL and code as they are stored. Only a generated code has `domain`. */
-export interface CheckedLink extends Omit<NewLink, LinkAttributeName> {
+export interface CheckedLink extends Omit<NewLink, LinkAttributeName | 'password'> {
   /** Undefined for a plain link. */
   readonly attributes: LinkAttributes | undefined;
   readonly isChecked: true;
@@ -45,7 +45,8 @@ export function checkNewLink({ policy, clock }: CreateContext, link: NewLink, ac
   }
   if (expiresAtMs !== undefined) checkExpiry(expiresAtMs, clock.nowMs());
   if (creatorId !== undefined) checkCreatorId(creatorId);
-  const attributes = checkAttributes(link);
+  checkValidity(link);
+  const attributes = checkAttributes(link, policy.destinations);
   return {
     isChecked: true,
     attributes: attributes && attributesOf(attributes),

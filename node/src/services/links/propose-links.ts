@@ -25,6 +25,7 @@ import { anonymousCreatorId } from './link-fields.ts';
 import type { LinkPolicy, NewLink } from './link-fields.ts';
 import { checkNewLink, createLinkCommand, createLinksCommand } from './new-links.ts';
 import type { CheckedLink, CreateContext } from './new-links.ts';
+import { withPasswordHash } from './passwords.ts';
 
 /** A link that a client asks for, alone or as a row of a batch. */
 export interface CreateRequest {
@@ -63,12 +64,35 @@ export function newCreateMany(dependencies: ServiceDependencies, policy: LinkPol
   const context = { ...dependencies, policy };
   return async (requests, { timeoutMs }, settle) => {
     const left = timeLeft(context.clock, { timeoutMs });
-    const checked = checkRequests(context, requests, settle);
-    const hasNewFields = checked.some(({ link }) => (link.attributes ?? codeRequirement(link)) !== undefined);
-    const supported = hasNewFields ? await keepSupported(context, checked, left(), settle) : checked;
-    const proposals = groupLinks(context, supported);
-    await Promise.all(proposals.map(async (units) => propose(context, { units, left, redraws: 0 }, settle)));
+    const all = [...requests.entries()];
+    // Hashing takes long, so each link with a password is proposed separately.
+    const protectedLinks = all
+      .filter(([, { link }]) => link.password !== undefined)
+      .map(async ([index, request]) => {
+        const { link: asked, row } = request;
+        const link = await withPasswordHash(context, asked, request, `${row ?? 0} ${asked.url}`).catch(
+          (error: unknown) => settle(index, { ok: false, error: asServiceError(error) }),
+        );
+        if (link !== undefined) await createAll(context, [[index, { ...request, link }]], left, settle);
+      });
+    const others = protectedLinks.length === 0 ? all : all.filter(([, { link }]) => link.password === undefined);
+    await Promise.all([createAll(context, others, left, settle), ...protectedLinks]);
   };
+}
+
+type IndexedRequests = readonly (readonly [index: number, request: CreateRequest])[];
+
+async function createAll(
+  context: CreateContext,
+  requests: IndexedRequests,
+  left: () => CallOptions,
+  settle: Settle,
+): Promise<void> {
+  const checked = checkRequests(context, requests, settle);
+  const hasNewFields = checked.some(({ link }) => (link.attributes ?? codeRequirement(link)) !== undefined);
+  const supported = hasNewFields ? await keepSupported(context, checked, left(), settle) : checked;
+  const proposals = groupLinks(context, supported);
+  await Promise.all(proposals.map(async (units) => propose(context, { units, left, redraws: 0 }, settle)));
 }
 
 interface IndexedLink {
@@ -92,9 +116,9 @@ interface Unit {
 type CheckedRequest = IndexedLink | LinkWithCommand;
 
 /** Settles the invalid requests and returns the others. */
-function checkRequests(context: CreateContext, requests: readonly CreateRequest[], settle: Settle): CheckedRequest[] {
+function checkRequests(context: CreateContext, requests: IndexedRequests, settle: Settle): CheckedRequest[] {
   const checked: CheckedRequest[] = [];
-  for (const [index, { link: asked, idempotencyKey, row = 0, actor }] of requests.entries()) {
+  for (const [index, { link: asked, idempotencyKey, row = 0, actor }] of requests) {
     try {
       // Throws before the cluster has formed.
       currentMap(context.shards);

@@ -6,7 +6,7 @@ import { leaseLevel } from '@shortlink/common/levels.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { isLinkCode } from '../../core/statemachine/codes/link-code.ts';
-import type { LinkIdentity, LinkResolution } from '../../core/statemachine/reads/resolution.ts';
+import type { ConditionalLink, LinkIdentity, LinkResolution } from '../../core/statemachine/reads/resolution.ts';
 import type { Consistency, ReadOptions, Shards } from '../../ports/shards.ts';
 import { shardOfCode } from '../shared/find-shard.ts';
 import type { StaleLinks } from './stale-links.ts';
@@ -18,6 +18,8 @@ export type Resolution =
   | { readonly kind: 'impossibleCode' }
   /** The shard cannot answer; this is where the link led `ageMs` ago. */
   | ({ readonly kind: 'stale'; readonly url: string; readonly ageMs: number } & LinkIdentity)
+  /** The same for a link with options, which still apply. */
+  | (ConditionalLink & { readonly ageMs: number })
   /** The shard cannot answer now, so nothing is known of the code. */
   | { readonly kind: 'unavailable' };
 
@@ -145,6 +147,7 @@ async function resolveStale(
   if (ageMs > maxAgeMs) return undefined;
   return resolutions?.map(async (resolution): Promise<Resolution> => {
     const link = await resolution;
+    if (link.kind === 'conditional' && !link.isEarly && link.options.maxVisits === undefined) return { ...link, ageMs };
     // The link may have been created or restored since, so 404 or 410 could be wrong.
     if (link.kind !== 'found') return unavailable;
     return { kind: 'stale', url: link.url, ageMs, createRevision: link.createRevision, creatorId: link.creatorId };

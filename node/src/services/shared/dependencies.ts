@@ -3,6 +3,7 @@
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Random } from '../../ports/random.ts';
+import type { Scrypt } from '../../ports/scrypt.ts';
 import type { CallOptions, ReadOptions, Shards } from '../../ports/shards.ts';
 
 export type Sha256 = (bytes: Uint8Array) => Uint8Array;
@@ -13,6 +14,8 @@ export interface ServiceDependencies {
   readonly clock: Clock;
   readonly random: Random;
   readonly sha256: Sha256;
+  /** Needed only to set the password of a link. */
+  readonly scrypt?: Scrypt | undefined;
   /** What one stream may hold; undefined: as much as it likes. */
   readonly streamMaxBytes?: number | undefined;
 }

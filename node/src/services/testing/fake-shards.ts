@@ -211,6 +211,7 @@ export function fakeDependencies(shards: FakeShards): ServiceDependencies {
       int: (bound) => draws++ % bound,
     },
     sha256: (bytes) => createHash('sha256').update(bytes).digest(),
+    scrypt: async (password, salt) => createHash('sha256').update(salt).update(password).digest(),
   };
 }
 

@@ -24,6 +24,8 @@ import { timeLeft } from '../shared/time-left.ts';
 
 export interface ImportedLink extends NewLink, LinkOrigin {
   readonly disabled?: boolean | undefined;
+  /** Without `passwordHash`, the link is imported as disabled. */
+  readonly hasPassword?: boolean | undefined;
 }
 
 export interface ImportResult {
@@ -82,6 +84,10 @@ function candidateOf(context: Context, imported: ImportedLink, { actor }: Import
   const link = { ...imported, title, origin: encodeOrigin(imported) };
   try {
     const { url } = checkNewLink(context, link, actor);
+    if (link.hasPassword === true && link.passwordHash === undefined) {
+      const warning = 'the password is unknown, so the link is disabled; set a password and enable it';
+      return { link: { ...link, url, disabled: true }, warning };
+    }
     return { link: { ...link, url }, warning: title === imported.title ? undefined : 'the title was shortened' };
   } catch (error) {
     return { status: 'invalid', message: asServiceError(error).message };

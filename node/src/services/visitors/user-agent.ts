@@ -10,6 +10,8 @@ export interface UserAgent {
   readonly kind: 'person' | 'bot' | 'preview';
   readonly device?: Device | undefined;
   readonly browser?: string | undefined;
+  /** The operating system, as redirect rules name it. */
+  readonly system?: string | undefined;
 }
 
 /** Real user agents identify themselves well before this length, and the parsers' cost grows with it. */
@@ -28,6 +30,7 @@ const browsers: ReadonlySet<string> = new Set(
   Object.keys(Bowser.BROWSER_MAP).map((id) => Bowser.BROWSER_MAP[id] ?? id),
 );
 const devices: readonly Device[] = ['desktop', 'mobile', 'tablet', 'tv'];
+const systems = ['ios', 'android', 'windows', 'macos', 'linux'];
 
 export function classifyUserAgent(header: string): UserAgent {
   const text = header.slice(0, userAgentMaxLength);
@@ -38,8 +41,10 @@ export function classifyUserAgent(header: string): UserAgent {
   try {
     const parser = Bowser.getParser(text, true);
     const [browser, platform] = [parser.getBrowserName(), parser.getPlatformType()];
+    const system = parser.getOSName(true);
     return {
       kind: 'person',
+      system: systems.find((name) => name === system),
       device: devices.find((device) => device === platform),
       browser: browsers.has(browser) ? browser : undefined,
     };

@@ -2,6 +2,8 @@
 // Describes the visitor behind a request: person, bot or link preview, device, browser, country and referrer. It needs
 // only the request head and the peer address, so any thread can use it. The result never contains an address.
 import type { Geolocator } from '../../ports/geolocator.ts';
+import type { VisitorTraits } from '../links/choose-destination.ts';
+import { preferredLanguage } from './language.ts';
 import { referrerHost } from './referrer.ts';
 import { classifyUserAgent, userAgentMaxLength } from './user-agent.ts';
 import type { UserAgent } from './user-agent.ts';
@@ -15,7 +17,7 @@ export interface Visitor extends UserAgent {
 }
 
 const cachedAgentsMax = 4096;
-const usedFields = /\r\n(user-agent|referer|x-forwarded-for|sec-purpose|purpose):([^\r]*)/gi;
+const usedFields = /\r\n(user-agent|accept-language|referer|x-forwarded-for|sec-purpose|purpose):([^\r]*)/gi;
 
 export class VisitorClassifier {
   readonly #geolocator: Geolocator;
@@ -42,6 +44,18 @@ export class VisitorClassifier {
     };
   }
 
+  /** Returns the values that redirect rules are compared with. */
+  traitsOf(head: string, peerAddress: string): VisitorTraits {
+    const { userAgent, languages, forwardedFor } = fieldsOf(head);
+    const { device, system } = this.#agentOf(userAgent);
+    const country = this.#geolocator.countryOf(peerAddress, forwardedFor);
+    return {
+      devices: [device, system].filter((value) => value !== undefined),
+      languages: preferredLanguage(languages),
+      countries: country === undefined ? [] : [country],
+    };
+  }
+
   #agentOf(header: string): UserAgent {
     const text = header.slice(0, userAgentMaxLength);
     let agent = this.#agents.get(text);
@@ -60,10 +74,11 @@ function detached(text: string): string {
 }
 
 function fieldsOf(head: string) {
-  const fields = { userAgent: '', referrer: '', forwardedFor: '', isPrefetch: false };
+  const fields = { userAgent: '', languages: '', referrer: '', forwardedFor: '', isPrefetch: false };
   for (const [, field = '', value = ''] of head.matchAll(usedFields)) {
     const name = field.toLowerCase();
     if (name === 'user-agent') fields.userAgent = value.trim();
+    else if (name === 'accept-language') fields.languages += `,${value}`;
     else if (name === 'referer') fields.referrer = value.trim();
     else if (name === 'x-forwarded-for') fields.forwardedFor += `,${value}`;
     else fields.isPrefetch ||= value.includes('prefetch');

@@ -22,6 +22,7 @@ import { replace } from './lifecycle/replace.ts';
 import { retire } from './lifecycle/retire.ts';
 import { seal } from './lifecycle/seal.ts';
 import { collectExpired } from './links/collect-expired.ts';
+import { countVisit } from './links/count-visit.ts';
 import { createLink } from './links/create-link.ts';
 import { createLinks } from './links/create-links.ts';
 import { deleteLink } from './links/delete-link.ts';
@@ -67,6 +68,7 @@ const commands = {
   updateLink,
   deleteLink,
   restoreLink,
+  countVisit,
   collectExpired,
   noteOwners,
   kvPut,

@@ -5,9 +5,13 @@ import { fitsUtf8 } from '@shortlink/common/bytes.ts';
 import { firstLevel, successionLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { linkSuffix, namespaces } from '../rows/keys.ts';
-import { decodeLinkRow, isExpired } from '../rows/link-row.ts';
-import { readDeadReason, readLink, writeDeadReason, writeLink } from '../rows/link.ts';
+import { decodeLinkRow, expiredUrlOf, isExpired } from '../rows/link-row.ts';
+import { deadReasons, readLink, writeLink } from '../rows/link.ts';
+import type { DeadReason } from '../rows/link.ts';
 import {
+  readFlag,
+  readName,
+  writeFlag,
   readList,
   readOptional,
   readOptionalNumber,
@@ -32,21 +36,43 @@ export const linkRead: ReadSpec<ReadOpOf<'link'>> = {
     const value = getRow(tiers, namespaces.link, linkSuffix(code));
     if (value === undefined) return { kind: 'notFound' };
     const row = decodeLinkRow(code, value);
-    if (row.kind === 'dead') return { kind: 'gone', reason: row.dead.reason };
-    return isExpired(row.link, state.timeMs) ? { kind: 'gone', reason: 'expired' } : { kind: 'link', link: row.link };
+    if (row.kind === 'dead') return gone(row.dead.reason, row.dead.expiredUrl);
+    const { link } = row;
+    if (isExpired(link, state.timeMs)) return gone('expired', expiredUrlOf(link));
+    return (link.validFromMs ?? 0) > state.timeMs ? { kind: 'link', link, isEarly: true } : { kind: 'link', link };
   },
 };
 
+function gone(reason: DeadReason, expiredUrl: string | undefined): ReadResultOf<'gone'> {
+  return expiredUrl === undefined ? { kind: 'gone', reason } : { kind: 'gone', reason, expiredUrl };
+}
+
 export const linkResult: ResultSpec<ReadResultOf<'link'>> = {
   number: 1,
-  write: (writer, { link }) => writeLink(writer, link),
-  read: (reader) => ({ kind: 'link', link: readLink(reader) }),
+  write(writer, { link, isEarly }) {
+    writeLink(writer, link);
+    if (link.validFromMs !== undefined) writeFlag(writer, isEarly === true);
+  },
+  read(reader) {
+    const link = readLink(reader);
+    const isEarly = link.validFromMs !== undefined && readFlag(reader);
+    return isEarly ? { kind: 'link', link, isEarly } : { kind: 'link', link };
+  },
 };
+
+/** Positions are on the wire: never reorder. */
+const goneForms = [...deadReasons, 'expiredWithUrl'] as const;
 
 export const goneResult: ResultSpec<ReadResultOf<'gone'>> = {
   number: 3,
-  write: (writer, { reason }) => writeDeadReason(writer, reason),
-  read: (reader) => ({ kind: 'gone', reason: readDeadReason(reader) }),
+  write(writer, { reason, expiredUrl }) {
+    writer.uint8(goneForms.indexOf(expiredUrl === undefined ? reason : 'expiredWithUrl'));
+    if (expiredUrl !== undefined) writer.text(expiredUrl);
+  },
+  read(reader) {
+    const form = readName(reader, goneForms);
+    return form === 'expiredWithUrl' ? gone('expired', reader.text()) : gone(form, undefined);
+  },
 };
 
 export const linksRead: ReadSpec<ReadOpOf<'links'>> = {

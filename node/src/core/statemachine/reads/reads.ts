@@ -118,7 +118,8 @@ export interface ChangedRow {
 }
 
 export type ReadResult =
-  | { readonly kind: 'link'; readonly link: Link }
+  /** `isEarly`: the link's `validFromMs` is after the time of the read. */
+  | { readonly kind: 'link'; readonly link: Link; readonly isEarly?: true }
   | { readonly kind: 'notFound' }
   | { readonly kind: 'linkHistory'; readonly versions: readonly LinkVersion[] }
   /** `next`: the last position that was examined; undefined at the end. */
@@ -152,7 +153,7 @@ export type ReadResult =
   | ({ readonly kind: 'changes' } & Changes)
   /** `rows`: undefined when too much has changed. */
   | { readonly kind: 'changedRows'; readonly index: number; readonly rows: readonly ChangedRow[] | undefined }
-  | { readonly kind: 'gone'; readonly reason: DeadReason }
+  | { readonly kind: 'gone'; readonly reason: DeadReason; readonly expiredUrl?: string }
   /** `nextRevision`: pass it as `afterRevision` for the next page; undefined at the end. */
   | { readonly kind: 'links'; readonly links: readonly Link[]; readonly nextRevision: Revision | undefined }
   /** `next`: pass it as `after` for the next page, even if this one is empty; undefined at the end. */

@@ -1,33 +1,63 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides whether a visitor is redirected, or told that the link does not exist (also if it is disabled) or is gone
 // (deleted or expired).
+import { optionsOf } from '@shortlink/common/link-attributes.ts';
+import type { LinkOptions } from '@shortlink/common/link-attributes.ts';
 import type { Link } from '../rows/link.ts';
 import type { ReadResult } from './reads.ts';
 
 /** Attributes a visit to its link, even if the code is reused later, and to the link's creator. */
 export type LinkIdentity = Pick<Link, 'createRevision' | 'creatorId'>;
 
+interface Destination extends LinkIdentity {
+  readonly url: string;
+  readonly expiresAtMs: number | undefined;
+}
+
+/** A link with options. It has its own kind, so that no code can redirect to its `url` without evaluating them. */
+export interface ConditionalLink extends Destination {
+  readonly kind: 'conditional';
+  readonly options: LinkOptions;
+  /** Whether `validFromMs` is still in the future, by the clock that also decides expiry. */
+  readonly isEarly: boolean;
+}
+
 /** Where a code leads, as its shard knows it. Plain data, since it crosses threads. */
 export type LinkResolution =
-  | ({ readonly kind: 'found'; readonly url: string; readonly expiresAtMs: number | undefined } & LinkIdentity)
+  | ({ readonly kind: 'found' } & Destination)
+  | ConditionalLink
   /** The link never existed or is disabled; visitors are not told which. */
   | { readonly kind: 'notFound' }
-  | { readonly kind: 'gone' };
+  | { readonly kind: 'gone'; readonly expiredUrl?: string };
 
 const notFound: LinkResolution = { kind: 'notFound' };
 const gone: LinkResolution = { kind: 'gone' };
 
 /** Converts the result of reading a link into the answer for a visitor. */
 export function resolutionOf(result: ReadResult): LinkResolution {
-  if (result.kind === 'gone') return gone;
+  if (result.kind === 'gone') return goneTo(result.expiredUrl);
   if (result.kind !== 'link' || result.link.disabled) return notFound;
   const { url, expiresAtMs, createRevision, creatorId } = result.link;
-  return { kind: 'found', url, expiresAtMs, createRevision, creatorId };
+  const options = optionsOf(result.link);
+  if (options === undefined) return { kind: 'found', url, expiresAtMs, createRevision, creatorId };
+  const isEarly = result.isEarly === true;
+  return { kind: 'conditional', url, expiresAtMs, createRevision, creatorId, options, isEarly };
+}
+
+function goneTo(expiredUrl: string | undefined): LinkResolution {
+  return expiredUrl === undefined ? gone : { kind: 'gone', expiredUrl };
+}
+
+export function isLive(resolution: LinkResolution | undefined): resolution is Extract<LinkResolution, Destination> {
+  return resolution?.kind === 'found' || resolution?.kind === 'conditional';
 }
 
 /** Returns what an earlier resolution has become at `timeMs`, provided that the link has not been changed. */
 export function resolutionAt(resolution: LinkResolution, timeMs: number): LinkResolution {
-  const isExpired =
-    resolution.kind === 'found' && resolution.expiresAtMs !== undefined && resolution.expiresAtMs <= timeMs;
-  return isExpired ? gone : resolution;
+  if (!isLive(resolution)) return resolution;
+  const isExpired = resolution.expiresAtMs !== undefined && resolution.expiresAtMs <= timeMs;
+  if (resolution.kind === 'found') return isExpired ? gone : resolution;
+  const { expiredUrl, validFromMs = 0 } = resolution.options;
+  if (isExpired) return goneTo(expiredUrl);
+  return resolution.isEarly && validFromMs <= timeMs ? { ...resolution, isEarly: false } : resolution;
 }

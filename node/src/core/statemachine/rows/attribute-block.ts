@@ -3,9 +3,57 @@
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { emptyBytes } from '@shortlink/common/bytes.ts';
-import { attributeProblem, linkAttributeNames, linkAttributes } from '@shortlink/common/link-attributes.ts';
-import type { AttributeValue, LinkAttributeName, LinkAttributes } from '@shortlink/common/link-attributes.ts';
+import {
+  attributeProblem,
+  isEmptyValue,
+  linkAttributeNames,
+  linkAttributes,
+} from '@shortlink/common/link-attributes.ts';
+import type {
+  AttributeValue,
+  AttributeValues,
+  LinkAttributeName,
+  LinkAttributes,
+} from '@shortlink/common/link-attributes.ts';
+import { normalizeRule, ruleConditions } from '@shortlink/common/redirect-rules.ts';
+import type { RedirectRule } from '@shortlink/common/redirect-rules.ts';
 import { readTexts, writeTexts } from '../../lifecycle/fields-codec.ts';
+import { readFlag, readList, writeFlag, writeList } from './wire-fields.ts';
+
+interface ValueCodec<Value> {
+  write(writer: ByteWriter, value: Value): void;
+  read(reader: ByteReader): Value;
+}
+
+const textCodec: ValueCodec<string> = {
+  write: (writer, text) => void writer.text(text),
+  read: (reader) => reader.text(),
+};
+const codecs: { readonly [Kind in keyof AttributeValues]: ValueCodec<AttributeValues[Kind]> } = {
+  line: textCodec,
+  text: textCodec,
+  labels: { write: writeTexts, read: readTexts },
+  number: { write: (writer, value) => void writer.varint(value), read: (reader) => reader.varint() },
+  flag: { write: writeFlag, read: readFlag },
+  rules: {
+    write: (writer, rules) => writeList(writer, rules, writeRule),
+    read: (reader) => readList(reader, readRule),
+  },
+};
+
+function codecOf(name: LinkAttributeName): ValueCodec<AttributeValue> {
+  return codecs[linkAttributes[name].kind];
+}
+
+function writeRule(writer: ByteWriter, rule: RedirectRule): void {
+  for (const name of ruleConditions) writeTexts(writer, rule[name] ?? []);
+  writer.text(rule.url);
+}
+
+function readRule(reader: ByteReader): RedirectRule {
+  const [devices, languages, countries] = ruleConditions.map(() => readTexts(reader));
+  return normalizeRule({ devices, languages, countries, url: reader.text() });
+}
 
 const namesByTag = new Map<number, LinkAttributeName>(
   linkAttributeNames.map((name) => [linkAttributes[name].tag, name]),
@@ -19,8 +67,7 @@ export function encodeAttributes(attributes: LinkAttributes): Uint8Array {
     if (value === undefined) continue;
     writer ??= new ByteWriter();
     writer.varint(linkAttributes[name].tag);
-    if (typeof value === 'string') writer.text(value);
-    else writeTexts(writer, value);
+    codecOf(name).write(writer, value);
   }
   return writer?.finish() ?? emptyBytes;
 }
@@ -35,7 +82,7 @@ export function decodeAttributes(block: Uint8Array): LinkAttributes {
     const name = namesByTag.get(tag);
     if (name === undefined) throw new DecodeError(`link attribute with unknown tag ${tag}`);
     if (tag <= lastTag) throw new DecodeError(`link attribute ${tag} is out of order`);
-    attributes[name] = linkAttributes[name].kind === 'labels' ? readTexts(reader) : reader.text();
+    attributes[name] = codecOf(name).read(reader);
     lastTag = tag;
   } while (reader.remaining > 0);
   return attributes;
@@ -47,15 +94,17 @@ export function withAttributeChanges<T extends LinkAttributes>(link: T, changes:
   const changed = { ...link };
   for (const name of linkAttributeNames) {
     const value = changes[name];
-    if (value?.length === 0) Reflect.deleteProperty(changed, name);
-    else if (value !== undefined) Reflect.set(changed, name, value);
+    if (value === undefined) continue;
+    if (isEmptyValue(value)) Reflect.deleteProperty(changed, name);
+    else Reflect.set(changed, name, value);
   }
   return changed;
 }
 
 export function attributesProblem(attributes: LinkAttributes): string | undefined {
   for (const name of linkAttributeNames) {
-    const problem = attributeProblem(name, attributes[name] ?? '');
+    const value = attributes[name];
+    const problem = value === undefined ? undefined : attributeProblem(name, value);
     if (problem !== undefined) return problem;
   }
   return undefined;

@@ -14,6 +14,8 @@ export interface DeadLink {
   /** Shard time of the deletion or collection. */
   readonly timeMs: number;
   readonly revision: Revision;
+  /** Where visitors of an expired link go. */
+  readonly expiredUrl?: string | undefined;
 }
 
 /** The value of a link row; the code is in its key. */
@@ -54,8 +56,11 @@ export function encodeNewLink({ expiresAtMs, tail }: NewLinkRow, revision: Revis
 }
 
 export function encodeDeadLink(row: DeadLink): Uint8Array {
-  const flags = dead | (row.reason === 'expired' ? expired : 0);
-  return new ByteWriter().uint8(formatVersion).uint8(flags).varint(row.revision).varint(row.timeMs).finish();
+  const { expiredUrl } = row;
+  const flags = dead | (row.reason === 'expired' ? expired : 0) | (expiredUrl === undefined ? 0 : hasAttributes);
+  const writer = new ByteWriter().uint8(formatVersion).uint8(flags).varint(row.revision).varint(row.timeMs);
+  if (expiredUrl !== undefined) writer.bytes(encodeAttributes({ expiredUrl }));
+  return writer.finish();
 }
 
 /** @throws DecodeError */
@@ -118,8 +123,15 @@ function readLiveNumbers(
 function readDead(reader: ByteReader, flags: number): LinkRow {
   const revision = reader.varint();
   const timeMs = reader.varint();
+  const expiredUrl = (flags & hasAttributes) === 0 ? undefined : decodeAttributes(reader.bytes()).expiredUrl;
   reader.end();
-  return { kind: 'dead', dead: { reason: (flags & expired) === 0 ? 'deleted' : 'expired', timeMs, revision } };
+  const row: DeadLink = { reason: (flags & expired) === 0 ? 'deleted' : 'expired', timeMs, revision };
+  return { kind: 'dead', dead: expiredUrl === undefined ? row : { ...row, expiredUrl } };
+}
+
+/** Returns where visitors go once the link has expired. A disabled link leads nowhere. */
+export function expiredUrlOf(link: Link): string | undefined {
+  return link.disabled ? undefined : link.expiredUrl;
 }
 
 /** Returns whether the link has expired: it has from the very millisecond `expiresAtMs` on. */

@@ -21,7 +21,7 @@ export interface Link extends LinkAttributes {
 }
 
 /** Their places are on the wire and in idempotency rows: never change their order. */
-const deadReasons = ['deleted', 'expired'] as const;
+export const deadReasons = ['deleted', 'expired'] as const;
 export type DeadReason = (typeof deadReasons)[number];
 
 /** The fields that tell one new link from another. */

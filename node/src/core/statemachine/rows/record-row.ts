@@ -19,6 +19,7 @@ export const recordKinds = {
   backupState: 10,
   topic: 14,
   consumerGroup: 15,
+  linkVisits: 20,
 } as const;
 export type RecordKind = keyof typeof recordKinds;
 

@@ -22,7 +22,18 @@ const key = text.map((id) => recordSuffix('session', id));
 const cold = orUndefined(fc.record({ version: number, prior: orUndefined(bytes) }));
 
 export const attributes: fc.Arbitrary<LinkAttributes> = fc.record(
-  { title: text, tags: fc.array(text, { minLength: 1, maxLength: 3 }), notes: text },
+  {
+    title: text,
+    tags: fc.array(text, { minLength: 1, maxLength: 3 }),
+    notes: text,
+    validFromMs: limit,
+    expiredUrl: text,
+    passwordHash: name,
+    maxVisits: limit,
+    forwardQuery: fc.constant(true),
+    rules: fc.array(fc.record({ countries: fc.constant(['DE', 'AT']), url: text }), { minLength: 1, maxLength: 2 }),
+    importedVisits: limit,
+  },
   { requiredKeys: [] },
 );
 
@@ -40,6 +51,13 @@ export const recordCommand: fc.Arbitrary<Command> = fc.oneof(
     value: orUndefined(bytes),
     expiresAtMs: orUndefined(number),
     ifRevision: orUndefined(number),
+  }),
+  fc.record({
+    type: fc.constant('countVisit'),
+    dedup,
+    code: name,
+    createRevision: number,
+    coldLookups: fc.array(cold, { maxLength: 2 }),
   }),
   fc.record({ type: fc.constant('collectRecords'), keys: fc.array(key, { maxLength: 3 }) }),
   fc.record({

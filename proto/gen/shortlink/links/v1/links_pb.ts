@@ -16,7 +16,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file shortlink/links/v1/links.proto.
  */
 export const file_shortlink_links_v1_links: GenFile = /*@__PURE__*/
-  fileDesc("Ch5zaG9ydGxpbmsvbGlua3MvdjEvbGlua3MucHJvdG8SEnNob3J0bGluay5saW5rcy52MSKYAgoETGluaxIMCgRjb2RlGAEgASgJEgsKA3VybBgCIAEoCRISCgpjcmVhdG9yX2lkGAMgASgJEi8KC2NyZWF0ZV90aW1lGAQgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBIvCgt1cGRhdGVfdGltZRgFIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASLwoLZXhwaXJlX3RpbWUYBiABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEhAKCGRpc2FibGVkGAcgASgIEhAKCHJldmlzaW9uGAggASgEEg0KBXRpdGxlGAkgASgJEgwKBHRhZ3MYCiADKAkSDQoFbm90ZXMYCyABKAkiugEKB05ld0xpbmsSCwoDdXJsGAEgASgJEgwKBGNvZGUYAiABKAkSDgoGZG9tYWluGB4gASgJEhMKC2NvZGVfbGVuZ3RoGAMgASgNEi8KC2V4cGlyZV90aW1lGAQgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBISCgpjcmVhdG9yX2lkGAUgASgJEg0KBXRpdGxlGAYgASgJEgwKBHRhZ3MYByADKAkSDQoFbm90ZXMYCCABKAkiVwoRQ3JlYXRlTGlua1JlcXVlc3QSKQoEbGluaxgBIAEoCzIbLnNob3J0bGluay5saW5rcy52MS5OZXdMaW5rEhcKD2lkZW1wb3RlbmN5X2tleRgCIAEoCSI8ChJDcmVhdGVMaW5rUmVzcG9uc2USJgoEbGluaxgBIAEoCzIYLnNob3J0bGluay5saW5rcy52MS5MaW5rIl4KF0JhdGNoQ3JlYXRlTGlua3NSZXF1ZXN0EioKBWxpbmtzGAEgAygLMhsuc2hvcnRsaW5rLmxpbmtzLnYxLk5ld0xpbmsSFwoPaWRlbXBvdGVuY3lfa2V5GAIgASgJIssBChhCYXRjaENyZWF0ZUxpbmtzUmVzcG9uc2USRAoHcmVzdWx0cxgBIAMoCzIzLnNob3J0bGluay5saW5rcy52MS5CYXRjaENyZWF0ZUxpbmtzUmVzcG9uc2UuUmVzdWx0GmkKBlJlc3VsdBIoCgRsaW5rGAEgASgLMhguc2hvcnRsaW5rLmxpbmtzLnYxLkxpbmtIABIqCgVlcnJvchgCIAEoCzIZLnNob3J0bGluay50eXBlcy52MS5FcnJvckgAQgkKB291dGNvbWUiVAoOR2V0TGlua1JlcXVlc3QSDAoEY29kZRgBIAEoCRI0Cgtjb25zaXN0ZW5jeRgCIAEoDjIfLnNob3J0bGluay50eXBlcy52MS5Db25zaXN0ZW5jeSJhCg9HZXRMaW5rUmVzcG9uc2USJgoEbGluaxgBIAEoCzIYLnNob3J0bGluay5saW5rcy52MS5MaW5rEiYKA2FnZRgCIAEoCzIZLmdvb2dsZS5wcm90b2J1Zi5EdXJhdGlvbiLSAgoRVXBkYXRlTGlua1JlcXVlc3QSDAoEY29kZRgBIAEoCRIQCgN1cmwYAiABKAlIAIgBARIvCgtleHBpcmVfdGltZRgDIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASGQoRY2xlYXJfZXhwaXJlX3RpbWUYBCABKAgSFQoIZGlzYWJsZWQYBSABKAhIAYgBARIYCgtpZl9yZXZpc2lvbhgGIAEoBEgCiAEBEhcKD2lkZW1wb3RlbmN5X2tleRgHIAEoCRIYChBjbGVhcl9hdHRyaWJ1dGVzGAggAygJEhIKBXRpdGxlGAkgASgJSAOIAQESDAoEdGFncxgKIAMoCRISCgVub3RlcxgLIAEoCUgEiAEBQgYKBF91cmxCCwoJX2Rpc2FibGVkQg4KDF9pZl9yZXZpc2lvbkIICgZfdGl0bGVCCAoGX25vdGVzIjwKElVwZGF0ZUxpbmtSZXNwb25zZRImCgRsaW5rGAEgASgLMhguc2hvcnRsaW5rLmxpbmtzLnYxLkxpbmsiZAoRRGVsZXRlTGlua1JlcXVlc3QSDAoEY29kZRgBIAEoCRIYCgtpZl9yZXZpc2lvbhgCIAEoBEgAiAEBEhcKD2lkZW1wb3RlbmN5X2tleRgDIAEoCUIOCgxfaWZfcmV2aXNpb24iJgoSRGVsZXRlTGlua1Jlc3BvbnNlEhAKCHJldmlzaW9uGAEgASgEIoMBChBMaXN0TGlua3NSZXF1ZXN0EhIKCmNyZWF0b3JfaWQYASABKAkSEQoJcGFnZV9zaXplGAIgASgNEhIKCnBhZ2VfdG9rZW4YAyABKAkSNAoLY29uc2lzdGVuY3kYBCABKA4yHy5zaG9ydGxpbmsudHlwZXMudjEuQ29uc2lzdGVuY3kifQoRTGlzdExpbmtzUmVzcG9uc2USJwoFbGlua3MYASADKAsyGC5zaG9ydGxpbmsubGlua3MudjEuTGluaxIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkSJgoDYWdlGAMgASgLMhkuZ29vZ2xlLnByb3RvYnVmLkR1cmF0aW9uIp8CCg1NdXRhdGVSZXF1ZXN0EhIKCnJlcXVlc3RfaWQYASABKAQSNwoGY3JlYXRlGAIgASgLMiUuc2hvcnRsaW5rLmxpbmtzLnYxLkNyZWF0ZUxpbmtSZXF1ZXN0SAASQwoMYmF0Y2hfY3JlYXRlGAMgASgLMisuc2hvcnRsaW5rLmxpbmtzLnYxLkJhdGNoQ3JlYXRlTGlua3NSZXF1ZXN0SAASNwoGdXBkYXRlGAQgASgLMiUuc2hvcnRsaW5rLmxpbmtzLnYxLlVwZGF0ZUxpbmtSZXF1ZXN0SAASNwoGZGVsZXRlGAUgASgLMiUuc2hvcnRsaW5rLmxpbmtzLnYxLkRlbGV0ZUxpbmtSZXF1ZXN0SABCCgoIbXV0YXRpb24izwIKDk11dGF0ZVJlc3BvbnNlEhIKCnJlcXVlc3RfaWQYASABKAQSOAoGY3JlYXRlGAIgASgLMiYuc2hvcnRsaW5rLmxpbmtzLnYxLkNyZWF0ZUxpbmtSZXNwb25zZUgAEkQKDGJhdGNoX2NyZWF0ZRgDIAEoCzIsLnNob3J0bGluay5saW5rcy52MS5CYXRjaENyZWF0ZUxpbmtzUmVzcG9uc2VIABI4CgZ1cGRhdGUYBCABKAsyJi5zaG9ydGxpbmsubGlua3MudjEuVXBkYXRlTGlua1Jlc3BvbnNlSAASOAoGZGVsZXRlGAUgASgLMiYuc2hvcnRsaW5rLmxpbmtzLnYxLkRlbGV0ZUxpbmtSZXNwb25zZUgAEioKBWVycm9yGAYgASgLMhkuc2hvcnRsaW5rLnR5cGVzLnYxLkVycm9ySABCCQoHb3V0Y29tZSKSAQoLUmVhZFJlcXVlc3QSEgoKcmVxdWVzdF9pZBgBIAEoBBIxCgNnZXQYAiABKAsyIi5zaG9ydGxpbmsubGlua3MudjEuR2V0TGlua1JlcXVlc3RIABI0CgRsaXN0GAMgASgLMiQuc2hvcnRsaW5rLmxpbmtzLnYxLkxpc3RMaW5rc1JlcXVlc3RIAEIGCgRyZWFkIsQBCgxSZWFkUmVzcG9uc2USEgoKcmVxdWVzdF9pZBgBIAEoBBIyCgNnZXQYAiABKAsyIy5zaG9ydGxpbmsubGlua3MudjEuR2V0TGlua1Jlc3BvbnNlSAASNQoEbGlzdBgDIAEoCzIlLnNob3J0bGluay5saW5rcy52MS5MaXN0TGlua3NSZXNwb25zZUgAEioKBWVycm9yGAQgASgLMhkuc2hvcnRsaW5rLnR5cGVzLnYxLkVycm9ySABCCQoHb3V0Y29tZTLmBQoMTGlua3NTZXJ2aWNlElsKCkNyZWF0ZUxpbmsSJS5zaG9ydGxpbmsubGlua3MudjEuQ3JlYXRlTGlua1JlcXVlc3QaJi5zaG9ydGxpbmsubGlua3MudjEuQ3JlYXRlTGlua1Jlc3BvbnNlEm0KEEJhdGNoQ3JlYXRlTGlua3MSKy5zaG9ydGxpbmsubGlua3MudjEuQmF0Y2hDcmVhdGVMaW5rc1JlcXVlc3QaLC5zaG9ydGxpbmsubGlua3MudjEuQmF0Y2hDcmVhdGVMaW5rc1Jlc3BvbnNlElIKB0dldExpbmsSIi5zaG9ydGxpbmsubGlua3MudjEuR2V0TGlua1JlcXVlc3QaIy5zaG9ydGxpbmsubGlua3MudjEuR2V0TGlua1Jlc3BvbnNlElsKClVwZGF0ZUxpbmsSJS5zaG9ydGxpbmsubGlua3MudjEuVXBkYXRlTGlua1JlcXVlc3QaJi5zaG9ydGxpbmsubGlua3MudjEuVXBkYXRlTGlua1Jlc3BvbnNlElsKCkRlbGV0ZUxpbmsSJS5zaG9ydGxpbmsubGlua3MudjEuRGVsZXRlTGlua1JlcXVlc3QaJi5zaG9ydGxpbmsubGlua3MudjEuRGVsZXRlTGlua1Jlc3BvbnNlElgKCUxpc3RMaW5rcxIkLnNob3J0bGluay5saW5rcy52MS5MaXN0TGlua3NSZXF1ZXN0GiUuc2hvcnRsaW5rLmxpbmtzLnYxLkxpc3RMaW5rc1Jlc3BvbnNlElMKBk11dGF0ZRIhLnNob3J0bGluay5saW5rcy52MS5NdXRhdGVSZXF1ZXN0GiIuc2hvcnRsaW5rLmxpbmtzLnYxLk11dGF0ZVJlc3BvbnNlKAEwARJNCgRSZWFkEh8uc2hvcnRsaW5rLmxpbmtzLnYxLlJlYWRSZXF1ZXN0GiAuc2hvcnRsaW5rLmxpbmtzLnYxLlJlYWRSZXNwb25zZSgBMAFiBnByb3RvMw", [file_google_protobuf_duration, file_google_protobuf_timestamp, file_shortlink_types_v1_types]);
+  fileDesc("Ch5zaG9ydGxpbmsvbGlua3MvdjEvbGlua3MucHJvdG8SEnNob3J0bGluay5saW5rcy52MSLPAwoETGluaxIMCgRjb2RlGAEgASgJEgsKA3VybBgCIAEoCRISCgpjcmVhdG9yX2lkGAMgASgJEi8KC2NyZWF0ZV90aW1lGAQgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBIvCgt1cGRhdGVfdGltZRgFIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASLwoLZXhwaXJlX3RpbWUYBiABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEhAKCGRpc2FibGVkGAcgASgIEhAKCHJldmlzaW9uGAggASgEEg0KBXRpdGxlGAkgASgJEgwKBHRhZ3MYCiADKAkSDQoFbm90ZXMYCyABKAkSLgoKdmFsaWRfZnJvbRgMIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASEwoLZXhwaXJlZF91cmwYDSABKAkSFAoMaGFzX3Bhc3N3b3JkGA4gASgIEhIKCm1heF92aXNpdHMYDyABKA0SFQoNZm9yd2FyZF9xdWVyeRgQIAEoCBIvCgVydWxlcxgRIAMoCzIgLnNob3J0bGluay5saW5rcy52MS5SZWRpcmVjdFJ1bGUiUgoMUmVkaXJlY3RSdWxlEg8KB2RldmljZXMYASADKAkSEQoJbGFuZ3VhZ2VzGAIgAygJEhEKCWNvdW50cmllcxgDIAMoCRILCgN1cmwYBCABKAkivwMKB05ld0xpbmsSCwoDdXJsGAEgASgJEgwKBGNvZGUYAiABKAkSDgoGZG9tYWluGB4gASgJEhMKC2NvZGVfbGVuZ3RoGAMgASgNEi8KC2V4cGlyZV90aW1lGAQgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBISCgpjcmVhdG9yX2lkGAUgASgJEg0KBXRpdGxlGAYgASgJEgwKBHRhZ3MYByADKAkSDQoFbm90ZXMYCCABKAkSLgoKdmFsaWRfZnJvbRgMIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASGAoLZXhwaXJlZF91cmwYDSABKAlIAIgBARIVCghwYXNzd29yZBgOIAEoCUgBiAEBEhcKCm1heF92aXNpdHMYDyABKA1IAogBARIaCg1mb3J3YXJkX3F1ZXJ5GBAgASgISAOIAQESLwoFcnVsZXMYESADKAsyIC5zaG9ydGxpbmsubGlua3MudjEuUmVkaXJlY3RSdWxlQg4KDF9leHBpcmVkX3VybEILCglfcGFzc3dvcmRCDQoLX21heF92aXNpdHNCEAoOX2ZvcndhcmRfcXVlcnkiVwoRQ3JlYXRlTGlua1JlcXVlc3QSKQoEbGluaxgBIAEoCzIbLnNob3J0bGluay5saW5rcy52MS5OZXdMaW5rEhcKD2lkZW1wb3RlbmN5X2tleRgCIAEoCSI8ChJDcmVhdGVMaW5rUmVzcG9uc2USJgoEbGluaxgBIAEoCzIYLnNob3J0bGluay5saW5rcy52MS5MaW5rIl4KF0JhdGNoQ3JlYXRlTGlua3NSZXF1ZXN0EioKBWxpbmtzGAEgAygLMhsuc2hvcnRsaW5rLmxpbmtzLnYxLk5ld0xpbmsSFwoPaWRlbXBvdGVuY3lfa2V5GAIgASgJIssBChhCYXRjaENyZWF0ZUxpbmtzUmVzcG9uc2USRAoHcmVzdWx0cxgBIAMoCzIzLnNob3J0bGluay5saW5rcy52MS5CYXRjaENyZWF0ZUxpbmtzUmVzcG9uc2UuUmVzdWx0GmkKBlJlc3VsdBIoCgRsaW5rGAEgASgLMhguc2hvcnRsaW5rLmxpbmtzLnYxLkxpbmtIABIqCgVlcnJvchgCIAEoCzIZLnNob3J0bGluay50eXBlcy52MS5FcnJvckgAQgkKB291dGNvbWUiVAoOR2V0TGlua1JlcXVlc3QSDAoEY29kZRgBIAEoCRI0Cgtjb25zaXN0ZW5jeRgCIAEoDjIfLnNob3J0bGluay50eXBlcy52MS5Db25zaXN0ZW5jeSJhCg9HZXRMaW5rUmVzcG9uc2USJgoEbGluaxgBIAEoCzIYLnNob3J0bGluay5saW5rcy52MS5MaW5rEiYKA2FnZRgCIAEoCzIZLmdvb2dsZS5wcm90b2J1Zi5EdXJhdGlvbiLXBAoRVXBkYXRlTGlua1JlcXVlc3QSDAoEY29kZRgBIAEoCRIQCgN1cmwYAiABKAlIAIgBARIvCgtleHBpcmVfdGltZRgDIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASGQoRY2xlYXJfZXhwaXJlX3RpbWUYBCABKAgSFQoIZGlzYWJsZWQYBSABKAhIAYgBARIYCgtpZl9yZXZpc2lvbhgGIAEoBEgCiAEBEhcKD2lkZW1wb3RlbmN5X2tleRgHIAEoCRIYChBjbGVhcl9hdHRyaWJ1dGVzGAggAygJEhIKBXRpdGxlGAkgASgJSAOIAQESDAoEdGFncxgKIAMoCRISCgVub3RlcxgLIAEoCUgEiAEBEi4KCnZhbGlkX2Zyb20YDCABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEhgKC2V4cGlyZWRfdXJsGA0gASgJSAWIAQESFQoIcGFzc3dvcmQYDiABKAlIBogBARIXCgptYXhfdmlzaXRzGA8gASgNSAeIAQESGgoNZm9yd2FyZF9xdWVyeRgQIAEoCEgIiAEBEi8KBXJ1bGVzGBEgAygLMiAuc2hvcnRsaW5rLmxpbmtzLnYxLlJlZGlyZWN0UnVsZUIGCgRfdXJsQgsKCV9kaXNhYmxlZEIOCgxfaWZfcmV2aXNpb25CCAoGX3RpdGxlQggKBl9ub3Rlc0IOCgxfZXhwaXJlZF91cmxCCwoJX3Bhc3N3b3JkQg0KC19tYXhfdmlzaXRzQhAKDl9mb3J3YXJkX3F1ZXJ5IjwKElVwZGF0ZUxpbmtSZXNwb25zZRImCgRsaW5rGAEgASgLMhguc2hvcnRsaW5rLmxpbmtzLnYxLkxpbmsiZAoRRGVsZXRlTGlua1JlcXVlc3QSDAoEY29kZRgBIAEoCRIYCgtpZl9yZXZpc2lvbhgCIAEoBEgAiAEBEhcKD2lkZW1wb3RlbmN5X2tleRgDIAEoCUIOCgxfaWZfcmV2aXNpb24iJgoSRGVsZXRlTGlua1Jlc3BvbnNlEhAKCHJldmlzaW9uGAEgASgEIoMBChBMaXN0TGlua3NSZXF1ZXN0EhIKCmNyZWF0b3JfaWQYASABKAkSEQoJcGFnZV9zaXplGAIgASgNEhIKCnBhZ2VfdG9rZW4YAyABKAkSNAoLY29uc2lzdGVuY3kYBCABKA4yHy5zaG9ydGxpbmsudHlwZXMudjEuQ29uc2lzdGVuY3kifQoRTGlzdExpbmtzUmVzcG9uc2USJwoFbGlua3MYASADKAsyGC5zaG9ydGxpbmsubGlua3MudjEuTGluaxIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkSJgoDYWdlGAMgASgLMhkuZ29vZ2xlLnByb3RvYnVmLkR1cmF0aW9uIp8CCg1NdXRhdGVSZXF1ZXN0EhIKCnJlcXVlc3RfaWQYASABKAQSNwoGY3JlYXRlGAIgASgLMiUuc2hvcnRsaW5rLmxpbmtzLnYxLkNyZWF0ZUxpbmtSZXF1ZXN0SAASQwoMYmF0Y2hfY3JlYXRlGAMgASgLMisuc2hvcnRsaW5rLmxpbmtzLnYxLkJhdGNoQ3JlYXRlTGlua3NSZXF1ZXN0SAASNwoGdXBkYXRlGAQgASgLMiUuc2hvcnRsaW5rLmxpbmtzLnYxLlVwZGF0ZUxpbmtSZXF1ZXN0SAASNwoGZGVsZXRlGAUgASgLMiUuc2hvcnRsaW5rLmxpbmtzLnYxLkRlbGV0ZUxpbmtSZXF1ZXN0SABCCgoIbXV0YXRpb24izwIKDk11dGF0ZVJlc3BvbnNlEhIKCnJlcXVlc3RfaWQYASABKAQSOAoGY3JlYXRlGAIgASgLMiYuc2hvcnRsaW5rLmxpbmtzLnYxLkNyZWF0ZUxpbmtSZXNwb25zZUgAEkQKDGJhdGNoX2NyZWF0ZRgDIAEoCzIsLnNob3J0bGluay5saW5rcy52MS5CYXRjaENyZWF0ZUxpbmtzUmVzcG9uc2VIABI4CgZ1cGRhdGUYBCABKAsyJi5zaG9ydGxpbmsubGlua3MudjEuVXBkYXRlTGlua1Jlc3BvbnNlSAASOAoGZGVsZXRlGAUgASgLMiYuc2hvcnRsaW5rLmxpbmtzLnYxLkRlbGV0ZUxpbmtSZXNwb25zZUgAEioKBWVycm9yGAYgASgLMhkuc2hvcnRsaW5rLnR5cGVzLnYxLkVycm9ySABCCQoHb3V0Y29tZSKSAQoLUmVhZFJlcXVlc3QSEgoKcmVxdWVzdF9pZBgBIAEoBBIxCgNnZXQYAiABKAsyIi5zaG9ydGxpbmsubGlua3MudjEuR2V0TGlua1JlcXVlc3RIABI0CgRsaXN0GAMgASgLMiQuc2hvcnRsaW5rLmxpbmtzLnYxLkxpc3RMaW5rc1JlcXVlc3RIAEIGCgRyZWFkIsQBCgxSZWFkUmVzcG9uc2USEgoKcmVxdWVzdF9pZBgBIAEoBBIyCgNnZXQYAiABKAsyIy5zaG9ydGxpbmsubGlua3MudjEuR2V0TGlua1Jlc3BvbnNlSAASNQoEbGlzdBgDIAEoCzIlLnNob3J0bGluay5saW5rcy52MS5MaXN0TGlua3NSZXNwb25zZUgAEioKBWVycm9yGAQgASgLMhkuc2hvcnRsaW5rLnR5cGVzLnYxLkVycm9ySABCCQoHb3V0Y29tZTLmBQoMTGlua3NTZXJ2aWNlElsKCkNyZWF0ZUxpbmsSJS5zaG9ydGxpbmsubGlua3MudjEuQ3JlYXRlTGlua1JlcXVlc3QaJi5zaG9ydGxpbmsubGlua3MudjEuQ3JlYXRlTGlua1Jlc3BvbnNlEm0KEEJhdGNoQ3JlYXRlTGlua3MSKy5zaG9ydGxpbmsubGlua3MudjEuQmF0Y2hDcmVhdGVMaW5rc1JlcXVlc3QaLC5zaG9ydGxpbmsubGlua3MudjEuQmF0Y2hDcmVhdGVMaW5rc1Jlc3BvbnNlElIKB0dldExpbmsSIi5zaG9ydGxpbmsubGlua3MudjEuR2V0TGlua1JlcXVlc3QaIy5zaG9ydGxpbmsubGlua3MudjEuR2V0TGlua1Jlc3BvbnNlElsKClVwZGF0ZUxpbmsSJS5zaG9ydGxpbmsubGlua3MudjEuVXBkYXRlTGlua1JlcXVlc3QaJi5zaG9ydGxpbmsubGlua3MudjEuVXBkYXRlTGlua1Jlc3BvbnNlElsKCkRlbGV0ZUxpbmsSJS5zaG9ydGxpbmsubGlua3MudjEuRGVsZXRlTGlua1JlcXVlc3QaJi5zaG9ydGxpbmsubGlua3MudjEuRGVsZXRlTGlua1Jlc3BvbnNlElgKCUxpc3RMaW5rcxIkLnNob3J0bGluay5saW5rcy52MS5MaXN0TGlua3NSZXF1ZXN0GiUuc2hvcnRsaW5rLmxpbmtzLnYxLkxpc3RMaW5rc1Jlc3BvbnNlElMKBk11dGF0ZRIhLnNob3J0bGluay5saW5rcy52MS5NdXRhdGVSZXF1ZXN0GiIuc2hvcnRsaW5rLmxpbmtzLnYxLk11dGF0ZVJlc3BvbnNlKAEwARJNCgRSZWFkEh8uc2hvcnRsaW5rLmxpbmtzLnYxLlJlYWRSZXF1ZXN0GiAuc2hvcnRsaW5rLmxpbmtzLnYxLlJlYWRSZXNwb25zZSgBMAFiBnByb3RvMw", [file_google_protobuf_duration, file_google_protobuf_timestamp, file_shortlink_types_v1_types]);
 
 /**
  * @generated from message shortlink.links.v1.Link
@@ -84,6 +84,38 @@ export type Link = Message<"shortlink.links.v1.Link"> & {
    * @generated from field: string notes = 11;
    */
   notes: string;
+
+  /**
+   * See NewLink for the options.
+   *
+   * @generated from field: google.protobuf.Timestamp valid_from = 12;
+   */
+  validFrom?: Timestamp | undefined;
+
+  /**
+   * @generated from field: string expired_url = 13;
+   */
+  expiredUrl: string;
+
+  /**
+   * @generated from field: bool has_password = 14;
+   */
+  hasPassword: boolean;
+
+  /**
+   * @generated from field: uint32 max_visits = 15;
+   */
+  maxVisits: number;
+
+  /**
+   * @generated from field: bool forward_query = 16;
+   */
+  forwardQuery: boolean;
+
+  /**
+   * @generated from field: repeated shortlink.links.v1.RedirectRule rules = 17;
+   */
+  rules: RedirectRule[];
 };
 
 /**
@@ -92,6 +124,46 @@ export type Link = Message<"shortlink.links.v1.Link"> & {
  */
 export const LinkSchema: GenMessage<Link> = /*@__PURE__*/
   messageDesc(file_shortlink_links_v1_links, 0);
+
+/**
+ * A visitor must match one value of each list that is not empty.
+ *
+ * @generated from message shortlink.links.v1.RedirectRule
+ */
+export type RedirectRule = Message<"shortlink.links.v1.RedirectRule"> & {
+  /**
+   * Any of mobile, tablet, desktop, ios, android, windows, macos and linux.
+   *
+   * @generated from field: repeated string devices = 1;
+   */
+  devices: string[];
+
+  /**
+   * Language tags, compared with the visitor's preferred language.
+   *
+   * @generated from field: repeated string languages = 2;
+   */
+  languages: string[];
+
+  /**
+   * ISO 3166-1 alpha-2 codes.
+   *
+   * @generated from field: repeated string countries = 3;
+   */
+  countries: string[];
+
+  /**
+   * @generated from field: string url = 4;
+   */
+  url: string;
+};
+
+/**
+ * Describes the message shortlink.links.v1.RedirectRule.
+ * Use `create(RedirectRuleSchema)` to create a new message.
+ */
+export const RedirectRuleSchema: GenMessage<RedirectRule> = /*@__PURE__*/
+  messageDesc(file_shortlink_links_v1_links, 1);
 
 /**
  * @generated from message shortlink.links.v1.NewLink
@@ -153,6 +225,48 @@ export type NewLink = Message<"shortlink.links.v1.NewLink"> & {
    * @generated from field: string notes = 8;
    */
   notes: string;
+
+  /**
+   * Visitors get 404 until this time. This and the following options require feature level 4.
+   *
+   * @generated from field: google.protobuf.Timestamp valid_from = 12;
+   */
+  validFrom?: Timestamp | undefined;
+
+  /**
+   * Where visitors go instead of 410 after expire_time or max_visits is reached.
+   *
+   * @generated from field: optional string expired_url = 13;
+   */
+  expiredUrl?: string | undefined;
+
+  /**
+   * Visitors must enter it. 1 to 128 bytes; only a hash is stored.
+   *
+   * @generated from field: optional string password = 14;
+   */
+  password?: string | undefined;
+
+  /**
+   * The exact number of visits that are redirected.
+   *
+   * @generated from field: optional uint32 max_visits = 15;
+   */
+  maxVisits?: number | undefined;
+
+  /**
+   * Appends the visitor's query parameters to the destination.
+   *
+   * @generated from field: optional bool forward_query = 16;
+   */
+  forwardQuery?: boolean | undefined;
+
+  /**
+   * At most 20. The first rule that matches the visitor replaces the destination.
+   *
+   * @generated from field: repeated shortlink.links.v1.RedirectRule rules = 17;
+   */
+  rules: RedirectRule[];
 };
 
 /**
@@ -160,7 +274,7 @@ export type NewLink = Message<"shortlink.links.v1.NewLink"> & {
  * Use `create(NewLinkSchema)` to create a new message.
  */
 export const NewLinkSchema: GenMessage<NewLink> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 1);
+  messageDesc(file_shortlink_links_v1_links, 2);
 
 /**
  * @generated from message shortlink.links.v1.CreateLinkRequest
@@ -184,7 +298,7 @@ export type CreateLinkRequest = Message<"shortlink.links.v1.CreateLinkRequest"> 
  * Use `create(CreateLinkRequestSchema)` to create a new message.
  */
 export const CreateLinkRequestSchema: GenMessage<CreateLinkRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 2);
+  messageDesc(file_shortlink_links_v1_links, 3);
 
 /**
  * @generated from message shortlink.links.v1.CreateLinkResponse
@@ -201,7 +315,7 @@ export type CreateLinkResponse = Message<"shortlink.links.v1.CreateLinkResponse"
  * Use `create(CreateLinkResponseSchema)` to create a new message.
  */
 export const CreateLinkResponseSchema: GenMessage<CreateLinkResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 3);
+  messageDesc(file_shortlink_links_v1_links, 4);
 
 /**
  * @generated from message shortlink.links.v1.BatchCreateLinksRequest
@@ -223,7 +337,7 @@ export type BatchCreateLinksRequest = Message<"shortlink.links.v1.BatchCreateLin
  * Use `create(BatchCreateLinksRequestSchema)` to create a new message.
  */
 export const BatchCreateLinksRequestSchema: GenMessage<BatchCreateLinksRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 4);
+  messageDesc(file_shortlink_links_v1_links, 5);
 
 /**
  * @generated from message shortlink.links.v1.BatchCreateLinksResponse
@@ -240,7 +354,7 @@ export type BatchCreateLinksResponse = Message<"shortlink.links.v1.BatchCreateLi
  * Use `create(BatchCreateLinksResponseSchema)` to create a new message.
  */
 export const BatchCreateLinksResponseSchema: GenMessage<BatchCreateLinksResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 5);
+  messageDesc(file_shortlink_links_v1_links, 6);
 
 /**
  * @generated from message shortlink.links.v1.BatchCreateLinksResponse.Result
@@ -269,7 +383,7 @@ export type BatchCreateLinksResponse_Result = Message<"shortlink.links.v1.BatchC
  * Use `create(BatchCreateLinksResponse_ResultSchema)` to create a new message.
  */
 export const BatchCreateLinksResponse_ResultSchema: GenMessage<BatchCreateLinksResponse_Result> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 5, 0);
+  messageDesc(file_shortlink_links_v1_links, 6, 0);
 
 /**
  * @generated from message shortlink.links.v1.GetLinkRequest
@@ -291,7 +405,7 @@ export type GetLinkRequest = Message<"shortlink.links.v1.GetLinkRequest"> & {
  * Use `create(GetLinkRequestSchema)` to create a new message.
  */
 export const GetLinkRequestSchema: GenMessage<GetLinkRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 6);
+  messageDesc(file_shortlink_links_v1_links, 7);
 
 /**
  * @generated from message shortlink.links.v1.GetLinkResponse
@@ -315,7 +429,7 @@ export type GetLinkResponse = Message<"shortlink.links.v1.GetLinkResponse"> & {
  * Use `create(GetLinkResponseSchema)` to create a new message.
  */
 export const GetLinkResponseSchema: GenMessage<GetLinkResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 7);
+  messageDesc(file_shortlink_links_v1_links, 8);
 
 /**
  * @generated from message shortlink.links.v1.UpdateLinkRequest
@@ -363,7 +477,7 @@ export type UpdateLinkRequest = Message<"shortlink.links.v1.UpdateLinkRequest"> 
   idempotencyKey: string;
 
   /**
-   * Attributes to remove, by name, such as "tags". A request must not both set and remove an attribute.
+   * Attributes to remove, by name, such as "tags" or "max_visits". A request must not both set and remove an attribute.
    *
    * @generated from field: repeated string clear_attributes = 8;
    */
@@ -385,6 +499,38 @@ export type UpdateLinkRequest = Message<"shortlink.links.v1.UpdateLinkRequest"> 
    * @generated from field: optional string notes = 11;
    */
   notes?: string | undefined;
+
+  /**
+   * @generated from field: google.protobuf.Timestamp valid_from = 12;
+   */
+  validFrom?: Timestamp | undefined;
+
+  /**
+   * @generated from field: optional string expired_url = 13;
+   */
+  expiredUrl?: string | undefined;
+
+  /**
+   * @generated from field: optional string password = 14;
+   */
+  password?: string | undefined;
+
+  /**
+   * @generated from field: optional uint32 max_visits = 15;
+   */
+  maxVisits?: number | undefined;
+
+  /**
+   * @generated from field: optional bool forward_query = 16;
+   */
+  forwardQuery?: boolean | undefined;
+
+  /**
+   * Replaces all rules, unless it is empty.
+   *
+   * @generated from field: repeated shortlink.links.v1.RedirectRule rules = 17;
+   */
+  rules: RedirectRule[];
 };
 
 /**
@@ -392,7 +538,7 @@ export type UpdateLinkRequest = Message<"shortlink.links.v1.UpdateLinkRequest"> 
  * Use `create(UpdateLinkRequestSchema)` to create a new message.
  */
 export const UpdateLinkRequestSchema: GenMessage<UpdateLinkRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 8);
+  messageDesc(file_shortlink_links_v1_links, 9);
 
 /**
  * @generated from message shortlink.links.v1.UpdateLinkResponse
@@ -409,7 +555,7 @@ export type UpdateLinkResponse = Message<"shortlink.links.v1.UpdateLinkResponse"
  * Use `create(UpdateLinkResponseSchema)` to create a new message.
  */
 export const UpdateLinkResponseSchema: GenMessage<UpdateLinkResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 9);
+  messageDesc(file_shortlink_links_v1_links, 10);
 
 /**
  * @generated from message shortlink.links.v1.DeleteLinkRequest
@@ -436,7 +582,7 @@ export type DeleteLinkRequest = Message<"shortlink.links.v1.DeleteLinkRequest"> 
  * Use `create(DeleteLinkRequestSchema)` to create a new message.
  */
 export const DeleteLinkRequestSchema: GenMessage<DeleteLinkRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 10);
+  messageDesc(file_shortlink_links_v1_links, 11);
 
 /**
  * @generated from message shortlink.links.v1.DeleteLinkResponse
@@ -453,7 +599,7 @@ export type DeleteLinkResponse = Message<"shortlink.links.v1.DeleteLinkResponse"
  * Use `create(DeleteLinkResponseSchema)` to create a new message.
  */
 export const DeleteLinkResponseSchema: GenMessage<DeleteLinkResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 11);
+  messageDesc(file_shortlink_links_v1_links, 12);
 
 /**
  * @generated from message shortlink.links.v1.ListLinksRequest
@@ -489,7 +635,7 @@ export type ListLinksRequest = Message<"shortlink.links.v1.ListLinksRequest"> & 
  * Use `create(ListLinksRequestSchema)` to create a new message.
  */
 export const ListLinksRequestSchema: GenMessage<ListLinksRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 12);
+  messageDesc(file_shortlink_links_v1_links, 13);
 
 /**
  * @generated from message shortlink.links.v1.ListLinksResponse
@@ -520,7 +666,7 @@ export type ListLinksResponse = Message<"shortlink.links.v1.ListLinksResponse"> 
  * Use `create(ListLinksResponseSchema)` to create a new message.
  */
 export const ListLinksResponseSchema: GenMessage<ListLinksResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 13);
+  messageDesc(file_shortlink_links_v1_links, 14);
 
 /**
  * @generated from message shortlink.links.v1.MutateRequest
@@ -568,7 +714,7 @@ export type MutateRequest = Message<"shortlink.links.v1.MutateRequest"> & {
  * Use `create(MutateRequestSchema)` to create a new message.
  */
 export const MutateRequestSchema: GenMessage<MutateRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 14);
+  messageDesc(file_shortlink_links_v1_links, 15);
 
 /**
  * @generated from message shortlink.links.v1.MutateResponse
@@ -620,7 +766,7 @@ export type MutateResponse = Message<"shortlink.links.v1.MutateResponse"> & {
  * Use `create(MutateResponseSchema)` to create a new message.
  */
 export const MutateResponseSchema: GenMessage<MutateResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 15);
+  messageDesc(file_shortlink_links_v1_links, 16);
 
 /**
  * @generated from message shortlink.links.v1.ReadRequest
@@ -654,7 +800,7 @@ export type ReadRequest = Message<"shortlink.links.v1.ReadRequest"> & {
  * Use `create(ReadRequestSchema)` to create a new message.
  */
 export const ReadRequestSchema: GenMessage<ReadRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 16);
+  messageDesc(file_shortlink_links_v1_links, 17);
 
 /**
  * @generated from message shortlink.links.v1.ReadResponse
@@ -694,7 +840,7 @@ export type ReadResponse = Message<"shortlink.links.v1.ReadResponse"> & {
  * Use `create(ReadResponseSchema)` to create a new message.
  */
 export const ReadResponseSchema: GenMessage<ReadResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 17);
+  messageDesc(file_shortlink_links_v1_links, 18);
 
 /**
  * Short links. Codes are case-sensitive and at most 255 bytes of UTF-8.

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+// The flags for the options of a link, and the text form of redirect rules.
+import { readFile } from 'node:fs/promises';
+import type { LinkChanges, RedirectRule } from '@shortlink/client/api.gen.ts';
+import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import { decodeText } from '@shortlink/common/decode-text.ts';
+import { maxRules } from '@shortlink/common/redirect-rules.ts';
+import type { RuleCondition } from '@shortlink/common/redirect-rules.ts';
+
+const removal = "Pass '' to remove.";
+
+export const optionFlags = {
+  'valid-from': { kind: 'string', unit: 'TIME', help: `Visitors get 404 until this RFC 3339 time. ${removal}` },
+  'expired-url': { kind: 'string', help: `Destination after the expiry or the last visit. ${removal}` },
+  password: { kind: 'string', verbatim: true, help: 'Password that visitors must enter.' },
+  'password-file': {
+    kind: 'string',
+    path: true,
+    help: 'File with the password, which hides it from the process list.',
+  },
+  'max-visits': { kind: 'string', unit: 'N', help: `Number of visits to allow; 1 makes a one-time link. ${removal}` },
+  'forward-query': { kind: 'bool', default: false, help: "Append the visitor's query parameters to the destination." },
+  rule: {
+    kind: 'list',
+    default: [],
+    oneItemPerFlag: true,
+    verbatim: true,
+    maxItems: maxRules,
+    help: `Conditions and a destination, such as 'device=ios language=de,fr country=CH URL'. Repeat the flag; the first match wins, and the list is replaced as a whole. ${removal}`,
+  },
+} as const;
+
+export const optionRemovalFlags = {
+  'no-password': { kind: 'bool', default: false, help: 'Remove the password.' },
+  'no-forward-query': { kind: 'bool', default: false, help: 'Stop forwarding query parameters.' },
+} as const;
+
+type OptionFlags = Readonly<
+  Record<'valid-from' | 'expired-url' | 'password' | 'password-file' | 'max-visits', string | undefined> &
+    Partial<Record<'forward-query' | keyof typeof optionRemovalFlags, boolean>> & { rule: readonly string[] }
+>;
+type OptionName = 'validFrom' | 'expiredUrl' | 'password' | 'maxVisits' | 'forwardQuery' | 'rules';
+type Options = { readonly [Name in OptionName]: LinkChanges[Name] | undefined };
+
+/** Returns the options whose flags were given. @throws CliError */
+export async function optionsOfFlags(flags: OptionFlags): Promise<Options> {
+  const { rule: rules, 'forward-query': forwards, 'no-forward-query': stopsForwarding } = flags;
+  if (forwards === true && stopsForwarding === true)
+    throw new CliError('usage', '--forward-query cannot be combined with --no-forward-query');
+  return {
+    validFrom: orRemoval(flags['valid-from'], (text) => text),
+    expiredUrl: orRemoval(flags['expired-url'], (text) => text),
+    password: await passwordOf(flags),
+    maxVisits: orRemoval(flags['max-visits'], visitsOf),
+    forwardQuery: forwards === true ? true : stopsForwarding === true ? false : undefined,
+    rules: rules.length === 0 ? undefined : rules.filter((text) => text.trim() !== '').map(parseRule),
+  };
+}
+
+function orRemoval<T>(text: string | undefined, parse: (text: string) => T): T | null | undefined {
+  return text === undefined ? undefined : text === '' ? null : parse(text);
+}
+
+function visitsOf(text: string): number {
+  if (/^\d+$/.test(text)) return Number(text);
+  throw new CliError('usage', `--max-visits must be a whole number, got "${text}"`);
+}
+
+async function passwordOf(flags: OptionFlags): Promise<string | null | undefined> {
+  const { password, 'password-file': path, 'no-password': removes = false } = flags;
+  if ([password !== undefined, path !== undefined, removes].filter(Boolean).length > 1)
+    throw new CliError('usage', 'pass only one of --password, --password-file and --no-password');
+  if (removes) return null;
+  if (path === undefined) return password;
+  try {
+    return decodeText(await readFile(path));
+  } catch (error) {
+    throw new CliError(
+      'usage',
+      `cannot read --password-file: ${error instanceof Error ? error.message : String(error)}`,
+    );
+  }
+}
+
+const conditionNames = new Map<string, RuleCondition>([
+  ['device', 'devices'],
+  ['language', 'languages'],
+  ['country', 'countries'],
+]);
+
+function parseRule(text: string): RedirectRule {
+  const lists: Partial<Record<RuleCondition, readonly string[]>> = {};
+  let rest = text.trim();
+  for (let match; (match = /^([a-z]+)\s*=\s*([\w-]+(?:\s*,\s*[\w-]+)*)(?:\s+|$)/i.exec(rest)) !== null;) {
+    const [whole, word = '', values = ''] = match;
+    const name = conditionNames.get(word.toLowerCase());
+    if (name === undefined)
+      throw new CliError('usage', `--rule has the unknown condition "${word}"; use device, language or country`);
+    lists[name] = [...(lists[name] ?? []), ...values.split(',').map((value) => value.trim())];
+    rest = rest.slice(whole.length);
+  }
+  if (rest === '' || Object.keys(lists).length === 0)
+    throw new CliError('usage', `--rule must be conditions and then a URL, such as 'device=ios URL', got "${text}"`);
+  return { ...lists, url: rest };
+}
+
+/** Returns a rule as `--rule` accepts it. */
+export function ruleText(rule: RedirectRule): string {
+  const conditions = [...conditionNames].flatMap(([word, name]) =>
+    rule[name] ? `${word}=${rule[name].join(',')}` : [],
+  );
+  return [...conditions, rule.url].join(' ');
+}

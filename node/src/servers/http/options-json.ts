@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { optionFields } from '@shortlink/api/link-options.ts';
+import type { Json } from '@shortlink/api/operation.ts';
+import { formatTimestamp } from '@shortlink/api/timestamp.ts';
+import { optionsOf } from '@shortlink/common/link-attributes.ts';
+import type { LinkOptions } from '@shortlink/common/link-attributes.ts';
+
+type OptionsJson = { readonly [Name in keyof typeof optionFields]?: Json<(typeof optionFields)[Name]> };
+
+/** Returns the options of a link as API responses show them, without the password hash; undefined if it has none. */
+export function optionsJson(link: LinkOptions): OptionsJson | undefined {
+  const options = optionsOf(link);
+  if (options === undefined) return undefined;
+  const { validFromMs, expiredUrl, passwordHash, maxVisits, forwardQuery, rules } = options;
+  const validFrom = validFromMs === undefined ? undefined : formatTimestamp(validFromMs);
+  const hasPassword = passwordHash === undefined ? undefined : true;
+  return { validFrom, expiredUrl, hasPassword, maxVisits, forwardQuery, rules };
+}

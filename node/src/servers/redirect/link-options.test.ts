@@ -1,0 +1,236 @@
+// SPDX-License-Identifier: Apache-2.0
+import { connect } from 'node:net';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { newQueuedScrypt } from '../../adapters/system/queued-scrypt.ts';
+import { TrustedProxies } from '../../adapters/visitors/trusted-proxies.ts';
+import type { NewLink } from '../../services/links/link-fields.ts';
+import { LinkGate } from '../../services/links/link-gate.ts';
+import { newLinksService } from '../../services/links/links.ts';
+import type { LinksService } from '../../services/links/links.ts';
+import { isPassword } from '../../services/links/passwords.ts';
+import { newRedirectService } from '../../services/links/redirect.ts';
+import { FakeShards, fakeDependencies } from '../../services/testing/fake-shards.ts';
+import { VisitorClassifier } from '../../services/visitors/visitors.ts';
+import { noMetrics } from '../../telemetry/sink.ts';
+import { MissLimiter } from './miss-limiter.ts';
+import { RedirectServer } from './redirect-server.ts';
+
+const url = 'https://example.org/secret';
+const expiredUrl = 'https://example.org/over';
+const options = { timeoutMs: 1000 };
+const iPhone =
+  'Mozilla/5.0 (iPhone; CPU iPhone OS 17_0 like Mac OS X) AppleWebKit/605.1.15 Version/17.0 Mobile/15E148 Safari/604.1';
+const windows = 'Mozilla/5.0 (Windows NT 10.0; Win64; x64; rv:120.0) Gecko/20100101 Firefox/120.0';
+
+let shards: FakeShards;
+let links: LinksService;
+let server: RedirectServer;
+let port: number;
+let counted: string[];
+
+beforeEach(async () => {
+  shards = new FakeShards();
+  counted = [];
+  const dependencies = fakeDependencies(shards);
+  const { clock, scrypt = newQueuedScrypt() } = dependencies;
+  const destinations = { schemes: new Set(['https']), ownHosts: new Set<string>() };
+  links = newLinksService(dependencies, { destinations, codeLength: 8 });
+  const visitors = new VisitorClassifier({ countryOf: (_, forwarded) => (forwarded === '' ? undefined : 'CH') });
+  const proxies = new TrustedProxies(['127.0.0.1']);
+  server = new RedirectServer({
+    resolver: newRedirectService(shards, { ...options, consistency: 'linearizable' }),
+    gate: new LinkGate({ ...dependencies, ...options, scrypt, visitors }),
+    misses: new MissLimiter({
+      perMinute: 6,
+      clientAddress: (...client) => proxies.clientAddress(...client),
+      monotonicMs: () => shards.nowMs,
+    }),
+    clock,
+    metrics: noMetrics,
+    status: 307,
+    maxAgeSeconds: 30,
+    maxConnections: 200,
+    onVisit: (code) => counted.push(code),
+    onError: (error) => expect.fail(String(error)),
+  });
+  ({ port } = await server.listen({ host: '127.0.0.1', port: 0 }));
+});
+afterEach(async () => server.close());
+
+async function send(text: string): Promise<string> {
+  const socket = connect({ port, host: '127.0.0.1' }).end(text);
+  return Buffer.concat(await socket.toArray()).toString();
+}
+
+const head = (line: string, ...fields: string[]): string =>
+  [`${line} HTTP/1.1`, 'Host: a', ...fields, '', ''].join('\r\n');
+const get = async (target = '/a', ...fields: string[]): Promise<string> => send(head(`GET ${target}`, ...fields));
+const post = async (body: string, target = '/a'): Promise<string> =>
+  send(head(`POST ${target}`, `Content-Length: ${Buffer.byteLength(body)}`) + body);
+const create = async (link: Partial<NewLink>): Promise<unknown> => links.create({ code: 'a', url, ...link }, options);
+
+/** Returns the status and any destination. */
+function outcome(response: string): string {
+  return [response.slice(9, 12), ...(/^Location: (.*)$/m.exec(response)?.slice(1) ?? [])].join(' ');
+}
+
+it('redirects only between validFrom and the expiry, and then to expiredUrl', async () => {
+  await create({ validFromMs: shards.nowMs + 1000, expiresAtMs: shards.nowMs + 2000, expiredUrl });
+  shards.nowMs += 999;
+  expect(await get()).toBe(await get('/unknown'));
+  shards.nowMs += 1;
+  expect(await get()).toMatch(/^HTTP\/1.1 302 Found\r\nLocation: \S+secret\r\nCache-Control: private, no-store/);
+  shards.nowMs += 1000;
+  expect(outcome(await get())).toBe(`302 ${expiredUrl}`);
+  expect(counted).toEqual(['a']);
+});
+
+it('does not use expiredUrl for a disabled or deleted link', async () => {
+  for (const code of ['a', 'b']) await create({ code, expiresAtMs: shards.nowMs + 1, expiredUrl });
+  await links.update('a', { disabled: true }, options);
+  await links.delete('b', options);
+  shards.nowMs += 1;
+  expect([outcome(await get('/a')), outcome(await get('/b'))]).toEqual(['410', '410']);
+});
+
+it('keeps expiredUrl after the expired link is collected', async () => {
+  const expiresAtMs = shards.nowMs + 1;
+  await create({ expiresAtMs, expiredUrl });
+  shards.nowMs += 1;
+  const [shard = 0] = shards.map()?.shards.map(({ id }) => id) ?? [];
+  const command = { type: 'collectExpired', code: 'a', revision: 1, expiresAtMs } as const;
+  expect(await shards.write(shard, [command], options)).toEqual([{ kind: 'collected' }]);
+  expect(outcome(await get())).toBe(`302 ${expiredUrl}`);
+});
+
+describe('password', () => {
+  it('reveals the destination only for the right password, with a 303', async () => {
+    await create({ password: 'é +&1', forwardQuery: true });
+    const rejected = [await get(), await send(head('HEAD /a')), await get('/a?password=%C3%A9+%2B%261')];
+    rejected.push(await post(''), await post('password=wrong'), await get('/a).'));
+    expect(rejected.map(outcome)).toEqual(['200', '200', '200', '200', '403', '200']);
+    expect(rejected.join('')).not.toContain('secret');
+    expect(counted).toEqual([]);
+    // A decomposed accent without percent-encoding, and a trailing space.
+    expect(outcome(await post('password=e\u0301+%2B%261+', '/a?x=1'))).toBe(`303 ${url}?x=1`);
+    expect(counted).toEqual(['a']);
+  });
+
+  it('stays in force when the URL changes, until it is removed', async () => {
+    await create({ password: 'p' });
+    await links.update('a', { url: expiredUrl }, options);
+    expect(outcome(await get())).toBe('200');
+    await links.update('a', { password: null }, options);
+    expect(outcome(await get())).toBe(`307 ${expiredUrl}`);
+    expect(outcome(await post('password=p'))).toBe('405');
+  });
+
+  it('limits wrong attempts, even concurrent ones, but not right ones', async () => {
+    await create({ password: 'p' });
+    for (let i = 0; i < 12; i++) expect(outcome(await post('password=p'))).toBe(`303 ${url}`);
+    const guesses = await Promise.all(Array.from({ length: 15 }, async () => outcome(await post('password=q'))));
+    expect(guesses.filter((status) => status === '403')).toHaveLength(10);
+    expect(await post('password=p')).toMatch(/^HTTP\/1.1 429 .*Retry-After: 6\r/s);
+    shards.nowMs += 6001;
+    expect(outcome(await post('password=p'))).toBe(`303 ${url}`);
+  });
+
+  it('is hashed with the documented scrypt parameters', async () => {
+    // From Python's hashlib.scrypt(b'p', salt=bytes(16), n=16384, r=8, p=1, dklen=32).
+    const hash = `scrypt$14$8$1$${'0'.repeat(32)}$1813daa5a478a7997c574bfdb3a00581a8f73ee8196c00ef5d2950b5977f1465`;
+    expect(await isPassword(newQueuedScrypt(), hash, 'p')).toBe(true);
+  });
+});
+
+describe('maxVisits', () => {
+  it('admits exactly that many of concurrent visitors, and more once it is raised', async () => {
+    await create({ maxVisits: 3 });
+    const outcomes = await Promise.all(Array.from({ length: 30 }, async () => outcome(await get())));
+    expect(outcomes.toSorted()).toEqual([...Array(3).fill(`302 ${url}`), ...Array(27).fill('410')]);
+    await links.update('a', { maxVisits: 4, expiredUrl }, options);
+    expect([outcome(await get()), outcome(await get())]).toEqual([`302 ${url}`, `302 ${expiredUrl}`]);
+  });
+
+  it('stays used up after a deletion is undone', async () => {
+    await create({ maxVisits: 1 });
+    await get();
+    await links.delete('a', options);
+    await links.restore('a', options);
+    expect(outcome(await get())).toBe('410');
+  });
+
+  it('is not used by previews, bots, prefetches, HEAD or a wrong password', async () => {
+    await create({ maxVisits: 1 });
+    await create({ code: 'b', maxVisits: 1, password: 'p' });
+    const fields = ['User-Agent: Slackbot 1.0', 'User-Agent: Googlebot/2.1', 'Sec-Purpose: prefetch'];
+    const pages = await Promise.all([...fields.map(async (field) => get('/a', field)), send(head('HEAD /a'))]);
+    expect([...pages, await post('password=q', '/b')].map(outcome)).toEqual(['200', '200', '200', '200', '403']);
+    expect(pages.join('')).not.toContain('secret');
+    expect([await post(''), await post('password=p', '/b')].map(outcome)).toEqual([`303 ${url}`, `303 ${url}`]);
+    expect([await post(''), await get('/b')].map(outcome)).toEqual(['410', '410']);
+  });
+
+  it('returns 503 if the visit cannot be committed', async () => {
+    await create({ maxVisits: 1 });
+    shards.write = async () => Promise.reject(new ServiceError('unavailable', 'no quorum'));
+    expect(outcome(await get())).toBe('503');
+  });
+});
+
+it.each([
+  ['ios-de', [`User-Agent: ${iPhone}`, 'Accept-Language: de-AT,en;q=0.8']],
+  ['mobile', [`User-Agent: ${iPhone}`, 'Accept-Language: en-US,de;q=0.8']],
+  ['pt-br', [`User-Agent: ${windows}`, 'accept-language: en;q=0.5, PT-br']],
+  ['secret', [`User-Agent: ${windows}`, 'Accept-Language: pt']],
+  ['secret', ['Accept-Language: pt-BR;q=0, *']],
+  ['swiss', ['X-Forwarded-For: 192.0.2.1']],
+  ['secret', []],
+])('sends a visitor to %s by the first matching rule', async (path, fields) => {
+  const rules = [
+    { devices: ['iOS'], languages: ['de', 'fr'], url: 'https://example.org/ios-de' },
+    { devices: ['mobile'], url: 'https://example.org/mobile' },
+    { languages: ['pt_BR'], url: 'https://example.org/pt-br' },
+    { countries: ['ch'], url: 'https://example.org/swiss' },
+  ];
+  await create({ rules });
+  expect(outcome(await get('/a', ...fields))).toBe(`302 https://example.org/${path}`);
+});
+
+it.each([
+  ['', '?id=1%202#top'],
+  ['?a=1&&a=2&b', '?id=1%202&a=1&a=2&b#top'],
+  ['?id=9&%69d=9&x=%0d%0aSet-Cookie:a', '?id=1%202&x=%0d%0aSet-Cookie:a#top'],
+  ['?q=é"#/../x', '?id=1%202&q=%C3%A9%22%23/../x#top'],
+])('forwards the query "%s"', async (query, expected) => {
+  await create({ url: `${url}?id=1%202#top`, forwardQuery: true });
+  expect(outcome(await get(`/a${query}`))).toBe(`302 ${url}${expected}`);
+});
+
+describe('the limit on misses', () => {
+  const from = async (address: string, target: string): Promise<string> =>
+    outcome(await get(target, `X-Forwarded-For: ${address}`));
+
+  it.each([
+    ['192.0.2.1', '198.51.100.9, 192.0.2.200', '192.0.3.1'],
+    ['2001:db8:0:100::1', '2001:0DB8:0:1ff:1:2:3:4', '2001:db8::100:0:0:1'],
+  ])('blocks the network of %s, also for existing links, until it has a token again', async (one, near, far) => {
+    await create({});
+    for (const target of ['/', '/favicon.ico', '/a', '/a.']) await from(one, target);
+    for (let i = 0; i < 6; i++) expect(await from(one, `/x${i}`)).toBe('404');
+    expect([await from(near, '/x'), await from(near, '/a'), await from(far, '/a')]).toEqual([
+      '429',
+      '429',
+      `307 ${url}`,
+    ]);
+    shards.nowMs += 10_001;
+    expect(await from(one, '/a')).toBe(`307 ${url}`);
+  });
+
+  it('applies to pipelined requests', async () => {
+    await create({});
+    const responses = await send([...'bcdefghia'].map((code) => head(`GET /${code}`)).join(''));
+    expect(responses.match(/(?<=^HTTP\/1.1 )\d+/gm)).toEqual([...Array(6).fill('404'), '429', '429', '429']);
+    expect(responses).toContain('Retry-After: 10\r');
+  });
+});

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+// Slows down the enumeration of codes (`redirect.missesPerMinute`). Each client network has a token bucket, and each
+// request for an unknown code takes a token. While the bucket is empty, requests for existing links are rejected too,
+// because the difference would still reveal which codes exist.
+import { RateLimiter } from '@shortlink/common/rate-limiter.ts';
+import type { TokenBucketOptions } from '@shortlink/common/token-bucket.ts';
+import type { RequestHead } from './visit-queue.ts';
+
+export interface MissLimiterOptions {
+  readonly perMinute: number;
+  /** Returns the visitor's IP address behind any trusted proxies. */
+  readonly clientAddress: (peerAddress: string, forwardedFor: string) => string | undefined;
+  readonly monotonicMs: () => number;
+}
+
+interface Peer {
+  readonly remoteAddress?: string | undefined;
+}
+
+const maxNetworks = 100_000;
+/** Browsers, crawlers and health checks request these on their own. */
+const freePaths = /^(?:|favicon\.ico|robots\.txt|apple-touch-icon(?:-precomposed)?\.png)$/;
+
+export class MissLimiter {
+  readonly #options: MissLimiterOptions;
+  readonly #rate: TokenBucketOptions;
+  readonly #buckets = new RateLimiter(maxNetworks);
+  /** After this time no bucket is empty, so a request needs no address lookup. */
+  #blockedUntilMs = 0;
+
+  constructor(options: MissLimiterOptions) {
+    this.#options = options;
+    this.#rate = { perSecond: options.perMinute / 60, burst: options.perMinute };
+  }
+
+  /** Returns how long the client remains blocked; 0 if it is not. */
+  waitMs(peer: Peer, head: RequestHead): number {
+    if (this.#blockedUntilMs === 0) return 0;
+    const nowMs = this.#options.monotonicMs();
+    if (nowMs < this.#blockedUntilMs) return this.#buckets.waitMs(this.#networkOf(peer, head), nowMs);
+    this.#blockedUntilMs = 0;
+    return 0;
+  }
+
+  countMiss(path: string, peer: Peer, head: RequestHead): void {
+    if (freePaths.test(path)) return;
+    const [network, nowMs] = [this.#networkOf(peer, head), this.#options.monotonicMs()];
+    this.#buckets.take(network, this.#rate, nowMs);
+    const waitMs = this.#buckets.waitMs(network, nowMs);
+    if (waitMs > 0) this.#blockedUntilMs = Math.max(this.#blockedUntilMs, nowMs + waitMs);
+  }
+
+  #networkOf({ remoteAddress = '' }: Peer, { bytes, start, end }: RequestHead): string {
+    const fields = bytes.toString('latin1', start, end).matchAll(/\r\nx-forwarded-for:([^\r]*)/gi);
+    const forwardedFor = Array.from(fields, ([, value]) => value).join(',');
+    const address = this.#options.clientAddress(remoteAddress, forwardedFor);
+    return address === undefined ? '' : networkOf(address);
+  }
+}
+
+/** Returns the /24 of an IPv4 address or the /56 of an IPv6 address, which is what one subscriber may control. */
+function networkOf(address: string): string {
+  if (!address.includes(':')) return address.split('.', 3).join('.');
+  const [left = [], right = []] = address.split('::').map((half) => (half === '' ? [] : half.split(':')));
+  const groups = [...left, ...Array.from({ length: 8 - left.length - right.length }, () => '0'), ...right];
+  const [a = 0, b = 0, c = 0, d = 0] = groups.map((group) => Number.parseInt(group, 16));
+  return [a, b, c, d >> 8].join(':');
+}

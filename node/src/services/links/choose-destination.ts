@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+// Chooses the URL for one visitor of a link with rules or query forwarding.
+import { ruleConditions } from '@shortlink/common/redirect-rules.ts';
+import type { RedirectRule, RuleCondition } from '@shortlink/common/redirect-rules.ts';
+
+/** A visitor's values for each condition. An unknown value is an empty list, and matches no rule. */
+export type VisitorTraits = Readonly<Record<RuleCondition, readonly string[]>>;
+
+export function matchingRule(rules: readonly RedirectRule[], traits: VisitorTraits): RedirectRule | undefined {
+  return rules.find((rule) =>
+    ruleConditions.every((name) => rule[name]?.some((value) => traits[name].includes(value)) ?? true),
+  );
+}
+
+/**
+ * Appends the parameters of `query` that `url` does not have. Both keep their encoding, because signed URLs depend on it.
+ * `query` is Latin-1 with one character per byte.
+ */
+export function withForwardedQuery(url: string, query: string): string {
+  const [, base = '', stored = '', fragment = ''] = /^([^?#]*)(?:\?([^#]*))?(.*)$/s.exec(url) ?? [];
+  const storedNames = new Set(stored.split('&').map(nameOf));
+  const added = query
+    .replaceAll(/[^!-~]|["#<>]/g, (byte) => `%${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`)
+    .split('&')
+    .filter((parameter) => parameter !== '' && !storedNames.has(nameOf(parameter)));
+  return added.length === 0 ? url : `${base}?${(stored === '' ? added : [stored, ...added]).join('&')}${fragment}`;
+}
+
+/** Decodes the name, so that another spelling of it cannot override a stored parameter. */
+function nameOf(parameter: string): string {
+  return parameter
+    .replace(/=.*/s, '')
+    .replaceAll('+', ' ')
+    .replaceAll(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
+}
