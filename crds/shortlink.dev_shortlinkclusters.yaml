@@ -117,6 +117,18 @@ spec:
                 - rule: '!has(self.bootstrap) || !has(self.bootstrap.fromObjectStore) || !has(self.bootstrap.fromObjectStore.copy) || !self.bootstrap.fromObjectStore.copy || has(self.bootstrap.fromObjectStore.backup) || !has(self.objectStore) || (has(self.bootstrap.fromObjectStore.url) && self.bootstrap.fromObjectStore.url != self.objectStore.url)'
                   fieldPath: .bootstrap.fromObjectStore.copy
                   message: requires a url that differs from objectStore.url, because a copy writes nothing to its source
+                - rule: "!has(self.region) || self.tls.mode != 'Managed'"
+                  fieldPath: .tls.mode
+                  message: must be Secret or CertManager if region is set, because all regions must share one CA
+                - rule: (has(self.region) && has(self.region.join)) == (has(oldSelf.region) && has(oldSelf.region.join))
+                  fieldPath: .region.join
+                  message: cannot be added or removed, because a region belongs to one cluster; to remove the region, set region.leave
+                - rule: '!has(self.regions) || (has(self.region) && self.regions.homes[0] == self.region.name)'
+                  fieldPath: .regions.homes
+                  message: must begin with region.name, the first region
+                - rule: "!has(self.region) || !has(self.region.join) || (!has(self.regions) && !has(self.bootstrap) && !has(self.caches) && self.level == 'Auto')"
+                  fieldPath: .region.join
+                  message: cannot be combined with regions, bootstrap, caches or level; set those in the first region
               properties:
                 replicas:
                   type: integer
@@ -405,6 +417,94 @@ spec:
                         Number of voting replicas per shard, capped at the number of nodes. Replicas are placed on
                         different nodes, and in different zones where possible.
                       default: 3
+                      minimum: 1
+                      maximum: 7
+                region:
+                  type: object
+                  description: >-
+                    The region of these nodes in a multi-region cluster, which has one ShortLinkCluster in each region.
+                    Their names must differ. Requires feature level 4.
+                  required: [name]
+                  x-kubernetes-validations:
+                    - rule: '!self.leave || has(self.join)'
+                      fieldPath: .leave
+                      message: cannot be true in the first region
+                    - rule: self.leave || !oldSelf.leave
+                      fieldPath: .leave
+                      message: cannot be reverted; to join again, delete the ShortLinkCluster and its volume claims, and create it again
+                  properties:
+                    name:
+                      type: string
+                      description: Name of the region.
+                      maxLength: 32
+                      pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?$
+                      x-kubernetes-validations:
+                        - rule: self == oldSelf
+                          message: is immutable, because a node cannot change its region
+                    join:
+                      type: array
+                      description: >-
+                        Peer addresses of nodes in the first region. Set it in every other region, whose nodes then join
+                        that cluster instead of forming one. A change restarts the pods.
+                      minItems: 1
+                      maxItems: 32
+                      x-kubernetes-list-type: set
+                      items:
+                        type: string
+                        description: An address such as `links-0.eu.example.com:8083`. The certificate of that region must cover the host.
+                        maxLength: 260
+                        pattern: ^([A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?|\[[0-9a-fA-F:]+\]):[1-9][0-9]{0,4}$
+                    peerHost:
+                      type: string
+                      description: >-
+                        Host name at which all nodes, including those of this region, reach port 8083 of a pod, such as
+                        `{pod}.us.example.com`. Defaults to `{pod}.NAME-nodes.NAMESPACE.svc`. A change restarts the pods.
+                      maxLength: 200
+                      pattern: ^[{]pod[}]([.][a-z0-9]([a-z0-9-]*[a-z0-9])?){2,}$
+                    peerCIDRs:
+                      type: array
+                      description: Source addresses of the other regions' nodes, which the NetworkPolicy admits to port 8083.
+                      maxItems: 64
+                      x-kubernetes-list-type: set
+                      items:
+                        type: string
+                        description: An IPv4 or IPv6 range, such as `10.20.0.0/16`.
+                        maxLength: 43
+                        pattern: ^(((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])[.]){3}(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])/(3[0-2]|[12]?[0-9])|[0-9a-fA-F]*:[0-9a-fA-F:]+/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))$
+                    leave:
+                      type: boolean
+                      description: >-
+                        Removes all nodes of this region from the cluster, after which this object can be deleted. It
+                        waits while the region is a home, and cannot be reverted.
+                      default: false
+                regions:
+                  type: object
+                  description: >-
+                    Placement of shards across regions. Set it only in the first region. If unset, the operator leaves
+                    the placement unchanged.
+                  required: [homes]
+                  properties:
+                    homes:
+                      type: array
+                      description: >-
+                        Regions that host the voters of shards, beginning with the first region. All other regions host
+                        only read replicas.
+                      minItems: 1
+                      maxItems: 16
+                      x-kubernetes-list-type: atomic
+                      x-kubernetes-validations:
+                        - rule: self.all(a, self.exists_one(b, a == b))
+                          message: must not repeat a region
+                      items:
+                        type: string
+                        description: Name of a region.
+                        maxLength: 32
+                        pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?$
+                    readers:
+                      type: integer
+                      format: int32
+                      description: Read replicas of each shard in each region other than its home.
+                      default: 2
                       minimum: 1
                       maximum: 7
                 balancing:
@@ -1598,7 +1698,7 @@ spec:
                       type: object
                       description: >-
                         Secret for mode Secret. It must contain `ca.crt`, `tls.crt` and `tls.key`, and the certificate
-                        must be valid for `*.NAME-nodes.NAMESPACE.svc`.
+                        must be valid for `*.NAME-nodes.NAMESPACE.svc`, and for `region.peerHost` with `*` in place of `{pod}`.
                       required: [name]
                       properties:
                         name:
@@ -1722,7 +1822,7 @@ spec:
                   description: The generation of the specification that this status describes.
                 conditions:
                   type: array
-                  description: 'The state of the cluster. Each condition has a reason. The types are: Ready, Progressing, Degraded, Scaling, Upgrading, UploadsHealthy, BackupsCurrent, RingBalanced, StorageResizing, CertificatesValid, ZonesKnown, PodsSpread, SizeAdvised, Monitored, Paused, Suspended.'
+                  description: 'The state of the cluster. Each condition has a reason. The types are: Ready, Progressing, Degraded, Scaling, Upgrading, UploadsHealthy, BackupsCurrent, RingBalanced, StorageResizing, CertificatesValid, ZonesKnown, PodsSpread, RegionsHealthy, SizeAdvised, Monitored, Paused, Suspended.'
                   maxItems: 32
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]
@@ -1804,7 +1904,7 @@ spec:
                   maxLength: 512
                 nodes:
                   type: array
-                  description: The members of the cluster.
+                  description: The members of the cluster, excluding those of other regions.
                   maxItems: 256
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [id]
@@ -1841,6 +1941,41 @@ spec:
                         type: string
                         description: Software version of the node.
                         maxLength: 128
+                regions:
+                  type: array
+                  description: All regions of a multi-region cluster. Absent while no node reports the cluster state.
+                  maxItems: 64
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys: [name]
+                  items:
+                    type: object
+                    description: A region.
+                    required: [name, role, nodes, aliveNodes, shards]
+                    properties:
+                      name:
+                        type: string
+                        description: Name of the region; empty for a first region without `spec.region`.
+                        maxLength: 32
+                      role:
+                        type: string
+                        description: Home if the region hosts voters, and Reader if it hosts only read replicas.
+                        enum: [Home, Reader]
+                      nodes:
+                        type: integer
+                        format: int32
+                        description: Number of members.
+                      aliveNodes:
+                        type: integer
+                        format: int32
+                        description: Number of members that are alive.
+                      shards:
+                        type: integer
+                        format: int32
+                        description: Number of shards whose home is this region.
+                      lagSeconds:
+                        type: integer
+                        format: int64
+                        description: Highest replication lag of its read replicas, rounded down. Absent if it has none.
                 shardCount:
                   type: integer
                   format: int32
@@ -1872,6 +2007,14 @@ spec:
                         type: integer
                         format: int32
                         description: Number of replicas that are still catching up.
+                      home:
+                        type: string
+                        description: Home region. Absent in a single-region cluster.
+                        maxLength: 32
+                      readers:
+                        type: integer
+                        format: int32
+                        description: Number of read replicas in other regions. Absent in a single-region cluster.
                       range:
                         type: string
                         description: Range of routing keys, for display.

@@ -2,7 +2,14 @@
 import { defined } from '@shortlink/common/assert.ts';
 import type { ShardListing } from '@shortlink/common/shard-listing.ts';
 import { fenceAnnotation, nodeContainer } from '../src/desired/names.ts';
-import type { NodeReport, ClusterApi, ClusterOrder, ReshardRequest, UploadReport } from '../src/ports/cluster-api.ts';
+import type {
+  JoinProblem,
+  NodeReport,
+  ClusterApi,
+  ClusterOrder,
+  ReshardRequest,
+  UploadReport,
+} from '../src/ports/cluster-api.ts';
 import { ClusterError } from '../src/ports/cluster-api.ts';
 import type { BackupReport } from '../src/ports/recovery-api.ts';
 import { claims } from '../src/reconcile/kube/watched.ts';
@@ -31,6 +38,13 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
   };
   /** Orders that the nodes refuse. */
   refuses: (order: ClusterOrder) => boolean = () => false;
+  /** The feature level that all other images support. */
+  supportedLevel = usualLevel;
+  /** Returns why the node of a pod cannot join; undefined if it can. It is asked once, when the pod starts. */
+  joinProblem: (pod: Pod) => JoinProblem | undefined = () => undefined;
+  /** Regions that cannot reach the first one. */
+  readonly isolated = new Set<string>();
+  readonly #rejected = new Map<string, JoinProblem>();
   /** Ids of nodes by the uid of the claim that holds their data. */
   readonly #data = new Map<string, string>();
   readonly #running = new Map<string, { readonly pod: Pod; readonly nodeId: string }>();
@@ -47,7 +61,7 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
 
   /** Does one step of what the cluster does by itself. */
   step(): boolean {
-    return this.model.elect() || this.model.drain();
+    return this.model.elect() || this.model.drain() || this.model.moveHome();
   }
 
   start(pod: Pod): StartAnswer {
@@ -56,12 +70,17 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
     if (answer.outcome !== 'started' || !isNode) return answer;
     const claim = this.#claimOf(pod);
     const supports = this.#levelOf(pod);
-    const nodeId = this.#data.get(claim) ?? this.model.join(pod.metadata.name, supports);
-    this.#data.set(claim, nodeId);
     const uid = pod.metadata.uid ?? '';
+    const region = regionOf(pod);
+    if (region !== '') this.model.regions ??= { homes: [region], readers: 2 };
+    const problem = this.#data.has(claim) ? undefined : this.joinProblem(pod);
+    const nodeId =
+      problem === undefined ? (this.#data.get(claim) ?? this.model.join(pod.metadata.name, supports, region)) : uid;
+    if (problem === undefined) this.#data.set(claim, nodeId);
+    else this.#rejected.set(nodeId, problem);
     this.#running.set(uid, { pod, nodeId });
     // A forgotten node does not become a member again, and waits. So does one that does not support the level.
-    if (!this.model.forgotten.has(nodeId)) {
+    if (this.#isKnown(nodeId)) {
       const node = this.model.node(nodeId);
       node.supports = supports;
       if (supports >= this.model.level.current) node.liveness = 'alive';
@@ -76,9 +95,13 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
     const answer = this.scripted.probe(pod);
     if (running === undefined || answer.state !== 'running') return answer;
     if (this.#isFenced(pod, running.nodeId)) return { state: 'running', isReady: false };
-    const isMember = !this.model.forgotten.has(running.nodeId) && this.model.shards.length > 0;
+    const isMember = this.#isKnown(running.nodeId) && this.model.shards.length > 0;
     const isRefused = this.#levelOf(pod) < this.model.level.current;
     return { state: 'running', isReady: answer.isReady && isMember && !isRefused };
+  }
+
+  #isKnown(nodeId: string): boolean {
+    return !this.model.forgotten.has(nodeId) && !this.#rejected.has(nodeId);
   }
 
   /** Release 0.1 ignores the variables by which a node opens ports for TLS. */
@@ -91,7 +114,7 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
   }
 
   #levelOf({ spec }: Pod): number {
-    return Math.min(...spec.containers.map(({ image }) => this.oldImages.get(image) ?? usualLevel));
+    return Math.min(...spec.containers.map(({ image }) => this.oldImages.get(image) ?? this.supportedLevel));
   }
 
   #isFenced({ metadata }: Pod, nodeId: string): boolean {
@@ -122,7 +145,10 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
   async report(address: string): Promise<NodeReport> {
     const { pod, nodeId } = this.#at(address);
     const { model } = this;
-    const isMember = !model.forgotten.has(nodeId) && model.shards.length > 0;
+    const isMember = this.#isKnown(nodeId) && model.shards.length > 0;
+    const region = model.regionOf({ region: regionOf(pod) });
+    const isIsolated = this.isolated.has(region);
+    const wasMember = model.regions !== undefined && model.forgotten.has(nodeId);
     const meta = model.shards[0];
     const hasMeta = meta !== undefined && model.hasQuorum(meta) && meta.leader !== undefined;
     const own = model.shards.filter(({ replicas }) => replicas.includes(nodeId));
@@ -131,10 +157,15 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
       name: pod.metadata.name,
       version: this.#levelOf(pod) === 1 ? '0.1.0' : this.version,
       waitingFor: '',
-      map: isMember ? this.#map() : undefined,
+      map: isMember || wasMember ? this.#map() : undefined,
       replicas: own.map(({ id }) => ({ shard: id, commitIndex: 10, appliedIndex: 10, isHealthy: true })),
       leaders: model.shards.flatMap(({ id, leader }) => (leader === undefined ? [] : [{ shard: id, nodeId: leader }])),
-      ring: isMember && hasMeta ? this.#ring() : undefined,
+      ring: isMember && hasMeta && !isIsolated ? this.#ring(region) : undefined,
+      region,
+      joinProblem: this.#rejected.get(nodeId),
+      unreachableNodeIds: model.nodes
+        .filter((node) => isIsolated && model.regionOf(node) !== region)
+        .map(({ id }) => id),
     };
   }
 
@@ -144,7 +175,8 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
   }
 
   #map(): NonNullable<NodeReport['map']> {
-    const { mapEpoch, shardReplicas, nodes, shards } = this.model;
+    const { model } = this;
+    const { mapEpoch, shardReplicas, nodes, shards, regions } = model;
     return {
       clusterId: 'cluster',
       epoch: mapEpoch,
@@ -152,21 +184,30 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
       isResharding: this.resharding.running !== undefined,
       shardReplicas,
       caches: [...this.model.caches.values()],
-      nodes: nodes.map(({ id, name, isDraining, liveness }) => {
-        return { id, name, zone: 'zone-a', isDraining, isOut: liveness === 'out' };
+      regions,
+      nodes: nodes.map(({ id, name, region, isDraining, liveness }) => {
+        return {
+          id,
+          name,
+          zone: 'zone-a',
+          region: regions && model.regionOf({ region }),
+          isDraining,
+          isOut: liveness === 'out',
+        };
       }),
-      shards: shards.map(({ id, replicas }) => {
-        return { id, replicas: replicas.map((nodeId) => ({ nodeId, isLearner: false })) };
+      shards: shards.map((shard) => {
+        const replicas = shard.replicas.map((nodeId) => ({ nodeId, isLearner: false }));
+        return { id: shard.id, replicas, home: regions && model.homeOf(shard) };
       }),
     };
   }
 
-  #ring(): NonNullable<NodeReport['ring']> {
-    const { mapEpoch, operatorEpoch, nodes, shards, level } = this.model;
+  #ring(region: string): NonNullable<NodeReport['ring']> {
+    const { mapEpoch, nodes, shards, level } = this.model;
     const leader = this.model.node(defined(shards[0]?.leader, 'leader of the meta group'));
     return {
       epoch: mapEpoch,
-      operatorEpoch,
+      operatorEpoch: this.#epochOf(region),
       brake: '',
       nodes: nodes.map(({ id, liveness, isHeld }) => {
         return { id, liveness, isHeld, chunksHeld: 0, chunkBytes: 0, diskFreeBytes: 1e9, objectStoreProblem: '' };
@@ -197,17 +238,28 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
   }
 
   async takeEpoch(address: string): Promise<number> {
-    this.#at(address);
-    return ++this.model.operatorEpoch;
+    const region = regionOf(this.#at(address).pod);
+    if (this.#isFirst(region)) return ++this.model.operatorEpoch;
+    this.model.regionEpochs.set(region, this.#epochOf(region) + 1);
+    return this.#epochOf(region);
+  }
+
+  #isFirst(region: string): boolean {
+    return region === '' || region === this.model.regions?.homes[0];
+  }
+
+  #epochOf(region: string): number {
+    return this.#isFirst(region) ? this.model.operatorEpoch : (this.model.regionEpochs.get(region) ?? 0);
   }
 
   async order(address: string, order: ClusterOrder, epoch: number): Promise<void> {
-    this.#at(address);
-    if (epoch !== this.model.operatorEpoch) throw new ClusterError('another operator is in charge', true);
+    if (epoch !== this.#epochOf(regionOf(this.#at(address).pod)))
+      throw new ClusterError('another operator is in charge', true);
     if (this.refuses(order)) throw new ClusterError(`${order.kind} is refused`, true);
     if (order.kind === 'upload') this.model.uploads++;
     else if (order.kind === 'putCache') this.model.putCache(order);
     else if (order.kind === 'deleteCache') this.model.caches.delete(order.name);
+    else if (order.kind === 'setRegions') this.model.setRegions(order);
     else if (order.kind === 'raiseLevel') this.model.level.current = order.level;
     else if (order.kind === 'transferLeadership')
       defined(this.model.shards[order.shard], 'shard').leader = order.toNodeId;
@@ -228,4 +280,11 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
     if (running === undefined || this.#fenced.has(uid)) throw new ClusterError(`${address}: connection refused`, false);
     return running;
   }
+}
+
+function regionOf({ spec }: Pod): string {
+  const value = spec.containers
+    .flatMap(({ env = [] }) => env)
+    .find(({ name }) => name === 'SHORTLINK_NODE_REGION')?.value;
+  return typeof value === 'string' ? value : '';
 }

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert, defined } from '@shortlink/common/assert.ts';
-import type { CacheDefinition } from '../src/ports/cluster-api.ts';
+import type { CacheDefinition, RegionPolicy } from '../src/ports/cluster-api.ts';
 import { LevelModel } from './level-model.ts';
 
 export interface ModelNode {
   readonly id: string;
   readonly name: string;
+  /** Empty for a node of the first region that has no region option. */
+  readonly region: string;
   isDraining: boolean;
   liveness: 'alive' | 'down' | 'out';
   isHeld: boolean;
@@ -18,6 +20,8 @@ export interface ModelShard {
   /** Ids of nodes. */
   replicas: readonly string[];
   leader: string | undefined;
+  /** Undefined for the first region. */
+  home?: string | undefined;
 }
 
 const shardReplicas = 3;
@@ -32,6 +36,10 @@ export class ClusterModel {
   readonly forgotten = new Set<string>();
   readonly level = new LevelModel();
   readonly caches = new Map<string, CacheDefinition>();
+  /** Undefined until a node has a region. */
+  regions: RegionPolicy | undefined;
+  /** Operator epochs of all regions but the first. */
+  readonly regionEpochs = new Map<string, number>();
   mapEpoch = 0;
   operatorEpoch = 0;
   uploads = 0;
@@ -51,13 +59,43 @@ export class ClusterModel {
   }
 
   /** Adds a node. An existing node of the same name has lost its volume, and is drained. */
-  join(name: string, supports = usualLevel): string {
+  join(name: string, supports = usualLevel, region = ''): string {
     const id = `node-${this.#ids++}`;
     for (const node of this.nodes) if (node.name === name) node.isDraining = true;
-    this.nodes.push({ id, name, isDraining: false, liveness: 'alive', isHeld: false, supports });
+    this.nodes.push({ id, name, region, isDraining: false, liveness: 'alive', isHeld: false, supports });
     if (this.nodes.length === shardReplicas && this.shards.length === 0) this.#form();
     this.mapEpoch++;
     return id;
+  }
+
+  regionOf({ region }: Pick<ModelNode, 'region'>): string {
+    return region || (this.regions?.homes[0] ?? '');
+  }
+
+  homeOf({ home }: ModelShard): string {
+    return this.regionOf({ region: home ?? '' });
+  }
+
+  /** Deals the shards out to the homes. The meta group stays in the first one. */
+  setRegions({ homes, readers }: RegionPolicy): void {
+    this.regions = { homes, readers };
+    for (const shard of this.shards) shard.home = homes[shard.id % homes.length];
+    this.mapEpoch++;
+  }
+
+  /** Moves one voter to the home of its shard. @returns whether there was one to move */
+  moveHome(): boolean {
+    for (const shard of this.shards) {
+      const isHome = (node: ModelNode): boolean => this.regionOf(node) === this.homeOf(shard);
+      const from = shard.replicas.find((id) => !isHome(this.node(id)));
+      const to = this.nodes.find((one) => isHome(one) && one.liveness === 'alive' && !shard.replicas.includes(one.id));
+      if (from === undefined || to === undefined || !this.hasQuorum(shard)) continue;
+      shard.replicas = shard.replicas.map((id) => (id === from ? to.id : id));
+      if (shard.leader === from) shard.leader = to.id;
+      this.mapEpoch++;
+      return true;
+    }
+    return false;
   }
 
   #form(): void {
@@ -82,7 +120,11 @@ export class ClusterModel {
         return true;
       }
       const to = this.nodes.find(
-        (one) => !one.isDraining && one.liveness === 'alive' && !shard.replicas.includes(one.id),
+        (one) =>
+          !one.isDraining &&
+          one.liveness === 'alive' &&
+          !shard.replicas.includes(one.id) &&
+          this.regionOf(one) === this.homeOf(shard),
       );
       if (to === undefined || !this.hasQuorum(shard)) continue;
       shard.replicas = shard.replicas.map((id) => (id === node.id ? to.id : id));

@@ -111,6 +111,7 @@ describe('a text that the API server admits', () => {
   test.each([
     'spec.objectStore.url',
     'spec.objectStore.region',
+    'spec.region.name',
     'spec.links.publicUrl',
     'spec.links.ownHosts',
     'spec.links.schemes',

@@ -35,6 +35,9 @@ export function nodeReport({
   replicas,
   leaders,
   ring,
+  region,
+  joinProblem,
+  unreachableNodeIds,
 }: GetStatusResponse): NodeReport {
   return {
     nodeId: nodeId === '' ? undefined : nodeId,
@@ -45,26 +48,39 @@ export function nodeReport({
     replicas: replicas.map(replicaReport),
     leaders: leaders.map(({ shardId, nodeId: leader }) => ({ shard: shardId, nodeId: leader })),
     ring: ring === undefined ? undefined : ringReport(ring),
+    ...(region !== '' && { region }),
+    ...(joinProblem && { joinProblem: { reason: joinProblem.reason, message: joinProblem.message } }),
+    ...(unreachableNodeIds.length > 0 && { unreachableNodeIds }),
   };
 }
 
 function mapReport(map: ClusterMap): ClusterMapReport {
-  const { clusterId, epoch, ringEpoch, shardReplicas, nodes, meta, shards, caches, reshardingId } = map;
+  const { clusterId, epoch, ringEpoch, shardReplicas, nodes, meta, shards, caches, reshardingId, homes, readers } = map;
+  const hasRegions = homes.length > 0;
+  const group = (id: number, replicas: readonly Replica[], home: string | undefined): MapShard => ({
+    id,
+    replicas: replicas.filter(({ reader }) => !reader).map(({ nodeId, learner }) => ({ nodeId, isLearner: learner })),
+    ...(hasRegions && { home, readers: replicas.filter(({ reader }) => reader).length }),
+  });
   const isDraining = (state: NodeState): boolean => state === NodeState.DRAINING;
   return {
     clusterId,
     epoch: Number(epoch),
     ringEpoch: Number(ringEpoch),
     shardReplicas,
-    nodes: nodes.map(({ id, name, zone, state, isOut }) => ({ id, name, zone, isOut, isDraining: isDraining(state) })),
-    shards: [mapShard(0, meta), ...shards.map(({ id, replicas }) => mapShard(id, replicas))],
+    nodes: nodes.map(({ id, name, zone, state, isOut, region, peerAddress }) => ({
+      id,
+      name,
+      zone,
+      isOut,
+      isDraining: isDraining(state),
+      ...(hasRegions && { region, peerAddress }),
+    })),
+    ...(hasRegions && { regions: { homes, readers } }),
+    shards: [group(0, meta, homes[0]), ...shards.map(({ id, replicas, home }) => group(id, replicas, home))],
     caches: caches.map(({ name, sizeBytes, database }) => ({ name, sizeBytes: Number(sizeBytes), database })),
     ...(reshardingId === undefined ? {} : { isResharding: true }),
   };
-}
-
-function mapShard(id: number, replicas: readonly Replica[]): MapShard {
-  return { id, replicas: replicas.map(({ nodeId, learner }) => ({ nodeId, isLearner: learner })) };
 }
 
 function replicaReport({ shardId, commitIndex, appliedIndex, healthy }: ReplicaStatus): ReplicaReport {
@@ -76,7 +92,7 @@ function replicaReport({ shardId, commitIndex, appliedIndex, healthy }: ReplicaS
   };
 }
 
-function ringReport({ epoch, operatorEpoch, brake, nodes, chunks, level }: Ring): RingReport {
+function ringReport({ epoch, operatorEpoch, brake, nodes, chunks, level, readers }: Ring): RingReport {
   return {
     epoch: Number(epoch),
     operatorEpoch: Number(operatorEpoch),
@@ -88,6 +104,7 @@ function ringReport({ epoch, operatorEpoch, brake, nodes, chunks, level }: Ring)
       moving: Number(chunks?.moving ?? 0n),
     },
     level: level === undefined ? undefined : levelReport(level),
+    ...(readers.length > 0 && { readers: readers.map(({ nodeId, lagMs }) => ({ nodeId, lagMs: Number(lagMs) })) }),
   };
 }
 

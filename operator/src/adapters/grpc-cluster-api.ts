@@ -22,6 +22,7 @@ import {
   RaiseLevelRequestSchema,
   ReleaseNodeRequestSchema,
   RemoveNodeRequestSchema,
+  SetRegionsRequestSchema,
   SplitShardRequestSchema,
   TakeOperatorEpochRequestSchema,
   TransferLeadershipRequestSchema,
@@ -267,6 +268,10 @@ async function send(
     }
     case 'deleteCache':
       return admin.deleteCache(create(DeleteCacheRequestSchema, { name: order.name }), options);
+    case 'setRegions': {
+      const request = { homes: [...order.homes], readers: order.readers };
+      return admin.setRegions(create(SetRegionsRequestSchema, request), options);
+    }
     case 'raiseLevel':
       return admin.raiseLevel(create(RaiseLevelRequestSchema, { level: order.level }), options);
   }

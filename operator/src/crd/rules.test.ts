@@ -117,8 +117,8 @@ describe('the fixtures', () => {
     const absent = schemas.filter(
       ({ path }) => path.startsWith('spec.') && !refused.some((one) => path.startsWith(one)) && !isSet(full, path),
     );
-    // The rules allow a cluster only one source of certificates, and only one of data.
-    const exclusive = /^spec\.(tls\.secretRef|bootstrap\.fromObjectStore\.backup)/;
+    // The rules allow a cluster only one source of certificates, and only one of data. Only later regions join.
+    const exclusive = /^spec\.(tls\.secretRef|region\.join|bootstrap\.fromObjectStore\.backup)/;
     expect(absent.map(({ path }) => path).filter((path) => !exclusive.test(path))).toEqual([]);
   });
 });

@@ -288,6 +288,75 @@ export const shortLinkClusterSchema: Schema = {
             }
           }
         },
+        "region": {
+          "type": "object",
+          "required": [
+            "name"
+          ],
+          "properties": {
+            "name": {
+              "type": "string",
+              "pattern": "^[a-z0-9]([a-z0-9-]*[a-z0-9])?$",
+              "maxLength": 32
+            },
+            "join": {
+              "type": "array",
+              "minItems": 1,
+              "maxItems": 32,
+              "items": {
+                "type": "string",
+                "pattern": "^([A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?|\\[[0-9a-fA-F:]+\\]):[1-9][0-9]{0,4}$",
+                "maxLength": 260
+              },
+              "x-kubernetes-list-type": "set"
+            },
+            "peerHost": {
+              "type": "string",
+              "pattern": "^[{]pod[}]([.][a-z0-9]([a-z0-9-]*[a-z0-9])?){2,}$",
+              "maxLength": 200
+            },
+            "peerCIDRs": {
+              "type": "array",
+              "maxItems": 64,
+              "items": {
+                "type": "string",
+                "pattern": "^(((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])[.]){3}(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])/(3[0-2]|[12]?[0-9])|[0-9a-fA-F]*:[0-9a-fA-F:]+/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))$",
+                "maxLength": 43
+              },
+              "x-kubernetes-list-type": "set"
+            },
+            "leave": {
+              "type": "boolean",
+              "default": false
+            }
+          }
+        },
+        "regions": {
+          "type": "object",
+          "required": [
+            "homes"
+          ],
+          "properties": {
+            "homes": {
+              "type": "array",
+              "minItems": 1,
+              "maxItems": 16,
+              "items": {
+                "type": "string",
+                "pattern": "^[a-z0-9]([a-z0-9-]*[a-z0-9])?$",
+                "maxLength": 32
+              },
+              "x-kubernetes-list-type": "atomic"
+            },
+            "readers": {
+              "type": "integer",
+              "format": "int32",
+              "default": 2,
+              "minimum": 1,
+              "maximum": 7
+            }
+          }
+        },
         "balancing": {
           "type": "object",
           "default": {},
@@ -1682,6 +1751,53 @@ export const shortLinkClusterSchema: Schema = {
             "id"
           ]
         },
+        "regions": {
+          "type": "array",
+          "maxItems": 64,
+          "items": {
+            "type": "object",
+            "required": [
+              "name",
+              "role",
+              "nodes",
+              "aliveNodes",
+              "shards"
+            ],
+            "properties": {
+              "name": {
+                "type": "string",
+                "maxLength": 32
+              },
+              "role": {
+                "type": "string",
+                "enum": [
+                  "Home",
+                  "Reader"
+                ]
+              },
+              "nodes": {
+                "type": "integer",
+                "format": "int32"
+              },
+              "aliveNodes": {
+                "type": "integer",
+                "format": "int32"
+              },
+              "shards": {
+                "type": "integer",
+                "format": "int32"
+              },
+              "lagSeconds": {
+                "type": "integer",
+                "format": "int64"
+              }
+            }
+          },
+          "x-kubernetes-list-type": "map",
+          "x-kubernetes-list-map-keys": [
+            "name"
+          ]
+        },
         "shardCount": {
           "type": "integer",
           "format": "int32"
@@ -1708,6 +1824,14 @@ export const shortLinkClusterSchema: Schema = {
                 "format": "int32"
               },
               "learners": {
+                "type": "integer",
+                "format": "int32"
+              },
+              "home": {
+                "type": "string",
+                "maxLength": 32
+              },
+              "readers": {
                 "type": "integer",
                 "format": "int32"
               },

@@ -42,6 +42,16 @@ export interface ShortLinkClusterSpec {
   readonly bootstrap?: BootstrapSpec;
   /** How data is initially partitioned, and how it is replicated. Immutable; see `balancing`. */
   readonly shards: ShardsSpec;
+  /**
+   * The region of these nodes in a multi-region cluster, which has one ShortLinkCluster in each region. Their names
+   * must differ. Requires feature level 4.
+   */
+  readonly region?: RegionSpec;
+  /**
+   * Placement of shards across regions. Set it only in the first region. If unset, the operator leaves the placement
+   * unchanged.
+   */
+  readonly regions?: RegionsSpec;
   /** When shards split and merge. Leaders and replicas are always balanced by load. */
   readonly balancing: BalancingSpec;
   /** Upload, replication and caching of cold data. Applies only if `objectStore` is set. */
@@ -260,6 +270,45 @@ export interface ShardsSpec {
    * different zones where possible.
    */
   readonly replicas: number;
+}
+
+/**
+ * The region of these nodes in a multi-region cluster, which has one ShortLinkCluster in each region. Their names must
+ * differ. Requires feature level 4.
+ */
+export interface RegionSpec {
+  /** Name of the region. */
+  readonly name: string;
+  /**
+   * Peer addresses of nodes in the first region. Set it in every other region, whose nodes then join that cluster
+   * instead of forming one. A change restarts the pods.
+   */
+  readonly join?: readonly string[];
+  /**
+   * Host name at which all nodes, including those of this region, reach port 8083 of a pod, such as
+   * `{pod}.us.example.com`. Defaults to `{pod}.NAME-nodes.NAMESPACE.svc`. A change restarts the pods.
+   */
+  readonly peerHost?: string;
+  /** Source addresses of the other regions' nodes, which the NetworkPolicy admits to port 8083. */
+  readonly peerCIDRs?: readonly string[];
+  /**
+   * Removes all nodes of this region from the cluster, after which this object can be deleted. It waits while the
+   * region is a home, and cannot be reverted.
+   */
+  readonly leave: boolean;
+}
+
+/**
+ * Placement of shards across regions. Set it only in the first region. If unset, the operator leaves the placement
+ * unchanged.
+ */
+export interface RegionsSpec {
+  /**
+   * Regions that host the voters of shards, beginning with the first region. All other regions host only read replicas.
+   */
+  readonly homes: readonly string[];
+  /** Read replicas of each shard in each region other than its home. */
+  readonly readers: number;
 }
 
 /** When shards split and merge. Leaders and replicas are always balanced by load. */
@@ -794,7 +843,7 @@ export interface TlsSpec {
   readonly certManager?: TlsCertManagerSpec;
   /**
    * Secret for mode Secret. It must contain `ca.crt`, `tls.crt` and `tls.key`, and the certificate must be valid for
-   * `*.NAME-nodes.NAMESPACE.svc`.
+   * `*.NAME-nodes.NAMESPACE.svc`, and for `region.peerHost` with `*` in place of `{pod}`.
    */
   readonly secretRef?: TlsSecretRefSpec;
   /** Validity of the certificates that the operator or cert-manager issues. */
@@ -827,7 +876,7 @@ export interface TlsCertManagerIssuerRefSpec {
 
 /**
  * Secret for mode Secret. It must contain `ca.crt`, `tls.crt` and `tls.key`, and the certificate must be valid for
- * `*.NAME-nodes.NAMESPACE.svc`.
+ * `*.NAME-nodes.NAMESPACE.svc`, and for `region.peerHost` with `*` in place of `{pod}`.
  */
 export interface TlsSecretRefSpec {
   /** Name of the Secret. */
@@ -877,7 +926,7 @@ export interface ShortLinkClusterStatus {
   /**
    * The state of the cluster. Each condition has a reason. The types are: Ready, Progressing, Degraded, Scaling,
    * Upgrading, UploadsHealthy, BackupsCurrent, RingBalanced, StorageResizing, CertificatesValid, ZonesKnown,
-   * PodsSpread, SizeAdvised, Monitored, Paused, Suspended.
+   * PodsSpread, RegionsHealthy, SizeAdvised, Monitored, Paused, Suspended.
    */
   readonly conditions?: readonly ConditionsItemStatus[];
   /** ID assigned when the cluster formed. */
@@ -906,8 +955,10 @@ export interface ShortLinkClusterStatus {
   readonly volumeSize?: string;
   /** Label selector of the pods, for autoscalers. */
   readonly selector?: string;
-  /** The members of the cluster. */
+  /** The members of the cluster, excluding those of other regions. */
   readonly nodes?: readonly NodesItemStatus[];
+  /** All regions of a multi-region cluster. Absent while no node reports the cluster state. */
+  readonly regions?: readonly RegionsItemStatus[];
   /** Number of shards. */
   readonly shardCount?: number;
   /** Data shards, excluding the meta group. */
@@ -969,6 +1020,22 @@ export interface NodesItemStatus {
   readonly version?: string;
 }
 
+/** A region. */
+export interface RegionsItemStatus {
+  /** Name of the region; empty for a first region without `spec.region`. */
+  readonly name: string;
+  /** Home if the region hosts voters, and Reader if it hosts only read replicas. */
+  readonly role: 'Home' | 'Reader';
+  /** Number of members. */
+  readonly nodes: number;
+  /** Number of members that are alive. */
+  readonly aliveNodes: number;
+  /** Number of shards whose home is this region. */
+  readonly shards: number;
+  /** Highest replication lag of its read replicas, rounded down. Absent if it has none. */
+  readonly lagSeconds?: number;
+}
+
 /** A shard. */
 export interface ShardsItemStatus {
   /** Shard ID. */
@@ -979,6 +1046,10 @@ export interface ShardsItemStatus {
   readonly voters?: number;
   /** Number of replicas that are still catching up. */
   readonly learners?: number;
+  /** Home region. Absent in a single-region cluster. */
+  readonly home?: string;
+  /** Number of read replicas in other regions. Absent in a single-region cluster. */
+  readonly readers?: number;
   /** Range of routing keys, for display. */
   readonly range?: string;
   /** Approximate size of hot rows and chunks. Absent if the leader did not respond. */

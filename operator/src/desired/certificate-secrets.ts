@@ -12,6 +12,8 @@ import {
   keptByArgoCd,
   objectLabels,
   objectNames,
+  peerHost,
+  podHost,
   trustedSinceAnnotation,
 } from './names.ts';
 import { resources } from './resources.ts';
@@ -32,10 +34,14 @@ export interface NodesCertificate extends KeyedCertificate {
  * Returns the names in the certificate of the nodes: those under which nodes reach each other, and those of the
  * Services.
  */
-export function certificateNames({ name, namespace }: Pick<ClusterInput, 'name' | 'namespace'>): readonly string[] {
+export function certificateNames(
+  cluster: Pick<ClusterInput, 'name' | 'namespace'>,
+  peerPattern?: string,
+): readonly string[] {
+  const { name, namespace } = cluster;
   const { nodesService, apiService, redirectService } = objectNames(name);
   const services = [nodesService, apiService, redirectService].map((service) => `${service}.${namespace}.svc`);
-  return [`*.${nodesService}.${namespace}.svc`, ...services];
+  return [...new Set([podHost(cluster, '*'), peerHost(cluster, peerPattern, '*'), ...services])];
 }
 
 /** The Secret with the CA and its key. No pod mounts it. */
@@ -83,7 +89,7 @@ export function issuedCertificate(
         annotations: { ...keptByArgoCd, [clusterUidAnnotation]: cluster.uid },
       },
       issuerRef: { ...certManager?.issuerRef },
-      dnsNames: certificateNames(cluster),
+      dnsNames: certificateNames(cluster, cluster.pod.peerHost),
       usages: ['digital signature', 'server auth', 'client auth'],
       privateKey: { algorithm: 'ECDSA', size: 256, rotationPolicy: 'Always' },
       duration,

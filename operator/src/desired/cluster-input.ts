@@ -57,6 +57,10 @@ export interface PodInput {
   readonly countryVolume?: Fields | undefined;
   /** True when pods serve Redis clients; otherwise undefined. */
   readonly servesResp?: true | undefined;
+  /** Host name that pods advertise to their peers, with `{pod}` for the pod name; undefined for that of the headless Service. */
+  readonly peerHost?: string | undefined;
+  /** Peer addresses in the first region; undefined if these pods form the cluster. A node reads them only at startup. */
+  readonly join?: readonly string[] | undefined;
   /** Secret with the key `token` and, optionally, `tokens`. */
   readonly tokensSecret: string;
   /** `spec.resources`, whose default is in the CRD. */
@@ -113,6 +117,8 @@ export interface ClusterInput {
     readonly publishLivePort?: boolean | undefined;
   };
   readonly networkPolicy: boolean;
+  /** Source addresses of the nodes of other regions. */
+  readonly peerCidrs?: readonly string[] | undefined;
   /** Whether new pods serve the APIs over TLS, too. Their image may be too old for it. */
   readonly offersTls: boolean;
   /** Whether new pods have a port for watches and streams. */

@@ -93,6 +93,11 @@ export function podHost({ name, namespace }: Identity, pod: string): string {
   return `${pod}.${objectNames(name).nodesService}.${namespace}.svc`;
 }
 
+/** Returns the DNS name that a pod advertises to its peers. `pattern` is `spec.region.peerHost`. */
+export function peerHost(cluster: Identity, pattern: string | undefined, pod: string): string {
+  return pattern?.replace('{pod}', () => pod) ?? podHost(cluster, pod);
+}
+
 /** Selects the pods of a cluster. A StatefulSet cannot change its selector, so this never changes. */
 export function selector(name: string): Readonly<Record<string, string>> {
   return { [clusterLabel]: name, [componentLabel]: 'node' };

@@ -18,6 +18,7 @@ export interface NetworkPolicy extends KubeObject {
 export function networkPolicy(cluster: ClusterInput): NetworkPolicy {
   const own = { matchLabels: selector(cluster.name) };
   const overTls = cluster.pod.tlsSecret === undefined ? [] : Object.values(tlsPorts);
+  const otherRegions = (cluster.peerCidrs ?? []).map((cidr) => ({ ipBlock: { cidr } }));
   return {
     ...head(cluster, resources.networkPolicy, objectNames(cluster.name).networkPolicy),
     spec: {
@@ -34,7 +35,7 @@ export function networkPolicy(cluster: ClusterInput): NetworkPolicy {
             ...Object.values(enabledRespPorts(cluster)),
           ].map(tcp),
         },
-        { ports: [tcp(ports.peer)], from: [{ podSelector: own }] },
+        { ports: [tcp(ports.peer)], from: [{ podSelector: own }, ...otherRegions] },
         { ports: [tcp(ports.ops)], from: [{ namespaceSelector: {} }] },
       ],
     },

@@ -14,9 +14,10 @@ const removalNoticeMs = 15_000;
 
 /**
  * Returns how many pods form the new cluster. It cannot form without all of them, so in large clusters the others join
- * later. A rebuilt cluster starts from the volume of one pod, which the others join.
+ * later. A rebuilt cluster starts from the volume of one pod, which the others join. A region that joins has no founders.
  */
-export function founderCount({ rebuild }: ClusterInput, { initialReplicas }: Facts): number {
+export function founderCount({ rebuild, pod }: ClusterInput, { initialReplicas }: Facts): number {
+  if (pod.join !== undefined) return 0;
   return rebuild === undefined ? Math.min(initialReplicas, initialNodesMax) : 1;
 }
 
@@ -94,6 +95,6 @@ function membershipOptions(cluster: ClusterInput, facts: Facts): Readonly<Record
   const members = addresses(Math.min(Math.max(facts.replicas, facts.initialReplicas), joinMax));
   return {
     'cluster.initialNodes': founders.map(({ pod, address }) => `${pod}=${address}`),
-    'cluster.join': members.map(({ address }) => address),
+    'cluster.join': cluster.pod.join ?? members.map(({ address }) => address),
   };
 }

@@ -8,8 +8,8 @@ import {
   nodeContainer,
   objectLabels,
   objectNames,
+  peerHost,
   podHashAnnotation,
-  podHost,
   ports,
   portsPendingAnnotation,
   rebuildContainer,
@@ -210,7 +210,7 @@ function identityFlags(cluster: ClusterInput): readonly string[] {
   return [
     `--config=${paths.config}/node.yaml`,
     '--node.name=$(POD_NAME)',
-    `--peer.advertise=${podHost(cluster, '$(POD_NAME)')}:${ports.peer}`,
+    `--peer.advertise=${peerHost(cluster, cluster.pod.peerHost, '$(POD_NAME)')}:${ports.peer}`,
     `--data.dir=${paths.data}`,
   ];
 }

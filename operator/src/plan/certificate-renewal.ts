@@ -53,7 +53,17 @@ export function certificatesProblem({ certificates }: Observed, { tls }: Intent)
   if (nodes.kind === 'missing') return `Secret ${nodesSecret}, which ${maker}`;
   return nodes.kind === 'damaged'
     ? `Secret ${nodesSecret}, which ${maker}, to be repaired: ${nodes.problem}`
-    : undefined;
+    : peerNameProblem({ certificates }, { tls });
+}
+
+/** Peers would reject a pod that advertises a host name which its certificate lacks. */
+export function peerNameProblem(
+  { certificates }: Pick<Observed, 'certificates'>,
+  { tls }: Pick<Intent, 'tls'>,
+): string | undefined {
+  if (tls?.peerName === undefined || certificates?.nodes.kind !== 'whole') return undefined;
+  if (certificates.nodes.content.dnsNames.includes(tls.peerName)) return undefined;
+  return `the certificate in Secret ${tls.nodesSecret} to cover ${tls.peerName}, as spec.region.peerHost requires`;
 }
 
 /** Returns what the user has to do about a Secret that does not belong to the cluster; undefined when it does. */

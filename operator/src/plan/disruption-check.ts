@@ -37,6 +37,7 @@ function reshardingProblem({ isResharding = false }: ClusterState): string | und
  */
 export function isDispensable(observed: Observed, pod: PodState): boolean {
   if (pod.isReady) return false;
+  if (pod.isNewcomer === true) return true;
   if (observed.clusterState !== undefined)
     return nodesNamed(observed, pod.name).every(({ liveness }) => liveness !== 'alive');
   return pod.isStopped || pod.isWaiting === true || pod.kubeNode === undefined;
@@ -92,7 +93,7 @@ function shardsProblem(clusterState: ClusterState, except: ClusterNode | undefin
 /** Returns what has to happen until the shard can do without the node `except`; undefined when it can. */
 function shardProblem(
   { id: shardId, replicas, leaderNodeId }: ClusterShard,
-  { shardReplicas, nodes }: ClusterState,
+  { shardReplicas, nodes, regions }: ClusterState,
   except: ClusterNode | undefined,
 ): string | undefined {
   const shard = shardName(shardId);
@@ -103,9 +104,11 @@ function shardProblem(
   if (replicas.length < wanted) return `${shard} to have ${wanted} voters (it has ${replicas.length})`;
   for (const { nodeId, lagEntries } of replicas) {
     if (nodeId === except?.id) continue;
-    const name = nodes.find(({ id }) => id === nodeId)?.name ?? nodeId;
-    if (lagEntries === undefined) return `node ${name} to report the state of its replica of ${shard}`;
-    if (lagEntries > maxLagEntries) return `the replica of ${shard} on node ${name} to catch up`;
+    const name = nodes.find(({ id }) => id === nodeId)?.name;
+    // The operator of the other region may be restarting that voter.
+    if (name === undefined && regions !== undefined) return `${shard} to finish moving between regions`;
+    if (lagEntries === undefined) return `node ${name ?? nodeId} to report the state of its replica of ${shard}`;
+    if (lagEntries > maxLagEntries) return `the replica of ${shard} on node ${name ?? nodeId} to catch up`;
   }
   return undefined;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { CacheDefinition } from '../ports/cluster-api.ts';
+import type { CacheDefinition, RegionPolicy } from '../ports/cluster-api.ts';
 
 /** How certificates for the traffic between nodes are made. */
 export interface TlsIntent {
@@ -9,6 +9,8 @@ export interface TlsIntent {
   readonly nodesSecret: string;
   /** Names that the certificate must contain. */
   readonly dnsNames: readonly string[];
+  /** The name among them that `spec.region.peerHost` adds. */
+  readonly peerName?: string | undefined;
   readonly durationMs: number;
   readonly renewBeforeMs: number;
 }
@@ -46,6 +48,12 @@ export interface Intent {
   readonly level: number | undefined;
   /** Undefined if the operator does not manage caches. */
   readonly caches?: readonly CacheDefinition[] | undefined;
+  /** Undefined if the operator does not manage the placement across regions. */
+  readonly regions?: RegionPolicy | undefined;
+  /** Whether these pods join the cluster of another region, whose operator manages the cluster-wide settings. */
+  readonly joins?: boolean | undefined;
+  /** Whether all nodes of the region are to be removed from the cluster. */
+  readonly leaves?: boolean | undefined;
   readonly isPaused: boolean;
   readonly isSuspended: boolean;
   /** Why all shards are to be uploaded now: an annotation asks for it, or the schedule. Undefined when they are not. */

@@ -17,7 +17,7 @@ const dayMs = 24 * hourMs;
 export function planLevel(observed: Observed, intent: Intent): Part {
   const { clusterState } = observed;
   const level = clusterState?.level;
-  if (clusterState === undefined || level === undefined) return { steps: [] };
+  if (clusterState === undefined || level === undefined || intent.joins === true) return { steps: [] };
   const { current, possible, possibleForMs, newest } = level;
   const to = intent.level ?? Math.max(possible, newest > current ? current + 1 : current);
   if (to <= current) return { steps: [], later: limitText(level, intent) };
@@ -46,7 +46,8 @@ function limitText({ current, possible }: LevelReport, { level }: Intent): strin
   return possible > current ? `All nodes support level ${possible}, and spec.level is ${level}.` : undefined;
 }
 
-function missingText({ nodes }: ClusterState, { behind }: LevelReport, to: number): string {
-  const names = new Map(nodes.map(({ id, name }) => [id, name]));
+function missingText({ nodes, regions }: ClusterState, { behind }: LevelReport, to: number): string {
+  const members = regions?.all.flatMap((region) => region.nodes) ?? nodes;
+  const names = new Map(members.map(({ id, name }) => [id, name]));
   return `Level ${to} needs ${releaseFor(to)} on ${nodesBelow(to, behind, names) || 'all nodes'}.`;
 }

@@ -12,6 +12,7 @@ import { refuseNewerFields } from './newer-fields.ts';
 import { claimOf, nodesNamed } from './nodes-of-pods.ts';
 import type { Observed } from './observed.ts';
 import { awaitPods, planPodCount } from './pod-count.ts';
+import { planLeave, planRegions } from './regions.ts';
 import { replacesBrokenPodNext, outdatedPods, planHoldReleases, planRollingUpdate } from './rolling-update.ts';
 import { isLeaving, planLeftoverVolumes, planScaleDown, planStrayMembers, refuseFewerFounders } from './scale-down.ts';
 import type { Action, Part, Plan, Progress, Step } from './step.ts';
@@ -41,12 +42,15 @@ const undisturbing: readonly (readonly [Progress | undefined, Planner])[] = [
   [undefined, planUploads],
   [undefined, planLevel],
   [undefined, planCaches],
+  [undefined, planRegions],
   [undefined, refuseNewerFields],
   [undefined, refuseFewerFounders],
 ];
 
 /** Planners for what pods are made from. Their steps must be done before a pod is created. */
 const podBasis: ReadonlySet<Planner> = new Set<Planner>([planCertificates, planObjects]);
+/** Planners that still run while the region leaves. The others would cancel the drains, or replace the removed nodes. */
+const whileLeaving: ReadonlySet<Planner> = new Set<Planner>([...podBasis, planClaimOwners, planPodAnnotations]);
 const needsPodBasis: ReadonlySet<Action['kind']> = new Set<Action['kind']>([
   'recreateStatefulSet',
   'setReplicas',
@@ -73,7 +77,8 @@ const nothing: Omit<Plan, 'waitingFor'> = {
  */
 export function makePlan(observed: Observed, intent: Intent): Plan {
   if (intent.isPaused) return { ...nothing, waitingFor: 'spec.paused to be false' };
-  const parts = undisturbing.map(([progress, plan]) => ({
+  const planners = undisturbing.filter(([, plan]) => intent.leaves !== true || whileLeaving.has(plan));
+  const parts = planners.map(([progress, plan]) => ({
     progress,
     part: plan(observed, intent),
     isBasis: podBasis.has(plan),
@@ -127,6 +132,8 @@ function planPods(observed: Observed, intent: Intent): { readonly progress: Prog
   if (intent.isSuspended) return [{ progress: 'Suspending', part: podCount }];
   const progress = podCountProgress(observed);
   if (!isIdle(podCount)) return [{ progress, part: podCount }];
+  if (intent.leaves === true && !replacesBrokenPodNext(observed, intent))
+    return [{ progress: 'Scaling', part: planLeave(observed, intent) }];
   const update = { progress: 'Upgrading', part: planRollingUpdate(observed, intent) } as const;
   if (replacesBrokenPodNext(observed, intent)) return [update];
   const strays = { progress: 'Scaling', part: planStrayMembers(observed, intent) } as const;
@@ -149,7 +156,7 @@ function isBusy({ steps, waitingFor }: Part): boolean {
 
 /** Returns the kinds of work on pods that are left, although the plan may have to finish another kind first. */
 function laterWork(observed: Observed, intent: Intent): readonly Progress[] {
-  if (intent.isSuspended) return [];
+  if (intent.isSuspended || intent.leaves === true) return [];
   const isOutdated = outdatedPods(observed, intent).some(({ name }) => !intent.fencedPods.includes(name));
   return [
     ...(isOutdated ? (['Upgrading'] as const) : []),

@@ -2,7 +2,7 @@
 // The observed state of a cluster, from which the operator plans. It is plain data, so that a plan can be printed,
 // tested and repeated.
 
-import type { CacheDefinition, LevelReport } from '../ports/cluster-api.ts';
+import type { CacheDefinition, JoinProblem, LevelReport, RegionPolicy } from '../ports/cluster-api.ts';
 
 /** Identifies one version of an object, so that a delete cannot hit a newer object of the same name. */
 export interface ObjectVersion {
@@ -54,6 +54,8 @@ export interface PodState extends ObjectVersion {
   readonly waitsFor: string | undefined;
   /** Since when it is not ready; undefined when it is, or when it has not run yet. */
   readonly unreadySinceMs?: number | undefined;
+  /** Whether it belongs to a joining region, has never been seen ready, and hosts no voter. */
+  readonly isNewcomer?: boolean | undefined;
   /** Whether a service mesh has put its proxy into the pod, which may refuse connections from outside of the mesh. */
   readonly isInMesh: boolean;
   /** Whether it was made without ports for TLS, as for release 0.1, so that the operator asks its node in plain text. */
@@ -125,16 +127,53 @@ export interface ClusterShard {
   readonly id: number;
   readonly replicas: readonly ClusterReplica[];
   readonly leaderNodeId: string | undefined;
+  /** Undefined in a cluster without regions. */
+  readonly home?: string | undefined;
+  /** Number of read replicas, which are not in `replicas`. */
+  readonly readers?: number | undefined;
 }
 
-/** The cluster's own view of itself, merged from the reports of its nodes. */
+export interface RegionState {
+  readonly name: string;
+  readonly nodes: readonly ClusterNode[];
+  /** Highest lag of its read replicas; undefined if it has none. */
+  readonly lagMs: number | undefined;
+}
+
+/** The whole of a multi-region cluster. */
+export interface RegionsState extends RegionPolicy {
+  /** The region of the operator's pods. */
+  readonly own: string;
+  readonly all: readonly RegionState[];
+  readonly shards: readonly ClusterShard[];
+  /** Number of nodes that a region needs to become a home. */
+  readonly homeSize: number;
+}
+
+/** Why the pods of a region are not connected members of the cluster. */
+export type Detachment =
+  | { readonly kind: 'rejected'; readonly pod: string; readonly problem: JoinProblem }
+  /** No pod reaches the leader of the meta group. `peers` are the unreachable members of the first region. */
+  | { readonly kind: 'isolated'; readonly firstRegion: string; readonly peers: readonly string[] }
+  /** A pod cannot reach members that are alive. */
+  | { readonly kind: 'partial'; readonly pod: string; readonly peers: readonly string[] }
+  /** The cluster has no member in the region any more. */
+  | { readonly kind: 'removed' };
+
+/**
+ * The cluster's own view of itself, merged from the reports of its nodes. In a multi-region cluster, `nodes` has only
+ * those of the operator's region, and `shards` only the groups with a voter or learner there (K-I15).
+ */
 export interface ClusterState {
   readonly clusterId: string;
   readonly mapEpoch: number;
   readonly ringEpoch: number;
   /** Epoch of the operator that is in charge. */
   readonly operatorEpoch: number;
+  /** Number of nodes that must remain: the voters of a shard, or one in a region of read replicas. */
   readonly shardReplicas: number;
+  /** Undefined in a cluster without regions. */
+  readonly regions?: RegionsState | undefined;
   readonly nodes: readonly ClusterNode[];
   readonly shards: readonly ClusterShard[];
   readonly caches?: readonly CacheDefinition[] | undefined;
@@ -230,4 +269,5 @@ export interface Observed {
   /** Undefined while no node reports it. */
   readonly clusterState: ClusterState | undefined;
   readonly quorumLoss?: QuorumLoss | undefined;
+  readonly detachment?: Detachment | undefined;
 }

@@ -45,6 +45,8 @@ export function preconditionOf(action: Action): string {
       return 'no other cache has its database number';
     case 'deleteCache':
       return 'the meta group has a leader';
+    case 'setRegions':
+      return 'every new home has enough nodes';
     case 'upload':
       return 'the cluster has an object store';
     default:

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { peerNameProblem } from './certificate-renewal.ts';
 import { disruptionProblem, isDispensable, readinessOf, shardName } from './disruption-check.ts';
 import type { Intent } from './intent.ts';
 import { hasLeft, nodeOf, ordinalOf, podOf } from './nodes-of-pods.ts';
@@ -20,7 +21,9 @@ export function planRollingUpdate(observed: Observed, intent: Intent): Part {
     (a, b) => updateOrder(observed, intent, a) - updateOrder(observed, intent, b) || b.ordinal - a.ordinal,
   );
   if (next === undefined) return awaitLastPod(observed, intent);
-  const problem = isCurable(observed, intent, next) ? undefined : disruptionProblem(observed, intent, next.ordinal);
+  const problem =
+    peerNameProblem(observed, intent) ??
+    (isCurable(observed, intent, next) ? undefined : disruptionProblem(observed, intent, next.ordinal));
   if (problem !== undefined) return { steps: [], waitingFor: `${problem}, before pod ${next.name} is replaced` };
   return { steps: replacePod(observed, intent, next) };
 }

@@ -19,6 +19,26 @@ export interface NodeReport {
   readonly leaders: readonly { readonly shard: number; readonly nodeId: string }[];
   /** Report of the leader of the meta group; undefined while the node cannot reach it. */
   readonly ring: RingReport | undefined;
+  /** Empty or undefined in a cluster without regions, and in a first region that has no name. */
+  readonly region?: string | undefined;
+  /** Why a node that has a region cannot join. */
+  readonly joinProblem?: JoinProblem | undefined;
+  /** Members to which the node has no connection. */
+  readonly unreachableNodeIds?: readonly string[] | undefined;
+}
+
+export interface JoinProblem {
+  /** Such as `Unreachable`, `CertificateRejected` or `NameTaken`. */
+  readonly reason: string;
+  readonly message: string;
+}
+
+/** The placement of shards across regions. */
+export interface RegionPolicy {
+  /** The first one also hosts the meta group. */
+  readonly homes: readonly string[];
+  /** Read replicas of each shard in each other region. */
+  readonly readers: number;
 }
 
 export interface ClusterMapReport {
@@ -32,6 +52,8 @@ export interface ClusterMapReport {
   /** True while a split or merge is running. */
   readonly isResharding?: boolean | undefined;
   readonly caches?: readonly CacheDefinition[] | undefined;
+  /** Undefined in a cluster without regions. */
+  readonly regions?: RegionPolicy | undefined;
 }
 
 export interface CacheDefinition {
@@ -46,11 +68,19 @@ export interface MapNode {
   readonly zone: string;
   readonly isDraining: boolean;
   readonly isOut: boolean;
+  /** Undefined in a cluster without regions. */
+  readonly region?: string | undefined;
+  readonly peerAddress?: string | undefined;
 }
 
 export interface MapShard {
   readonly id: number;
+  /** Excludes read replicas. */
   readonly replicas: readonly { readonly nodeId: string; readonly isLearner: boolean }[];
+  /** Undefined in a cluster without regions. */
+  readonly home?: string | undefined;
+  /** Number of read replicas. */
+  readonly readers?: number | undefined;
 }
 
 export interface ReplicaReport {
@@ -70,6 +100,8 @@ export interface RingReport {
   readonly chunks: { readonly total: number; readonly underReplicated: number; readonly moving: number };
   /** Undefined when the leader of the meta group runs release 0.1. */
   readonly level: LevelReport | undefined;
+  /** The replication lag of each read replica. */
+  readonly readers?: readonly { readonly nodeId: string; readonly lagMs: number }[] | undefined;
 }
 
 /** The feature level of the cluster. */
@@ -124,6 +156,7 @@ export type ClusterOrder =
   | { readonly kind: 'raiseLevel'; readonly level: number }
   | ({ readonly kind: 'putCache' } & CacheDefinition)
   | { readonly kind: 'deleteCache'; readonly name: string }
+  | ({ readonly kind: 'setRegions' } & RegionPolicy)
   | { readonly kind: 'upload' };
 
 export type ReshardRequest =

@@ -11,8 +11,9 @@ import { desire } from './desire.ts';
 import type { Desire } from './desire.ts';
 import { intentOf } from './intent-of.ts';
 import type { CachedObjects, Caches } from './kube/caches.ts';
+import { findDetachment } from './observe/detachment.ts';
 import { observe } from './observe/observe.ts';
-import { findQuorumLoss } from './observe/quorum-loss.ts';
+import { findQuorumLoss, newestMap } from './observe/quorum-loss.ts';
 import type { ClusterView } from './observe/view-cluster.ts';
 import type { Warnings } from './observe/warnings.ts';
 import { dueUpload } from './uploads/uploads.ts';
@@ -57,7 +58,7 @@ export function assess(cluster: ShortLinkCluster, input: AssessmentInput): Asses
   const image = spec.image ?? status?.defaultImage ?? defaultImage;
   const formed = view.state !== undefined || status?.clusterID !== undefined;
   const found = observe({
-    cluster: { name: metadata.name, uid: metadata.uid ?? '' },
+    cluster: { name: metadata.name, uid: metadata.uid ?? '', joins: spec.region?.join !== undefined },
     cached,
     certificates,
     view,
@@ -76,7 +77,8 @@ export function assess(cluster: ShortLinkCluster, input: AssessmentInput): Asses
   const current = level === undefined ? cluster : { ...cluster, status: { ...status, level } };
   const wanted = desire({ ...input, cluster: current, image, health });
   const quorumLoss = findQuorumLoss(cluster, view, found.claims);
-  const observed = { ...found, quorumLoss, outdatedObjects: wanted.outdated, strayObjects: wanted.stray };
+  const detachment = findDetachment(cluster, view, newestMap(view.answers, view.state?.clusterId ?? status?.clusterID));
+  const observed = { ...found, quorumLoss, detachment, outdatedObjects: wanted.outdated, strayObjects: wanted.stray };
   const due = dueUpload(cluster, nowMs);
   const { founders, templateHash } = wanted;
   const settled = {

@@ -140,7 +140,7 @@ export class Reconciler {
       wanted,
       claims: cached.claims,
       certificates: tls === undefined ? undefined : { ...secrets, cluster: wanted.input, tls, nowMs },
-      orders: plan.steps.length === 0 ? undefined : await this.#takeCharge(clusterApi, view, signal),
+      orders: plan.steps.length === 0 ? undefined : await this.#takeCharge(cluster, clusterApi, view, signal),
     };
     const done = await this.#doFirst(cluster, plan, context, signal);
     if (!cluster.spec.paused) {
@@ -180,13 +180,16 @@ export class Reconciler {
    * ClusterError when the cluster refuses: steps that need no order can still be done.
    */
   async #takeCharge(
+    { metadata, spec }: ShortLinkCluster,
     clusterApi: ClusterApi,
     { address, state }: ClusterView,
     signal: AbortSignal,
   ): Promise<ActionContext['orders']> {
     if (address === undefined || state === undefined) return undefined;
+    // Each region has its own epoch, and one operator may manage several regions of a cluster.
+    const scope = spec.region?.join === undefined ? state.clusterId : `${state.clusterId}/${metadata.uid}`;
     try {
-      const epoch = await this.#options.epochs.of(state.clusterId, { clusterApi, address }, signal);
+      const epoch = await this.#options.epochs.of(scope, { clusterApi, address }, signal);
       return { clusterApi, address, epoch };
     } catch (error) {
       if (error instanceof ClusterError) return error;

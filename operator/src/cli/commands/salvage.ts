@@ -69,7 +69,9 @@ export const salvageCommand = (connect: Connect) =>
         assertSalvageable(found, values);
         const { known, call } = await reachSurvivors(session, found, signal);
         const salvaged = await runSalvage(known, {
-          lost: lost.map((node) => (known.nodes.some(({ id }) => id === node) ? node : podNamed(found, node))),
+          lost: lost.map((node) =>
+            known.nodes.some(({ id, name: pod }) => id === node || pod === node) ? node : podNamed(found, node),
+          ),
           dryRun: values['dry-run'],
           bucket: bucketOf(values, await readCredentials(session, values['credentials-secret'], signal)),
           newId: () => toHex(session.random.bytes(16)),
@@ -147,8 +149,9 @@ function nextStep({ metadata: { name }, spec }: ShortLinkCluster, clusterID: str
     ...(spec.objectStore === undefined && { objectStore }),
     bootstrap: { fromObjectStore: { clusterID } },
   };
+  const without = spec.region?.join === undefined ? '' : 'without spec.region.join, and ';
   return [
-    `Run kubectl delete slc/${name}, which keeps the volumes. Then apply its manifest again with these fields in spec:`,
+    `Run kubectl delete slc/${name}, which keeps the volumes. Then apply its manifest again ${without}with these fields in spec:`,
     ...Object.entries(fields).map(([field, value]) => `  ${field}: ${JSON.stringify(value)}`),
   ].join('\n');
 }

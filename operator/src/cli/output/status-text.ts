@@ -7,7 +7,7 @@ const shownShards = 32;
 
 /** Formats the state of one cluster for the terminal, as `kubectl shortlink status` prints it. */
 export function statusText(view: StatusView): string {
-  const parts = [renderPairs(summaryOf(view)), nodesTable(view), shardsTable(view)];
+  const parts = [renderPairs(summaryOf(view)), regionsTable(view), nodesTable(view), shardsTable(view)];
   const bad = view.badConditions.map(({ type, status, reason, message }) => [type, status, reason, message]);
   parts.push(
     bad.length === 0 ? 'All conditions are healthy.' : renderTable(['condition', 'is', 'reason', 'message'], bad),
@@ -98,6 +98,18 @@ function uploadText({ upload }: StatusView): string | undefined {
   return [...parts, ...(nextScheduleTime === undefined ? [] : [`next at ${nextScheduleTime}`])].join('; ');
 }
 
+function regionsTable({ regions }: StatusView): string {
+  if (regions.length === 0) return '';
+  const rows = regions.map(({ name, role, nodes, aliveNodes, shards, lagSeconds }) => [
+    name,
+    role,
+    `${aliveNodes}/${nodes}`,
+    cell(shards),
+    lagSeconds === undefined ? '' : `${lagSeconds} s`,
+  ]);
+  return withoutEmptyColumns(['region', 'role', 'alive', 'shards', 'lag'], rows);
+}
+
 function nodesTable({ nodes }: StatusView): string {
   if (nodes.length === 0) return '';
   const head = [
@@ -139,16 +151,21 @@ function shardsTable({ shards, shardCount, shardsWithoutLeader }: StatusView): s
   );
   const rows = sorted
     .slice(0, shownShards)
-    .map(({ id, leader, voters, learners, range = '', size = '', writes }) => [
+    .map(({ id, leader, home = '', voters, learners, readers, range = '', size = '', writes }) => [
       String(id),
       leader ?? 'NONE',
+      home,
       cell(voters),
       cell(learners),
+      cell(readers),
       range,
       size,
       cell(writes),
     ]);
-  const table = withoutEmptyColumns(['shard', 'leader', 'voters', 'learners', 'range', 'size', 'writes/s'], rows);
+  const table = withoutEmptyColumns(
+    ['shard', 'leader', 'home', 'voters', 'learners', 'readers', 'range', 'size', 'writes/s'],
+    rows,
+  );
   const more = shardCount > rows.length ? [`… ${shardCount - rows.length} more; use --output json to list all`] : [];
   const sick =
     shardsWithoutLeader.length === 0 ? [] : [`${counted(shardsWithoutLeader.length, 'shard')} without a leader`];

@@ -33,6 +33,7 @@ export function statusView(cluster: ShortLinkCluster, pods: readonly PodObject[]
     version: status.version ?? null,
     clusterID: status.clusterID ?? null,
     operatorEpoch: status.operatorEpoch ?? null,
+    regions: status.regions ?? [],
     nodes: nodesView(nodes, pods),
     shardCount: status.shardCount ?? shards.length,
     shards,

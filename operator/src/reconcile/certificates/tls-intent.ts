@@ -3,7 +3,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { durationMs } from '../../crd/duration.ts';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import { certificateNames } from '../../desired/certificate-secrets.ts';
-import { objectNames } from '../../desired/names.ts';
+import { objectNames, peerHost } from '../../desired/names.ts';
 import type { TlsIntent } from '../../plan/intent.ts';
 
 /** Returns what the spec asks of the certificates between nodes; undefined when `spec.tls.mode` is Disabled. */
@@ -12,12 +12,14 @@ export function tlsIntentOf({ metadata, spec }: ShortLinkCluster): TlsIntent | u
   if (mode === 'Disabled') return undefined;
   const { name, namespace = 'default' } = metadata;
   const { authority, nodesTls } = objectNames(name);
+  const pattern = spec.region?.peerHost;
   const checked = (text: string): number => defined(durationMs(text), `the time ${text}, which was validated`);
   return {
     mode,
     authoritySecret: authority,
     nodesSecret: secretRef?.name ?? nodesTls,
-    dnsNames: certificateNames({ name, namespace }),
+    dnsNames: certificateNames({ name, namespace }, pattern),
+    peerName: pattern === undefined ? undefined : peerHost({ name, namespace }, pattern, '*'),
     durationMs: checked(duration),
     renewBeforeMs: checked(renewBefore),
   };

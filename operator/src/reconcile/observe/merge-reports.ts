@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ClusterNode, ClusterReplica, ClusterShard, ClusterState } from '../../plan/observed.ts';
 import type { ClusterMapReport, MapNode, MapShard, NodeReport, RingReport } from '../../ports/cluster-api.ts';
+import { inOwnRegion } from './own-region.ts';
 
 /**
  * Merges the reports of the nodes into one view of the cluster. Returns undefined when no node reaches the leader of
@@ -20,7 +21,7 @@ export function mergeReports(
   const ring = newest(reports.flatMap((report) => report.ring ?? []));
   const map = newest(reports.flatMap((report) => report.map ?? []));
   if (ring === undefined || map === undefined || map.epoch < (mapEpochs.get(map.clusterId) ?? 0)) return undefined;
-  return {
+  const whole: ClusterState = {
     mapEpoch: map.epoch,
     clusterId: map.clusterId,
     shardReplicas: map.shardReplicas,
@@ -38,6 +39,7 @@ export function mergeReports(
     level: ring.level,
     strangers,
   };
+  return inOwnRegion(whole, map, ring, reports);
 }
 
 function newest<T extends { readonly epoch: number }>(all: readonly T[]): T | undefined {
@@ -65,7 +67,11 @@ function clusterNode(
   };
 }
 
-function clusterShard({ id, replicas }: MapShard, map: ClusterMapReport, reports: readonly NodeReport[]): ClusterShard {
+function clusterShard(
+  { id, replicas, home, readers }: MapShard,
+  map: ClusterMapReport,
+  reports: readonly NodeReport[],
+): ClusterShard {
   const ofNodes = map.nodes.flatMap(({ id: nodeId }) => {
     const report = reports.find((one) => one.nodeId === nodeId);
     const replica = report?.replicas.find(({ shard }) => shard === id);
@@ -75,6 +81,7 @@ function clusterShard({ id, replicas }: MapShard, map: ClusterMapReport, reports
   return {
     id,
     leaderNodeId: leaderOf(id, reports),
+    ...(home === undefined ? {} : { home, readers }),
     replicas: replicas.map(({ nodeId, isLearner }): ClusterReplica => {
       const own = ofNodes.find((one) => one.nodeId === nodeId);
       const isKnown = own?.isHealthy === true;

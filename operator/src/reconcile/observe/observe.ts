@@ -11,6 +11,7 @@ import {
 } from '../../desired/names.ts';
 import { ordinalOf } from '../../plan/nodes-of-pods.ts';
 import type { ClaimState, KubeNodeState, Observed, PodState, StatefulSetState } from '../../plan/observed.ts';
+import type { NodeReport } from '../../ports/cluster-api.ts';
 import type { KubeObject } from '../../ports/kube-api.ts';
 import type { CachedObjects } from '../kube/caches.ts';
 import type {
@@ -34,7 +35,7 @@ export const nodeIdAnnotation = 'shortlink.dev/node-id';
 export const clusterIdAnnotation = 'shortlink.dev/cluster-id';
 
 export interface ObserveInput {
-  readonly cluster: { readonly name: string; readonly uid: string };
+  readonly cluster: { readonly name: string; readonly uid: string; readonly joins?: boolean };
   readonly cached: CachedObjects;
   readonly certificates: Observed['certificates'];
   readonly view: ClusterView;
@@ -59,7 +60,7 @@ export function observe({
   return {
     ...rest,
     statefulSet: statefulSet === undefined ? undefined : statefulSetState(statefulSet),
-    pods: pods.flatMap((pod) => podState(cluster.name, pod, told) ?? []),
+    pods: pods.flatMap((pod) => podState(cluster, pod, told) ?? []),
     refusedPods: new Map([...warnings].filter(([name]) => !exists(name))),
     claims: claims.flatMap((claim) => claimState(cluster, claim, storageClasses) ?? []),
     defaultStorageClass: defaultClassOf(storageClasses),
@@ -93,7 +94,7 @@ function statefulSetState(set: StatefulSetObject): StatefulSetState {
 
 /** Undefined when the pod does not belong to the StatefulSet. */
 function podState(
-  cluster: string,
+  { name: cluster, joins }: ObserveInput['cluster'],
   pod: PodObject,
   { view, warnings, claims }: Pick<ObserveInput, 'view' | 'warnings'> & Pick<CachedObjects, 'claims'>,
 ): PodState | undefined {
@@ -106,7 +107,8 @@ function podState(
   const claim = claims.find(({ metadata }) => metadata.name === `data-${name}`);
   const problems = [podProblem(pod) ?? warning, claim && claimProblem(claim, warnings)];
   const isProbeReady = !isDeleting && isTrue(pod.status?.conditions, 'Ready');
-  const waitingFor = view.answers.find((answer) => answer.pod === name)?.report.waitingFor;
+  const report = view.answers.find((answer) => answer.pod === name)?.report;
+  const waitingFor = report?.waitingFor;
   const servesWithoutQuorum =
     pod.spec?.containers?.some(({ readinessProbe }) => readinessProbe?.httpGet?.path === staleReadinessPath) === true;
   return {
@@ -128,9 +130,17 @@ function podState(
     problem: isFenced ? 'it is fenced' : problems.filter((one) => one !== undefined).join('; ') || undefined,
     waitsFor: waitingFor === '' ? undefined : waitingFor,
     unreadySinceMs: unreadySinceMs(pod),
+    ...(joins === true && { isNewcomer: isNewcomer(report, claim) }),
     isInMesh: containersOf(pod).some((container) => meshProxies.has(container.name)),
     lacksTlsPorts: !hasTlsPorts(pod),
   };
+}
+
+function isNewcomer(report: NodeReport | undefined, claim: ClaimObject | undefined): boolean {
+  if (report === undefined) return false;
+  if (report.map === undefined) return true;
+  const isVoter = report.map.shards.some(({ replicas }) => replicas.some(({ nodeId }) => nodeId === report.nodeId));
+  return !isVoter && claim?.metadata.annotations?.[nodeIdAnnotation] === undefined;
 }
 
 function unreadySinceMs({ status }: PodObject): number | undefined {

@@ -7,23 +7,30 @@ import { claimName } from '../../desired/names.ts';
 import { ordinalOf } from '../../plan/nodes-of-pods.ts';
 import type { ClaimState, QuorumLoss } from '../../plan/observed.ts';
 import type { ClusterMapReport, MapNode, MapShard } from '../../ports/cluster-api.ts';
+import { localMembers } from './detachment.ts';
 import type { ClusterView } from './view-cluster.ts';
 
 /** Returns undefined while every group has quorum, and when the responses prove nothing. */
 export function findQuorumLoss(
-  { metadata, spec, status }: ShortLinkCluster,
+  cluster: ShortLinkCluster,
   view: ClusterView,
   claims: readonly ClaimState[],
 ): QuorumLoss | undefined {
+  const { metadata, spec, status } = cluster;
   if (spec.suspend || view.rejectingPods.length > 0) return undefined;
   const map = newestMap(view.answers, view.state?.clusterId ?? status?.clusterID);
   const isSalvaged = view.answers.some(
     ({ report }) => report.map?.clusterId === map?.clusterId && report.waitingFor.includes(salvagedNotice),
   );
-  const shards = map?.shards.filter((shard) => isSalvaged || lacksQuorum(shard, view)).map(({ id }) => id) ?? [];
-  if (map !== undefined && shards.length === 0) return undefined;
+  const local = map && localMembers(cluster, map);
+  // The nodes of other regions are not asked, so their silence proves nothing.
+  const isLocal = ({ replicas }: MapShard): boolean =>
+    replicas.every(({ nodeId, isLearner }) => isLearner || local?.some(({ id }) => id === nodeId) === true);
+  const shards =
+    map?.shards.filter((shard) => isSalvaged || (isLocal(shard) && lacksQuorum(shard, view))).map(({ id }) => id) ?? [];
+  if (map === undefined ? spec.region?.join !== undefined : shards.length === 0) return undefined;
 
-  const members = map?.nodes ?? status?.nodes?.map(({ id, pod = '' }) => ({ id, name: pod })) ?? [];
+  const members = local ?? status?.nodes?.map(({ id, pod = '' }) => ({ id, name: pod })) ?? [];
   const damage = assessMembers(metadata.name, members, view, claims);
   // A new object may find the volumes of an earlier one. Otherwise its cluster is still forming.
   if (status?.clusterID === undefined && damage.lostVolumes.length === 0) return undefined;

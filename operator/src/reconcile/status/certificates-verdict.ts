@@ -55,7 +55,7 @@ export function certificatesVerdict(
 
 function ofCertificate(
   { notBeforeMs, notAfterMs, dnsNames, trusted }: CertificateState,
-  { mode, dnsNames: wanted, nodesSecret, renewBeforeMs }: TlsIntent,
+  { mode, dnsNames: wanted, peerName, nodesSecret, renewBeforeMs }: TlsIntent,
   nowMs: number,
 ): Verdict {
   const end = timeText(notAfterMs);
@@ -66,8 +66,13 @@ function ofCertificate(
     return notYetValid(`The certificate in Secret ${nodesSecret}`, notBeforeMs, remedy);
   }
   const [pods = ''] = wanted;
-  if (!dnsNames.includes(pods))
-    return verdict(type, 'NamesMissing', `The certificate in Secret ${nodesSecret} does not contain the name ${pods}.`);
+  const absent = [pods, peerName ?? pods].find((name) => !dnsNames.includes(name));
+  if (absent !== undefined)
+    return verdict(
+      type,
+      'NamesMissing',
+      `The certificate in Secret ${nodesSecret} does not contain the name ${absent}.`,
+    );
   // Half of the time for the renewal has passed: it is overdue, or only the user can do it.
   if (notAfterMs - nowMs <= renewBeforeMs / 2)
     return verdict(

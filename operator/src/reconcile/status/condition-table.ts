@@ -1,18 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-
-interface ReasonText {
-  /** The status that the condition has for this reason. */
-  readonly status: 'True' | 'False' | 'Unknown';
-  readonly meaning: string;
-  /** What the user should do; empty when nothing. */
-  readonly todo: string;
-}
-
-interface ConditionText {
-  /** What the status `True` means. */
-  readonly meaning: string;
-  readonly reasons: Readonly<Record<string, ReasonText>>;
-}
+import { off, on, unknown } from './condition-text.ts';
+import type { ConditionText } from './condition-text.ts';
 
 const progressTexts = {
   Creating: on("The cluster's objects, pods and volumes are being created.", ''),
@@ -60,6 +48,14 @@ export const conditionTable = {
     meaning: 'Redirects and writes are served.',
     reasons: {
       Serving: on('A pod is ready, and every shard has a leader.', ''),
+      ServingIsolated: on(
+        'This home region serves its own shards, but cannot reach the meta group in the first region.',
+        'See `RegionsHealthy`.',
+      ),
+      Isolated: off(
+        'This region cannot reach the first region, and serves only stale redirects.',
+        'See `RegionsHealthy`.',
+      ),
       Suspended: off('The cluster is suspended, and has no pods.', 'Set `spec.suspend` to false.'),
       QuorumLost: off(...quorumLost),
       TokenRejected: unknown(
@@ -119,6 +115,8 @@ export const conditionTable = {
         'A pod fails to start, or has been unready for more than a minute. The message quotes the scheduler, kubelet, volume provisioner or node.',
         'Run `kubectl describe pod` and `kubectl logs --previous`. See [troubleshooting](../operations/troubleshooting.md#a-node-does-not-start), or [roll back](../operations/upgrade.md#roll-back).',
       ),
+      RegionProblem: on('The regions are misconfigured, or this region cannot reach another.', 'See `RegionsHealthy`.'),
+      Left: off('The region has left the cluster.', ''),
       NodeNotAlive: on(
         'A node sends no heartbeats, and is SUSPECT, DOWN or OUT.',
         'Unless the node is restarting, see [node failure](../operations/node-failure.md).',
@@ -288,11 +286,52 @@ export const conditionTable = {
       ),
     },
   },
+  RegionsHealthy: {
+    meaning:
+      'All [regions](../operations/regions-kubernetes.md) are connected and correctly configured. This condition is present only in a cluster with regions.',
+    reasons: {
+      Connected: on('Every region has a live node, and the pods reach all live nodes of the other regions.', ''),
+      NoAnswer: unknown('No node reports the regions. This is normal during startup.', 'See `Ready`.'),
+      PeersUnreachable: off(
+        'A pod cannot connect to nodes of another region. The message names their addresses.',
+        'Check `join`, `peerHost` and `peerCIDRs` in `spec.region`, DNS, and the routes to port 8083 in both directions.',
+      ),
+      CertificateRejected: off(
+        'A pod cannot join, because the TLS handshake with the first region fails.',
+        'Issue the [certificates](../operations/regions-kubernetes.md#share-a-ca) of all regions from one CA, for the host names that peers use.',
+      ),
+      DuplicateName: off(
+        'Two ShortLinkClusters have the same `metadata.name` or `spec.region.name`.',
+        'Delete the later one and its volume claims, and create it with another name. [Remove](../operations/regions-kubernetes.md#remove-a-lost-region) any nodes that had joined, and restart the operator of that region, which may have lost its epoch.',
+      ),
+      TooFewNodes: off(
+        'A region in `spec.regions.homes` does not exist, or has too few nodes for the voters of a shard.',
+        'Increase `spec.replicas` in that region, or correct the list. It is applied once all homes are large enough.',
+      ),
+      LevelTooLow: off(
+        'The feature level of the cluster is below 4.',
+        'Upgrade the first region, and [raise the level](../operations/upgrade.md#feature-levels).',
+      ),
+      JoinRejected: off('The cluster rejects a pod for another reason.', 'Follow the message.'),
+      RegionUnavailable: off(
+        'No node of another region is alive, or the first region has no meta group leader.',
+        'Check that region and the network. If it is permanently lost, [remove it](../operations/regions-kubernetes.md#remove-a-lost-region).',
+      ),
+      Left: off(
+        'The region has left the cluster, as `spec.region.leave` requests.',
+        'Delete the ShortLinkCluster and its volume claims.',
+      ),
+    },
+  },
   SizeAdvised: {
     meaning: 'The cluster has a recommended number of nodes.',
     reasons: {
       Odd: on('An odd number, and at least three.', ''),
-      TooFew: off('The loss of one node stops writes.', 'Use at least three nodes in production.'),
+      ReadReplicas: on('At least two, in a region that hosts only read replicas.', ''),
+      TooFew: off(
+        'The loss of one node stops writes, or redirects in a region of read replicas.',
+        'Use at least three nodes in production, or two in such a region.',
+      ),
       Even: off(
         'An even number of nodes tolerates no more failures than the odd number below it.',
         'Add one node, or remove one.',
@@ -327,15 +366,3 @@ export type ConditionType = keyof typeof conditionTable;
 export type ReasonOf<T extends ConditionType> = T extends ConditionType
   ? keyof (typeof conditionTable)[T]['reasons'] & string
   : never;
-
-function on(meaning: string, todo: string) {
-  return { status: 'True', meaning, todo } as const;
-}
-
-function off(meaning: string, todo: string) {
-  return { status: 'False', meaning, todo } as const;
-}
-
-function unknown(meaning: string, todo: string) {
-  return { status: 'Unknown', meaning, todo } as const;
-}

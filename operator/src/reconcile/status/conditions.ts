@@ -18,6 +18,7 @@ import { backupVerdicts } from './backup-status.ts';
 import { certificatesVerdict } from './certificates-verdict.ts';
 import type { ConditionType, ReasonOf } from './condition-table.ts';
 import { quorumLossText, sharedMachineText } from './outage-text.ts';
+import { regionsVerdict } from './region-status.ts';
 import { verdict } from './verdict.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -76,10 +77,11 @@ function conditionOf(
 
 function verdicts(situation: Situation): Verdict[] {
   const { cluster, observed } = situation;
+  const regions = regionsVerdict(cluster, observed);
   return [
     ready(situation),
     progressing(situation),
-    degraded(situation),
+    degraded(situation, regions),
     during(situation, 'Scaling', { busy: 'Scaling', idle: 'NumberOfNodesAsWanted' }),
     during(situation, 'Upgrading', { busy: 'Upgrading', idle: 'PodsAsWanted' }),
     during(situation, 'StorageResizing', { busy: 'Resizing', idle: 'VolumesAsWanted' }),
@@ -89,7 +91,8 @@ function verdicts(situation: Situation): Verdict[] {
     certificatesVerdict(observed, situation.tls),
     zones(observed),
     podsSpread(observed),
-    sizeAdvised(cluster.spec.replicas),
+    ...(regions === undefined ? [] : [regions]),
+    sizeAdvised(situation),
     ...monitored(situation),
     cluster.spec.paused
       ? verdict('Paused', 'SpecPaused', pausedText)
@@ -145,6 +148,15 @@ function ready({ cluster, observed }: Situation): Verdict {
   if (cluster.spec.suspend) return verdict('Ready', 'Suspended', 'spec.suspend is true.');
   if (quorumLoss !== undefined) return verdict('Ready', 'QuorumLost', quorumLossText(quorumLoss, observed));
   const count = pods.filter(({ isReady }) => isReady).length;
+  if (observed.detachment?.kind === 'isolated') {
+    return count > 0
+      ? verdict(
+          'Ready',
+          'ServingIsolated',
+          `${count} of ${cluster.spec.replicas} pods are ready, but the first region is unavailable.`,
+        )
+      : verdict('Ready', 'Isolated', 'The first region is unavailable, so the pods serve only stale redirects.');
+  }
   const hasLeaders = clusterState?.shards.every(({ leaderNodeId }) => leaderNodeId !== undefined) === true;
   if (!hasLeaders && pods.some((pod) => pod.rejectsToken === true)) return verdict('Ready', 'TokenRejected', tokenText);
   // Such a pod is ready for Kubernetes, so the missing report is the more precise cause.
@@ -168,7 +180,7 @@ function ready({ cluster, observed }: Situation): Verdict {
   );
 }
 
-function degraded({ cluster, observed, plan, failure }: Situation): Verdict {
+function degraded({ cluster, observed, plan, failure }: Situation, regions: Verdict | undefined): Verdict {
   if (observed.quorumLoss !== undefined)
     return verdict('Degraded', 'QuorumLost', quorumLossText(observed.quorumLoss, observed));
   if (failure !== undefined) return verdict('Degraded', 'StepFailed', failure);
@@ -187,6 +199,9 @@ function degraded({ cluster, observed, plan, failure }: Situation): Verdict {
   if (refused !== undefined) return verdict('Degraded', 'PodRefused', `Pod ${refused[0]} is missing: ${refused[1]}.`);
   const sick = observed.pods.find(({ isReady, problem }) => !isReady && problem !== undefined);
   if (sick !== undefined) return verdict('Degraded', 'PodNotReady', `Pod ${sick.name}: ${sick.problem}.`);
+  if (regions?.reason === 'Left') return verdict('Degraded', 'Left', regions.message);
+  if (regions?.status === 'False' && regions.reason !== 'RegionUnavailable')
+    return verdict('Degraded', 'RegionProblem', regions.message);
   const { replicas, drainedNodes } = cluster.spec;
   const members = observed.pods.filter(({ name, ordinal }) => ordinal < replicas && !drainedNodes.includes(name));
   // The first node founds the cluster, so that the others may wait for it.
@@ -300,7 +315,13 @@ function monitored({ cluster, podMonitorProblem: problem }: Situation): Verdict[
   ];
 }
 
-function sizeAdvised(replicas: number): Verdict {
+function sizeAdvised({ cluster: { spec }, observed }: Situation): Verdict {
+  const { replicas, region } = spec;
+  if (region?.join !== undefined && observed.clusterState?.regions?.homes.includes(region.name) !== true) {
+    return replicas > 1
+      ? verdict('SizeAdvised', 'ReadReplicas', `${replicas} nodes with read replicas.`)
+      : verdict('SizeAdvised', 'TooFew', 'With 1 node, every restart stops redirects in this region; use 2 nodes.');
+  }
   if (replicas < 3)
     return verdict('SizeAdvised', 'TooFew', 'With fewer than 3 nodes, the loss of one stops writes; use 3 nodes.');
   return replicas % 2 === 0

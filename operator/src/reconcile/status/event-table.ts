@@ -100,6 +100,10 @@ export const eventTable: Readonly<Record<Action['kind'], { readonly meaning: str
     meaning: 'A cache that `spec.caches` does not list was deleted with its contents.',
     failed: 'The meta group has no leader. The step is retried.',
   },
+  setRegions: {
+    meaning: 'The home regions or the number of read replicas were changed according to `spec.regions`.',
+    failed: 'A shard must first be split for a new home, or the meta group has no leader. The step is retried.',
+  },
   upload: {
     meaning: 'The schedule or the upload annotation triggered an upload of all shards.',
     failed:

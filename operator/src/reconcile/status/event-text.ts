@@ -10,6 +10,7 @@ import { eventReason, failedEventReason } from './event-table.ts';
 export function stepText({ kind, ...about }: Action): string {
   const words = Object.entries<unknown>(about).flatMap(([name, one]) => {
     if (typeof one === 'number') return name === 'bytes' ? quantityText(one) : String(one);
+    if (name === 'homes') return String(one);
     return typeof one === 'string' ? one : [];
   });
   return [actionName(kind), ...words].join(' ');

@@ -14,6 +14,7 @@ import { backupStatus } from './backup-status.ts';
 import { conditionsOf } from './conditions.ts';
 import type { Situation } from './conditions.ts';
 import { stepText } from './event-text.ts';
+import { regionsStatus } from './region-status.ts';
 import { reshardingStatus, shardUsage } from './resharding-status.ts';
 
 export interface StatusInput extends Situation {
@@ -65,7 +66,7 @@ function volumeSize({ claims }: Observed): string {
 
 type Seen = Pick<
   ShortLinkClusterStatus,
-  'clusterID' | 'nodes' | 'version' | 'shards' | 'shardCount' | 'ring' | 'chunks' | 'operatorEpoch'
+  'clusterID' | 'nodes' | 'version' | 'shards' | 'shardCount' | 'ring' | 'chunks' | 'operatorEpoch' | 'regions'
 >;
 
 /** While no node reports the cluster state, identities are kept, and everything that may have changed is left out. */
@@ -82,24 +83,33 @@ function unknownStatus(before: ShortLinkClusterStatus | undefined, fenced: reado
 }
 
 function clusterStatus(clusterState: ClusterState, fenced: readonly string[], listing: ShardListing | undefined): Seen {
-  const { clusterId, nodes, shards, chunks, ringEpoch, operatorEpoch, brake } = clusterState;
+  const { clusterId, nodes, shards, chunks, ringEpoch, operatorEpoch, brake, regions } = clusterState;
+  const members = regions?.all.flatMap((region) => region.nodes) ?? nodes;
   const version = oldest(nodes.flatMap((node) => node.version ?? []));
-  const data = shards.filter(({ id }) => id !== 0);
+  const data = (regions?.shards ?? shards).filter(({ id }) => id !== 0);
   const balanced = chunks.underReplicated === 0 && chunks.moving === 0;
   return {
     clusterID: clusterId,
     nodes: nodes.map((node) => nodeStatus(node, clusterState, fenced)),
     ...(version === undefined ? {} : { version }),
     shardCount: data.length,
-    shards: data.map(({ id, replicas, leaderNodeId }): ShardsItemStatus => {
-      const leader = nodes.find((node) => node.id === leaderNodeId)?.name;
+    shards: data.map(({ id, replicas, leaderNodeId, home, readers = 0 }): ShardsItemStatus => {
+      const leader = members.find((node) => node.id === leaderNodeId)?.name;
       const learners = replicas.filter(({ isLearner }) => isLearner).length;
       const voters = replicas.length - learners;
-      return { id, ...(leader === undefined ? {} : { leader }), voters, learners, ...shardUsage(listing, id) };
+      return {
+        id,
+        ...(leader === undefined ? {} : { leader }),
+        voters,
+        learners,
+        ...(home === undefined ? {} : { home, readers }),
+        ...shardUsage(listing, id),
+      };
     }),
     ring: { epoch: ringEpoch, balanced, ...(brake === '' ? {} : { held: brake }) },
     chunks: { total: chunks.total, underReplicated: chunks.underReplicated },
     operatorEpoch,
+    ...regionsStatus(regions),
   };
 }
 

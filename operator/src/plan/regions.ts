@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+// Applies `spec.regions` in the first region, and `spec.region.leave` in the others.
+import { shardName } from './disruption-check.ts';
+import type { Intent } from './intent.ts';
+import { handoverOf } from './leaving-nodes.ts';
+import { ordinalOf } from './nodes-of-pods.ts';
+import type { Observed, RegionsState } from './observed.ts';
+import type { Part } from './step.ts';
+import { counted } from './texts.ts';
+
+/**
+ * Sets the homes and the number of read replicas. Nothing changes while one new home is too small: applying the others
+ * alone would turn a mistyped name into the removal of a home.
+ */
+export function planRegions({ clusterState }: Observed, { regions: wanted }: Intent): Part {
+  const current = clusterState?.regions;
+  // The rolling update names the first region.
+  if (wanted === undefined || current === undefined || current.homes[0] !== wanted.homes[0]) return { steps: [] };
+  const { homes, readers } = wanted;
+  const isApplied = readers === current.readers && homes.toSorted().join() === current.homes.toSorted().join();
+  if (isApplied || newHomeProblem(current, homes) !== undefined) return { steps: [] };
+  if (clusterState?.isResharding === true)
+    return { steps: [], waitingFor: 'the running split or merge to finish, before spec.regions is applied' };
+  return { steps: [{ action: { kind: 'setRegions', homes, readers }, reason: 'spec.regions has changed' }] };
+}
+
+/** Describes the first of `homes` that has too few nodes to become a home. */
+export function newHomeProblem(
+  { all, homes: current, homeSize }: RegionsState,
+  homes: readonly string[],
+): string | undefined {
+  for (const home of homes.filter((name) => !current.includes(name))) {
+    const nodes = all.find(({ name }) => name === home)?.nodes.filter(({ isDraining }) => !isDraining) ?? [];
+    if (nodes.length < homeSize)
+      return `spec.regions is not applied: region ${home} has ${counted(nodes.length, 'node')}, and a home needs ${homeSize}`;
+  }
+  return undefined;
+}
+
+/** Removes all nodes of the region at once. It hosts no voters by then, so no quorum depends on them. */
+export function planLeave({ clusterState, detachment }: Observed, intent: Intent): Part {
+  if (detachment?.kind === 'removed' || detachment?.kind === 'rejected') return { steps: [] };
+  if (clusterState?.regions === undefined)
+    return { steps: [], waitingFor: 'a connection to the first region, so that this region can leave' };
+  const { regions, shards } = clusterState;
+  // Another ShortLinkCluster may have the same region name by mistake.
+  const nodes = clusterState.nodes.filter(({ name }) => ordinalOf(intent.name, name) !== undefined);
+  if (regions.homes.includes(regions.own))
+    return { steps: [], waitingFor: `${regions.own} to be removed from spec.regions.homes in the first region` };
+  const [shard] = shards;
+  if (shard !== undefined) return { steps: [], waitingFor: `${shardName(shard.id)} to move to its new home` };
+  const staying = nodes.filter(({ isDraining }) => !isDraining);
+  if (staying.length === 0) return { steps: [], waitingFor: handoverOf(clusterState, nodes) };
+  return {
+    steps: staying.map(({ id }) => ({
+      action: { kind: 'removeNode', nodeId: id },
+      reason: 'spec.region.leave is true',
+    })),
+  };
+}

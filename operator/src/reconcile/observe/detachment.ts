@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
+import { ordinalOf } from '../../plan/nodes-of-pods.ts';
+import type { Detachment } from '../../plan/observed.ts';
+import type { ClusterMapReport, MapNode, NodeReport } from '../../ports/cluster-api.ts';
+import type { ClusterView } from './view-cluster.ts';
+
+/** Returns the members that are pods of this ShortLinkCluster. */
+export function localMembers({ metadata, spec }: ShortLinkCluster, map: ClusterMapReport): readonly MapNode[] {
+  if (map.regions === undefined) return map.nodes;
+  const own = spec.region?.join === undefined ? map.regions.homes[0] : spec.region.name;
+  return map.nodes.filter(({ name, region }) => region === own && ordinalOf(metadata.name, name) !== undefined);
+}
+
+/** Diagnoses why the pods are not connected members. `map` is the newest one that any of them reports. */
+export function findDetachment(
+  cluster: ShortLinkCluster,
+  { answers, state }: ClusterView,
+  map: ClusterMapReport | undefined,
+): Detachment | undefined {
+  const { spec } = cluster;
+  const [rejected] = answers.flatMap(({ pod, report: { joinProblem: problem } }) =>
+    problem === undefined ? [] : [{ kind: 'rejected', pod, problem } as const],
+  );
+  if (map === undefined) return rejected;
+  const joins = spec.region?.join !== undefined;
+  if (joins && localMembers(cluster, map).length === 0) return { kind: 'removed' };
+  // The members of a leaving region are removed even if another pod has never joined.
+  if (rejected !== undefined && spec.region?.leave !== true) return rejected;
+  if (map.regions === undefined) return undefined;
+  const unreachable = (report: NodeReport): readonly MapNode[] =>
+    map.nodes.filter(({ id }) => report.unreachableNodeIds?.includes(id) === true);
+  if (state === undefined) {
+    const [firstRegion = ''] = map.regions.homes;
+    if (!joins) return undefined;
+    const peers = new Set(answers.flatMap(({ report }) => unreachable(report)));
+    return {
+      kind: 'isolated',
+      firstRegion,
+      peers: [...peers].filter(({ region }) => region === firstRegion).map(peerText),
+    };
+  }
+  const alive = state.regions?.all
+    .flatMap(({ name, nodes }) => (name === state.regions?.own ? [] : nodes))
+    .filter(({ liveness, isHeld, isDraining }) => liveness === 'alive' && !isHeld && !isDraining);
+  for (const { pod, report } of answers) {
+    const peers = unreachable(report).filter((node) => alive?.some(({ id }) => id === node.id) === true);
+    if (peers.length > 0) return { kind: 'partial', pod, peers: peers.map(peerText) };
+  }
+  return undefined;
+}
+
+function peerText({ name, peerAddress }: MapNode): string {
+  return peerAddress === undefined ? name : `${name} (${peerAddress})`;
+}
