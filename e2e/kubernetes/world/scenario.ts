@@ -47,6 +47,7 @@ export function scenario(title: string, options: ScenarioOptions, body: (world: 
     } catch (error) {
       failure = error instanceof Error ? error : new Error(String(error));
       await keepArtifacts(world, join(reports, name), error);
+      for (const other of world.siblings) await keepArtifacts(other, join(reports, name, other.namespace), error);
     }
     writeMeasurements(name, world, (performance.now() - startMs) / 1000);
     await world.close();

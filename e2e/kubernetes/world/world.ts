@@ -25,6 +25,7 @@ export class World {
   readonly namespace: string;
   readonly objects: Objects;
   readonly measured = new Map<string, string>();
+  readonly siblings: World[] = [];
   readonly #exposed: Exposed[] = [];
 
   constructor(provider: Provider, namespace: string) {
@@ -43,6 +44,14 @@ export class World {
     if (this.provider.quota !== undefined) await this.limit(this.provider.quota);
   }
 
+  /** Creates another namespace, which is deleted together with this one. */
+  async sibling(suffix: string): Promise<World> {
+    const other = new World(this.provider, `${this.namespace}-${suffix}`);
+    this.siblings.push(other);
+    await other.makeNamespace();
+    return other;
+  }
+
   /** Limits what the pods of the namespace may ask for together, instead of the limit before. */
   async limit(hard: Quota): Promise<void> {
     const { apiVersion, kind } = kinds.quotas;
@@ -51,10 +60,10 @@ export class World {
   }
 
   /** Creates a cluster and does not wait for it. */
-  async request(spec: Fields = {}): Promise<TestedCluster> {
+  async request(spec: Fields = {}, name = clusterName): Promise<TestedCluster> {
     const cluster = new TestedCluster(
       this.objects,
-      { namespace: this.namespace, name: clusterName },
+      { namespace: this.namespace, name },
       {
         ...this.provider.specs,
         ...spec,
@@ -111,6 +120,7 @@ export class World {
   }
 
   async close(): Promise<void> {
+    for (const other of this.siblings) await other.close();
     for (const exposed of this.#exposed) await exposed[Symbol.asyncDispose]();
     if (this.provider.namespace === undefined)
       await this.objects.delete(kinds.namespaces, { namespace: undefined, name: this.namespace });
