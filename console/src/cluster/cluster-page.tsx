@@ -8,7 +8,8 @@ import { Card, PageHeader, Table } from '../ui/layout.tsx';
 import { Loaded, Notice } from '../ui/states.tsx';
 import { Backups } from './backups.tsx';
 import { HashRing, nodeColor } from './hash-ring.tsx';
-import { nodeName, pendingWork } from './pending-work.ts';
+import { lagText, nodeName, pendingWork, regionName } from './pending-work.ts';
+import { Regions } from './regions.tsx';
 import { ShardLoad } from './shard-load.tsx';
 
 interface ClusterProps {
@@ -42,6 +43,11 @@ export function ClusterPage({ user }: { readonly user: Api.Session }): VNode {
         {(cluster) => (
           <>
             {query.error === undefined && <Health pending={pendingWork(cluster, chunks.data ?? [], load.data)} />}
+            {cluster.regions !== null && (
+              <Card title="Regions">
+                <Regions cluster={cluster} regions={cluster.regions} />
+              </Card>
+            )}
             <Card title="Nodes">
               <Nodes cluster={cluster} />
             </Card>
@@ -110,6 +116,7 @@ function Nodes({ cluster }: ClusterProps): VNode {
             {state === 'draining' && ', draining'}
           </span>
         ),
+        ...(cluster.regions !== null && { Region: ({ region }) => regionName(region) }),
         Zone: ({ zone }) => zone || '–',
         'Shards led': ({ id }) => cluster.shards.filter((shard) => shard.leaderNodeId === id).length,
         Chunks: ({ usage }) => usage?.chunksHeld ?? '–',
@@ -121,12 +128,25 @@ function Nodes({ cluster }: ClusterProps): VNode {
 }
 
 function Shards({ cluster }: ClusterProps): VNode {
-  const meta = { id: 'Meta', leaderNodeId: cluster.metaLeaderNodeId, replicas: cluster.meta };
+  const meta = {
+    id: 'Meta',
+    leaderNodeId: cluster.metaLeaderNodeId,
+    replicas: cluster.meta,
+    home: cluster.regions?.homes[0] ?? '',
+  };
+  const readerText = (shard: number | string, nodeId: string): string => {
+    const lag = cluster.ring?.readers.find(
+      (one) => one.nodeId === nodeId && one.shard === (shard === meta.id ? 0 : shard),
+    );
+    const state = lag && (lag.isResponding ? lagText(lag.lagMs) : 'not responding');
+    return nodeName(cluster, nodeId) + (state === undefined ? '' : ` (${state})`);
+  };
   return (
     <Table
       rows={[meta, ...cluster.shards]}
       columns={{
         Shard: ({ id }) => <strong>{id}</strong>,
+        ...(cluster.regions !== null && { Home: ({ home }) => regionName(home) }),
         Leader: ({ leaderNodeId }) =>
           leaderNodeId === null ? (
             <span class="badge bad">No leader</span>
@@ -135,10 +155,18 @@ function Shards({ cluster }: ClusterProps): VNode {
           ),
         Followers: ({ replicas, leaderNodeId }) =>
           replicas
-            .filter(({ nodeId }) => nodeId !== leaderNodeId)
+            .filter(({ nodeId, role }) => nodeId !== leaderNodeId && role !== 'reader')
             .map(({ nodeId, role }) => nodeName(cluster, nodeId) + (role === 'learner' ? ' (learner)' : ''))
             .toSorted()
             .join(', ') || '–',
+        ...(cluster.regions !== null && {
+          'Read replicas': ({ id, replicas }) =>
+            replicas
+              .filter(({ role }) => role === 'reader')
+              .map(({ nodeId }) => readerText(id, nodeId))
+              .toSorted()
+              .join(', ') || '–',
+        }),
       }}
     />
   );

@@ -78,6 +78,7 @@ export function HashRing({ cluster, chunks }: RingProps): VNode {
       <figcaption>
         <small>
           Each arc is a node’s share of the ring. Connected dots are the copies of one chunk.
+          {cluster.regions !== null && ' Each region places its own copies.'}
           {cluster.ring !== null && total === 0 && ' Chunks appear after the first upload to the object store.'}
           {total > chunks.length && ` Showing ${chunks.length} of ${plural(total, 'chunk')}.`}
         </small>

@@ -16,6 +16,17 @@ export function nodeName({ nodes }: Api.Cluster, id: string): string {
   return nodes.find((node) => node.id === id)?.name ?? id;
 }
 
+/** Several round trips between the most distant regions. */
+export const maxHealthyLagMs = 2000;
+
+export function regionName(name: string): string {
+  return name === '' ? 'Unnamed' : name;
+}
+
+export function lagText(ms: number): string {
+  return ms < 1000 ? `${ms} ms` : `${(ms / 1000).toLocaleString('en', { maximumFractionDigits: 1 })} s`;
+}
+
 /** Lists what the cluster is waiting for, most urgent first. The list is empty if the cluster is healthy and idle. */
 export function pendingWork(
   cluster: Api.Cluster,
@@ -29,6 +40,7 @@ export function pendingWork(
     self.waitingFor !== null && `${self.name} is waiting for ${self.waitingFor}`,
     leaderless > 0 && `Waiting for a leader in ${plural(leaderless, 'shard')}`,
     ...ringWork(cluster),
+    ...regionWork(cluster),
     ...nodes.map(({ name, state }) => state === 'draining' && `${name} is moving its data to other nodes`),
     learners > 0 && `Waiting for ${plural(learners, 'new replica')} to catch up`,
     listing?.resharding !== undefined && `Waiting for the ${listing.resharding.description}`,
@@ -37,6 +49,15 @@ export function pendingWork(
       return step !== undefined && `Shard ${shard} is waiting for ${uploadSteps[step] ?? step}`;
     }),
   ].filter((text) => text !== false);
+}
+
+function regionWork({ regions }: Api.Cluster): readonly (string | false)[] {
+  return (regions?.list ?? []).flatMap(({ name, brake, maxLagMs }) => [
+    brake !== null && `Rebalancing is paused in ${regionName(name)}. ${capitalize(brake)}`,
+    maxLagMs !== null &&
+      maxLagMs > maxHealthyLagMs &&
+      `Read replicas in ${regionName(name)} are up to ${lagText(maxLagMs)} behind`,
+  ]);
 }
 
 function ringWork(cluster: Api.Cluster): readonly (string | false)[] {
@@ -48,7 +69,7 @@ function ringWork(cluster: Api.Cluster): readonly (string | false)[] {
         `${nodeName(cluster, id)} is ${state.toLowerCase()}: last heartbeat ${Math.round(silentMs / 1000)} s ago`,
       ...[chunkProblem, storeProblem].map((problem) => problem !== null && `${nodeName(cluster, id)}: ${problem}`),
     ]),
-    brake !== null && `Rebalancing is paused. ${capitalize(brake)}`,
+    cluster.regions === null && brake !== null && `Rebalancing is paused. ${capitalize(brake)}`,
     chunks.underReplicated > 0 && `Waiting for more copies of ${plural(chunks.underReplicated, 'chunk')}`,
     chunks.moving > 0 && `Moving ${plural(chunks.moving, 'chunk')} between nodes`,
     level !== null &&

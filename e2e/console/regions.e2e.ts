@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, test } from 'vitest';
+import { useSite } from './testing/site.ts';
+import { expectAccessible, expectText } from './testing/steps.ts';
+
+const site = useSite({ authentication: false, set: ['node.region=eu'] });
+
+test('the cluster screen shows regions, and the lag of a reader that has stopped', async () => {
+  const far = await site.cluster.addNode();
+  far.start({ SHORTLINK_NODE_REGION: 'us' });
+  await site.cluster.ready();
+  const page = await site.open('/cluster');
+  const row = page.getByRole('row', { name: /^us Read replicas/ });
+  await expect
+    .poll(async () => row.allInnerTexts(), { timeout: 60_000 })
+    .toEqual([expect.stringMatching(/1 of 1 alive.*\d+ ms/s)]);
+  await expectText(page, 'First home');
+  await expectAccessible(page);
+  await page.screenshot({ path: '.reports/console/regions.png', fullPage: true });
+
+  await far.kill();
+  await site.api.putKey({ key: 'unreplicated', body: { value: '1' } });
+  await expectText(page, 'Read replicas in us are up to');
+  await expectText(page, `${far.name} (not responding)`);
+  await page.screenshot({ path: '.reports/console/regions-lag.png', fullPage: true });
+});
