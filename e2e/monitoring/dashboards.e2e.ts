@@ -18,6 +18,9 @@ import { eventually } from '../harness/wait.ts';
 /** Metrics without series in this test, and the reasons. */
 const absent = new Map([
   ['shortlink_node_tls_certificate_expiry_timestamp_seconds', 'the nodes of the test do not use TLS among themselves'],
+  ...['last_seconds', 'verified_seconds', 'bytes', 'problem', 'damaged_objects'].map(
+    (name) => [`shortlink_node_backup_${name}`, 'the cluster of the test has no backup bucket'] as const,
+  ),
 ]);
 
 /** Alerts that may fire during the test. */
@@ -74,9 +77,10 @@ function recordedRules(): (readonly [string, string])[] {
 }
 
 function targetsOf(cluster: TestCluster, operator: OperatorProcess): ScrapeTarget[] {
+  // The fourth node is in another region, and so belongs to another ShortLinkCluster.
   const nodes = cluster.nodes.map(({ index, ops }) => ({
     address: new URL(ops).host,
-    labels: { namespace: 'default', shortlink_cluster: 'links', pod: `links-${index}` },
+    labels: { namespace: 'default', shortlink_cluster: index < 3 ? 'links' : 'links-us', pod: `links-${index}` },
   }));
   const labels = { namespace: 'shortlink-system', pod: 'shortlink-operator-0' };
   return [...nodes, { address: new URL(operator.ops).host, labels }];
@@ -107,7 +111,9 @@ describe.skipIf('why' in found)(`real metrics${'why' in found ? ` (${found.why})
 
   beforeAll(async () => {
     if ('why' in found) return;
-    const cluster = stack.use(await TestCluster.start({ nodes: 3, shards: 2 }));
+    const cluster = stack.use(await TestCluster.start({ nodes: 3, shards: 2, set: ['node.region=eu'] }));
+    (await cluster.addNode()).start({ SHORTLINK_NODE_REGION: 'us' });
+    await cluster.ready();
     const operator = stack.use(await startOperator());
     const targets = targetsOf(cluster, operator);
     prometheus = stack.use(await PrometheusServer.start({ programs: found.programs, targets, rulesFile }));
@@ -161,6 +167,18 @@ describe.skipIf('why' in found)(`real metrics${'why' in found ? ` (${found.why})
     'sum(shortlink_node_stream_requests_open) == 0',
   ])('stream requests are measured: %s', async (query) => {
     expect(await prometheus.query(query, time)).toEqual({ series: 1, error: undefined });
+  });
+
+  it('the health tiles of a region of readers refer to the home region', async () => {
+    const tiles = queriesOf(`${folder}/shortlink-cluster.json`).filter(([, query]) => query.includes('vector(-3)'));
+    expect(tiles).toHaveLength(4);
+    for (const [title, query] of tiles) {
+      const far = `(${query.replaceAll('"links"', '"links-us"')}) == -3`;
+      expect(await prometheus.query(far, time), title).toEqual({ series: 1, error: undefined });
+    }
+    expect(await prometheus.query('shortlink_node_raft_leader{shortlink_cluster="links-us"}', time)).toMatchObject({
+      series: 0,
+    });
   });
 
   it('the metrics that are listed as absent have no series', async () => {

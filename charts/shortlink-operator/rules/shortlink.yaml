@@ -187,6 +187,15 @@ groups:
           summary: The replica of shard {{ $labels.shard }} on pod {{ $labels.namespace }}/{{ $labels.pod }} is lagging.
           description: '{{ $value }} committed entries are waiting to be applied.'
           runbook_url: RUNBOOKS/ShortLinkReplicaLags.md
+      - alert: ShortLinkRegionLags
+        expr: max by (namespace, shortlink_cluster, region) (shortlink_node_reader_lag_seconds) > 30
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Read replicas in region {{ $labels.region }} lag behind {{ $labels.namespace }}/{{ $labels.shortlink_cluster }}.
+          description: The slowest one is {{ $value | humanizeDuration }} behind, so redirects there may be slow or stale.
+          runbook_url: RUNBOOKS/ShortLinkRegionLags.md
       - alert: ShortLinkReplicaDiffers
         expr: min by (namespace, shortlink_cluster, pod, shard) (shortlink_node_replica_healthy) == 0
         labels:
@@ -551,6 +560,15 @@ groups:
           summary: The certificates of {{ $labels.cluster_namespace }}/{{ $labels.shortlink_cluster }} are invalid.
           description: See the message of the CertificatesValid condition for the cause.
           runbook_url: RUNBOOKS/ShortLinkClusterCertificatesInvalid.md
+      - alert: ShortLinkClusterRegionsUnhealthy
+        expr: max by (cluster_namespace, shortlink_cluster) (shortlink_operator_cluster_condition{type="RegionsHealthy"}) == 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: A region of {{ $labels.cluster_namespace }}/{{ $labels.shortlink_cluster }} is unavailable or misconfigured.
+          description: See the message of the RegionsHealthy condition for the cause.
+          runbook_url: RUNBOOKS/ShortLinkClusterRegionsUnhealthy.md
       - alert: ShortLinkClusterUploadsUnhealthy
         expr: max by (cluster_namespace, shortlink_cluster) (shortlink_operator_cluster_condition{type="UploadsHealthy"}) == 0
         for: 1h

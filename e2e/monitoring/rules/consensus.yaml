@@ -253,3 +253,30 @@ tests:
       - eval_time: 20m
         alertname: ShortLinkClockOff
         exp_alerts: []
+  - name: 'ShortLinkRegionLags fires: a minute behind'
+    interval: 1m
+    input_series:
+      - series: 'shortlink_node_reader_lag_seconds{namespace="web", shortlink_cluster="links", pod="links-0", shard="1", region="us"}'
+        values: '60x20'
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: ShortLinkRegionLags
+        exp_alerts:
+          - exp_labels:
+              namespace: web
+              region: us
+              severity: warning
+              shortlink_cluster: links
+            exp_annotations:
+              summary: 'Read replicas in region us lag behind web/links.'
+              description: 'The slowest one is 1m 0s behind, so redirects there may be slow or stale.'
+              runbook_url: 'RUNBOOKS/ShortLinkRegionLags.md'
+  - name: 'ShortLinkRegionLags is quiet: a reader restarts'
+    interval: 1m
+    input_series:
+      - series: 'shortlink_node_reader_lag_seconds{namespace="web", shortlink_cluster="links", pod="links-0", shard="1", region="us"}'
+        values: '0.1x12 60 120 0.1x5'
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: ShortLinkRegionLags
+        exp_alerts: []

@@ -326,3 +326,29 @@ tests:
       - eval_time: 2h
         alertname: ShortLinkClusterUploadsUnhealthy
         exp_alerts: []
+  - name: 'ShortLinkClusterRegionsUnhealthy fires: the condition is false'
+    interval: 1m
+    input_series:
+      - series: 'shortlink_operator_cluster_condition{cluster_namespace="web", shortlink_cluster="links", type="RegionsHealthy"}'
+        values: '0x20'
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: ShortLinkClusterRegionsUnhealthy
+        exp_alerts:
+          - exp_labels:
+              cluster_namespace: web
+              severity: warning
+              shortlink_cluster: links
+            exp_annotations:
+              summary: 'A region of web/links is unavailable or misconfigured.'
+              description: 'See the message of the RegionsHealthy condition for the cause.'
+              runbook_url: 'RUNBOOKS/ShortLinkClusterRegionsUnhealthy.md'
+  - name: 'ShortLinkClusterRegionsUnhealthy is quiet: a region is being added'
+    interval: 1m
+    input_series:
+      - series: 'shortlink_operator_cluster_condition{cluster_namespace="web", shortlink_cluster="links", type="RegionsHealthy"}'
+        values: '1x10 0x5'
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: ShortLinkClusterRegionsUnhealthy
+        exp_alerts: []

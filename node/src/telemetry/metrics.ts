@@ -211,7 +211,7 @@ export const nodeMetrics = {
     type: 'gauge',
     merge: 'max',
     labels: { shard: 'shard' },
-    help: '1 while this node leads the shard. Shard 0 is the meta group.',
+    help: '1 while this node leads the shard. Shard 0 is the meta group. Absent for readers.',
   },
   shortlink_node_raft_term: {
     type: 'gauge',

@@ -2,6 +2,7 @@
 import type { Logger } from 'pino';
 import type { DiskSpace } from '../adapters/system/disk-space.ts';
 import { findShard, levelOf } from '../core/cluster/cluster-map.ts';
+import { isRemote } from '../core/cluster/regions.ts';
 import type { EngineEvent, EngineObserver } from '../engine/contract/engine-observer.ts';
 import type { Engine } from '../engine/engine.ts';
 import type { Replica } from '../engine/host/replica.ts';
@@ -93,7 +94,10 @@ export class EngineGauges {
       const shard = String(replica.shard);
       shards.add(shard);
       const status = replica.status();
-      this.#metrics.set('shortlink_node_raft_leader', replica.isLeader ? 1 : 0, { shard });
+      // A region that has only readers of a shard must not appear to have lost its leader.
+      if (!replica.isLeader && isRemote(this.#engine.volume.map, replica.shard, this.#engine.nodeId))
+        this.#metrics.remove('shortlink_node_raft_leader', { shard });
+      else this.#metrics.set('shortlink_node_raft_leader', replica.isLeader ? 1 : 0, { shard });
       this.#metrics.set('shortlink_node_raft_term', status.hardState.term, { shard });
       this.#metrics.set('shortlink_node_raft_commit_index', status.hardState.commit, { shard });
       this.#metrics.set(

@@ -6,6 +6,8 @@ import { byOperator, ofCluster as c, quantile, rate, share, totalRate } from './
 const ready = `sum(shortlink_node_ready{${c}})`;
 const writable = `max(shortlink_node_writable{${c}}) == 1`;
 const dataLeaders = `shortlink_node_raft_leader{${c}, shard!="0"}`;
+const inRegion = `${writable} and on () shortlink_node_region_info{${c}}`;
+const inReaderRegion = `${writable} and on () shortlink_node_region_info{${c}, role="reader"}`;
 const staleRedirects = `sum(rate(shortlink_node_redirects_total{${c}, result="stale"}[5m]))`;
 
 const overview: Row = {
@@ -17,22 +19,28 @@ const overview: Row = {
       `${ready} / (max(shortlink_operator_cluster_pods{${byOperator}, pods="wanted"}) or count(up{${c}}))`,
       { atLeast: 1, help: 'Share of spec.replicas, or of the scrape targets if the operator is not scraped.' },
     ),
-    // The range keeps counting a shard after all of its replicas have stopped reporting.
+    // The range keeps counting a shard after all of its replicas have stopped reporting. If a node is writable, such a
+    // shard was split or has moved to another region instead.
     health(
       'Shards without a leader',
       'short',
-      `sum(1 - (max by (shard) (${dataLeaders}) or 0 * max by (shard) (max_over_time(${dataLeaders}[1d]))))`,
-      { below: 1, help: 'Data shards that cannot accept writes. The meta group is not counted.' },
+      `sum(1 - (max by (shard) (${dataLeaders}) or (0 * max by (shard) (max_over_time(${dataLeaders}[1d])) unless on () ${writable})))`,
+      {
+        below: 1,
+        elsewhereIf: inReaderRegion,
+        help: 'Data shards that cannot accept writes. The meta group is not counted.',
+      },
     ),
     health('Meta group has a leader', 'bool_yes_no', `max(shortlink_node_raft_leader{${c}, shard="0"})`, {
       atLeast: 1,
+      elsewhereIf: inRegion,
       help: 'Membership changes and repairs require this leader.',
     }),
     health(
       'Unreachable voters',
       'short',
       `max(shortlink_node_raft_voters{${c}} - shortlink_node_raft_voters_connected{${c}}) and ${writable}`,
-      { below: 1, help: 'Voters that the leader cannot reach, in the worst shard.' },
+      { below: 1, elsewhereIf: inReaderRegion, help: 'Voters that the leader cannot reach, in the worst shard.' },
     ),
     // Requests that a Service without endpoints drops never reach a node's counters.
     health(
@@ -46,6 +54,7 @@ const overview: Row = {
     ),
     health('Oldest checkpoint', 's', `max(shortlink_node_checkpoint_age_seconds{${c}}) and ${writable}`, {
       below: 900,
+      elsewhereIf: inReaderRegion,
       disabledIf: `${writable} unless on () shortlink_node_hot_bytes{${c}}`,
       help: 'Writes since this checkpoint would be lost if all volumes were lost. Requires an object store.',
     }),
@@ -264,6 +273,36 @@ const cold: Row = {
   ],
 };
 
+const fromHome = 'Reported by shard leaders, so select the ShortLinkCluster of a home region.';
+
+const regions: Row = {
+  title: 'Regions',
+  panels: [
+    highest('Nodes by region', 'short', [
+      `sum by (region, role) (shortlink_node_region_info{${c}})`,
+      '{{region}} ({{role}})',
+    ]),
+    highest(
+      'Replication lag by region',
+      's',
+      [`max by (region) (shortlink_node_reader_lag_seconds{${c}})`, '{{region}}'],
+      `The slowest read replica. ${fromHome}`,
+    ),
+    highest(
+      'Entries behind the leader',
+      'short',
+      [`max by (region, shard) (shortlink_node_reader_lag_entries{${c}})`, '{{region}}, shard {{shard}}'],
+      fromHome,
+    ),
+    lowest(
+      'Responding read replicas',
+      'short',
+      [`min by (region) (shortlink_node_readers_responding{${c}})`, '{{region}}'],
+      `In the shard with the fewest. ${fromHome}`,
+    ),
+  ],
+};
+
 const operator: Row = {
   title: 'Status reported by the operator',
   panels: [
@@ -296,5 +335,5 @@ export const clusterDashboard: Dashboard = {
       of: 'shortlink_cluster',
     },
   ],
-  rows: [overview, redirects, counts, leases, writes, streams, watches, consensus, shards, cold, operator],
+  rows: [overview, redirects, counts, leases, writes, streams, watches, consensus, shards, regions, cold, operator],
 };

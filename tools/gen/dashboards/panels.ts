@@ -24,9 +24,11 @@ interface Health {
   readonly below?: number;
   /** A query that has a result if the measured feature is switched off, which is healthy. */
   readonly disabledIf?: string;
+  /** A query that has a result if the nodes of another region report the value. */
+  readonly elsewhereIf?: string;
 }
 
-const [unavailable, disabled] = [-1, -2];
+const [unavailable, disabled, elsewhere] = [-1, -2, -3];
 const rankedSeries = 8;
 
 /** A red or green tile. It uses an instant query and is red without data, because series disappear in an outage. */
@@ -34,9 +36,10 @@ export function health(
   title: string,
   unit: Unit,
   expr: string,
-  { help, atLeast = 0, below, disabledIf }: Health,
+  { help, atLeast = 0, below, disabledIf, elsewhereIf }: Health,
 ): Panel {
-  const whenDisabled = disabledIf === undefined ? '' : ` or (vector(${disabled}) and on () (${disabledIf}))`;
+  const when = (value: number, condition: string | undefined): string =>
+    condition === undefined ? '' : ` or (vector(${value}) and on () (${condition}))`;
   const steps = [
     { value: null, color: 'red' },
     { value: atLeast, color: 'green' },
@@ -45,12 +48,19 @@ export function health(
   const options = {
     [unavailable]: { text: 'Unavailable', color: 'red' },
     [disabled]: { text: 'Not configured', color: 'green' },
+    ...(elsewhereIf !== undefined && { [elsewhere]: { text: 'In another region', color: 'blue' } }),
   };
   return {
     title,
     description: help,
     type: 'stat',
-    targets: [{ expr: `(${expr})${whenDisabled} or vector(${unavailable})`, instant: true, range: false }],
+    targets: [
+      {
+        expr: `(${expr})${when(elsewhere, elsewhereIf)}${when(disabled, disabledIf)} or vector(${unavailable})`,
+        instant: true,
+        range: false,
+      },
+    ],
     fieldConfig: {
       defaults: {
         unit,
