@@ -65,6 +65,15 @@ it('the 0.2 client works with a current node, and its updates keep title, tags a
   const watch = old.watch({ links: ['team/a'] });
   expect((await watch.next()).value).toMatchObject({ changes: [{ value: { disabled: true } }] });
   await watch.return(undefined);
+  await current.api.putDomain({ domain: 'brand.example', body: {} });
+  const twin = await old.links.create({ url, code: '文档' });
+  await current.links.create({ url, code: '文档', domain: 'brand.example', creatorId: 'bob' });
+  const code = (await collect(old.links.list('bob')))[0]?.code ?? '';
+  const changes = old.watch({ links: [code] });
+  expect((await changes.next()).value).toMatchObject({ changes: [{ id: '文档@brand.example' }] });
+  await changes.return(undefined);
+  await old.links.delete(code);
+  expect(await old.links.get('文档')).toEqual(twin);
   await old.denyToken((await old.issueToken({ grants: ['watch code=a'] })).id);
 });
 

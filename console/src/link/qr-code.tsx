@@ -11,7 +11,8 @@ const minPngPixels = 1024;
 
 /** Shows the QR code of a short URL and saves it as SVG or PNG. */
 export function QrCode({ code }: { readonly code: string }): VNode {
-  const url = shortUrl(code);
+  // Scanners disagree about the encoding of bytes beyond ASCII.
+  const url = shortUrl(code).replaceAll(/\P{ASCII}+/gu, encodeURIComponent);
   const { size, data } = useMemo(() => encode(url, qrOptions), [url]);
   const path = data.flatMap((row, y) => row.map((isDark, x) => (isDark ? `M${x} ${y}h1v1h-1z` : ''))).join('');
   const save = (extension: string, href: string): void => {

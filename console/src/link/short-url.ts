@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds short URLs from the base that the node writes into the page.
+import type { Api } from '@shortlink/client';
+import { joinCode, percentDecoded, splitCode } from '@shortlink/client/codes.ts';
 import { nodeSettings } from '../state/node-settings.ts';
 
 const configured = nodeSettings.shortUrlBase;
@@ -8,8 +10,19 @@ const configured = nodeSettings.shortUrlBase;
 export const isBaseGuessed: boolean = configured.startsWith(':');
 const base = isBaseGuessed ? `http://${location.hostname}${configured}` : configured.replace(/\/+$/, '');
 
+/** An additional domain is assumed to be served by HTTPS on the standard port. */
 export function shortUrl(code: string): string {
-  return `${base}/${code}`;
+  const { path, domain } = splitCode(code);
+  return `${domain === undefined ? base : `https://${domain}`}/${path}`;
+}
+
+/** Returns the code of a short URL of a known domain, and any other text without its scheme. */
+export function codeOfShortUrl(text: string, domains: readonly Api.Domain[]): string {
+  const bare = withoutScheme(text);
+  const [host = '', ...segments] = bare.split('/');
+  const domain = domains.find(({ name, aliases }) => [name, ...aliases].includes(host));
+  const code = domain && segments.length > 0 ? joinCode(segments.join('/'), domain.name) : undefined;
+  return percentDecoded(code ?? bare.replace(withoutScheme(shortUrl('')), ''));
 }
 
 export function withoutScheme(url: string): string {

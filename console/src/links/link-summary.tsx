@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
+import { splitCode } from '@shortlink/client/codes.ts';
 import type { ComponentChildren, VNode } from 'preact';
 import { shortUrl, withoutScheme } from '../link/short-url.ts';
 import { Icon } from '../ui/icon.tsx';
@@ -18,16 +19,18 @@ export function LinkSummary({
   readonly children?: ComponentChildren;
 }): VNode {
   const destination = withoutScheme(link.url).replace(/^www\./, '');
-  const [host = ''] = destination.split('/');
+  const [site = ''] = destination.split('/');
+  const { path } = splitCode(link.code);
+  const host = link.domain ?? withoutScheme(shortUrl('')).slice(0, -1);
   return (
     <>
-      <span class="monogram tinted wide-only" style={tintOf(host)} aria-hidden="true">
-        {host.charAt(0)}
+      <span class="monogram tinted wide-only" style={tintOf(site)} aria-hidden="true">
+        {site.charAt(0)}
       </span>
       <div class="link-summary">
         <div>
           <a class="truncate" href={`#/links/${link.code}`}>
-            <span class="muted wide-only">{withoutScheme(shortUrl('')).slice(0, -1)}</span>/{link.code}
+            <span class={link.domain === undefined ? 'muted wide-only' : 'muted'}>{host}</span>/{path}
           </a>
           {children}
         </div>

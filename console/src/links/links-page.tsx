@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
-import { shortUrl, withoutScheme } from '../link/short-url.ts';
+import { codeOfShortUrl } from '../link/short-url.ts';
 import { api } from '../state/api.ts';
+import { useDomains } from '../state/domains.ts';
 import { route } from '../state/route.ts';
 import { canEdit } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
@@ -13,9 +14,9 @@ import { Filters } from './filters.tsx';
 import { LinkList } from './link-list.tsx';
 import { ShortenForm } from './shorten-form.tsx';
 
-function searchOf(params: URLSearchParams): Parameters<typeof api.searchLinks>[0] {
+function searchOf(params: URLSearchParams, domains: readonly Api.Domain[]): Parameters<typeof api.searchLinks>[0] {
   // A pasted short URL finds its link by code.
-  const q = withoutScheme(params.get('q')?.trim() ?? '').replace(withoutScheme(shortUrl('')), '');
+  const q = codeOfShortUrl(params.get('q')?.trim() ?? '', domains);
   const creatorId = params.get('creator');
   const status = params.get('status');
   return {
@@ -31,14 +32,16 @@ function searchOf(params: URLSearchParams): Parameters<typeof api.searchLinks>[0
 /** The home screen: shorten a URL, and search and manage links. */
 export function LinksPage({ user }: { readonly user: Api.Session }): VNode {
   const { params } = useStore(route);
-  const query = usePagedQuery(String(params), async (page, options) => ({
-    ...(await api.searchLinks({ ...searchOf(params), ...page }, options)),
+  const domains = useDomains();
+  const search = searchOf(params, domains);
+  const query = usePagedQuery(`${params} ${search?.q}`, async (page, options) => ({
+    ...(await api.searchLinks({ ...search, ...page }, options)),
     isFiltered: [...params.keys()].some((name) => name !== 'sort'),
   }));
   return (
     <>
       <PageHeader title="Links" />
-      {canEdit() && <ShortenForm />}
+      {canEdit() && <ShortenForm domains={domains} />}
       <Filters user={user} />
       <Loaded query={query} subject="links">
         {({ links, complete, isFiltered }) => (

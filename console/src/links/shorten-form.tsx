@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
+import { defaultDomain } from '@shortlink/client/codes.ts';
 import type { VNode } from 'preact';
 import { useRef, useState } from 'preact/hooks';
+import { DomainSelect } from '../domains/domain-select.tsx';
 import { completeUrl, parseTags } from '../link/draft.ts';
 import { isBaseGuessed, shortUrl } from '../link/short-url.ts';
 import { api } from '../state/api.ts';
@@ -33,14 +35,15 @@ interface Created {
 }
 
 /** Creates a link and copies its short URL. Pasting anywhere on the page fills in the form. */
-export function ShortenForm(): VNode {
+export function ShortenForm({ domains }: { readonly domains: readonly Api.Domain[] }): VNode {
+  const [domain, setDomain] = useState(defaultDomain);
   const [values, setValues] = useState(blank);
   const [isExpanded, setExpanded] = useState(false);
   const [created, setCreated] = useState<Created>();
   const input = useRef<HTMLInputElement>(null);
   const { submit, isBusy, error } = useSubmit(async () => {
     setCreated(undefined);
-    const url = shortUrl((await api.createLink({ body: newLink(values) })).code);
+    const url = shortUrl((await api.createLink({ body: { ...newLink(values), domain } })).code);
     setValues((current) => (current === values ? blank : current));
     setCreated({ url, isCopied: await copyText(url) });
   });
@@ -73,22 +76,14 @@ export function ShortenForm(): VNode {
           value={url.value}
           onInput={(event) => url.onChange(event.currentTarget.value)}
         />
-        <button
-          type="button"
-          class="button quiet"
-          aria-label="Options"
-          aria-expanded={isExpanded}
-          onClick={() => setExpanded(!isExpanded)}
-        >
-          <Icon name="options" />
-          <span class="wide-only">Options</span>
-        </button>
+        <OptionsToggle isExpanded={isExpanded} onChange={setExpanded} />
         <Button variant="primary" isBusy={isBusy}>
           Shorten
         </Button>
       </div>
       {isExpanded && (
         <div class="field-grid">
+          <DomainSelect label="Domain" domains={domains} value={domain} onChange={setDomain} />
           <Field label="Custom code" placeholder="Random" {...bind('code')} />
           <Field label="Title" {...bind('title')} />
           <Field label="Tags" placeholder="docs, launch" {...bind('tags')} />
@@ -101,6 +96,22 @@ export function ShortenForm(): VNode {
   );
 }
 
+function OptionsToggle(props: { readonly isExpanded: boolean; readonly onChange: (to: boolean) => void }): VNode {
+  const { isExpanded, onChange } = props;
+  return (
+    <button
+      type="button"
+      class="button quiet"
+      aria-label="Options"
+      aria-expanded={isExpanded}
+      onClick={() => onChange(!isExpanded)}
+    >
+      <Icon name="options" />
+      <span class="wide-only">Options</span>
+    </button>
+  );
+}
+
 function Result({ url, isCopied }: Created): VNode {
   return (
     <Notice tone="good" action={<CopyButton text={url} />}>
@@ -108,7 +119,7 @@ function Result({ url, isCopied }: Created): VNode {
         {url}
       </a>{' '}
       {isCopied ? 'is copied to your clipboard.' : 'is ready.'}
-      {isBaseGuessed && (
+      {isBaseGuessed && url.startsWith(shortUrl('')) && (
         <p>
           If visitors use a different address, set <code>links.publicUrl</code> on the nodes.
         </p>

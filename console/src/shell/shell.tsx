@@ -6,6 +6,7 @@ import { useLayoutEffect, useRef } from 'preact/hooks';
 import { ApiKeysPage } from '../api-keys/api-keys-page.tsx';
 import { OverviewPage } from '../clicks/overview-page.tsx';
 import { ClusterPage } from '../cluster/cluster-page.tsx';
+import { DomainsPage } from '../domains/domains-page.tsx';
 import { LinkPage } from '../link/link-page.tsx';
 import { LinksPage } from '../links/links-page.tsx';
 import { TrashPage } from '../links/trash-page.tsx';
@@ -34,6 +35,7 @@ const screens: readonly Screen[] = [
   { path: '/overview', label: 'Overview', icon: 'chart', Page: OverviewPage },
   { path: '/transfer', label: 'Import', icon: 'upload', Page: TransferPage },
   { path: '/trash', label: 'Trash', icon: 'trash', Page: TrashPage },
+  { path: '/domains', label: 'Domains', icon: 'globe', Page: DomainsPage, isAllowed: (user) => user.role === 'admin' },
   { path: '/api-keys', label: 'API keys', icon: 'key', Page: ApiKeysPage, isAllowed: (user) => user.role === 'admin' },
   {
     path: '/cluster',

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Routes are URL fragments, so the console works under any path prefix.
+import { percentDecoded } from '@shortlink/client/codes.ts';
 import { Store } from './store.ts';
 
 interface Route {
@@ -9,7 +10,7 @@ interface Route {
 
 function currentRoute(): Route {
   const [path = '', ...query] = location.hash.slice(1).split('?');
-  return { path: path || '/', params: new URLSearchParams(query.join('?')) };
+  return { path: percentDecoded(path) || '/', params: new URLSearchParams(query.join('?')) };
 }
 
 export const route = new Store(currentRoute());

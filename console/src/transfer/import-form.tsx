@@ -11,10 +11,11 @@ import { useSubmit } from '../state/use-submit.ts';
 import { capitalize } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
 import { Table } from '../ui/layout.tsx';
+import { Select } from '../ui/select.tsx';
 import { ErrorNotice, Notice } from '../ui/states.tsx';
 import { openFile } from './files.ts';
 import type { FileSettings } from './files.ts';
-import { ImportSettings, Select } from './import-settings.tsx';
+import { ImportSettings } from './import-settings.tsx';
 
 interface Preview {
   readonly opened?: OpenImport | undefined;

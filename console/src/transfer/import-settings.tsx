@@ -3,8 +3,8 @@
 import type { Field } from '@shortlink/client/transfer/columns.ts';
 import type { Layout } from '@shortlink/client/transfer/table.ts';
 import type { VNode } from 'preact';
-import { useId } from 'preact/hooks';
 import { Field as TextField } from '../ui/field.tsx';
+import { Select } from '../ui/select.tsx';
 import type { FileSettings } from './files.ts';
 
 const labels: Readonly<Partial<Record<Field, string>>> = {
@@ -29,35 +29,6 @@ const encodings = [
   'big5',
   'euc-kr',
 ];
-
-interface SelectProps<Value> {
-  readonly label: string;
-  readonly value: Value;
-  readonly options: readonly (readonly [value: Value, text: string])[];
-  readonly onChange: (value: Value) => void;
-}
-
-export function Select<Value>({ label, value, options, onChange }: SelectProps<Value>): VNode {
-  const id = useId();
-  return (
-    <div class="field">
-      <label for={id}>{label}</label>
-      <div class="select">
-        <select
-          id={id}
-          value={options.findIndex(([one]) => one === value)}
-          onChange={(event) => onChange(options[event.currentTarget.selectedIndex]?.[0] as Value)}
-        >
-          {options.map(([, text], i) => (
-            <option key={i} value={i}>
-              {text}
-            </option>
-          ))}
-        </select>
-      </div>
-    </div>
-  );
-}
 
 interface SettingsProps {
   readonly layout: Layout | undefined;

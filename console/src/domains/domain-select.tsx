@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Api } from '@shortlink/client';
+import { defaultDomain } from '@shortlink/client/codes.ts';
+import type { VNode } from 'preact';
+import { Select } from '../ui/select.tsx';
+
+interface DomainSelectProps {
+  readonly label: string;
+  readonly domains: readonly Api.Domain[];
+  readonly value: string;
+  readonly onChange: (name: string) => void;
+}
+
+/** Renders nothing while there is only the default domain. */
+export function DomainSelect({ domains, ...props }: DomainSelectProps): VNode | null {
+  const options = domains.map(({ name }) => [name, name === defaultDomain ? 'Default' : name] as const);
+  return domains.length > 1 ? <Select options={options} {...props} /> : null;
+}

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { VNode } from 'preact';
+import { useId } from 'preact/hooks';
+
+interface SelectProps<Value> {
+  readonly label: string;
+  readonly value: Value;
+  readonly options: readonly (readonly [value: Value, text: string])[];
+  readonly onChange: (value: Value) => void;
+}
+
+export function Select<Value>({ label, value, options, onChange }: SelectProps<Value>): VNode {
+  const id = useId();
+  return (
+    <div class="field">
+      <label for={id}>{label}</label>
+      <div class="select">
+        <select
+          id={id}
+          value={options.findIndex(([one]) => one === value)}
+          onChange={(event) => onChange(options[event.currentTarget.selectedIndex]?.[0] as Value)}
+        >
+          {options.map(([, text], i) => (
+            <option key={i} value={i}>
+              {text}
+            </option>
+          ))}
+        </select>
+      </div>
+    </div>
+  );
+}
