@@ -18,7 +18,7 @@ export const routes = {
   searchLinks: { method: 'GET', path: '/api/v1/links:search', hasIdempotencyKey: false },
   listTags: { method: 'GET', path: '/api/v1/tags', hasIdempotencyKey: false },
   getClicks: { method: 'GET', path: '/api/v1/clicks', hasIdempotencyKey: false },
-  importClicks: { method: 'POST', path: '/api/v1/clicks:import', hasIdempotencyKey: false },
+  importClicks: { method: 'POST', path: '/api/v1/clicks:import', hasIdempotencyKey: true },
   listKeys: { method: 'GET', path: '/api/v1/keys', hasIdempotencyKey: false },
   getKey: { method: 'GET', path: '/api/v1/keys/{key}', hasIdempotencyKey: false },
   putKey: { method: 'PUT', path: '/api/v1/keys/{key}', hasIdempotencyKey: true },

@@ -76,7 +76,7 @@ export interface Methods {
     readonly ack?: HeaderOptions['ack'];
     readonly body: Loose<LinkImport>;
   }, options?: CallOptions) => Promise<ImportResults>;
-  /** Export all links. Each link that exists throughout the export appears once. Deleted and expired links are omitted. */
+  /** Export all links. Each link that exists throughout the export appears once. Deleted and expired links appear as tombstones. */
   readonly exportLinks: (input?: {
     /** The cursor returned with the previous page. */
     readonly cursor?: string | undefined;
@@ -139,8 +139,9 @@ export interface Methods {
     /** Defaults to csv if the Accept header starts with text/csv. The typed client supports only json. */
     readonly format?: "json" | "csv" | undefined;
   }, options?: CallOptions) => Promise<ClickStats>;
-  /** Add past visits to a link. Visits are classified and buffered like live ones. Repeating a request counts them again. */
+  /** Add past visits to a link. Visits are classified like live ones. A retry with the same idempotency key does not count them again. */
   readonly importClicks: (input: {
+    readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
     readonly body: Loose<ClickImport>;
   }, options?: CallOptions) => Promise<ClickImportResult>;
   /** List keys and their values. */
@@ -898,7 +899,7 @@ export interface ClickImport {
 }
 
 export interface ClickImportResult {
-  /** Number of leading entries that fit in the buffer. Send the rest again. */
+  /** The number of entries. */
   readonly accepted: number;
 }
 
@@ -1068,13 +1069,53 @@ export interface ExportPage {
 
 export interface ExportedLink {
   readonly code: string;
-  /** The destination, normalized as browsers do (WHATWG URL). */
-  readonly url: string;
-  readonly creatorId: string;
-  readonly createdAt: string;
+  /** Absent for the default domain. */
+  readonly domain?: string;
+  readonly creatorId?: string;
+  readonly createdAt?: string;
+  readonly updatedAt?: string;
+  readonly clicks?: number;
+  /** Absent if the link was removed. */
+  readonly url?: string;
   readonly expiresAt?: string;
-  readonly disabled: boolean;
-  readonly clicks: number;
+  readonly disabled?: boolean;
+  /** A display name for the link. */
+  readonly title?: string;
+  /** Labels for filtering, stored in lower case. */
+  readonly tags?: ReadonlyArray<string>;
+  /** Free-form notes. */
+  readonly notes?: string;
+  /** Visitors get 404 until this time. */
+  readonly validFrom?: string;
+  /** Where visitors go instead of 410 after expiresAt or maxVisits is reached. */
+  readonly expiredUrl?: string;
+  /** True if visitors must enter a password. */
+  readonly hasPassword?: boolean;
+  /** The exact number of visits that are redirected. */
+  readonly maxVisits?: number;
+  /** Appends the visitor's query parameters to the destination. */
+  readonly forwardQuery?: boolean;
+  /** The first rule that matches the visitor replaces the destination. */
+  readonly rules?: ReadonlyArray<RedirectRule>;
+  /** Only administrators export it. A link with hasPassword but no hash is imported as disabled. */
+  readonly passwordHash?: string;
+  /** The visits that already count towards maxVisits. */
+  readonly usedVisits?: number;
+  /** Present if only the tombstone of the link remains. */
+  readonly removalReason?: "deleted" | "expired";
+  readonly removedAt?: string;
+  /** The recorded versions, newest first. */
+  readonly history?: ReadonlyArray<ExportedVersion>;
+}
+
+export interface ExportedVersion {
+  readonly at: string;
+  readonly action: "created" | "updated" | "deleted" | "expired" | "restored";
+  readonly actor?: string;
+  /** Absent if the link was removed. */
+  readonly url?: string;
+  readonly expiresAt?: string;
+  readonly disabled?: boolean;
   /** A display name for the link. */
   readonly title?: string;
   /** Labels for filtering, stored in lower case. */
@@ -1195,16 +1236,53 @@ export interface ImportResults {
 }
 
 export interface ImportedLink {
-  /** The destination, normalized as browsers do (WHATWG URL). */
-  readonly url: string;
   /** If omitted, it is derived from the other fields, so a repeated import finds the link. */
   readonly code?: string;
+  readonly domain?: string;
   readonly creatorId?: string;
   readonly createdAt?: string;
-  readonly expiresAt?: string;
-  readonly disabled?: boolean;
+  readonly updatedAt?: string;
   /** The click total in the previous system. */
   readonly clicks?: number;
+  /** Absent if the link was removed. */
+  readonly url?: string;
+  readonly expiresAt?: string;
+  readonly disabled?: boolean;
+  /** A display name for the link. */
+  readonly title?: string;
+  readonly tags?: ReadonlyArray<string>;
+  /** Free-form notes. */
+  readonly notes?: string;
+  readonly validFrom?: string;
+  /** Where visitors go instead of 410 after expiresAt or maxVisits is reached. */
+  readonly expiredUrl?: string;
+  /** True if visitors must enter a password. */
+  readonly hasPassword?: boolean;
+  /** The exact number of visits that are redirected. */
+  readonly maxVisits?: number;
+  /** Appends the visitor's query parameters to the destination. */
+  readonly forwardQuery?: boolean;
+  /** The first rule that matches the visitor replaces the destination. */
+  readonly rules?: ReadonlyArray<RedirectRule>;
+  /** Only administrators export it. A link with hasPassword but no hash is imported as disabled. */
+  readonly passwordHash?: string;
+  /** The visits that already count towards maxVisits. */
+  readonly usedVisits?: number;
+  /** Present if only the tombstone of the link remains. */
+  readonly removalReason?: "deleted" | "expired";
+  readonly removedAt?: string;
+  /** The recorded versions, newest first. */
+  readonly history?: ReadonlyArray<ImportedVersion>;
+}
+
+export interface ImportedVersion {
+  readonly at: string;
+  readonly action: "created" | "updated" | "deleted" | "expired" | "restored";
+  readonly actor?: string;
+  /** Absent if the link was removed. */
+  readonly url?: string;
+  readonly expiresAt?: string;
+  readonly disabled?: boolean;
   /** A display name for the link. */
   readonly title?: string;
   readonly tags?: ReadonlyArray<string>;

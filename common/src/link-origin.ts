@@ -1,25 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
-// An imported link keeps its original creation time and click total in the attribute `origin`. Its stored creation time
-// is that of the import, because listings rely on stored times that only increase.
+// An imported link keeps its original times and click total in the attribute `origin`. Its stored times are those of the
+// import, because listings rely on stored times that only increase.
 
 export interface LinkOrigin {
   readonly createdAtMs?: number | undefined;
+  readonly updatedAtMs?: number | undefined;
   readonly clicks?: number | undefined;
 }
 
-export function encodeOrigin({ createdAtMs, clicks = 0 }: LinkOrigin): string | undefined {
-  return createdAtMs === undefined && clicks === 0 ? undefined : `${createdAtMs ?? ''},${clicks}`;
+interface StoredLink {
+  readonly createdAtMs: number;
+  readonly origin?: string | undefined;
+}
+
+export function encodeOrigin({ createdAtMs, updatedAtMs, clicks = 0 }: LinkOrigin): string | undefined {
+  if (createdAtMs === undefined) return clicks === 0 ? undefined : `,${clicks}`;
+  return `${createdAtMs},${clicks}${updatedAtMs === undefined ? '' : `,${Math.max(0, updatedAtMs - createdAtMs)}`}`;
 }
 
 /** Returns the creation time that clients see. */
-export function originalCreationMs(link: {
-  readonly createdAtMs: number;
-  readonly origin?: string | undefined;
-}): number {
+export function originalCreationMs(link: StoredLink): number {
   const time = link.origin?.split(',')[0] ?? '';
   return time === '' ? link.createdAtMs : Number(time);
 }
 
-export function importedClicks(link: { readonly origin?: string | undefined }): number {
+/** Returns the modification time that clients see: the original one until the link is changed here. */
+export function originalUpdateMs(link: StoredLink & { readonly updatedAtMs: number }): number {
+  const ageMs = link.updatedAtMs === link.createdAtMs ? link.origin?.split(',')[2] : undefined;
+  return ageMs === undefined ? link.updatedAtMs : originalCreationMs(link) + Number(ageMs);
+}
+
+export function importedClicks(link: Pick<StoredLink, 'origin'>): number {
   return Number(link.origin?.split(',')[1] ?? 0);
 }

@@ -98,16 +98,18 @@ export const clickOperations = {
     path: '/api/v1/clicks:import',
     tag: 'links',
     summary: 'Add past visits to a link',
-    description: 'Visits are classified and buffered like live ones. Repeating a request counts them again.',
+    description:
+      'Visits are classified like live ones. A retry with the same idempotency key does not count them again.',
+    headers: ['idempotencyKey'],
     body: z
       .strictObject({ code: z.string(), visits: boundedArray(importedVisits, importMaxEntries) })
       .meta({ id: 'ClickImport' }),
     response: {
       status: 200,
-      description: 'The visits are buffered.',
+      description: 'The visits are committed.',
       schema: z
         .object({
-          accepted: natural.describe('Number of leading entries that fit in the buffer. Send the rest again.'),
+          accepted: natural.describe('The number of entries.'),
         })
         .meta({ id: 'ClickImportResult' }),
     },

@@ -9,22 +9,44 @@ import { read, write } from '../permissions.ts';
 import { boundedArray, cursor, describedEnum, natural, timestamp, timestampMs } from '../schemas.ts';
 import { creatorId, link, linkCode } from './links.ts';
 
+const action = z.enum(['created', 'updated', 'deleted', 'expired', 'restored']);
+const removalReason = z
+  .enum(['deleted', 'expired'])
+  .optional()
+  .describe('Present if only the tombstone of the link remains.');
+const url = link.shape.url.optional().describe('Absent if the link was removed.');
+const history = <Version extends z.ZodType>(version: Version) =>
+  boundedArray(version, limits.historyMaxVersions).optional().describe('The recorded versions, newest first.');
+
+const importedState = {
+  url,
+  expiresAt: timestampMs.optional(),
+  disabled: z.boolean().optional(),
+  ...attributeFields,
+  ...optionTransferFields,
+  validFrom: timestampMs.optional(),
+  // One row with too many tags must not fail the others.
+  tags: z.array(z.string()).optional(),
+};
+
+export const importedVersion = z
+  .strictObject({ at: timestampMs, action, actor: z.string().optional(), ...importedState })
+  .meta({ id: 'ImportedVersion' });
+
 const importedLink = z
   .strictObject({
-    url: link.shape.url,
     code: linkCode
       .optional()
       .describe('If omitted, it is derived from the other fields, so a repeated import finds the link.'),
+    domain: z.string().optional(),
     creatorId: creatorId.optional(),
     createdAt: timestampMs.optional(),
-    expiresAt: timestampMs.optional(),
-    disabled: z.boolean().optional(),
+    updatedAt: timestampMs.optional(),
     clicks: natural.optional().describe('The click total in the previous system.'),
-    ...attributeFields,
-    ...optionTransferFields,
-    validFrom: timestampMs.optional(),
-    // One row with too many tags must not fail the others.
-    tags: z.array(z.string()).optional(),
+    ...importedState,
+    removalReason,
+    removedAt: timestampMs.optional(),
+    history: history(importedVersion),
   })
   .meta({ id: 'ImportedLink' });
 
@@ -43,17 +65,30 @@ const importResult = z
   })
   .meta({ id: 'ImportResult' });
 
+const exportedState = {
+  url,
+  expiresAt: timestamp.optional(),
+  disabled: z.boolean().optional(),
+  ...attributeFields,
+  ...optionTransferFields,
+};
+
 const exportedLink = z
   .object({
     code: linkCode,
-    url: link.shape.url,
-    creatorId,
-    createdAt: timestamp,
-    expiresAt: timestamp.optional(),
-    disabled: z.boolean(),
-    clicks: natural,
-    ...attributeFields,
-    ...optionTransferFields,
+    domain: link.shape.domain,
+    creatorId: creatorId.optional(),
+    createdAt: timestamp.optional(),
+    updatedAt: timestamp.optional(),
+    clicks: natural.optional(),
+    ...exportedState,
+    removalReason,
+    removedAt: timestamp.optional(),
+    history: history(
+      z
+        .object({ at: timestamp, action, actor: z.string().optional(), ...exportedState })
+        .meta({ id: 'ExportedVersion' }),
+    ),
   })
   .meta({ id: 'ExportedLink' });
 
@@ -95,7 +130,8 @@ export const linkTransferOperations = {
     path: '/api/v1/links:export',
     tag: 'links',
     summary: 'Export all links',
-    description: 'Each link that exists throughout the export appears once. Deleted and expired links are omitted.',
+    description:
+      'Each link that exists throughout the export appears once. Deleted and expired links appear as tombstones.',
     parameters: { cursor },
     response: {
       status: 200,

@@ -23,7 +23,7 @@ export async function measureHistoryReads(reads: number): Promise<readonly numbe
   const dependencies = fakeDependencies(new FakeShards());
   const counts = new CountBuffer({ ...dependencies, timers: systemTimers, metrics: noMetrics });
   const seriesReader = new SeriesReader(dependencies, counts);
-  const clicks = new ClickService({ ...dependencies, counts, seriesReader, links: { get: async () => link } }, 'true');
+  const clicks = new ClickService({ ...dependencies, seriesReader, links: { get: async () => link } }, 'true');
   const fromMs = dependencies.clock.nowMs() - historyDays * dayMs;
   let expected = 0;
   for (const [userAgent, visits] of Map.groupBy(historyVisits(fromMs), (visit) => visit.userAgent)) {
@@ -34,7 +34,6 @@ export async function measureHistoryReads(reads: number): Promise<readonly numbe
     });
     await clicks.import(link.code, entries, options);
   }
-  assert((await counts.close(options.timeoutMs)) === 0, 'the history is committed');
 
   const costsMs = [];
   while (costsMs.length < reads) {

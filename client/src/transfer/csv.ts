@@ -38,7 +38,7 @@ export async function* readCsv(
 
 function rowAt(lines: readonly Line[], index: number, separator: string): { row: TableRow; lines: number } {
   const { number: line = 0, text: first } = lines[index] ?? {};
-  if (first === undefined) return { row: { line, cells: [], problem: tooLong }, lines: 1 };
+  if (first === undefined) return { row: { line, cells: [], problem: tooLong(rowMaxLength) }, lines: 1 };
   let text = first;
   for (let count = 1; count <= rowMaxLines && text.length <= rowMaxLength; count++) {
     const cells = cellsOf(text, separator, count === 1);

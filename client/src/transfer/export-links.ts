@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes all links as text, one page at a time.
 import type { ExportedLink, Methods } from '../api.gen.ts';
+import { splitCode } from '../codes.ts';
 import { csvLine } from './csv.ts';
 
 export const exportFormats = ['ndjson', 'csv', 'shlink-csv'] as const;
@@ -11,11 +12,13 @@ export interface ExportPage {
   readonly links: number;
   /** Links that the format cannot restrict, and would turn into public or permanent redirects. */
   readonly omitted: readonly string[];
+  /** Links whose password only an administrator can export. An import disables them. */
+  readonly withoutHash: number;
 }
 
 interface Writer {
   readonly header: string;
-  /** Returns undefined to omit the link. */
+  /** Returns undefined to omit and report the link. */
   line(link: ExportedLink): string | undefined;
 }
 
@@ -23,18 +26,51 @@ interface Writer {
 const tagsCell = (tags: readonly string[] = []): string =>
   tags.join(', ') + (/^[^,]*[|;][^,]*$/.test(tags.join(',')) ? ',' : '');
 
+const csvColumns: Readonly<Record<string, (link: ExportedLink) => string | number | boolean | undefined>> = {
+  code: ({ code }) => splitCode(code).path,
+  domain: ({ domain }) => domain,
+  url: ({ url, expiredUrl }) => url ?? expiredUrl,
+  title: ({ title }) => title,
+  tags: ({ tags }) => tagsCell(tags),
+  notes: ({ notes }) => notes,
+  creator_id: ({ creatorId }) => creatorId,
+  created_at: ({ createdAt }) => createdAt,
+  updated_at: ({ updatedAt }) => updatedAt,
+  clicks: ({ clicks }) => clicks,
+  disabled: ({ disabled }) => disabled,
+  valid_from: ({ validFrom }) => validFrom,
+  expires_at: ({ expiresAt, removedAt }) => expiresAt ?? removedAt,
+  expired_url: ({ expiredUrl }) => expiredUrl,
+  max_visits: ({ maxVisits }) => maxVisits,
+  used_visits: ({ usedVisits }) => usedVisits,
+  has_password: ({ hasPassword }) => hasPassword,
+  password_hash: ({ passwordHash }) => passwordHash,
+  forward_query: ({ forwardQuery }) => forwardQuery,
+  rules: ({ rules }) => rules && JSON.stringify(rules),
+};
+const csvCells = Object.values(csvColumns);
+
+/** An expired link with `expiredUrl` still redirects. */
+const isDead = ({ url, expiredUrl }: ExportedLink): boolean => (url ?? expiredUrl) === undefined;
+
+function isRestricted({ disabled, hasPassword, expiresAt, removedAt, validFrom, maxVisits }: ExportedLink): boolean {
+  const isEarly = validFrom !== undefined && Date.parse(validFrom) > Date.now();
+  return disabled === true || hasPassword === true || isEarly || (expiresAt ?? removedAt ?? maxVisits) !== undefined;
+}
+
 const writers: Readonly<Record<ExportFormat, Writer>> = {
   ndjson: { header: '', line: (link) => `${JSON.stringify(link)}\n` },
   csv: {
     // The byte order mark makes Excel read the file as UTF-8.
-    header: `\uFEFF${csvLine(['code', 'url', 'title', 'tags', 'notes', 'creator_id', 'created_at', 'expires_at', 'disabled', 'clicks'])}`,
-    line: ({ code, url, title, tags, notes, creatorId, createdAt, expiresAt, disabled, clicks }) =>
-      csvLine([code, url, title, tagsCell(tags), notes, creatorId, createdAt, expiresAt, disabled, clicks]),
+    header: `\uFEFF${csvLine(Object.keys(csvColumns))}`,
+    line: (link) => csvLine(csvCells.map((cell) => cell(link))),
   },
   'shlink-csv': {
     header: csvLine(['Long URL', 'Short code', 'Domain', 'Title', 'Tags']),
-    line: ({ code, url, title, tags = [], expiresAt, disabled }) =>
-      disabled || expiresAt !== undefined ? undefined : csvLine([url, code, '', title, tags.join('|')]),
+    line: (link) =>
+      isRestricted(link)
+        ? undefined
+        : csvLine([link.url, splitCode(link.code).path, link.domain, link.title, link.tags?.join('|')]),
   },
 };
 
@@ -43,16 +79,25 @@ export async function* exportLinks(
   format: ExportFormat,
 ): AsyncGenerator<ExportPage> {
   const writer = writers[format];
-  let cursor: string | undefined;
-  do {
-    const { links, nextCursor } = await api.exportLinks({ cursor });
+  const load = (cursor?: string): ReturnType<Methods['exportLinks']> => {
+    const page = api.exportLinks({ cursor });
+    // The page is awaited later, or not at all if the caller stops.
+    page.catch(() => {});
+    return page;
+  };
+  let { header } = writer;
+  for (let next: ReturnType<typeof load> | undefined = load(); next !== undefined; header = '') {
+    const page: Awaited<ReturnType<typeof load>> = await next;
+    next = page.nextCursor === undefined ? undefined : load(page.nextCursor);
+    const links = format === 'ndjson' ? page.links : page.links.filter((link) => !isDead(link));
     const lines = links.map((link) => writer.line(link));
     const omitted = links.flatMap(({ code }, i) => (lines[i] === undefined ? [code] : []));
+    const locked = links.filter((link) => link.hasPassword === true && link.passwordHash === undefined);
     yield {
-      text: (cursor === undefined ? writer.header : '') + lines.join(''),
+      text: header + lines.join(''),
       links: links.length - omitted.length,
       omitted,
+      withoutHash: format === 'shlink-csv' ? 0 : locked.length,
     };
-    cursor = nextCursor;
-  } while (cursor !== undefined);
+  }
 }

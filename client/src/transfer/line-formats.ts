@@ -7,15 +7,19 @@ import type { SourceRow } from './source.ts';
 /** Called with each line that is not blank, in order. */
 export type LineReader = (text: string, line: number) => readonly SourceRow[];
 
+const mappingsMax = 1000;
+
 /** Reads this product's export, golink's, and any other objects with recognizable field names. */
 export function jsonLines(): LineReader {
-  let known: { readonly keys: string; readonly mapping: Mapping } | undefined;
+  const mappings = new Map<string, Mapping>();
   return (text, line) => {
     const object = objectOf(text);
     if (object === undefined) return [{ line, problem: 'the line is not a JSON object' }];
     const keys = Object.keys(object);
-    if (known?.keys !== keys.join(',')) known = { keys: keys.join(','), mapping: mapColumns(keys) };
-    const fields = fieldsOf(Object.values(object).map(textOf), known.mapping);
+    const shape = keys.join(',');
+    const mapping = mappings.get(shape) ?? mapColumns(keys);
+    if (mappings.size < mappingsMax && shape.length < 1000) mappings.set(shape, mapping);
+    const fields = fieldsOf(Object.values(object).map(textOf), mapping);
     if ('Long' in object && fields.url?.includes('{{') === true)
       return [{ line, problem: 'the destination is a golink template, which is not supported' }];
     return [{ line, fields }];
@@ -33,9 +37,11 @@ function objectOf(text: string): object | undefined {
   }
 }
 
-/** A list ends with a comma, which marks the comma as its only separator. */
+/** A list of texts ends with a comma, which marks the comma as its only separator. */
 function textOf(value: unknown): string {
-  if (Array.isArray(value)) return value.map((item) => (typeof item === 'string' ? `${item},` : '')).join('');
+  if (Array.isArray(value) && value.every((item) => typeof item === 'string'))
+    return value.map((item) => `${item},`).join('');
+  if (Array.isArray(value)) return JSON.stringify(value);
   return typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean' ? String(value) : '';
 }
 

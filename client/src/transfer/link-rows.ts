@@ -2,10 +2,12 @@
 // Interprets the fields of a row as links. A value that is only informative never blocks a link; one that restricts
 // access does.
 import type { ImportedLink } from '../api.gen.ts';
+import { countOf, isNull, isOff, isSet, jsonListOf, tagsOf } from './cells.ts';
 import { parseDate } from './dates.ts';
 import type { DateOrder } from './dates.ts';
+import { namesOf } from './link-names.ts';
 import { excerpt } from './source.ts';
-import type { SourceRow } from './source.ts';
+import type { Fields, SourceRow } from './source.ts';
 
 export type LinkRow =
   | {
@@ -27,45 +29,28 @@ export interface RowContext {
   readonly baseUrl: string | undefined;
 }
 
-type Fields = NonNullable<SourceRow['fields']>;
-type Warn = (message: string) => undefined;
+/** Collects what is wrong with a row. Both functions return undefined, which stands in for the value. */
+interface Reading extends RowContext {
+  readonly warn: (message: string) => undefined;
+  readonly reject: (message: string) => undefined;
+}
 
-const isNull = (text = ''): boolean => /^(?:|-|null|none|n\/a|nan|never|\\n|000[01]-0[01]-0[01].*)$/i.test(text);
-const isSet = (text = ''): boolean => !isNull(text) && !/^(?:0|0\.0|f|false|n|no|off)$/i.test(text);
+type LinkFields = { [Name in keyof ImportedLink]?: ImportedLink[Name] | undefined };
+
 const dateOrderHint = 'could be day/month or month/day; pass --date-order dmy or mdy';
 
-/** A Bitly row with a custom link has two codes. */
 export function linksOf({ line, fields = {}, problem, skipped }: SourceRow, context: RowContext): readonly LinkRow[] {
-  const invalid = (message: string): LinkRow[] => [{ line, status: 'invalid', message }];
-  if (problem !== undefined) return invalid(problem);
-  const reason =
-    skipped ??
-    (/^(?:deleted|removed|expired)$/i.test(fields.status ?? '')
-      ? `the link is ${fields.status?.toLowerCase()}`
-      : undefined);
+  if (problem !== undefined) return [{ line, status: 'invalid', message: problem }];
+  const reason = skipped ?? reasonToSkip(fields);
   if (reason !== undefined) return [{ line, status: 'skipped', message: reason }];
-  const warnings: string[] = [];
-  const warn: Warn = (message) => void warnings.push(message);
-  if (fields.url === undefined) return invalid('the row has no destination');
-  if (fields.url.includes('\uFFFD')) return invalid('the destination has a damaged character; check --encoding');
-  const url = destinationOf(fields.url.trim(), context.baseUrl, warn);
-  if (url === undefined) return invalid(`the destination ${excerpt(fields.url)} is only a path; pass --base-url`);
-  const expiry = isSet(fields.expiresAt) ? parseDate(fields.expiresAt ?? '', context.dateOrder) : null;
-  if (expiry === undefined || expiry === 'ambiguous')
-    return invalid(
-      `the expiry ${excerpt(fields.expiresAt ?? '')} ${expiry === undefined ? 'is not a date' : dateOrderHint}`,
-    );
-  const link = withoutUndefined({
-    url,
-    title: fields.title?.replaceAll(/[^\P{Cc}\t]+/gu, ' '),
-    tags: tagsOf(fields.tags),
-    notes: fields.notes,
-    creatorId: fields.creatorId,
-    createdAt: creationOf(fields.createdAt, context.dateOrder, warn),
-    expiresAt: expiry === null ? undefined : new Date(expiry).toISOString(),
-    disabled: isRestricted(fields, context, warn) || undefined,
+  const [warnings, problems]: [string[], string[]] = [[], []];
+  const link = linkOf(fields, {
+    dateOrder: context.dateOrder,
+    baseUrl: context.baseUrl,
+    warn: (message) => void warnings.push(message),
+    reject: (message) => void problems.push(message),
   });
-  const clicks = clicksOf(fields.clicks?.normalize('NFKC'), warn);
+  if (problems.length > 0) return [{ line, status: 'invalid', message: problems.join('; ') }];
   return namesOf(fields).map(({ code, host }, i): LinkRow => {
     if (code === '') return { line, status: 'skipped', message: 'the short URL is the root of its domain' };
     // The total belongs to the row, so it is counted once.
@@ -73,104 +58,102 @@ export function linksOf({ line, fields = {}, problem, skipped }: SourceRow, cont
       line,
       host,
       warnings,
-      link: { ...link, ...withoutUndefined({ code, clicks: i === 0 ? clicks : undefined }) },
+      link: withoutUndefined({ ...link, code, clicks: i === 0 ? link.clicks : undefined }),
     };
   });
 }
 
-function withoutUndefined<T extends object>(object: T): { [K in keyof T]: Exclude<T[K], undefined> } {
-  return Object.fromEntries(Object.entries(object).filter(([, value]) => value !== undefined)) as never;
+/** Only this product's export says how a link was removed, and that imports its tombstone. */
+function removalOf({ removedAt, removalReason: reason }: Fields): ImportedLink['removalReason'] {
+  return removedAt !== undefined && (reason === 'deleted' || reason === 'expired') ? reason : undefined;
 }
 
-function destinationOf(text: string, baseUrl: string | undefined, warn: Warn): string | undefined {
+function reasonToSkip(fields: Fields): string | undefined {
+  if (removalOf(fields) !== undefined) return undefined;
+  const status = fields.status?.toLowerCase();
+  if (status === 'expired' || isSet(fields.expired)) return 'the link is expired';
+  const isDeleted = status === 'deleted' || status === 'removed' || isSet(fields.deleted) || isSet(fields.removedAt);
+  return isDeleted ? 'the link is deleted' : undefined;
+}
+
+function linkOf(fields: Fields, reading: Reading): LinkFields {
+  const removalReason = removalOf(fields);
+  const clicks = countIn(fields.clicks, (problem) => reading.warn(`the click total ${problem}, and was ignored`));
+  const maxVisits = countIn(isOff(fields.maxVisits) ? undefined : fields.maxVisits, (problem) =>
+    reading.reject(`the visit limit ${problem}`),
+  );
+  const usedVisits = countIn(fields.usedVisits, (problem) => reading.reject(`the number of used visits ${problem}`));
+  const restriction = (text: string | undefined, name: string): string | undefined =>
+    timeIn(isOff(text) ? undefined : text, reading, (problem) => reading.reject(`the ${name} ${problem}`));
+  const information = (text: string | undefined, name: string): string | undefined =>
+    timeIn(text, reading, (problem) => reading.warn(`the ${name} was ignored: ${problem}`));
+  return {
+    url: removalReason === undefined ? destinationOf(fields.url, reading) : undefined,
+    title: fields.title?.replaceAll(/[^\P{Cc}\t]+/gu, ' '),
+    tags: tagsOf(fields.tags),
+    notes: fields.notes,
+    creatorId: fields.creatorId,
+    createdAt: information(fields.createdAt, 'creation date'),
+    updatedAt: information(fields.updatedAt, 'modification date'),
+    clicks,
+    disabled: isDisabled(fields, reading) || undefined,
+    expiresAt: restriction(fields.expiresAt, 'expiry'),
+    validFrom: restriction(fields.validFrom, 'start date'),
+    expiredUrl: isSet(fields.expiredUrl) ? destinationOf(fields.expiredUrl, reading) : undefined,
+    hasPassword: isSet(fields.password) || isSet(fields.passwordHash) || undefined,
+    // Hashes of other products cannot be verified here. Without one, the cluster disables the link.
+    passwordHash: fields.passwordHash?.startsWith('scrypt$14$') === true ? fields.passwordHash : undefined,
+    maxVisits,
+    // Other products count every click towards the limit.
+    usedVisits: usedVisits ?? (maxVisits === undefined ? undefined : clicks),
+    forwardQuery: isSet(fields.forwardQuery) || undefined,
+    rules: listIn(fields.rules, 'rules', reading),
+    removalReason,
+    removedAt: removalReason && restriction(fields.removedAt, 'removal date'),
+    history: listIn(fields.history, 'history', reading),
+  };
+}
+
+function withoutUndefined(fields: LinkFields): ImportedLink {
+  const link: Record<string, unknown> = {};
+  for (const name of Object.keys(fields) as (keyof LinkFields)[])
+    if (fields[name] !== undefined) link[name] = fields[name];
+  return link;
+}
+
+function destinationOf(cell: string | undefined, { baseUrl, warn, reject }: Reading): string | undefined {
+  const text = cell?.trim();
+  if (text === undefined) return reject('the row has no destination');
+  if (text.includes('\uFFFD')) return reject('the destination has a damaged character; check --encoding');
   if (text.startsWith('/'))
-    return baseUrl !== undefined && URL.canParse(text, baseUrl) ? new URL(text, baseUrl).href : undefined;
+    return baseUrl !== undefined && URL.canParse(text, baseUrl)
+      ? new URL(text, baseUrl).href
+      : reject(`the destination ${excerpt(text)} is only a path; pass --base-url`);
   if (!/^[\p{L}\d-]+(?:\.[\p{L}\d-]+)+(?::\d+)?(?:[/?#]|$)/u.test(text) || /^[\d.]+$/.test(text)) return text;
   warn('the destination has no scheme, so https:// was added');
   return `https://${text}`;
 }
 
-function namesOf({
-  code,
-  shortUrl,
-  customLink = '',
-  domain,
-}: Fields): readonly { code?: string; host: string | undefined }[] {
-  const short = shortUrl === undefined ? undefined : splitShortUrl(shortUrl);
-  const given =
-    code === undefined
-      ? undefined
-      : code.includes('://')
-        ? splitShortUrl(code)
-        : { code: pathCode(code), host: undefined };
-  // A spreadsheet turns the code 007 into 7, but leaves the short URL intact.
-  const isIntact =
-    given !== undefined &&
-    (short === undefined || !/^[\d.,E+]+$/.test(given.code) || `/${short.code}`.endsWith(`/${given.code}`));
-  const main = isIntact ? given : short;
-  const host = short?.host ?? given?.host ?? (/^\d+$/.test(domain ?? '') ? `domain ${domain}` : domain);
-  const custom = customLink.split(/[\s,;|]+/).flatMap((text) => (isNull(text) ? [] : [splitShortUrl(text)]));
-  const others = custom.filter((one) => one.code !== main?.code);
-  return main === undefined && others.length > 0 ? others : [{ ...main, host }, ...others];
-}
-
-/** A short URL may lack its scheme, or be only a path. */
-function splitShortUrl(text: string): { code: string; host: string | undefined } {
-  const [, scheme, host = '', path = ''] = /^(https?:\/\/)?([^/]*)(.*)$/is.exec(text.trim()) ?? [];
-  const hasHost = scheme !== undefined || host.includes('.') || (host === 'go' && path !== '');
-  return hasHost
-    ? { code: pathCode(path), host: host.toLowerCase() }
-    : { code: pathCode(text.trim()), host: undefined };
-}
-
-function pathCode(path: string): string {
-  const code = path.replace(/^\//, '').replace(/\/$/, '');
-  try {
-    return decodeURIComponent(code);
-  } catch {
-    return code;
-  }
-}
-
-function tagsOf(text: string | undefined): string[] | undefined {
-  if (text === undefined || text === '[]') return undefined;
-  const list = /^\[["'].*["']\]$/s.test(text) ? text.slice(2, -2).replaceAll(/["'],\s*["']/g, ',') : text;
-  const tags = list.split(list.includes(',') ? ',' : /[|;]/).map((tag) => tag.trim());
-  return tags.filter((tag) => tag !== '');
-}
-
-function creationOf(text: string | undefined, order: DateOrder | undefined, warn: Warn): string | undefined {
+function timeIn(text: string | undefined, { dateOrder }: RowContext, fail: Reading['warn']): string | undefined {
   if (text === undefined || isNull(text)) return undefined;
-  const ms = parseDate(text.normalize('NFKC'), order);
+  const ms = parseDate(text.normalize('NFKC'), dateOrder);
   if (typeof ms === 'number' && ms >= 0) return new Date(ms).toISOString();
-  return warn(
-    `the creation date ${excerpt(text)} was ignored: it ${ms === 'ambiguous' ? dateOrderHint : 'is not a date'}`,
-  );
+  return fail(`${excerpt(text)} ${ms === 'ambiguous' ? dateOrderHint : 'is not a date from 1970 on'}`);
 }
 
-/** A count is whole, so any separator before three digits groups thousands. */
-function clicksOf(text: string | undefined, warn: Warn): number | undefined {
+function countIn(text: string | undefined, fail: Reading['warn']): number | undefined {
   if (text === undefined || isNull(text)) return undefined;
-  const isGrouped = /^[1-9]\d{0,2}(?:[\s,.'’]\d{2,3})*[\s,.'’]\d{3}(?:[.,]00?)?$/.test(text);
-  const plain = isGrouped ? text.replace(/[.,]00?$/, '').replaceAll(/\D/g, '') : text.replace(',', '.');
-  const count = /^\+?\d[\d.]*(?:e\+?\d+)?$/i.test(plain) ? Number(plain) : Number.NaN;
-  return Number.isSafeInteger(count)
-    ? count
-    : warn(`the click total ${excerpt(text)} was ignored: it is not a whole number`);
+  return countOf(text) ?? fail(`${excerpt(text)} is not a whole number`);
 }
 
-/** A restriction that this cluster cannot enforce disables the link, which still reserves its code. */
-function isRestricted(fields: Fields, { dateOrder }: RowContext, warn: Warn): boolean {
-  const start = isSet(fields.validFrom) ? parseDate(fields.validFrom ?? '', dateOrder) : 0;
-  const restrictions = {
-    'is banned': isSet(fields.banned) || /^(?:banned|blocked)$/i.test(fields.status ?? ''),
-    'has a password': isSet(fields.password),
-    'has a visit limit': isSet(fields.maxVisits),
-    'is not valid yet': typeof start !== 'number' || start > Date.now(),
-  };
-  const [restriction] = Object.entries(restrictions).find(([, applies]) => applies) ?? [];
-  if (restriction !== undefined) warn(`imported as disabled because it ${restriction}; enabling it makes it public`);
-  return (
-    restriction !== undefined || isSet(fields.disabled) || /^(?:disabled|inactive|paused)$/i.test(fields.status ?? '')
-  );
+/** The cluster validates the items. */
+function listIn(text: string | undefined, name: string, { warn }: Reading): readonly never[] | undefined {
+  if (!isSet(text)) return undefined;
+  return (jsonListOf(text) as never[] | undefined) ?? warn(`the field ${name} was ignored: it is not a JSON array`);
+}
+
+function isDisabled({ banned, disabled, enabled, status = '' }: Fields, { warn }: Reading): boolean {
+  const isBanned = isSet(banned) || /^(?:banned|blocked|suspended|spam)$/i.test(status);
+  if (isBanned) warn('imported as disabled because it is banned; enabling it makes it public');
+  return isBanned || isSet(disabled) || isOff(enabled) || /^(?:disabled|inactive|paused)$/i.test(status);
 }

@@ -82,24 +82,27 @@ INSERT INTO ${'`my_url`'} VALUES ('tea','example.com/tea','It\'s ''tea''; (hot)\
     ]);
   });
 
-  test('restricted links in a PostgreSQL dump of Kutt are disabled, and other tables are ignored', async () => {
+  test('restricted links in a PostgreSQL dump of Kutt stay restricted, and other tables are ignored', async () => {
     const dump = `--\n-- PostgreSQL database dump\n\\restrict abc\nCOPY public.users (id, apikey) FROM stdin;\n1\tsecret'\n\\.\n
 COPY public.links (address, banned, password, expire_in, target, visit_count) FROM stdin;
 open\tf\t\\N\t2999-01-01 00:00:00+00\t${url}\t5\nbanned\tt\t\\N\t\\N\t${url}\t\\N\nlocked\tf\t$2a$12$x\t\\N\t${url}\t\\N\n\\.\n`;
     expect(await read(dump)).toEqual([
       { code: 'open', url, clicks: 5, expiresAt: '2999-01-01T00:00:00.000Z' },
       { code: 'banned', url, disabled: true },
-      { code: 'locked', url, disabled: true },
+      { code: 'locked', url, hasPassword: true },
     ]);
     expect(await read(dump.slice(0, -4))).toContainEqual(matching('truncated'));
   });
 
   test.each([
-    'url,Password protected\nhttps://example.com/,Yes',
-    'url,deleted_at\nhttps://example.com/,2024-01-01',
-    '{"longUrl": "https://example.com/", "meta": {"maxVisits": 1}}',
-  ])('the restriction in %j disables the link', async (content) => {
-    expect(await read(content)).toEqual([{ url: 'https://example.com/', disabled: true }]);
+    ['url,Password protected\nhttps://example.com/,Yes', { hasPassword: true }],
+    ['url,password_hash\nhttps://example.com/,$2a$12$x', { hasPassword: true }],
+    ['url,active\nhttps://example.com/,no', { disabled: true }],
+    ['url,disabled,deleted_at\nhttps://example.com/,no,2024-01-01', matching('skipped')],
+    ['url,max visits\nhttps://example.com/,few', matching('invalid')],
+    ['{"longUrl": "https://example.com/", "visits": 2, "meta": {"maxVisits": 3}}', { maxVisits: 3, usedVisits: 2 }],
+  ])('the restriction in %j is not lost', async (content, expected) => {
+    expect(await read(content)).toMatchObject([expected]);
   });
 
   test('_redirects', async () => {

@@ -9,7 +9,7 @@ import { jsonLines, nginxMap, redirectRules } from './line-formats.ts';
 import type { LineReader } from './line-formats.ts';
 import { linksOf } from './link-rows.ts';
 import type { LinkRow } from './link-rows.ts';
-import { ImportError } from './source.ts';
+import { ImportError, jsonLineMaxLength, rowMaxLength } from './source.ts';
 import type { ImportFile, ReadOptions, SourceRow } from './source.ts';
 import { readSqlDump } from './sql-dump.ts';
 import { checkLayout, findLayout, headRows, rowsOfTable, score } from './table.ts';
@@ -69,17 +69,23 @@ async function parse(file: ImportFile, options: ReadOptions): Promise<Parsed> {
   const encoding = options.encoding ?? (await detectEncoding(file, head));
   const isGuessed = options.encoding === undefined && !encoding.startsWith('utf');
   const notices = isGuessed ? [`the file is not UTF-8, and was read as ${encoding}; pass --encoding to override`] : [];
-  const linesOf = (source: ImportFile): AsyncIterable<readonly Line[]> => readLines(readText(source, encoding));
-  const lines: Line[] = [];
-  for await (const batch of linesOf(file)) if (lines.push(...batch.slice(0, 4 * headRows)) >= 4 * headRows) break;
+  const linesOf = (source: ImportFile): AsyncIterable<readonly Line[]> =>
+    readLines(readText(source, encoding), rowMaxLength);
   const start = (await first(readText(file, encoding), (text) => text)) ?? '';
   const format = formatOf(options.format, file.name, start);
   if (format === 'sql') return { format, notices, rows: (source) => readSqlDump(readText(source, encoding)) };
   if (format !== 'csv') {
     if (format === 'nginx' || /^\s*\{"Short"/.test(start))
       notices.push('the source matches codes in any letter case, but this cluster matches them exactly as imported');
-    return { format, notices, rows: (source) => readByLine(linesOf(source), lineReaders[format]()) };
+    const maxLength = format === 'ndjson' ? jsonLineMaxLength : rowMaxLength;
+    return {
+      format,
+      notices,
+      rows: (source) => readByLine(readText(source, encoding), maxLength, lineReaders[format]()),
+    };
   }
+  const lines: Line[] = [];
+  for await (const batch of linesOf(file)) if (lines.push(...batch.slice(0, 4 * headRows)) >= 4 * headRows) break;
   const { layout, choice: separator } = await bestLayout(separators, options, async (one) => {
     const table: TableRow[] = [];
     for await (const batch of readCsv([lines], one)) table.push(...batch);
@@ -136,18 +142,19 @@ function formatOf(given: ReadOptions['format'], name: string, start: string): Ex
 }
 
 async function* readByLine(
-  batches: AsyncIterable<readonly Line[]>,
+  chunks: AsyncIterable<string>,
+  maxLength: number,
   read: LineReader,
 ): AsyncGenerator<readonly SourceRow[]> {
-  for await (const lines of batches)
+  for await (const lines of readLines(chunks, maxLength))
     yield lines.flatMap(({ number: line, text }) => {
-      if (text === undefined) return [{ line, problem: tooLong }];
+      if (text === undefined) return [{ line, problem: tooLong(maxLength) }];
       return text.trim() === '' ? [] : read(text, line);
     });
 }
 
 function datesOf({ fields }: SourceRow): readonly string[] {
-  return [fields?.createdAt ?? [], fields?.expiresAt ?? []].flat();
+  return [fields?.createdAt ?? [], fields?.expiresAt ?? [], fields?.validFrom ?? []].flat();
 }
 
 /** One date with a day above 12 decides the order of all. Otherwise only Bitly's is known. */

@@ -2,6 +2,9 @@
 // Sends the links of a file to the cluster in batches and reports what happened to each row. Batches are sent in order,
 // so the first row with a code wins, while the next batch is being parsed.
 import type { ImportedLink, ImportResult, Methods } from '../api.gen.ts';
+import { defaultDomain } from '../codes.ts';
+import { ShortlinkError } from '../errors.ts';
+import { DomainChoice } from './link-domains.ts';
 import type { LinkRow } from './link-rows.ts';
 
 export type RowStatus = ImportResult['status'];
@@ -17,6 +20,8 @@ export interface RowReport {
 export interface ImportOptions {
   readonly onConflict: 'skip' | 'fail' | 'rename';
   readonly dryRun: boolean;
+  /** Takes the links whose host is not a configured domain, instead of the default domain. */
+  readonly domain?: string | undefined;
   /** Called after each batch with its rows that need attention. */
   readonly onBatch: (reports: readonly RowReport[], summary: ImportSummary) => Promise<void> | void;
   readonly signal?: AbortSignal | undefined;
@@ -24,7 +29,7 @@ export interface ImportOptions {
 
 export interface ImportSummary {
   readonly counts: Record<RowStatus, number>;
-  /** The number of links for each host of the source, all of which go to the default domain. */
+  /** The number of links for each host of the source that is not a configured domain. */
   readonly hosts: Map<string, number>;
   /** Whether `onConflict: 'fail'` stopped the import. */
   isStopped: boolean;
@@ -37,18 +42,22 @@ const hostsMax = 100;
 /** A dry run stores nothing, so it remembers this many codes to find duplicates in the file. */
 const dryRunCodesMax = 200_000;
 
+/** @throws ImportError, or the error of a request */
 export async function runImport(
-  api: Pick<Methods, 'importLinks'>,
+  api: Pick<Methods, 'importLinks' | 'listDomains'>,
   rows: AsyncIterable<readonly LinkRow[]>,
-  { onConflict, dryRun, onBatch, signal }: ImportOptions,
+  { onConflict, dryRun, domain: fallback, onBatch, signal }: ImportOptions,
 ): Promise<ImportSummary> {
   const counts = { created: 0, exists: 0, renamed: 0, conflict: 0, skipped: 0, invalid: 0 };
   const summary: ImportSummary = { counts, hosts: new Map(), isStopped: false };
   const planned = new Map<string, string>();
-  const send = async (batch: readonly LinkRow[]): Promise<void> => {
+  const domains = new DomainChoice((await api.listDomains({}, { signal })).domains, fallback);
+  const send = async (unplaced: readonly LinkRow[]): Promise<void> => {
+    const batch = unplaced.map((row) => inDomain(row, domains));
     const links = batch.flatMap(({ link }) => link ?? []);
-    const { results } =
-      links.length === 0 ? { results: [] } : await api.importLinks({ body: { links, onConflict, dryRun } }, { signal });
+    const results = await resultsOf(links, async (some) =>
+      api.importLinks({ body: { links: some, onConflict, dryRun } }, { signal }),
+    );
     const remaining = results.values();
     const reports: RowReport[] = [];
     for (const row of batch) {
@@ -76,6 +85,42 @@ export async function runImport(
   return summary;
 }
 
+/** A malformed rule or version fails the whole request, which is then repeated without that row. */
+async function resultsOf(
+  all: readonly ImportedLink[],
+  send: (links: readonly ImportedLink[]) => ReturnType<Methods['importLinks']>,
+): Promise<readonly ImportResult[]> {
+  const links = [...all];
+  const rejected: (readonly [place: number, result: ImportResult])[] = [];
+  for (;;) {
+    try {
+      const results = links.length === 0 ? [] : [...(await send(links)).results];
+      for (const [place, result] of rejected) if (place <= results.length) results.splice(place, 0, result);
+      return results;
+    } catch (error) {
+      if (!(error instanceof ShortlinkError)) throw error;
+      const [prefix = '', place] = /^links\[(\d+)\]\./.exec(error.field ?? '') ?? [];
+      if (place === undefined || links.splice(Number(place), 1).length === 0) throw error;
+      rejected.unshift([Number(place), { status: 'invalid', message: error.message.replace(prefix, '') }]);
+    }
+  }
+}
+
+/** Leaves `host` only if it is not configured. */
+function inDomain(row: LinkRow, domains: DomainChoice): LinkRow {
+  if (row.link === undefined) return row;
+  const own = row.host === undefined ? undefined : domains.of(row.host);
+  const domain = own ?? domains.fallback;
+  if (own === undefined && domain === defaultDomain) return row;
+  return { ...row, link: { ...row.link, domain }, host: own === undefined ? row.host : undefined };
+}
+
+/** Returns a sentence for each host whose links went to another domain. */
+export function hostNotices({ hosts }: ImportSummary, fallback = defaultDomain): readonly string[] {
+  const target = fallback === defaultDomain ? 'the default domain' : fallback;
+  return Array.from(hosts, ([host, count]) => `${host} is not a configured domain; its links (${count}) use ${target}`);
+}
+
 async function* batchesOf(rows: AsyncIterable<readonly LinkRow[]>): AsyncGenerator<readonly LinkRow[]> {
   let batch: LinkRow[] = [];
   let length = 0;
@@ -92,7 +137,7 @@ async function* batchesOf(rows: AsyncIterable<readonly LinkRow[]>): AsyncGenerat
 
 function asIfWritten(
   planned: Map<string, string>,
-  { url }: ImportedLink,
+  { url = '' }: ImportedLink,
   result: ImportResult,
   policy: ImportOptions['onConflict'],
 ): ImportResult {

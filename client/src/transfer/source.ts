@@ -29,10 +29,12 @@ export interface ReadOptions {
   readonly baseUrl?: string | undefined;
 }
 
+export type Fields = Readonly<Partial<Record<Field, string>>>;
+
 /** One row of any format, before its values are interpreted. */
 export interface SourceRow {
   readonly line: number;
-  readonly fields?: Readonly<Partial<Record<Field, string>>>;
+  readonly fields?: Fields;
   /** Why the row cannot be read. */
   readonly problem?: string;
   /** Why the row is not a link. */
@@ -51,6 +53,8 @@ export class ImportError extends Error {
 }
 
 export const rowMaxLength = 64 * 1024;
+/** A JSON line can also hold the history of its link. */
+export const jsonLineMaxLength = 512 * 1024;
 
 /** Quotes a value from the file for a message. */
 export function excerpt(text: string): string {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the link table of a YOURLS or Kutt dump from MySQL, PostgreSQL or SQLite. Nothing is executed. Other tables
+// Reads the links and domains of a YOURLS or Kutt dump from MySQL, PostgreSQL or SQLite. Nothing is executed. Other tables
 // hold users and API keys, so their values never appear in a row or a message.
 import { fieldsOf, mapColumns } from './columns.ts';
 import type { Mapping } from './columns.ts';
@@ -7,6 +7,7 @@ import { ImportError } from './source.ts';
 import type { SourceRow } from './source.ts';
 
 const tokenMaxLength = 4 * 1024 * 1024;
+const hostsMax = 10_000;
 const yourlsColumns = ['keyword', 'url', 'title', 'timestamp', 'ip', 'clicks'];
 const escapes: Readonly<Record<string, string>> = { 0: '\0', b: '\b', n: '\n', r: '\r', t: '\t', Z: '\u001A' };
 const unescaped = (text: string): string => text.replaceAll(/\\(.)/gs, (_, one: string) => escapes[one] ?? one);
@@ -35,14 +36,16 @@ class Dump {
   hasLinkTable = false;
   readonly #dialect: 'mysql' | 'standard';
   readonly #columnsByTable = new Map<string, readonly string[]>();
+  /** Kutt's links refer to their domains by ID. Dumps list that table first. */
+  readonly #hostsById = new Map<string, string>();
   #buffer = '';
   #line = 1;
   #rows: SourceRow[] = [];
   /** The tokens of the current statement, up to its values. */
   #head: string[] = [];
   #mode: 'head' | 'values' | 'copy' = 'head';
-  /** Undefined for a table without links. */
-  #table: { readonly mapping: Mapping; readonly width: number } | undefined;
+  /** Undefined for a table without links or domains. Only a table of links has a mapping. */
+  #table: { readonly mapping: Mapping | undefined; readonly columns: readonly string[] } | undefined;
   #tuple: { readonly line: number; readonly cells: string[] } | undefined;
   #depth = 0;
 
@@ -109,7 +112,8 @@ class Dump {
     const columns = listed.length > 0 ? listed : (this.#columnsByTable.get(name) ?? implied);
     const has = (...names: string[]): boolean => names.every((one) => columns.includes(one));
     const hasLinks = has('keyword', 'url') || has('address', 'target');
-    this.#table = hasLinks ? { mapping: mapColumns(columns), width: columns.length } : undefined;
+    const isRead = hasLinks || (name === 'domains' && has('id', 'address'));
+    this.#table = isRead ? { mapping: hasLinks ? mapColumns(columns) : undefined, columns } : undefined;
     this.hasLinkTable ||= hasLinks;
     this.#mode = mode;
   }
@@ -131,7 +135,8 @@ class Dump {
     if (this.#depth === 0) {
       this.#add(tuple.line, tuple.cells);
       this.#tuple = undefined;
-    } else if (this.#depth === 1 && token === ',' && tuple.cells.length <= this.#table.width) tuple.cells.push('');
+    } else if (this.#depth === 1 && token === ',' && tuple.cells.length <= this.#table.columns.length)
+      tuple.cells.push('');
     else if (this.#depth === 1) tuple.cells[tuple.cells.length - 1] = this.#valueOf(token);
   }
 
@@ -143,8 +148,14 @@ class Dump {
   }
 
   #add(line: number, cells: readonly string[]): void {
-    const { mapping = {}, width } = this.#table ?? {};
-    const problem = `the row has ${cells.length} values for ${width} columns`;
-    this.#rows.push(cells.length === width ? { line, fields: fieldsOf(cells, mapping) } : { line, problem });
+    const { mapping, columns = [] } = this.#table ?? {};
+    if (mapping === undefined) {
+      const [id = '', host = ''] = ['id', 'address'].map((column) => cells[columns.indexOf(column)]);
+      if (this.#hostsById.size < hostsMax && id.length + host.length < 300) this.#hostsById.set(id, host);
+    } else if (cells.length === columns.length) {
+      const fields = fieldsOf(cells, mapping);
+      const domain = this.#hostsById.get(fields.domain ?? '');
+      this.#rows.push({ line, fields: domain === undefined ? fields : { ...fields, domain } });
+    } else this.#rows.push({ line, problem: `the row has ${cells.length} values for ${columns.length} columns` });
   }
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Detects the encoding of a file, and reads it as text and as lines in bounded memory.
-import { ImportError, rowMaxLength } from './source.ts';
+import { ImportError } from './source.ts';
 import type { ImportFile } from './source.ts';
 
 export interface Line {
@@ -9,7 +9,7 @@ export interface Line {
   readonly text: string | undefined;
 }
 
-export const tooLong = `the row is longer than ${rowMaxLength} characters`;
+export const tooLong = (maxLength: number): string => `the row is longer than ${maxLength} characters`;
 
 /** Reads the whole file, so that an import never stops halfway because of its encoding. @throws ImportError */
 export async function detectEncoding(file: ImportFile, head: Uint8Array): Promise<string> {
@@ -55,10 +55,10 @@ function newDecoder(encoding: string): InstanceType<typeof TextDecoder> {
 }
 
 /** Yields batches of lines, which may end with LF, CRLF or CR. */
-export async function* readLines(chunks: AsyncIterable<string>): AsyncGenerator<readonly Line[]> {
+export async function* readLines(chunks: AsyncIterable<string>, maxLength: number): AsyncGenerator<readonly Line[]> {
   let [rest, number, isTruncated] = ['', 0, false];
   const lineOf = (text: string): Line => {
-    const isWhole = !isTruncated && text.length <= rowMaxLength;
+    const isWhole = !isTruncated && text.length <= maxLength;
     isTruncated = false;
     // Concatenated files have a byte order mark on later lines, and old DOS programs append Ctrl-Z.
     return {
@@ -71,7 +71,7 @@ export async function* readLines(chunks: AsyncIterable<string>): AsyncGenerator<
     const texts = (rest + chunk).split(/\r\n|\n|\r(?!$)/);
     rest = texts.pop() ?? '';
     const lines = texts.map(lineOf);
-    if (rest.length > rowMaxLength + 1) [rest, isTruncated] = [rest.slice(-1), true];
+    if (rest.length > maxLength + 1) [rest, isTruncated] = [rest.slice(-1), true];
     yield lines;
   }
   if (rest !== '') yield [lineOf(rest.replace(/\r$/, ''))];

@@ -21,19 +21,21 @@ export async function openFile(file: File, settings: FileSettings): Promise<Open
   return openImport({ name: file.name, size: file.size, read }, { ...settings, readWorkbook });
 }
 
-/** Downloads all links, and returns how many of them the format omits. */
-export async function downloadLinks(format: ExportFormat, onProgress: (links: number) => void): Promise<number> {
+export type ExportCounts = Readonly<Record<'links' | 'omitted' | 'withoutHash', number>>;
+
+export async function downloadLinks(format: ExportFormat, onProgress: (counts: ExportCounts) => void): Promise<void> {
   const parts: Blob[] = [];
-  let [links, omitted] = [0, 0];
+  let [links, omitted, withoutHash] = [0, 0, 0];
   for await (const page of exportLinks(api, format)) {
     parts.push(new Blob([page.text]));
     omitted += page.omitted.length;
-    onProgress((links += page.links));
+    links += page.links;
+    withoutHash += page.withoutHash;
+    onProgress({ links, omitted, withoutHash });
   }
   const anchor = document.createElement('a');
   anchor.href = URL.createObjectURL(new Blob(parts));
   anchor.download = { ndjson: 'links.ndjson', csv: 'links.csv', 'shlink-csv': 'links-shlink.csv' }[format];
   anchor.click();
   setTimeout(() => URL.revokeObjectURL(anchor.href), 60_000);
-  return omitted;
 }

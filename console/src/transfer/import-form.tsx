@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Previews a file, imports it and shows the report.
+import { defaultDomain } from '@shortlink/client/codes.ts';
 import type { LinkRow } from '@shortlink/client/transfer/link-rows.ts';
 import type { OpenImport } from '@shortlink/client/transfer/open-import.ts';
-import { runImport } from '@shortlink/client/transfer/run-import.ts';
+import { hostNotices, runImport } from '@shortlink/client/transfer/run-import.ts';
 import type { ImportOptions, ImportSummary, RowReport } from '@shortlink/client/transfer/run-import.ts';
 import type { VNode } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
+import { DomainSelect } from '../domains/domain-select.tsx';
 import { api } from '../state/api.ts';
+import { useDomains } from '../state/domains.ts';
 import { useSubmit } from '../state/use-submit.ts';
 import { capitalize } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
@@ -27,6 +30,7 @@ interface Progress {
   readonly bytes: number;
   readonly reports: readonly RowReport[];
   readonly summary: ImportSummary;
+  readonly notices: readonly string[];
 }
 
 const previewRows = 5;
@@ -35,6 +39,8 @@ const reportsMax = 200;
 export function ImportForm({ file }: { readonly file: File }): VNode {
   const [settings, setSettings] = useState<FileSettings>({});
   const [onConflict, setOnConflict] = useState<ImportOptions['onConflict']>('skip');
+  const [domain, setDomain] = useState(defaultDomain);
+  const domains = useDomains();
   const [progress, setProgress] = useState<Progress>();
   const { opened, rows, error: readError } = usePreview(file, settings);
   const leaving = useMemo(() => new AbortController(), []);
@@ -43,10 +49,10 @@ export function ImportForm({ file }: { readonly file: File }): VNode {
     let [bytes, reports] = [0, [] as readonly RowReport[]];
     const onBatch: ImportOptions['onBatch'] = (more, summary) => {
       reports = [...reports, ...more].slice(0, reportsMax);
-      setProgress({ bytes, reports, summary });
+      setProgress({ bytes, reports, summary, notices: hostNotices(summary, domain) });
     };
     const links = (await openFile(file, settings)).links((read) => (bytes = read));
-    await runImport(api, links, { onConflict, dryRun: false, onBatch, signal: leaving.signal });
+    await runImport(api, links, { onConflict, dryRun: false, domain, onBatch, signal: leaving.signal });
   });
   return (
     <form class="stack" onSubmit={submit}>
@@ -62,6 +68,7 @@ export function ImportForm({ file }: { readonly file: File }): VNode {
           ]}
           onChange={setOnConflict}
         />
+        <DomainSelect label="Domain for other hosts" domains={domains} value={domain} onChange={setDomain} />
       </fieldset>
       {opened?.notices.map((notice) => (
         <Notice key={notice} tone="warn">
@@ -111,7 +118,11 @@ function PreviewTable({ rows }: { readonly rows: readonly LinkRow[] }): VNode {
           Line: ({ row }) => row.line,
           Code: ({ row: { link } }) => link && (link.code ?? <span class="muted">Generated</span>),
           Destination: ({ row }) =>
-            row.link === undefined ? <span class="muted">{forConsole(row.message)}</span> : row.link.url,
+            row.link === undefined ? (
+              <span class="muted">{forConsole(row.message)}</span>
+            ) : (
+              (row.link.url ?? <span class="muted">Removed</span>)
+            ),
           Title: ({ row }) => row.link?.title,
           Created: ({ row }) => row.link?.createdAt?.slice(0, 10),
           Clicks: ({ row }) => row.link?.clicks,
@@ -121,14 +132,14 @@ function PreviewTable({ rows }: { readonly rows: readonly LinkRow[] }): VNode {
   );
 }
 
-function Report({ reports, summary: { counts, hosts, isStopped } }: Progress): VNode {
+function Report({ reports, notices, summary: { counts, isStopped } }: Progress): VNode {
   const totals = Object.entries(counts).filter(([status, count]) => count > 0 || status === 'created');
   return (
     <>
       <Notice tone={counts.invalid + counts.conflict > 0 ? 'warn' : 'good'}>
         {totals.map(([status, count]) => `${count.toLocaleString()} ${status}`).join(', ')}.
         {isStopped && ' Stopped at the first conflict.'}
-        {hosts.size > 0 && ` Links from ${[...hosts.keys()].join(', ')} use the default domain.`}
+        {notices.map((notice) => ` ${notice}.`)}
         {reports.length === reportsMax && ` The first ${reportsMax} messages follow; shortlink import prints all.`}
       </Notice>
       {reports.length > 0 && (

@@ -11,6 +11,7 @@ const labels: Readonly<Partial<Record<Field, string>>> = {
   url: 'Destination',
   code: 'Code',
   shortUrl: 'Short URL',
+  domain: 'Domain',
   title: 'Title',
   tags: 'Tags',
   notes: 'Notes',
@@ -68,14 +69,12 @@ export function ImportSettings({ layout, settings, onChange }: SettingsProps): V
         options={[[undefined, 'Detect'], ...encodings.map((name) => [name, name] as const)]}
         onChange={(encoding) => onChange({ ...settings, encoding })}
       />
-      {!layout && (
-        <TextField
-          label="Base URL"
-          placeholder="https://example.com"
-          value={settings.baseUrl ?? ''}
-          onChange={(baseUrl) => onChange({ ...settings, baseUrl })}
-        />
-      )}
+      <TextField
+        label="Base URL"
+        placeholder="https://example.com"
+        value={settings.baseUrl ?? ''}
+        onChange={(baseUrl) => onChange({ ...settings, baseUrl })}
+      />
     </>
   );
 }

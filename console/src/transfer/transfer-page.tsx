@@ -8,6 +8,7 @@ import { Button } from '../ui/button.tsx';
 import { Icon } from '../ui/icon.tsx';
 import { Card, PageHeader } from '../ui/layout.tsx';
 import { downloadLinks } from './files.ts';
+import type { ExportCounts } from './files.ts';
 import { ImportForm } from './import-form.tsx';
 
 export function TransferPage(): VNode {
@@ -53,11 +54,11 @@ function ImportCard(): VNode {
 }
 
 function ExportCard(): VNode {
-  const [status, setStatus] = useState('NDJSON and CSV keep every field, and can be imported again.');
-  const download = async (format: ExportFormat): Promise<void> => {
-    const omitted = await downloadLinks(format, (links) => setStatus(`Exported ${plural(links, 'link')}.`));
-    if (omitted > 0) setStatus((text) => `${text} Omitted ${plural(omitted, 'disabled or expiring link')}.`);
-  };
+  const [status, setStatus] = useState(
+    'NDJSON keeps everything, including history and deleted links. CSV opens in a spreadsheet.',
+  );
+  const download = async (format: ExportFormat): Promise<void> =>
+    downloadLinks(format, (counts) => setStatus(exportText(counts)));
   return (
     <Card title="Export">
       <div class="badges">
@@ -76,4 +77,14 @@ function ExportCard(): VNode {
       </p>
     </Card>
   );
+}
+
+function exportText({ links, omitted, withoutHash }: ExportCounts): string {
+  return [
+    `Exported ${plural(links, 'link')}.`,
+    omitted > 0 ? `Omitted ${plural(omitted, 'restricted link')}, which Shlink would make public.` : '',
+    withoutHash > 0
+      ? `Only an administrator can export passwords, so an import will disable ${plural(withoutHash, 'link')}.`
+      : '',
+  ].join(' ');
 }

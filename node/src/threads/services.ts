@@ -159,7 +159,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
   return {
     shards,
     links,
-    clicks: new ClickService({ ...dependencies, links, counts, seriesReader }, config.clicks.enabled),
+    clicks: new ClickService({ ...dependencies, links, seriesReader }, config.clicks.enabled),
     search: newSearchService(dependencies, config.search.enabled ? newIndexRouter(dependencies, indexes) : undefined),
     apiKeys: new ApiKeys(dependencies),
     sessions: new Sessions(dependencies),

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { openImport } from '@shortlink/client/transfer/open-import.ts';
-import { runImport } from '@shortlink/client/transfer/run-import.ts';
+import { hostNotices, runImport } from '@shortlink/client/transfer/run-import.ts';
 import type { ImportOptions, ImportSummary, RowReport } from '@shortlink/client/transfer/run-import.ts';
 import { ImportError } from '@shortlink/client/transfer/source.ts';
 import type { ImportFile, ReadOptions } from '@shortlink/client/transfer/source.ts';
@@ -17,7 +17,7 @@ import { jsonLine, visibleText } from '@shortlink/common/cli/visible-text.ts';
 import { clientOf } from './api-client.ts';
 import type { Api } from './api-client.ts';
 
-interface Importing extends Omit<ReadOptions, 'readWorkbook'>, Pick<ImportOptions, 'onConflict' | 'dryRun'> {
+interface Importing extends Omit<ReadOptions, 'readWorkbook'>, Pick<ImportOptions, 'onConflict' | 'dryRun' | 'domain'> {
   readonly path: string;
   readonly isJson: boolean;
 }
@@ -68,7 +68,7 @@ const readWorkbook: ReadOptions['readWorkbook'] = async (blob) =>
   (await import('read-excel-file/universal')).default(blob, { parseNumber: (text) => text });
 
 async function run(io: Io, api: Api, file: ImportFile, importing: Importing): Promise<ImportSummary> {
-  const { onConflict, dryRun, isJson } = importing;
+  const { onConflict, dryRun, domain, isJson } = importing;
   const { format, notices, layout, links } = await openImport(file, { ...importing, readWorkbook });
   let [bytesRead, reported] = [0, 0];
   const print = (report: RowReport): void => {
@@ -91,7 +91,7 @@ async function run(io: Io, api: Api, file: ImportFile, importing: Importing): Pr
   const summary = await runImport(
     clientOf(api),
     links((bytes) => (bytesRead = bytes)),
-    { onConflict, dryRun, onBatch },
+    { onConflict, dryRun, domain, onBatch },
   );
   clearProgress(io);
   const used = Object.values(layout?.mapping ?? {});
@@ -99,10 +99,7 @@ async function run(io: Io, api: Api, file: ImportFile, importing: Importing): Pr
   const all = [
     ...notices,
     ...(ignored.length === 0 ? [] : [`ignored columns: ${ignored.slice(0, 30).join(', ')}`]),
-    ...Array.from(
-      summary.hosts,
-      ([host, count]) => `${host} is not a configured domain; its links (${count}) use the default domain`,
-    ),
+    ...hostNotices(summary, domain),
   ];
   if (isJson)
     io.out(

@@ -15,7 +15,8 @@ export const exportCommand = command({
   path: ['export'],
   summary: 'Export all links',
   details: [
-    'shortlink import reads every format. shlink-csv omits disabled and expiring links, because Shlink would import them without those restrictions.',
+    'shortlink import reads every format. shlink-csv omits restricted links, such as disabled or password-protected ones, because Shlink would import them as public.',
+    'Only ndjson includes history and deleted links. Only an administrator exports password hashes.',
   ],
   args: [],
   flags: {
@@ -33,15 +34,21 @@ export const exportCommand = command({
   run: async ({ flags, io }) => {
     const { out = '-' } = flags;
     const format = flags.format === 'auto' ? (/\.csv$/i.test(out) ? 'csv' : 'ndjson') : flags.format;
-    let count = 0;
+    let [count, locked] = [0, 0];
     async function* texts(): AsyncGenerator<string> {
-      for await (const { text, links, omitted } of exportLinks(clientOf(apiOf(flags)), format)) {
+      for await (const { text, links, omitted, withoutHash } of exportLinks(clientOf(apiOf(flags)), format)) {
         clearProgress(io);
-        for (const code of omitted) io.err(`shortlink: omitted ${code}, which is disabled or expires`);
+        for (const code of omitted)
+          io.err(`shortlink: omitted ${code}, which has a restriction that Shlink would not import`);
+        locked += withoutHash;
         yield text;
         showProgress(io, `${(count += links)} links`, 0, 0);
       }
       clearProgress(io);
+      if (locked > 0)
+        io.err(
+          `shortlink: ${locked} links lack their password and will be imported as disabled; export with an admin token to keep it`,
+        );
     }
     if (out !== '-') {
       await writeWhole(out, texts());

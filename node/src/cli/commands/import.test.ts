@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { adminToken, apiToken, startApi } from '../../servers/testing/api-fixture.ts';
 import { runCli } from '../testing/fake-io.ts';
 
-async function start() {
+async function start(token = apiToken) {
   const api = await startApi();
   const folder = mkdtempSync(join(tmpdir(), 'shortlink-import-'));
   onTestFinished(async () => {
@@ -14,7 +14,7 @@ async function start() {
     await api.server.close();
     expect(api.errors).toEqual([]);
   });
-  const cli = async (...args: string[]) => runCli(args, { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: apiToken });
+  const cli = async (...args: string[]) => runCli(args, { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: token });
   const importText = async (text: string, ...args: string[]) => {
     writeFileSync(join(folder, 'input'), text);
     return cli('import', join(folder, 'input'), ...args);
@@ -46,7 +46,7 @@ test('imports the valid rows, reports the others, and changes nothing when it is
   const { exitCode, out } = await importText(csv);
   expect(exitCode).toBe(2);
   expect(out).toMatch(
-    /line 4: created zoo: imported as disabled[^]*line 7: invalid bad: the URL has the scheme[^]*line 8: conflict tea/,
+    /line 4: created zoo: the password is unknown[^]*line 7: invalid bad: the URL has the scheme[^]*line 8: conflict tea/,
   );
   expect(out).toContain('old.test is not a configured domain; its links (2) use the default domain');
   expect((await get('tea')).body).toMatchObject({
@@ -125,4 +125,72 @@ test('members import and export only their own links', async () => {
   expect((await ask('GET', '/api/v1/links:export', { token })).body).toMatchObject({
     links: [{ code: 'mine', creatorId: 'ann' }],
   });
+});
+
+const url = 'https://example.com/';
+const options = {
+  password: 'p',
+  maxVisits: 3,
+  validFrom: '2029-01-01T00:00:00Z',
+  forwardQuery: true,
+  rules: [{ countries: ['DE'], url }],
+};
+
+test.each(['ndjson', 'csv'])('%s carries domains, Unicode codes and options', async (format) => {
+  const [source, target] = [await start(adminToken), await start(adminToken)];
+  for (const { ask } of [source, target])
+    await ask('PUT', '/api/v1/domains/a.example', { token: adminToken, body: {} });
+  for (const domain of ['default', 'a.example'])
+    await source.ask('POST', '/api/v1/links', { body: { code: '-文档', domain, url, ...options } });
+  target.shards.nowMs += 1000;
+  expect(await target.report(await source.exported(format))).toMatchObject({ created: 2, rows: [], notices: [] });
+  expect(await target.exported('ndjson')).toBe(await source.exported('ndjson'));
+  expect((await target.get('-文档@a.example')).body).toMatchObject({
+    hasPassword: true,
+    maxVisits: 3,
+    disabled: false,
+  });
+  expect((await source.exported('shlink-csv')).split('\r\n')).toHaveLength(2);
+});
+
+test('NDJSON carries history and tombstones, which can be restored afterwards', async () => {
+  const [source, target] = [await start(), await start()];
+  const expiring = { expiresAt: '2030-01-01T00:00:01Z', expiredUrl: `${url}late` };
+  for (const body of [{ code: 'changed' }, { code: 'deleted' }, { code: 'expired', ...expiring }])
+    await source.ask('POST', '/api/v1/links', { body: { url, ...body } });
+  source.shards.nowMs += 2000;
+  await source.ask('PATCH', '/api/v1/links/changed', { body: { url: `${url}new` } });
+  await source.ask('DELETE', '/api/v1/links/deleted');
+  target.shards.nowMs += 5000;
+  const text = await source.exported('ndjson');
+  expect(await target.report(text)).toMatchObject({ created: 3, rows: [] });
+  expect(await target.report(text)).toMatchObject({ exists: 3 });
+  expect(await target.exported('ndjson')).toBe(text);
+  expect((await target.get('deleted')).status).toBe(410);
+  expect((await target.ask('GET', '/api/v1/links:trash')).body).toMatchObject({
+    links: [{ code: 'deleted', removedBy: 'app' }, { code: 'expired' }],
+  });
+  for (const code of ['changed', 'deleted'])
+    expect((await target.ask('POST', '/api/v1/links:restore', { body: { code } })).body).toMatchObject({ url });
+  expect(await source.exported('csv')).not.toContain('deleted');
+});
+
+test('rows go to the domain of their host, and a malformed rule fails only its row', async () => {
+  const { ask, report, get } = await start();
+  await ask('PUT', '/api/v1/domains/a.example', { token: adminToken, body: { aliases: ['www.a.example'] } });
+  const text = `short url,url,rules\nWWW.a.example/caf%C3%A9,${url}a,\nb.example/bad,${url},[1]\nb.example/café,${url}b,`;
+  expect(await report(text)).toMatchObject({
+    created: 2,
+    rows: [{ line: 3, status: 'invalid' }],
+    notices: [expect.stringContaining('b.example is not a configured domain')],
+  });
+  expect([(await get('café@a.example')).body, (await get('café')).body]).toMatchObject([
+    { url: `${url}a` },
+    { url: `${url}b` },
+  ]);
+  expect(await report(`code,url\nplain,${url}`, '--domain', 'a.example')).toMatchObject({ created: 1 });
+  expect((await get('plain@a.example')).status).toBe(200);
+  const dump = `COPY public.domains (id, address) FROM stdin;\n7\ta.example\n\\.\nCOPY public.links (address, target, domain_id) FROM stdin;\nkutt\t${url}\t7\n\\.\n`;
+  await report(dump);
+  expect((await get('kutt@a.example')).status).toBe(200);
 });

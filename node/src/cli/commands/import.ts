@@ -28,6 +28,11 @@ export const importCommand = command({
       default: 'skip',
       help: 'What to do if a code already has another destination.',
     },
+    domain: {
+      kind: 'string',
+      unit: 'HOST',
+      help: 'Domain for links whose host is missing or not configured, instead of the default domain.',
+    },
     columns: {
       kind: 'list',
       default: [],
@@ -59,6 +64,7 @@ export const importCommand = command({
       format: flags.format === 'auto' ? undefined : flags.format,
       dateOrder: flags['date-order'] === 'auto' ? undefined : flags['date-order'],
       columns: Object.fromEntries(flags.columns.map(columnOf)),
+      domain: flags.domain,
       encoding: flags.encoding,
       baseUrl: flags['base-url'],
       onConflict: flags['on-conflict'],

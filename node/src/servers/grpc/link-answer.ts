@@ -3,7 +3,7 @@
 import { create, toBinary } from '@bufbuild/protobuf';
 import { varintSize } from '@shortlink/common/byte-writer.ts';
 import { publicAttributesOf } from '@shortlink/common/link-attributes.ts';
-import { originalCreationMs } from '@shortlink/common/link-origin.ts';
+import { originalCreationMs, originalUpdateMs } from '@shortlink/common/link-origin.ts';
 import { LinkSchema } from '@shortlink/proto/links.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import { optionFieldsOf } from './link-message.ts';
@@ -35,7 +35,7 @@ function encodeWithLink(requestId: bigint, field: number, link: Link): Buffer {
   const codeBytes = Buffer.byteLength(link.code);
   const creatorBytes = Buffer.byteLength(link.creatorId);
   const created = timestampSize(originalCreationMs(link));
-  const updated = timestampSize(link.updatedAtMs);
+  const updated = timestampSize(originalUpdateMs(link));
   const expires = link.expiresAtMs === undefined ? 0 : timestampSize(link.expiresAtMs);
   const attributes = attributeFields(link);
   const linkSize =
@@ -57,7 +57,7 @@ function encodeWithLink(requestId: bigint, field: number, link: Link): Buffer {
   writer.text(2, link.url, urlBytes);
   writer.text(3, link.creatorId, creatorBytes);
   writer.timestamp(4, originalCreationMs(link), created);
-  writer.timestamp(5, link.updatedAtMs, updated);
+  writer.timestamp(5, originalUpdateMs(link), updated);
   if (link.expiresAtMs !== undefined) writer.timestamp(6, link.expiresAtMs, expires);
   if (link.disabled) writer.varint(7, 1);
   if (link.revision !== 0) writer.varint(8, link.revision);

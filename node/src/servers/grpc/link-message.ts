@@ -4,7 +4,7 @@ import { create } from '@bufbuild/protobuf';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { optionsOf, publicAttributesOf, publicAttributeNames } from '@shortlink/common/link-attributes.ts';
 import type { LinkOptions } from '@shortlink/common/link-attributes.ts';
-import { originalCreationMs } from '@shortlink/common/link-origin.ts';
+import { originalCreationMs, originalUpdateMs } from '@shortlink/common/link-origin.ts';
 import { LinkSchema, RedirectRuleSchema } from '@shortlink/proto/links.ts';
 import type { Link as LinkMessage, NewLink as NewLinkMessage, UpdateLinkRequest } from '@shortlink/proto/links.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
@@ -85,7 +85,7 @@ export function linkMessage(link: Link): LinkMessage {
     url: link.url,
     creatorId: link.creatorId,
     createTime: timestampOf(originalCreationMs(link)),
-    updateTime: timestampOf(link.updatedAtMs),
+    updateTime: timestampOf(originalUpdateMs(link)),
     ...(link.expiresAtMs === undefined ? {} : { expireTime: timestampOf(link.expiresAtMs) }),
     disabled: link.disabled,
     revision: BigInt(link.revision),

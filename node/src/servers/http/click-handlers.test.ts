@@ -166,3 +166,11 @@ test('search pages through clicked links in order, then through the rest, and ra
     { tag: 'b"\\', count: 1, clicks: 2 },
   ]);
 });
+
+test('an import that is retried with its idempotency key counts once', async () => {
+  const visits = Array.from({ length: 500 }, (_, day) => ({ at: new Date(Date.UTC(2028, 0, day)).toISOString() }));
+  const request = { body: { code: 'hello', visits }, token: adminToken, headers: { 'idempotency-key': 'once' } };
+  for (let i = 0; i < 2; i++) expect((await api.ask('POST', '/api/v1/clicks:import', request)).status).toBe(200);
+  for (const query of ['code=hello', 'creatorId=ann', ''])
+    expect(await get(`clicks?${query}`)).toMatchObject({ total: 500 });
+});

@@ -31,7 +31,8 @@ export function clickHandlers(clicks: ClickService): Handlers<typeof clickOperat
           referrerHost: referrerHost(referrer.trim()),
         },
       }));
-      return { accepted: await clicks.import(body.code, visits, options) };
+      await clicks.import(body.code, visits, options);
+      return { accepted: visits.length };
     },
   };
 }

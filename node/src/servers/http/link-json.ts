@@ -2,7 +2,7 @@
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { splitCode } from '@shortlink/common/domains.ts';
 import { publicAttributesOf } from '@shortlink/common/link-attributes.ts';
-import { originalCreationMs } from '@shortlink/common/link-origin.ts';
+import { originalCreationMs, originalUpdateMs } from '@shortlink/common/link-origin.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import { optionsJson } from './options-json.ts';
 
@@ -14,7 +14,7 @@ export function linkJson(link: Link) {
     url: link.url,
     creatorId: link.creatorId,
     createdAt: formatTimestamp(originalCreationMs(link)),
-    updatedAt: formatTimestamp(link.updatedAtMs),
+    updatedAt: formatTimestamp(originalUpdateMs(link)),
     expiresAt: link.expiresAtMs === undefined ? null : formatTimestamp(link.expiresAtMs),
     disabled: link.disabled,
     revision: link.revision,

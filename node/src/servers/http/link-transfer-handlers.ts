@@ -1,10 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements the import and export of links.
-import type { linkTransferOperations } from '@shortlink/api/resources/link-transfer.ts';
+import type { Json } from '@shortlink/api/operation.ts';
+import type { importedVersion, linkTransferOperations } from '@shortlink/api/resources/link-transfer.ts';
+import { formatTimestamp } from '@shortlink/api/timestamp.ts';
+import { splitCode } from '@shortlink/common/domains.ts';
+import { publicAttributesOf } from '@shortlink/common/link-attributes.ts';
+import { originalCreationMs, originalUpdateMs } from '@shortlink/common/link-origin.ts';
+import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { ClickService } from '../../services/clicks/clicks.ts';
+import type { ExportEntry } from '../../services/transfer/export-links.ts';
+import type { ImportedVersion } from '../../services/transfer/imported-link.ts';
 import type { TransferService } from '../../services/transfer/transfer.ts';
 import type { Handlers } from './handler.ts';
-import { linkJson } from './link-json.ts';
+import { optionsJson } from './options-json.ts';
 
 export function linkTransferHandlers(
   transfer: TransferService,
@@ -12,26 +20,72 @@ export function linkTransferHandlers(
 ): Handlers<typeof linkTransferOperations> {
   return {
     importLinks: async ({ body: { links: rows, ...settings } }, { options }) => {
-      const imported = rows.map(({ createdAt, expiresAt, validFrom, usedVisits, ...row }) => ({
+      const imported = rows.map((row) => ({
         ...row,
-        createdAtMs: createdAt,
-        expiresAtMs: expiresAt,
-        validFromMs: validFrom,
-        importedVisits: usedVisits,
+        createdAtMs: row.createdAt,
+        updatedAtMs: row.updatedAt,
+        expiresAtMs: row.expiresAt,
+        validFromMs: row.validFrom,
+        removedAtMs: row.removedAt,
+        importedVisits: row.usedVisits,
+        history: row.history?.map(versionOf),
       }));
       return { results: await transfer.import(imported, { ...options, ...settings }) };
     },
     exportLinks: async ({ cursor = '' }, { options, principal }) => {
-      const page = await transfer.export(cursor, options);
-      const totals = await clicks.totals(page.links, options);
-      const used = await transfer.usedVisits(page.links, options);
-      const exported = page.links.map((link, i) => {
-        const { domain: _domain, revision: _revision, updatedAt: _updatedAt, expiresAt, ...fields } = linkJson(link);
-        const passwordHash = principal?.scope === 'admin' ? link.passwordHash : undefined;
-        const usedVisits = used[i] === 0 ? undefined : used[i];
-        return { ...fields, expiresAt: expiresAt ?? undefined, clicks: totals[i] ?? 0, passwordHash, usedVisits };
-      });
-      return { links: exported, nextCursor: page.next };
+      const { entries, next } = await transfer.export(cursor, options);
+      const links = entries.flatMap(({ link }) => link ?? []);
+      const [totals, used] = await Promise.all([clicks.totals(links, options), transfer.usedVisits(links, options)]);
+      const counts = new Map(
+        links.map(({ code }, i) => [code, { clicks: totals[i], usedVisits: used[i] || undefined }]),
+      );
+      const withHashes = principal?.scope === 'admin';
+      return { links: entries.map((entry) => entryJson(entry, counts.get(entry.code), withHashes)), nextCursor: next };
     },
+  };
+}
+
+function versionOf(version: Json<typeof importedVersion>): ImportedVersion {
+  return { ...version, timeMs: version.at, expiresAtMs: version.expiresAt, validFromMs: version.validFrom };
+}
+
+/** A removed link has no `url`, so that no importer can take it for a redirect. */
+function entryJson(
+  { code, link, removal, versions }: ExportEntry,
+  counts: Record<'clicks' | 'usedVisits', number | undefined> | undefined,
+  withHashes: boolean,
+) {
+  const live = removal === undefined ? link : undefined;
+  return {
+    code,
+    domain: splitCode(code).domain,
+    ...(live && stateJson(live, withHashes)),
+    creatorId: link?.creatorId,
+    createdAt: link && formatTimestamp(originalCreationMs(link)),
+    updatedAt: live && formatTimestamp(originalUpdateMs(live)),
+    clicks: counts?.clicks,
+    usedVisits: counts?.usedVisits,
+    ...(removal && {
+      removalReason: removal.reason,
+      removedAt: formatTimestamp(removal.timeMs),
+      expiredUrl: removal.expiredUrl,
+    }),
+    history: versions?.map(({ timeMs, action, actor, link: state }) => ({
+      at: formatTimestamp(timeMs),
+      action,
+      actor,
+      ...stateJson(state, withHashes),
+    })),
+  };
+}
+
+function stateJson(link: Link, withHash: boolean) {
+  return {
+    url: link.url,
+    expiresAt: link.expiresAtMs === undefined ? undefined : formatTimestamp(link.expiresAtMs),
+    disabled: link.disabled,
+    ...publicAttributesOf(link),
+    ...optionsJson(link),
+    passwordHash: withHash ? link.passwordHash : undefined,
   };
 }

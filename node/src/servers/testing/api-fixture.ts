@@ -110,7 +110,7 @@ export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkMain
     backups: noBackups,
     salvage: new SalvageJobs(async () => Promise.reject(new Error('this node has no volume'))),
     links,
-    clicks: new ClickService({ ...dependencies, links, counts, seriesReader }, 'true'),
+    clicks: new ClickService({ ...dependencies, links, seriesReader }, 'true'),
     search: memorySearch(dependencies),
     kv: newKvService(dependencies),
     caches: memoryCaches().service,

@@ -5,19 +5,19 @@ import { recordLevel } from '@shortlink/common/levels.ts';
 import { importedClicks } from '@shortlink/common/link-origin.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { CallOptions } from '../../ports/shards.ts';
-import type { CountBuffer } from '../counters/count-buffer.ts';
 import type { SeriesReader } from '../counters/series-reader.ts';
 import { checkCreatorId } from '../links/link-fields.ts';
 import type { LinksService } from '../links/links.ts';
-import type { ServiceDependencies } from '../shared/dependencies.ts';
+import type { MutationOptions, ServiceDependencies } from '../shared/dependencies.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { timeLeft } from '../shared/time-left.ts';
 import { kindCounts, periodOf, periodStats } from './click-period.ts';
 import type { KindCounts, Period, PeriodQuery, PeriodStats } from './click-period.ts';
 import { countsClicks } from './click-policy.ts';
 import type { ClickSetting } from './click-policy.ts';
-import { countVisits, linkSeries, overviewSeries } from './click-series.ts';
+import { linkSeries, overviewSeries } from './click-series.ts';
 import type { Visits } from './click-series.ts';
+import { importVisits } from './import-visits.ts';
 
 export interface ClickQuery extends PeriodQuery {
   /** One link, or else the links of `creatorId`, or else all links. */
@@ -39,9 +39,8 @@ export interface ClickStats {
   readonly partial: boolean;
 }
 
-export interface ClickDependencies extends Pick<ServiceDependencies, 'shards' | 'clock'> {
+export interface ClickDependencies extends ServiceDependencies {
   readonly links: Pick<LinksService, 'get'>;
-  readonly counts: Pick<CountBuffer, 'add'>;
   readonly seriesReader: Pick<SeriesReader, 'readEncoded' | 'totals'>;
 }
 
@@ -81,16 +80,16 @@ export class ClickService {
     return totals.map((sums, i) => kindCounts(sums).clicks + importedClicks(links[i] ?? {}));
   }
 
-  /** Adds visits to this node's buffer. Returns how many of the entries it accepted, starting with the first. */
-  async import(code: string, visits: readonly Visits[], options: CallOptions): Promise<number> {
-    const { clock, links, counts } = this.#dependencies;
+  /** Commits past visits. A retry with the same idempotency key adds only what the first attempt did not. */
+  async import(code: string, visits: readonly Visits[], options: MutationOptions): Promise<void> {
+    const { clock, links } = this.#dependencies;
+    const left = timeLeft(clock, options);
     const future = visits.findIndex(({ atMs }) => atMs > clock.nowMs());
     if (future !== -1)
       throw new ServiceError('invalid', 'a visit must not be in the future', { field: `visits[${future}].at` });
     await requireLevel(this.#dependencies, requirement, options);
     const link = await links.get(code, { timeoutMs: options.timeoutMs, consistency: 'linearizable' });
-    const dropped = visits.findIndex((entry) => !countVisits(counts, link, entry));
-    return dropped === -1 ? visits.length : dropped;
+    await importVisits(this.#dependencies, link, visits, left);
   }
 
   async #seriesOf(

@@ -56,7 +56,7 @@ export async function linkHistory(
 
 function changedFields(link: Link, before = link): string[] {
   return (['url', 'expiresAtMs', 'disabled', ...linkAttributeNames] as const)
-    .filter((field) => JSON.stringify(link[field]) !== JSON.stringify(before[field]))
+    .filter((field) => field !== 'origin' && JSON.stringify(link[field]) !== JSON.stringify(before[field]))
     .map((field) =>
       field === 'expiresAtMs' ? 'expiresAt' : field === 'url' || field === 'disabled' ? field : apiNameOf(field),
     );

@@ -1,28 +1,48 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads all links in code order. The cursor is a code, so it stays valid when shards split or merge.
+// Reads all links and tombstones in code order, with their history. The cursor is a code, so it stays valid when shards
+// split or merge.
 import { assert } from '@shortlink/common/assert.ts';
 import { compareBytes, keyAfter, utf8 } from '@shortlink/common/bytes.ts';
+import type { ShardId } from '@shortlink/common/ids.ts';
 import { recordLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import type { ReadResultOf, RemovedCode } from '../../core/statemachine/reads/reads.ts';
+import { isRemoval } from '../../core/statemachine/rows/link-history.ts';
+import type { LinkVersion } from '../../core/statemachine/rows/link-history.ts';
+import { expiredUrlOf } from '../../core/statemachine/rows/link-row.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
-import type { CallOptions } from '../../ports/shards.ts';
+import type { CallOptions, ReadOptions, Shards } from '../../ports/shards.ts';
+import { answerBytes } from '../links/answer-size.ts';
 import type { OwnerRestriction } from '../links/link-fields.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap, retryMoved } from '../shared/find-shard.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { timeLeft } from '../shared/time-left.ts';
 
-export interface LinkRange {
-  readonly links: readonly Link[];
+export interface ExportEntry {
+  readonly code: string;
+  /** For a removed link, its last state while the history has it. */
+  readonly link?: Link | undefined;
+  readonly removal?: RemovedCode | undefined;
+  /** Newest first. Undefined if no change is recorded. */
+  readonly versions?: readonly LinkVersion[] | undefined;
+}
+
+export interface ExportPage {
+  readonly entries: readonly ExportEntry[];
   /** Undefined on the last page. */
   readonly next: string | undefined;
 }
 
-export async function linksAfter(
+/** So many of the largest histories fit in one message between nodes. */
+const historiesPerRead = 50;
+const pageMaxHistoryBytes = 2 * 1024 * 1024;
+
+export async function exportPage(
   dependencies: ServiceDependencies,
   after: string,
   { timeoutMs, ifCreator }: CallOptions & OwnerRestriction,
-): Promise<LinkRange> {
+): Promise<ExportPage> {
   const { shards, clock } = dependencies;
   const left = timeLeft(clock, { timeoutMs, consistency: 'linearizable' } as const);
   await requireLevel(dependencies, { level: recordLevel, feature: 'exports' }, { timeoutMs });
@@ -30,13 +50,60 @@ export async function linksAfter(
   return retryMoved(async () => {
     const remaining = currentMap(shards).shards.filter(({ end }) => end === undefined || compareBytes(end, start) > 0);
     for (const { id, end } of remaining) {
-      const [page] = await shards.read(id, [{ type: 'linkRange', after, limit: limits.batchMaxLinks }], left());
-      assert(page?.kind === 'linkRange', 'a range read returns a range');
-      const last = page.next ?? page.links.at(-1)?.code;
-      if (last === undefined) continue;
-      const links = page.links.filter(({ creatorId }) => (ifCreator ?? creatorId) === creatorId);
-      return { links, next: page.next === undefined && end === undefined ? undefined : last };
+      const [range] = await shards.read(id, [{ type: 'linkRange', after, limit: limits.batchMaxLinks }], left());
+      assert(range?.kind === 'linkRange', 'a range read returns a range');
+      const all = entriesOf(range);
+      if (all.length === 0) continue;
+      const entries = await withHistory(shards, id, all, left);
+      const isLast = range.next === undefined && end === undefined && entries.length === all.length;
+      return {
+        entries: entries.filter(({ link }) => ifCreator === undefined || ifCreator === link?.creatorId),
+        next: isLast ? undefined : entries.at(-1)?.code,
+      };
     }
-    return { links: [], next: undefined };
+    return { entries: [], next: undefined };
   });
+}
+
+function entriesOf({ links, removed }: ReadResultOf<'linkRange'>): readonly ExportEntry[] {
+  const live = links.map((link) => ({ code: link.code, link }));
+  if (removed.length === 0) return live;
+  const all = [...live, ...removed.map((removal) => ({ code: removal.code, removal }))];
+  return all.sort((a, b) => compareBytes(utf8(a.code), utf8(b.code)));
+}
+
+/** Returns the leading entries whose histories fit in a page. */
+async function withHistory(
+  shards: Shards,
+  shard: ShardId,
+  all: readonly ExportEntry[],
+  left: () => ReadOptions,
+): Promise<readonly ExportEntry[]> {
+  const entries = [...all];
+  const changed = [...all.entries()].filter(
+    ([, { link }]) => link === undefined || link.revision > link.createRevision,
+  );
+  for (let bytes = 0; changed[0] !== undefined;) {
+    if (bytes > pageMaxHistoryBytes) return entries.slice(0, changed[0][0]);
+    const some = changed.splice(0, historiesPerRead);
+    const operations = some.map(([, { code }]) => ({ type: 'linkHistory', code }) as const);
+    const results = await shards.read(shard, operations, left());
+    for (const [i, [place, entry]] of some.entries()) {
+      const result = results[i];
+      if (result?.kind !== 'linkHistory') continue;
+      entries[place] = entryOf(entry, result.versions);
+      for (const { link } of result.versions) bytes += answerBytes(link);
+    }
+  }
+  return entries;
+}
+
+/** The history was read after the range, so it decides the state. */
+function entryOf(entry: ExportEntry, versions: readonly LinkVersion[]): ExportEntry {
+  const [latest] = versions;
+  if (latest === undefined) return entry;
+  const { action, timeMs, link } = latest;
+  if (!isRemoval(action)) return { code: link.code, link, versions: versions.length > 1 ? versions : undefined };
+  const expiredUrl = action === 'expired' ? expiredUrlOf(link) : undefined;
+  return { code: link.code, link, removal: { code: link.code, reason: action, timeMs, expiredUrl }, versions };
 }

@@ -4,29 +4,23 @@
 // content, so every run tries the same ones.
 import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
+import { joinCode, splitCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { recordLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { linkAttributes } from '@shortlink/common/link-attributes.ts';
-import { encodeOrigin } from '@shortlink/common/link-origin.ts';
-import type { LinkOrigin } from '@shortlink/common/link-origin.ts';
+import type { ImportLink } from '../../core/statemachine/commands/links/import-link.ts';
 import type { ReadResult } from '../../core/statemachine/reads/reads.ts';
-import type { ChangeService } from '../changes/changes.ts';
-import type { NewLink, OwnerRestriction } from '../links/link-fields.ts';
-import { checkNewLink } from '../links/new-links.ts';
+import { requireDomain } from '../domains/domains.ts';
+import type { OwnerRestriction } from '../links/link-fields.ts';
 import type { CreateContext } from '../links/new-links.ts';
-import type { CreateMany } from '../links/propose-links.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { currentMap, shardOfCode } from '../shared/find-shard.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { asServiceError } from '../shared/result-errors.ts';
 import { timeLeft } from '../shared/time-left.ts';
-
-export interface ImportedLink extends NewLink, LinkOrigin {
-  readonly disabled?: boolean | undefined;
-  /** Without `passwordHash`, the link is imported as disabled. */
-  readonly hasPassword?: boolean | undefined;
-}
+import { candidateOf, truncated } from './imported-link.ts';
+import type { Candidate, ImportedLink } from './imported-link.ts';
+import { writeImports } from './write-imports.ts';
 
 export interface ImportResult {
   readonly status: 'created' | 'exists' | 'renamed' | 'conflict' | 'skipped' | 'invalid';
@@ -41,67 +35,82 @@ export interface ImportOptions extends WriteOptions, OwnerRestriction {
 
 export type ImportLinks = (links: readonly ImportedLink[], options: ImportOptions) => Promise<readonly ImportResult[]>;
 
-interface Context extends CreateContext {
-  readonly createMany: CreateMany;
-  readonly changes: ChangeService;
-}
-
-/** A valid link, with its destination as it is stored. */
-interface Candidate {
-  readonly link: ImportedLink;
-  readonly warning: string | undefined;
-}
+type Row = Candidate | ImportResult;
 
 interface Plan extends ImportResult {
-  readonly create?: ImportedLink & { readonly code: string };
+  readonly create?: Candidate;
 }
 
-/** What a code leads to: a destination, or null if it is unavailable to the caller. Absent if it is free. */
+/** What a code leads to: a destination, `removed`, or null if it is another creator's. Absent if it is free. */
 type Destinations = Map<string, string | null>;
+const removed = '';
 
 /** Derived codes that are tried after the first. */
 const alternativesMax = 3;
 const suffixLength = 6;
+/** How often rows are planned again because another client took their codes. */
+const roundsMax = 3;
 
-export function newImportLinks(context: Context): ImportLinks {
+export function newImportLinks(context: CreateContext): ImportLinks {
   return async (links, options) => {
     const left = timeLeft(context.clock, options);
     await requireLevel(context, { level: recordLevel, feature: 'imports' }, options);
-    const rows = links.map((link) => candidateOf(context, link, options));
-    const plans = await planImport(context, rows, left);
-    const created = options.dryRun === true ? [] : plans.flatMap(({ create }) => create ?? []);
-    await createAll(context, created, { timeoutMs: left().timeoutMs, actor: options.actor });
-    return plans.map(({ status, code, message }) => ({ status, code, message }));
+    const checked = links.map((link): Row => {
+      try {
+        return candidateOf(context, link, options) ?? { status: 'skipped', message: 'the link has expired' };
+      } catch (error) {
+        return { status: 'invalid', message: asServiceError(error).message };
+      }
+    });
+    return importRows(context, await inKnownDomains(context, checked, left), left, 1);
   };
 }
 
-function candidateOf(context: Context, imported: ImportedLink, { actor }: ImportOptions): Candidate | ImportResult {
-  if ((imported.expiresAtMs ?? Infinity) <= context.clock.nowMs())
-    return { status: 'skipped', message: 'the link has expired' };
-  if ((imported.createdAtMs ?? 0) < 0) return { status: 'invalid', message: 'createdAt must not be before 1970' };
-  // YOURLS stores whole page titles, which must not block their links.
-  const title = imported.title && truncated(imported.title, linkAttributes.title.maxBytes);
-  const link = { ...imported, title, origin: encodeOrigin(imported) };
-  try {
-    const { url } = checkNewLink(context, link, actor);
-    if (link.hasPassword === true && link.passwordHash === undefined) {
-      const warning = 'the password is unknown, so the link is disabled; set a password and enable it';
-      return { link: { ...link, url, disabled: true }, warning };
-    }
-    return { link: { ...link, url }, warning: title === imported.title ? undefined : 'the title was shortened' };
-  } catch (error) {
-    return { status: 'invalid', message: asServiceError(error).message };
-  }
+async function inKnownDomains(
+  { shards }: CreateContext,
+  rows: readonly Row[],
+  left: () => ImportOptions,
+): Promise<readonly Row[]> {
+  const rejected = new Map<string | undefined, ImportResult>();
+  const domains = new Set(rows.flatMap((row) => ('status' in row ? [] : (row.domain ?? []))));
+  const checks = Array.from(domains, async (domain) =>
+    requireDomain(shards, domain, left()).catch((thrown: unknown) => {
+      const error = asServiceError(thrown);
+      if (error.kind !== 'invalid') throw error;
+      rejected.set(domain, { status: 'invalid', message: error.message });
+    }),
+  );
+  await Promise.all(checks);
+  return rows.map((row) => ('status' in row ? row : (rejected.get(row.domain) ?? row)));
 }
 
-function truncated(text: string, maxBytes: number): string {
-  return text.slice(0, new TextEncoder().encodeInto(text, new Uint8Array(maxBytes)).read);
+async function importRows(
+  context: CreateContext,
+  rows: readonly Row[],
+  left: () => ImportOptions,
+  round: number,
+): Promise<readonly ImportResult[]> {
+  const plans = await planImport(context, rows, left);
+  const results = plans.map(({ status, code, message }): ImportResult => ({ status, code, message }));
+  if (left().dryRun === true) return results;
+  const keepMs = context.policy.historyMs ?? 100 * 365 * 86_400_000;
+  const commands = plans.flatMap(({ create, code = '' }): ImportLink[] =>
+    create === undefined
+      ? []
+      : [{ type: 'importLink', code, link: create.link, removal: create.removal, versions: create.versions, keepMs }],
+  );
+  const taken = await writeImports(context.shards, commands, left());
+  if (taken.size === 0) return results;
+  if (round === roundsMax)
+    throw new ServiceError('unavailable', 'other clients keep taking these codes; repeat the request');
+  const again = results.map((result, i) => (taken.has(result.code ?? '') ? defined(rows[i], 'row') : result));
+  return importRows(context, again, left, round + 1);
 }
 
 /** Plans the rows in order, and looks up further codes until the plan needs no more. */
 async function planImport(
-  context: Context,
-  rows: readonly (Candidate | ImportResult)[],
+  context: CreateContext,
+  rows: readonly Row[],
   left: () => ImportOptions,
 ): Promise<readonly Plan[]> {
   const { onConflict = 'skip' } = left();
@@ -111,7 +120,7 @@ async function planImport(
     const taken = new Map(stored);
     const tried: string[] = [];
     const plans = rows.map((row) =>
-      'link' in row ? planOf(row, codesOf(context, row.link, onConflict === 'rename'), taken, tried) : row,
+      'status' in row ? row : planOf(row, codesOf(context, row, onConflict === 'rename'), taken, tried),
     );
     const unknown = [...new Set(tried)].filter((code) => !known.has(code));
     const stop = onConflict === 'fail' ? plans.findIndex(({ status }) => status === 'conflict') : -1;
@@ -123,44 +132,51 @@ async function planImport(
   }
 }
 
-function planOf({ link, warning }: Candidate, codes: Iterable<string>, taken: Destinations, tried: string[]): Plan {
+function planOf(row: Candidate, codes: Iterable<string>, taken: Destinations, tried: string[]): Plan {
+  const url = row.link?.url ?? removed;
   for (const code of codes) {
     tried.push(code);
     const destination = taken.get(code);
-    if (destination !== undefined && destination !== link.url) continue;
-    const note =
-      link.code === undefined ? `the code for ${link.url} was generated` : `the code "${link.code}" is in use`;
-    const message = [code === link.code ? [] : note, warning ?? []].flat().join('; ') || undefined;
+    if (destination !== undefined && destination !== url) continue;
+    const note = row.code === undefined ? `the code for ${url} was generated` : `the code "${row.code}" is in use`;
+    const message = (code === row.code ? row.warnings : [note, ...row.warnings]).join('; ') || undefined;
     if (destination !== undefined) return { status: 'exists', code, message };
-    taken.set(code, link.url);
-    const isRenamed = link.code !== undefined && code !== link.code;
-    return { status: isRenamed ? 'renamed' : 'created', code, message, create: { ...link, code } };
+    taken.set(code, url);
+    return { status: row.code !== undefined && code !== row.code ? 'renamed' : 'created', code, message, create: row };
   }
   return { status: 'conflict', message: 'the code has another destination, or belonged to a deleted link' };
 }
 
-function* codesOf({ sha256, policy }: Context, link: ImportedLink, mayRename: boolean): Generator<string> {
-  const { code, url, title, tags, creatorId } = link;
+function* codesOf(
+  { sha256, policy }: CreateContext,
+  { code, domain, link }: Candidate,
+  mayRename: boolean,
+): Generator<string> {
   if (code !== undefined) yield code;
-  if (code !== undefined && !mayRename) return;
+  if (link === undefined || (code !== undefined && !mayRename)) return;
+  // A restricted link must not be taken for a public one with the same destination.
+  const restrictions = [link.disabled, link.expiresAtMs, link.validFromMs, link.passwordHash, link.maxVisits];
+  const stemMaxBytes = limits.codeMaxBytes - joinCode('-', domain).length - suffixLength;
+  const stem = code && truncated(splitCode(code).path, stemMaxBytes);
   for (let attempt = 0; attempt <= alternativesMax; attempt++) {
-    const hash = sha256(utf8(JSON.stringify([attempt, url, title, tags, creatorId])));
+    const hash = sha256(utf8(JSON.stringify([attempt, link.url, link.title, link.tags, link.creatorId, restrictions])));
     const letters = Array.from(hash, (byte) => (byte % 36).toString(36)).join('');
-    yield code === undefined
-      ? letters.slice(0, policy.codeLength)
-      : `${code.slice(0, limits.codeMaxBytes - suffixLength - 1)}-${letters.slice(0, suffixLength)}`;
+    yield joinCode(
+      stem === undefined ? letters.slice(0, policy.codeLength) : `${stem}-${letters.slice(0, suffixLength)}`,
+      domain,
+    );
   }
 }
 
 async function lookUp(
-  { shards }: Context,
+  { shards }: CreateContext,
   codes: readonly string[],
   into: Destinations,
   options: ImportOptions,
 ): Promise<void> {
   const map = currentMap(shards);
   const note = (code: string, result: ReadResult): void => {
-    if (result.kind === 'gone' && !map.policy.reuseDeadCodes) into.set(code, null);
+    if (result.kind === 'gone') into.set(code, removed);
     if (result.kind !== 'link') return;
     const { url, creatorId } = result.link;
     into.set(code, (options.ifCreator ?? creatorId) === creatorId ? url : null);
@@ -180,33 +196,4 @@ async function lookUp(
       },
     ),
   );
-}
-
-/** @throws ServiceError unless all links were created. The client then repeats the request, which plans again. */
-async function createAll(
-  { createMany, changes }: Context,
-  all: readonly NonNullable<Plan['create']>[],
-  options: WriteOptions,
-): Promise<void> {
-  const errors: ServiceError[] = [];
-  const requests = all.flatMap((link) =>
-    link.disabled === true ? [] : { link, idempotencyKey: undefined, actor: options.actor },
-  );
-  const created = createMany(requests, options, (_, outcome) => {
-    if (!outcome.ok) errors.push(outcome.error);
-  });
-  // A transaction keeps a disabled link from being public for a moment.
-  const disabled = all
-    .filter((link) => link.disabled === true)
-    .map(async (link) => {
-      const disable = { type: 'updateLink', code: link.code, changes: { disabled: true } } as const;
-      await changes
-        .change([{ type: 'createLink', link }, disable], options)
-        .catch((error: unknown) => errors.push(asServiceError(error)));
-    });
-  await Promise.all([created, ...disabled]);
-  const [error] = errors;
-  if (error?.kind === 'conflict' || error?.field?.endsWith('expiresAt') === true)
-    throw new ServiceError('unavailable', 'a link was created or expired during the import; repeat the request');
-  if (error !== undefined) throw error;
 }

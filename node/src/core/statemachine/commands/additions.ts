@@ -23,6 +23,7 @@ function additionOfOne(command: Command): Addition | undefined {
     case 'createLink':
     case 'createLinks':
     case 'updateLink':
+    case 'importLink':
     case 'restoreLink':
     case 'kvPut':
     case 'inherit':

@@ -26,6 +26,7 @@ import { countVisit } from './links/count-visit.ts';
 import { createLink } from './links/create-link.ts';
 import { createLinks } from './links/create-links.ts';
 import { deleteLink } from './links/delete-link.ts';
+import { importLink } from './links/import-link.ts';
 import { noteOwners } from './links/note-owners.ts';
 import { restoreLink } from './links/restore-link.ts';
 import { updateLink } from './links/update-link.ts';
@@ -68,6 +69,7 @@ const commands = {
   updateLink,
   deleteLink,
   restoreLink,
+  importLink,
   countVisit,
   collectExpired,
   noteOwners,

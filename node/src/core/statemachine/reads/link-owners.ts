@@ -49,6 +49,8 @@ export function ownersNamedBy(command: Command): readonly LinkOwner[] {
   if (command.type === 'atomicChange') return command.parts.flatMap(ownersNamedBy);
   if (command.type === 'createLink' && command.code !== undefined)
     return [{ code: command.code, creatorId: command.creatorId }];
+  if (command.type === 'importLink' && command.link !== undefined)
+    return [{ code: command.code, creatorId: command.link.creatorId }];
   if (command.type === 'restoreLink' && command.ifCreator !== undefined)
     return [{ code: command.code, creatorId: command.ifCreator }];
   if (command.type !== 'createLinks' || command.codes === undefined) return [];

@@ -4,11 +4,12 @@ import { fromUtf8, keyAfter } from '@shortlink/common/bytes.ts';
 import { recordLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { linkSuffix, namespaces } from '../rows/keys.ts';
-import { decodeLinkRow, isExpired } from '../rows/link-row.ts';
-import { readLink, writeLink } from '../rows/link.ts';
+import { decodeLinkRow, expiredUrlOf, isExpired } from '../rows/link-row.ts';
+import { readDeadReason, readLink, writeDeadReason, writeLink } from '../rows/link.ts';
+import type { Link } from '../rows/link.ts';
 import { readList, readOptional, readPositive, writeList, writeOptional } from '../rows/wire-fields.ts';
 import type { ReadSpec, ResultSpec } from './read-spec.ts';
-import type { ReadOpOf, ReadResultOf } from './reads.ts';
+import type { ReadOpOf, ReadResultOf, RemovedCode } from './reads.ts';
 import { scanRows } from './tiers.ts';
 
 export const linkRangeRead: ReadSpec<ReadOpOf<'linkRange'>> = {
@@ -24,24 +25,46 @@ export const linkRangeRead: ReadSpec<ReadOpOf<'linkRange'>> = {
       limit: Math.min(limit, limits.rangePageMaxRows),
       maxBytes: limits.rangePageMaxBytes,
     });
-    const links = rows.flatMap(({ key, value }) => {
-      const row = decodeLinkRow(fromUtf8(key), value);
-      return row.kind === 'dead' || isExpired(row.link, state.timeMs) ? [] : [row.link];
-    });
+    const [links, removed]: [Link[], RemovedCode[]] = [[], []];
+    for (const { key, value } of rows) {
+      const code = fromUtf8(key);
+      const row = decodeLinkRow(code, value);
+      if (row.kind === 'dead') {
+        const { reason, timeMs, expiredUrl } = row.dead;
+        removed.push({ code, reason, timeMs, expiredUrl });
+      } else if (isExpired(row.link, state.timeMs))
+        removed.push({
+          code,
+          reason: 'expired',
+          timeMs: row.link.expiresAtMs ?? 0,
+          expiredUrl: expiredUrlOf(row.link),
+        });
+      else links.push(row.link);
+    }
     const last = more ? rows.at(-1) : undefined;
-    return { kind: 'linkRange', links, next: last && fromUtf8(last.key) };
+    return { kind: 'linkRange', links, removed, next: last && fromUtf8(last.key) };
   },
 };
 
 export const linkRangeResult: ResultSpec<ReadResultOf<'linkRange'>> = {
   number: 13,
-  write(writer, { links, next }) {
+  write(writer, { links, removed, next }) {
     writeList(writer, links, writeLink);
+    writeList(writer, removed, (_, { code, reason, timeMs, expiredUrl }) => {
+      writeDeadReason(writer.text(code), reason);
+      writeOptional(writer.varint(timeMs), expiredUrl, (url) => writer.text(url));
+    });
     writeOptional(writer, next, (code) => writer.text(code));
   },
   read: (reader) => ({
     kind: 'linkRange',
     links: readList(reader, readLink),
+    removed: readList(reader, () => ({
+      code: reader.text(),
+      reason: readDeadReason(reader),
+      timeMs: reader.varint(),
+      expiredUrl: readOptional(reader, () => reader.text()),
+    })),
     next: readOptional(reader, () => reader.text()),
   }),
 };

@@ -4,6 +4,7 @@ import type { Revision } from '@shortlink/common/ids.ts';
 import type { LifecycleView } from '../../lifecycle/view.ts';
 import type { CopiedRow, RowName } from '../rows/copied-row.ts';
 import type { LinkVersion } from '../rows/link-history.ts';
+import type { DeadLink } from '../rows/link-row.ts';
 import type { DeadReason, Link } from '../rows/link.ts';
 import type { RecordRow } from '../rows/record-row.ts';
 import type { StreamHead } from '../rows/stream-head.ts';
@@ -157,9 +158,19 @@ export type ReadResult =
   /** `nextRevision`: pass it as `afterRevision` for the next page; undefined at the end. */
   | { readonly kind: 'links'; readonly links: readonly Link[]; readonly nextRevision: Revision | undefined }
   /** `next`: pass it as `after` for the next page, even if this one is empty; undefined at the end. */
-  | { readonly kind: 'linkRange'; readonly links: readonly Link[]; readonly next: string | undefined }
+  | {
+      readonly kind: 'linkRange';
+      readonly links: readonly Link[];
+      readonly removed: readonly RemovedCode[];
+      readonly next: string | undefined;
+    }
   | { readonly kind: 'kv'; readonly row: KvRow | undefined; readonly shardRevision: Revision }
   | ({ readonly kind: 'kvRange'; readonly shardRevision: Revision } & RangePage);
 
 export type ReadOpOf<Type extends ReadOp['type']> = Extract<ReadOp, { readonly type: Type }>;
 export type ReadResultOf<Kind extends ReadResult['kind']> = Extract<ReadResult, { readonly kind: Kind }>;
+
+/** A code whose link was deleted or has expired. */
+export interface RemovedCode extends Omit<DeadLink, 'revision'> {
+  readonly code: string;
+}

@@ -27,6 +27,9 @@ export interface LinkVersion {
   readonly link: Link;
 }
 
+/** The longest length prefix of a version. */
+const lengthBytes = 3;
+
 export function historySuffix(code: string): Uint8Array {
   return recordSuffix('linkHistory', code);
 }
@@ -86,7 +89,6 @@ export function withVersion(
   const earlier =
     version.action === 'expired' ? recordedVersions(before, history) : encodedVersions(before, history, version.timeMs);
   const writer = new ByteWriter().bytes(encodeVersion(version));
-  const lengthBytes = 3;
   for (const bytes of earlier.slice(0, limits.historyMaxVersions - 1)) {
     const head = new ByteReader(bytes);
     const timeMs = head.varint();
@@ -95,6 +97,16 @@ export function withVersion(
     if (writer.length + lengthBytes + bytes.length > limits.recordValueMaxBytes) break;
     writer.bytes(bytes);
     if (timeMs <= version.timeMs - keepMs) break;
+  }
+  return writer.finish();
+}
+
+/** Returns the history of these versions, newest first, without the oldest ones if they exceed the size limit. */
+export function encodeHistory(versions: readonly LinkVersion[]): Uint8Array {
+  const writer = new ByteWriter();
+  for (const bytes of versions.map(encodeVersion)) {
+    if (writer.length + lengthBytes + bytes.length > limits.recordValueMaxBytes) break;
+    writer.bytes(bytes);
   }
   return writer.finish();
 }

@@ -322,6 +322,10 @@ export const readResult: fc.Arbitrary<ReadResult> = fc.oneof(
   }),
   fc.record({
     kind: fc.constant('linkRange' as const),
+    removed: fc.array(
+      fc.record({ code, reason: fc.constant('expired' as const), timeMs: number, expiredUrl: orUndefined(text) }),
+      { maxLength: 2 },
+    ),
     links: fc.array(link, { maxLength: 3 }),
     next: orUndefined(code),
   }),

@@ -59,6 +59,15 @@ export const recordCommand: fc.Arbitrary<Command> = fc.oneof(
     createRevision: number,
     coldLookups: fc.array(cold, { maxLength: 2 }),
   }),
+  fc.record({
+    type: fc.constant('importLink'),
+    code: name,
+    link: fc.constant(undefined),
+    removal: fc.record({ reason: fc.constant('expired'), timeMs: number, expiredUrl: orUndefined(text) }),
+    versions: fc.constant([]),
+    keepMs: fc.nat(),
+    cold,
+  }),
   fc.record({ type: fc.constant('collectRecords'), keys: fc.array(key, { maxLength: 3 }) }),
   fc.record({
     type: fc.constant('restoreLink'),

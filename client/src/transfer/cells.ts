@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads the values in cells: absent values, flags, counts and lists.
+
+export function isNull(text = ''): boolean {
+  return text === '' || /^(?:-|null|none|n\/a|nan|never|\\n|000[01]-0[01]-0[01].*)$/i.test(text);
+}
+
+export function isOff(text = ''): boolean {
+  return /^(?:0|0\.0|f|false|n|no|off)$/i.test(text);
+}
+
+/** Any unknown word counts as set, so that a restriction in another language is not lost. */
+export function isSet(text: string | undefined): text is string {
+  return !isNull(text) && !isOff(text);
+}
+
+/** Returns undefined unless the text is a whole number. Any separator before three digits groups thousands. */
+export function countOf(cell: string): number | undefined {
+  const text = cell.normalize('NFKC');
+  const isGrouped = /^[1-9]\d{0,2}(?:[\s,.'’]\d{2,3})*[\s,.'’]\d{3}(?:[.,]00?)?$/.test(text);
+  const plain = isGrouped ? text.replace(/[.,]00?$/, '').replaceAll(/\D/g, '') : text.replace(',', '.');
+  const count = /^\+?\d[\d.]*(?:e\+?\d+)?$/i.test(plain) ? Number(plain) : Number.NaN;
+  return Number.isSafeInteger(count) ? count : undefined;
+}
+
+export function tagsOf(text: string | undefined): string[] | undefined {
+  if (text === undefined) return undefined;
+  const items = jsonListOf(text)?.flatMap((item) => {
+    const name = typeof item === 'object' && item !== null && 'name' in item ? item.name : item;
+    return typeof name === 'string' || typeof name === 'number' ? [String(name)] : [];
+  });
+  // Python writes a list with single quotes.
+  const list = /^\['.*'\]$/s.test(text) ? text.slice(2, -2).replaceAll(/',\s*'/g, ',') : text;
+  const tags = (items ?? list.split(list.includes(',') ? ',' : /[|;]/)).map((tag) => tag.trim());
+  return tags.filter((tag) => tag !== '');
+}
+
+/** Returns undefined unless the text is a JSON array. */
+export function jsonListOf(text: string): readonly unknown[] | undefined {
+  try {
+    return text.startsWith('[') ? (JSON.parse(text) as unknown[]) : undefined;
+  } catch {
+    return undefined;
+  }
+}

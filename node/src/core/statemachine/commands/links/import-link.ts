@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+// Writes a link or a tombstone from another system, with its history, in one step. It only takes a code that was never
+// used, so repeating it has no effect and it needs no idempotency key.
+import { defined } from '@shortlink/common/assert.ts';
+import { utf8 } from '@shortlink/common/bytes.ts';
+import { limits } from '@shortlink/common/limits.ts';
+import type { CommandResult } from '../../results/command-result.ts';
+import { linkSuffix, namespaces } from '../../rows/keys.ts';
+import { decodeVersion, encodeHistory, encodeVersion, historySuffix, isRemoval } from '../../rows/link-history.ts';
+import type { LinkVersion } from '../../rows/link-history.ts';
+import { encodeDeadLink } from '../../rows/link-row.ts';
+import type { DeadLink } from '../../rows/link-row.ts';
+import { readDeadReason, readLink, writeDeadReason, writeLink } from '../../rows/link.ts';
+import type { Link } from '../../rows/link.ts';
+import { readList, readOptional, writeList, writeOptional } from '../../rows/wire-fields.ts';
+import { nextRevision, putRow } from '../base/apply-context.ts';
+import type { ApplyContext } from '../base/apply-context.ts';
+import { coldCheckOfOneRow, readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';
+import type { ColdLookupResult } from '../base/cold-lookup.ts';
+import type { CommandSpec } from '../base/command-spec.ts';
+import { codeProblem, numberProblem, textProblem } from '../base/field-problems.ts';
+import { replaceRecord } from '../records/record-rows.ts';
+import { extensionProblem } from './link-extension.ts';
+import { findLink, linkRowOf, putLink } from './link-rows.ts';
+
+export interface ImportLink {
+  readonly type: 'importLink';
+  readonly code: string;
+  /** Undefined for a tombstone. Apply sets the code, stored times and revisions of this link and of all versions. */
+  readonly link: Link | undefined;
+  readonly removal: Omit<DeadLink, 'revision'> | undefined;
+  /** Newest first. The first one is the change that led to `link` or `removal`. */
+  readonly versions: readonly LinkVersion[];
+  readonly keepMs: number;
+  readonly cold?: ColdLookupResult | undefined;
+}
+
+export const importLink: CommandSpec<ImportLink> = {
+  number: 46,
+  write(writer, { code, link, removal, versions, keepMs, cold }) {
+    writeOptional(writer.text(code), link, (live) => writeLink(writer, live));
+    writeOptional(writer, removal, ({ reason, timeMs, expiredUrl }) => {
+      writeDeadReason(writer, reason);
+      writeOptional(writer.varint(timeMs), expiredUrl, (url) => writer.text(url));
+    });
+    writeList(writer, versions, (_, version) => writer.bytes(encodeVersion(version)));
+    writeColdLookup(writer.varint(keepMs), cold);
+  },
+  read: (reader) => ({
+    type: 'importLink',
+    code: reader.text(),
+    link: readOptional(reader, () => readLink(reader)),
+    removal: readOptional(reader, () => ({
+      reason: readDeadReason(reader),
+      timeMs: reader.varint(),
+      expiredUrl: readOptional(reader, () => reader.text()),
+    })),
+    versions: readList(reader, () => decodeVersion(reader.bytes())),
+    keepMs: reader.varint(),
+    cold: readColdLookup(reader),
+  }),
+  problem,
+  rows: ({ code, versions }) =>
+    versions.length === 0
+      ? [linkRowOf(code)]
+      : [linkRowOf(code), { namespace: namespaces.record, suffix: historySuffix(code), isCompanion: true }],
+  routingKeys: ({ code }) => [utf8(code)],
+  coldCheck: coldCheckOfOneRow,
+  apply,
+};
+
+function problem({ code, link, removal, versions, keepMs }: ImportLink): string | undefined {
+  if ((link === undefined) === (removal === undefined)) return 'exactly one of link and removal is required';
+  if (versions.length > limits.historyMaxVersions) return 'the history has too many versions';
+  const action = versions[0]?.action;
+  if (action !== undefined && (isRemoval(action) ? action : undefined) !== removal?.reason)
+    return 'the history does not end in the state of the link';
+  return (
+    codeProblem(code) ??
+    numberProblem('timeMs', removal?.timeMs) ??
+    extensionProblem({
+      attributes: removal && { expiredUrl: removal.expiredUrl },
+      history: { keepMs, actor: undefined },
+    }) ??
+    (link && linkProblem(link)) ??
+    versions.map((version) => linkProblem(version.link, version.actor)).find((one) => one !== undefined)
+  );
+}
+
+function linkProblem(link: Link, actor?: string): string | undefined {
+  return (
+    textProblem('url', link.url, limits.urlMaxBytes) ??
+    textProblem('creatorId', link.creatorId, limits.creatorIdMaxBytes) ??
+    numberProblem('expiresAtMs', link.expiresAtMs) ??
+    extensionProblem({ attributes: link, history: { keepMs: 0, actor } })
+  );
+}
+
+function apply(context: ApplyContext, command: ImportLink): CommandResult {
+  const { code, link, removal } = command;
+  const found = findLink(context, code, command.cold);
+  if (found.kind === 'lookAgain') return found;
+  if (found.kind !== 'absent') return { kind: 'taken', dead: found.kind === 'dead' };
+  const { timeMs } = context.state;
+  const createRevision = nextRevision(context);
+  for (let i = 1; i < command.versions.length; i++) nextRevision(context);
+  const { revision } = context.state;
+  const stored = { code, createdAtMs: timeMs, updatedAtMs: timeMs, createRevision };
+  if (removal === undefined) putLink(context, { ...defined(link, 'link'), ...stored, revision });
+  else putRow(context, namespaces.link, linkSuffix(code), encodeDeadLink({ ...removal, revision }));
+  const versions = command.versions.map((version, i) => ({
+    ...version,
+    timeMs: Math.min(version.timeMs, timeMs),
+    revision: revision - i,
+    link: { ...((i === 0 ? link : undefined) ?? version.link), ...stored, revision: revision - i },
+  }));
+  const expiresAtMs = versions[0] && versions[0].timeMs + command.keepMs;
+  if (expiresAtMs !== undefined && expiresAtMs > timeMs)
+    replaceRecord(context, historySuffix(code), undefined, { value: encodeHistory(versions), revision, expiresAtMs });
+  return { kind: 'nothing' };
+}

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+// Commits past visits to the series of a link, of its creator and of all links, once per idempotency key.
+import { encodeCommand } from '../../core/statemachine/command-codec.ts';
+import { PendingSeries } from '../counters/pending-series.ts';
+import type { CountAddition } from '../counters/pending-series.ts';
+import type { MutationOptions, ServiceDependencies } from '../shared/dependencies.ts';
+import { requestKey, rowDedup } from '../shared/idempotency-keys.ts';
+import { proposeCommand } from '../shared/propose-command.ts';
+import { failureOf } from '../shared/result-errors.ts';
+import { noDedup } from '../streams/streams.ts';
+import { countVisits } from './click-series.ts';
+import type { CountedLink, Visits } from './click-series.ts';
+
+/** @throws ServiceError */
+export async function importVisits(
+  { shards, random, sha256 }: ServiceDependencies,
+  link: CountedLink,
+  visits: readonly Visits[],
+  left: () => MutationOptions,
+): Promise<void> {
+  // The same request always yields the same parts, each small enough for one command.
+  const parts: PendingSeries[] = [];
+  const add = (addition: CountAddition): boolean => {
+    let part = parts.findLast(({ series }) => series === addition.series);
+    if (part === undefined || part.isFull) parts.push((part = new PendingSeries(addition)));
+    part.add(addition);
+    return true;
+  };
+  for (const entry of visits) countVisits({ add }, link, entry);
+  const key = requestKey(left(), random);
+  for (const [i, { delta }] of parts.entries()) {
+    const command = { type: 'addCountsOnce', dedup: noDedup, delta, coldLookups: [] } as const;
+    const dedup = rowDedup(sha256, key, i, encodeCommand(command));
+    const result = await proposeCommand(shards, { ...command, dedup }, left());
+    if (result.kind !== 'nothing') throw failureOf(result);
+  }
+}

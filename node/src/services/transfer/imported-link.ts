@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+// Validates one row of an import, and converts it to what a shard stores.
+import { defaultDomain, joinCode, splitCode } from '@shortlink/common/domains.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { limits } from '@shortlink/common/limits.ts';
+import { attributesOf, linkAttributes } from '@shortlink/common/link-attributes.ts';
+import type { LinkAttributeChanges } from '@shortlink/common/link-attributes.ts';
+import { encodeOrigin } from '@shortlink/common/link-origin.ts';
+import type { LinkOrigin } from '@shortlink/common/link-origin.ts';
+import type { ImportLink } from '../../core/statemachine/commands/links/import-link.ts';
+import { isRemoval } from '../../core/statemachine/rows/link-history.ts';
+import type { LinkAction, LinkVersion } from '../../core/statemachine/rows/link-history.ts';
+import { expiredUrlOf } from '../../core/statemachine/rows/link-row.ts';
+import type { DeadReason, Link } from '../../core/statemachine/rows/link.ts';
+import { checkHost } from '../domains/domains.ts';
+import { checkUrl } from '../links/allowed-urls.ts';
+import { checkAttributes } from '../links/check-attributes.ts';
+import { checkNewCode } from '../links/link-codes.ts';
+import { anonymousCreatorId, checkCreatorId, checkExpiry } from '../links/link-fields.ts';
+import type { OwnerRestriction } from '../links/link-fields.ts';
+import type { CreateContext } from '../links/new-links.ts';
+import type { WriteOptions } from '../shared/dependencies.ts';
+import { asServiceError } from '../shared/result-errors.ts';
+
+/** The fields that differ between the versions of a link. */
+export interface ImportedState extends Omit<LinkAttributeChanges, 'origin'> {
+  readonly url?: string | undefined;
+  readonly expiresAtMs?: number | undefined;
+  readonly disabled?: boolean | undefined;
+  /** Without `passwordHash`, the link is imported as disabled. */
+  readonly hasPassword?: boolean | undefined;
+}
+
+export interface ImportedVersion extends ImportedState {
+  readonly timeMs: number;
+  readonly action: LinkAction;
+  readonly actor?: string | undefined;
+}
+
+export interface ImportedLink extends ImportedState, LinkOrigin {
+  readonly code?: string | undefined;
+  readonly domain?: string | undefined;
+  readonly creatorId?: string | undefined;
+  readonly removalReason?: DeadReason | undefined;
+  readonly removedAtMs?: number | undefined;
+  /** Newest first. */
+  readonly history?: readonly ImportedVersion[] | undefined;
+}
+
+export interface Candidate extends Pick<ImportLink, 'link' | 'removal' | 'versions'> {
+  /** Includes the domain. Undefined if it is to be derived. */
+  readonly code: string | undefined;
+  readonly domain: string | undefined;
+  readonly warnings: readonly string[];
+}
+
+type Caller = Pick<WriteOptions, 'actor'> & OwnerRestriction;
+
+/** Returns undefined for an expired link that leads nowhere. @throws ServiceError invalid */
+export function candidateOf(context: CreateContext, row: ImportedLink, caller: Caller): Candidate | undefined {
+  const nowMs = context.clock.nowMs();
+  const isExpired = row.removalReason === undefined && (row.expiresAtMs ?? Infinity) <= nowMs;
+  if (isExpired && (row.expiredUrl === undefined || row.code === undefined)) return undefined;
+  if (Math.min(row.createdAtMs ?? 0, row.removedAtMs ?? 0) < 0) throw invalid('a time must not be before 1970');
+  const named = row.domain === undefined ? defaultDomain : checkHost(row.domain, 'domain');
+  const code = row.code && checkNewCode(row.code.endsWith(`@${named}`) ? row.code : joinCode(row.code, named));
+  if (code === '') throw invalid('the code must not be empty');
+  const domain = splitCode(code ?? joinCode('', named)).domain;
+  const creatorId = row.creatorId ?? caller.actor?.creatorId ?? anonymousCreatorId;
+  checkCreatorId(creatorId);
+  const warnings: string[] = [];
+  const link = row.removalReason === undefined ? linkOf(context, row, { ...row, creatorId }) : undefined;
+  if (link?.expiresAtMs !== undefined && !isExpired) checkExpiry(link.expiresAtMs, nowMs);
+  if (link !== undefined && lacksHash(row))
+    warnings.push('the password is unknown, so the link is disabled; set a password and enable it');
+  if (link !== undefined && titleOf(row) !== row.title) warnings.push('the title was shortened');
+  const removal = link && !isExpired ? undefined : removalOf(context, row, link);
+  if (removal !== undefined && code === undefined) throw invalid('a removed link needs a code');
+  let versions: readonly LinkVersion[] = [];
+  try {
+    if (!isExpired) versions = versionsOf(context, { ...row, creatorId }, caller);
+  } catch (error) {
+    warnings.push(`the history was ignored: ${asServiceError(error).message}`);
+  }
+  return { code, domain, link: removal === undefined ? link : undefined, removal, versions, warnings };
+}
+
+export function truncated(text: string, maxBytes: number): string {
+  return text.slice(0, new TextEncoder().encodeInto(text, new Uint8Array(maxBytes)).read);
+}
+
+/** YOURLS stores whole page titles, which must not block their links. */
+function titleOf({ title }: ImportedState): ImportedState['title'] {
+  const { maxBytes } = linkAttributes.title;
+  return typeof title === 'string' && title.length * 3 > maxBytes ? truncated(title, maxBytes) : title;
+}
+
+function lacksHash({ hasPassword, passwordHash }: ImportedState): boolean {
+  return hasPassword === true && passwordHash === undefined;
+}
+
+function linkOf({ policy }: CreateContext, state: ImportedState, row: ImportedLink & Pick<Link, 'creatorId'>): Link {
+  if (state.url === undefined) throw invalid('url is required');
+  if ((state.expiresAtMs ?? 0) < 0) throw invalid('a time must not be before 1970');
+  const url = checkUrl(state.url, policy.destinations);
+  const given = { ...state, title: titleOf(state), importedVisits: row.importedVisits, origin: encodeOrigin(row) };
+  return {
+    code: '',
+    url,
+    creatorId: row.creatorId,
+    createdAtMs: 0,
+    updatedAtMs: 0,
+    expiresAtMs: state.expiresAtMs,
+    disabled: state.disabled === true || lacksHash(state),
+    createRevision: 0,
+    revision: 0,
+    ...attributesOf(checkAttributes(given, policy.destinations) ?? {}),
+  };
+}
+
+function removalOf(
+  { clock, policy }: CreateContext,
+  row: ImportedLink,
+  expired: Link | undefined,
+): Candidate['removal'] {
+  const { removalReason: reason = 'expired' } = row;
+  const url = expired === undefined ? row.expiredUrl : expiredUrlOf(expired);
+  return {
+    reason,
+    timeMs: Math.min(expired?.expiresAtMs ?? row.removedAtMs ?? Infinity, clock.nowMs()),
+    expiredUrl: reason === 'expired' && url ? checkUrl(url, policy.destinations, 'expiredUrl') : undefined,
+  };
+}
+
+function versionsOf(
+  context: CreateContext,
+  row: ImportedLink & Pick<Link, 'creatorId'>,
+  { ifCreator }: Caller,
+): readonly LinkVersion[] {
+  const { history = [] } = row;
+  const action = history[0]?.action;
+  if (action !== undefined && (isRemoval(action) ? action : undefined) !== row.removalReason)
+    throw invalid('its newest version does not match the link');
+  return history.map((version, i) => {
+    const { timeMs, actor } = version;
+    if (timeMs < 0) throw invalid('a time must not be before 1970');
+    const updatedAtMs = (isRemoval(version.action) ? history[i + 1]?.timeMs : undefined) ?? timeMs;
+    return {
+      timeMs,
+      revision: 0,
+      action: version.action,
+      // A member must not attribute changes to others.
+      actor: (ifCreator === undefined && actor && truncated(actor, limits.tokenNameMaxBytes)) || undefined,
+      link: linkOf(context, version, { ...row, updatedAtMs }),
+    };
+  });
+}
+
+function invalid(message: string): ServiceError {
+  return new ServiceError('invalid', message);
+}

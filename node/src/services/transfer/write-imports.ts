@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+// Sends the commands of an import to their shards in few proposals.
+import { limits } from '@shortlink/common/limits.ts';
+import { actorsOf } from '../../core/statemachine/commands/base/actors.ts';
+import type { ImportLink } from '../../core/statemachine/commands/links/import-link.ts';
+import type { Shards } from '../../ports/shards.ts';
+import { answerBytes } from '../links/answer-size.ts';
+import type { WriteOptions } from '../shared/dependencies.ts';
+import { currentMap, shardOfCode } from '../shared/find-shard.ts';
+import { failureOf } from '../shared/result-errors.ts';
+
+/** A longer log entry would delay everything else on its node. */
+const proposalMaxLinks = 256;
+const overheadBytes = 1024;
+
+/** Returns the codes that were taken in the meantime. @throws ServiceError */
+export async function writeImports(
+  shards: Shards,
+  commands: readonly ImportLink[],
+  { timeoutMs, actor }: WriteOptions,
+): Promise<ReadonlySet<string>> {
+  const map = currentMap(shards);
+  const actors = actorsOf([actor?.name]);
+  const taken = new Set<string>();
+  const writes = [...Map.groupBy(commands, ({ code }) => shardOfCode(map, code))].flatMap(([shard, own]) =>
+    proposalsOf(own).map(async (proposal) => {
+      const results = await shards.write(
+        shard,
+        proposal.map((command) => ({ ...command, actors })),
+        { timeoutMs },
+      );
+      for (const [i, result] of results.entries()) {
+        if (result.kind === 'taken') taken.add(proposal[i]?.code ?? '');
+        else if (result.kind !== 'nothing') throw failureOf(result);
+      }
+    }),
+  );
+  await Promise.all(writes);
+  return taken;
+}
+
+function proposalsOf(commands: readonly ImportLink[]): readonly (readonly ImportLink[])[] {
+  const proposals: ImportLink[][] = [];
+  let bytes = 0;
+  for (const command of commands) {
+    const { link, removal, versions } = command;
+    let size = overheadBytes + (link === undefined ? (removal?.expiredUrl?.length ?? 0) : answerBytes(link));
+    for (const version of versions) size += overheadBytes + answerBytes(version.link);
+    const last = proposals.at(-1);
+    if (last !== undefined && last.length < proposalMaxLinks && bytes + size <= limits.proposalMaxBytes / 2) {
+      last.push(command);
+      bytes += size;
+    } else {
+      proposals.push([command]);
+      bytes = size;
+    }
+  }
+  return proposals;
+}
