@@ -17,6 +17,7 @@ import { benchCold } from './workloads/cold.ts';
 import { benchFailover } from './workloads/failover.ts';
 import { benchIdleStreams } from './workloads/idle-streams.ts';
 import { benchIdle } from './workloads/idle.ts';
+import { benchImport } from './workloads/import.ts';
 import { benchMessages } from './workloads/messages.ts';
 import type { BenchPlan } from './workloads/plan.ts';
 import { profileNode } from './workloads/profile.ts';
@@ -112,6 +113,8 @@ async function reportOf(
       );
     case 'series':
       return benchSeries();
+    case 'import':
+      return benchImport({ ...plan, links: flags.links, nodes: flags.nodes, settings: flags.set }, processes);
     case 'split':
       return benchSplit({ ...plan, links: flags.links, nodes: flags.nodes, settings: flags.set }, processes);
     case 'tiers':

@@ -3,7 +3,6 @@
 // so the first row with a code wins, while the next batch is being parsed.
 import type { ImportedLink, ImportResult, Methods } from '../api.gen.ts';
 import { defaultDomain } from '../codes.ts';
-import { ShortlinkError } from '../errors.ts';
 import { DomainChoice } from './link-domains.ts';
 import type { LinkRow } from './link-rows.ts';
 
@@ -98,10 +97,11 @@ async function resultsOf(
       for (const [place, result] of rejected) if (place <= results.length) results.splice(place, 0, result);
       return results;
     } catch (error) {
-      if (!(error instanceof ShortlinkError)) throw error;
-      const [prefix = '', place] = /^links\[(\d+)\]\./.exec(error.field ?? '') ?? [];
+      if (!(error instanceof Error)) throw error;
+      // The errors of the client and of the CLI share only their message. The CLI's repeats the field at the end.
+      const [, place, message = ''] = /^(?:[\w ]+: )?links\[(\d+)\]\.(.*?)(?: \(links\[.*\))?$/s.exec(error.message) ?? [];
       if (place === undefined || links.splice(Number(place), 1).length === 0) throw error;
-      rejected.unshift([Number(place), { status: 'invalid', message: error.message.replace(prefix, '') }]);
+      rejected.unshift([Number(place), { status: 'invalid', message }]);
     }
   }
 }

@@ -119,8 +119,8 @@ class Dump {
   }
 
   #takeCopyLine(line: string): void {
-    if (line === '\\.') this.#mode = 'head';
-    else if (line !== '' && this.#table !== undefined)
+    if (line.trim() === '\\.') this.#mode = 'head';
+    else if (line.trim() !== '' && this.#table !== undefined)
       this.#add(
         this.#line,
         line.split('\t').map((cell) => (cell === '\\N' ? '' : unescaped(cell))),

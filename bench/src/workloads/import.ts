@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+// Measures `shortlink import` and `shortlink export`: rows per second, and the peak memory of the command.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createWriteStream } from 'node:fs';
+import { loadavg } from 'node:os';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { pipeline } from 'node:stream/promises';
+import { assert } from '@shortlink/common/assert.ts';
+import { shortlink } from '../../../e2e/harness/program.ts';
+import { streamsReady } from '../../../e2e/harness/streams-ready.ts';
+import type { Processes } from '../machine/processes.ts';
+import { renderTable } from '../report/text.ts';
+import { startCluster } from '../shortlink/start-cluster.ts';
+import type { SplitPlan } from './split.ts';
+
+/** Makes the command report its own peak resident size, in KiB. */
+const peakProbe = `process.on('exit',()=>console.error('peak',process.resourceUsage().maxRSS))`;
+
+export async function benchImport(plan: SplitPlan, processes: Processes): Promise<{ readonly text: string }> {
+  const { folder, basePort, settings, nodes, links } = plan;
+  const cluster = await startCluster(processes, { folder: join(folder, 'shortlink'), nodes, basePort, settings });
+  await streamsReady(cluster.nodes.map(({ live }) => live));
+  const input = join(folder, 'links.csv');
+  await pipeline(csvOf(links), createWriteStream(input));
+  const measure = async (expected: string, ...args: string[]): Promise<string[]> => {
+    const probe = `--import=data:text/javascript,${encodeURIComponent(peakProbe)}`;
+    const env = { ...process.env, SHORTLINK_API: cluster.node(0).api, NODE_OPTIONS: probe };
+    const startMs = performance.now();
+    const child = spawn(shortlink, args, { env });
+    const [out, err] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
+    const seconds = (performance.now() - startMs) / 1000;
+    assert(`${out}${err}`.includes(expected), `${args[0]} did not report "${expected}": ${out.slice(-500)}${err}`);
+    const peakMb = Math.max(...Array.from(err.matchAll(/peak (\d+)/g), ([, kib]) => (Number(kib) * 1024) / 1e6));
+    return [seconds.toFixed(1), (links / seconds).toFixed(0), peakMb.toFixed(0), loadavg()[0]?.toFixed(1) ?? ''];
+  };
+  const rows = [
+    ['import', ...(await measure(`${links} created`, 'import', input))],
+    ['export', ...(await measure(`exported ${links} links`, 'export', '--out', join(folder, 'links.ndjson')))],
+  ];
+  return {
+    text: `${links} rows, ${nodes} nodes\n${renderTable(['command', 'seconds', 'rows/s', 'peak MB', 'load'], rows)}`,
+  };
+}
+
+function* csvOf(links: number): Generator<string> {
+  yield 'Short URL,Long URL,Title,Tags,Created,Clicks\n';
+  for (let i = 0; i < links; i++) {
+    // Multiplying by an odd number scatters the codes without repeating one.
+    const code = (Math.imul(i, 0x9e37_79b1) >>> 0).toString(36);
+    yield `https://old.example/${code},https://example.com/articles/${i}?utm_source=mail,Article ${i},news,2024-03-25 10:00:00,${i % 500}\n`;
+  }
+}
