@@ -7,6 +7,16 @@ export const defaultDomain = 'default';
 
 export const domainLimits = { count: 100, aliases: 10, hostMaxBytes: 128, urlMaxBytes: 2048 } as const;
 
+export function hostsOf({
+  name,
+  aliases,
+}: {
+  readonly name: string;
+  readonly aliases: readonly string[];
+}): readonly string[] {
+  return name === defaultDomain ? aliases : [name, ...aliases];
+}
+
 export function joinCode(path: string, domain: string | undefined): string {
   return domain === undefined || domain === defaultDomain ? path : `${path}@${domain}`;
 }

@@ -99,7 +99,8 @@ async function resultsOf(
     } catch (error) {
       if (!(error instanceof Error)) throw error;
       // The errors of the client and of the CLI share only their message. The CLI's repeats the field at the end.
-      const [, place, message = ''] = /^(?:[\w ]+: )?links\[(\d+)\]\.(.*?)(?: \(links\[.*\))?$/s.exec(error.message) ?? [];
+      const [, place, message = ''] =
+        /^(?:[\w ]+: )?links\[(\d+)\]\.(.*?)(?: \(links\[.*\))?$/s.exec(error.message) ?? [];
       if (place === undefined || links.splice(Number(place), 1).length === 0) throw error;
       rejected.unshift([Number(place), { status: 'invalid', message }]);
     }

@@ -2,13 +2,13 @@
 // Creates the services behind the APIs, and connects them with the other threads.
 import { createHash, hash } from 'node:crypto';
 import type { MessagePort } from 'node:worker_threads';
+import { hostsOf } from '@shortlink/common/domains.ts';
 import { attachReader } from '../adapters/rocksdb/rocks-kv-engine.ts';
 import { newQueuedScrypt } from '../adapters/system/queued-scrypt.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { SystemRandom } from '../adapters/system/system-random.ts';
 import { systemTimers } from '../adapters/system/system-timers.ts';
 import type { Config } from '../config/options.ts';
-import { hostsOf } from '../core/cluster/apply-domains.ts';
 import type { ClusterMap } from '../core/cluster/cluster-map.ts';
 import { RemoteMaintenance } from '../engine/client/maintenance-channel.ts';
 import { remoteSearch } from '../engine/client/remote-search.ts';

@@ -1,18 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Stores domains in the cluster map, where redirect threads can read them without a quorum.
-import { defaultDomain, domainLimits } from '@shortlink/common/domains.ts';
+import { defaultDomain, domainLimits, hostsOf } from '@shortlink/common/domains.ts';
 import { domainLevel } from '@shortlink/common/levels.ts';
 import { levelOf } from './cluster-map.ts';
-import type { ClusterMap, Domain } from './cluster-map.ts';
+import type { ClusterMap } from './cluster-map.ts';
 import type { DomainCommand } from './meta-commands.ts';
 import { changed, refused, unchanged } from './meta-state.ts';
 import type { MetaState, Outcome } from './meta-state.ts';
 
 export const noDomainsYet = `domains require feature level ${domainLevel}`;
-
-export function hostsOf({ name, aliases }: Domain): readonly string[] {
-  return name === defaultDomain ? aliases : [name, ...aliases];
-}
 
 export function applyDomainCommand(state: MetaState, map: ClusterMap, command: DomainCommand): Outcome {
   if (levelOf(map) < domainLevel) return refused(state, noDomainsYet);

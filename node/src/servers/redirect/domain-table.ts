@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the domain of a request by its host.
-import { defaultDomain } from '@shortlink/common/domains.ts';
-import { hostsOf } from '../../core/cluster/apply-domains.ts';
+import { defaultDomain, hostsOf } from '@shortlink/common/domains.ts';
 import type { Domain } from '../../core/cluster/cluster-map.ts';
 
 export class DomainTable {

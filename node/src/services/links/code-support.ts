@@ -5,10 +5,10 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { domainLevel } from '@shortlink/common/levels.ts';
 import { isBasicCode } from '../../core/statemachine/codes/link-code.ts';
 import type { CallOptions } from '../../ports/shards.ts';
-import { requireDomain } from '../domains/domains.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { notFound } from '../shared/result-errors.ts';
+import { requireDomain } from './link-domains.ts';
 
 interface NewCode {
   readonly code?: string | undefined;

@@ -9,7 +9,6 @@ import type { CreateLink } from '../../core/statemachine/commands/links/create-l
 import type { CreateLinks } from '../../core/statemachine/commands/links/create-links.ts';
 import { encodeAttributes } from '../../core/statemachine/rows/attribute-block.ts';
 import { writeNewLink } from '../../core/statemachine/rows/new-link-rows.ts';
-import { checkHost } from '../domains/domains.ts';
 import type { Caller, ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap } from '../shared/find-shard.ts';
 import { requestKey, rowDedup, writeOptionalNumber, writeOptionalText } from '../shared/idempotency-keys.ts';
@@ -17,6 +16,7 @@ import type { RequestKey } from '../shared/idempotency-keys.ts';
 import { checkUrl } from './allowed-urls.ts';
 import { checkAttributes, checkValidity } from './check-attributes.ts';
 import { checkNewCode } from './link-codes.ts';
+import { checkHost } from './link-domains.ts';
 import { anonymousCreatorId, checkCodeLength, checkCreatorId, checkExpiry } from './link-fields.ts';
 import type { LinkPolicy, NewLink } from './link-fields.ts';
 

@@ -10,7 +10,7 @@ import { recordLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { ImportLink } from '../../core/statemachine/commands/links/import-link.ts';
 import type { ReadResult } from '../../core/statemachine/reads/reads.ts';
-import { requireDomain } from '../domains/domains.ts';
+import { requireDomain } from '../links/link-domains.ts';
 import type { OwnerRestriction } from '../links/link-fields.ts';
 import type { CreateContext } from '../links/new-links.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';

@@ -12,10 +12,10 @@ import { isRemoval } from '../../core/statemachine/rows/link-history.ts';
 import type { LinkAction, LinkVersion } from '../../core/statemachine/rows/link-history.ts';
 import { expiredUrlOf } from '../../core/statemachine/rows/link-row.ts';
 import type { DeadReason, Link } from '../../core/statemachine/rows/link.ts';
-import { checkHost } from '../domains/domains.ts';
 import { checkUrl } from '../links/allowed-urls.ts';
 import { checkAttributes } from '../links/check-attributes.ts';
 import { checkNewCode } from '../links/link-codes.ts';
+import { checkHost } from '../links/link-domains.ts';
 import { anonymousCreatorId, checkCreatorId, checkExpiry } from '../links/link-fields.ts';
 import type { OwnerRestriction } from '../links/link-fields.ts';
 import type { CreateContext } from '../links/new-links.ts';
@@ -62,18 +62,12 @@ export function candidateOf(context: CreateContext, row: ImportedLink, caller: C
   const isExpired = row.removalReason === undefined && (row.expiresAtMs ?? Infinity) <= nowMs;
   if (isExpired && (row.expiredUrl === undefined || row.code === undefined)) return undefined;
   if (Math.min(row.createdAtMs ?? 0, row.removedAtMs ?? 0) < 0) throw invalid('a time must not be before 1970');
-  const named = row.domain === undefined ? defaultDomain : checkHost(row.domain, 'domain');
-  const code = row.code && checkNewCode(row.code.endsWith(`@${named}`) ? row.code : joinCode(row.code, named));
-  if (code === '') throw invalid('the code must not be empty');
-  const domain = splitCode(code ?? joinCode('', named)).domain;
+  const { code, domain } = nameOf(row);
   const creatorId = row.creatorId ?? caller.actor?.creatorId ?? anonymousCreatorId;
   checkCreatorId(creatorId);
-  const warnings: string[] = [];
   const link = row.removalReason === undefined ? linkOf(context, row, { ...row, creatorId }) : undefined;
   if (link?.expiresAtMs !== undefined && !isExpired) checkExpiry(link.expiresAtMs, nowMs);
-  if (link !== undefined && lacksHash(row))
-    warnings.push('the password is unknown, so the link is disabled; set a password and enable it');
-  if (link !== undefined && titleOf(row) !== row.title) warnings.push('the title was shortened');
+  const warnings = link === undefined ? [] : warningsOf(row);
   const removal = link && !isExpired ? undefined : removalOf(context, row, link);
   if (removal !== undefined && code === undefined) throw invalid('a removed link needs a code');
   let versions: readonly LinkVersion[] = [];
@@ -83,6 +77,20 @@ export function candidateOf(context: CreateContext, row: ImportedLink, caller: C
     warnings.push(`the history was ignored: ${asServiceError(error).message}`);
   }
   return { code, domain, link: removal === undefined ? link : undefined, removal, versions, warnings };
+}
+
+function nameOf(row: ImportedLink): Pick<Candidate, 'code' | 'domain'> {
+  const named = row.domain === undefined ? defaultDomain : checkHost(row.domain, 'domain');
+  const code = row.code && checkNewCode(row.code.endsWith(`@${named}`) ? row.code : joinCode(row.code, named));
+  if (code === '') throw invalid('the code must not be empty');
+  return { code, domain: splitCode(code ?? joinCode('', named)).domain };
+}
+
+function warningsOf(row: ImportedLink): string[] {
+  const warnings: string[] = [];
+  if (lacksHash(row)) warnings.push('the password is unknown, so the link is disabled; set a password and enable it');
+  if (titleOf(row) !== row.title) warnings.push('the title was shortened');
+  return warnings;
 }
 
 export function truncated(text: string, maxBytes: number): string {
