@@ -155,7 +155,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
   const indexes = { local: ports.search, nodes: config.search.nodes, remote: remoteSearch(engine) };
   const counts = new CountBuffer({ ...followed, ...config.counters, metrics });
   const seriesReader = new SeriesReader(dependencies, counts);
-  const links = newLinksService(dependencies, policy);
+  const links = newLinksService(dependencies, policy, soon);
   return {
     shards,
     links,

@@ -43,6 +43,17 @@ function taken({ count, codeLength }: CreateLinks, reason: 'redraw' | 'exhausted
 }
 
 describe('create', () => {
+  test('requests of one turn share a write, and an invalid one fails alone', async () => {
+    links = newLinksService(fakeDependencies(shards), policy, queueMicrotask);
+    const urls = [`${url}1`, 'ftp://example.org/', `${url}2`];
+    expect(await Promise.allSettled(urls.map(async (one) => links.create({ url: one }, options)))).toMatchObject([
+      { value: { url: urls[0] } },
+      { reason: { kind: 'invalid' } },
+      { value: { url: urls[2] } },
+    ]);
+    expect(shards.calls.filter(({ type }) => type === 'write')).toHaveLength(1);
+  });
+
   test('a generated code has the asked length and can be read at once', async () => {
     const link = await links.create({ url: 'HTTPS://Example.org/a', codeLength: 12 }, options);
     expect(link.code).toMatch(/^[0-9a-z]{12}$/);

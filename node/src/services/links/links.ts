@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Creates, reads, changes, deletes and lists links for the APIs.
-import { assert, defined } from '@shortlink/common/assert.ts';
+import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import { recordLevel } from '@shortlink/common/levels.ts';
@@ -18,6 +18,7 @@ import { deleteCommand, updateCommand } from './change-links.ts';
 import type { LinkChanges } from './change-links.ts';
 import { requireLevelFor } from './check-attributes.ts';
 import { requireKnownCode } from './code-support.ts';
+import { createTogether } from './create-together.ts';
 import { knownCode } from './link-codes.ts';
 import type { LinkPolicy, NewLink, OwnerRestriction } from './link-fields.ts';
 import { linkHistory, restoreLink } from './link-history.ts';
@@ -50,17 +51,18 @@ export interface LinksService {
   trash(query: TrashQuery, options: QueryOptions & OwnerRestriction): Promise<TrashPage>;
 }
 
-export function newLinksService(dependencies: ServiceDependencies, policy: LinkPolicy): LinksService {
+/** @param soon runs a function at the end of the turn of the event loop; without it, single creates are not combined */
+export function newLinksService(
+  dependencies: ServiceDependencies,
+  policy: LinkPolicy,
+  soon: (run: () => void) => void = (run) => run(),
+): LinksService {
   const { shards } = dependencies;
   const context = { ...dependencies, policy };
   const createMany = newCreateMany(dependencies, policy);
+  const createOne = createTogether(createMany, soon);
   return {
-    create: async (link, { timeoutMs, idempotencyKey, actor }) => {
-      const [outcome] = await outcomesOf(createMany, [{ link, idempotencyKey, actor }], { timeoutMs });
-      assert(outcome !== undefined, 'a request has an outcome');
-      if (!outcome.ok) throw outcome.error;
-      return outcome.link;
-    },
+    create: async (link, { timeoutMs, idempotencyKey, actor }) => createOne({ link, idempotencyKey, actor }, timeoutMs),
     createBatch: async (links, { timeoutMs, idempotencyKey, actor }) => {
       if (links.length === 0 || links.length > limits.batchMaxLinks) {
         const message = `a batch must have 1 to ${limits.batchMaxLinks} links, got ${links.length}`;
