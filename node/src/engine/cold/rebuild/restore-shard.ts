@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { compareBytes } from '@shortlink/common/bytes.ts';
 import type { ClusterId } from '@shortlink/common/ids.ts';
 import { successionLevel } from '@shortlink/common/levels.ts';
 import { describeCheckpointRow } from '../../../core/backup/describe-checkpoint-row.ts';
@@ -146,7 +147,9 @@ function writeRows(
 ): void {
   for (const { store, slot } of copies) {
     const batch = store.batch();
-    for (const { key, value } of rows({ shard, slot })) batch.put('state', key, value);
+    // A memtable inserts ascending keys faster, and index rows arrive out of order.
+    const sorted = rows({ shard, slot }).toSorted((a, b) => compareBytes(a.key, b.key));
+    for (const { key, value } of sorted) batch.put('state', key, value);
     // Becomes durable with the batch that makes the replica a founder.
     store.write(batch, { sync: false });
   }
