@@ -5,7 +5,13 @@ import type { ShardCopy } from '@shortlink/common/salvage/messages.ts';
 import type { HotKey } from '../core/balance/key-sample.ts';
 import type { CacheCommand } from '../core/cluster/caches.ts';
 import type { ClusterMap } from '../core/cluster/cluster-map.ts';
-import type { DomainCommand, CleanupStep, OperatorOrder, RegionChange, SuccessionPlan } from '../core/cluster/meta-commands.ts';
+import type {
+  DomainCommand,
+  CleanupStep,
+  OperatorOrder,
+  RegionChange,
+  SuccessionPlan,
+} from '../core/cluster/meta-commands.ts';
 import type { ShardLoad } from '../core/cluster/shard-load.ts';
 import type { RingReport } from './ring-report.ts';
 

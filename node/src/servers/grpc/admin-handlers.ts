@@ -20,10 +20,10 @@ import {
   TransferLeadershipResponseSchema,
 } from '@shortlink/proto/admin.ts';
 import type { ClusterMap, ReplicaInfo } from '../../core/cluster/cluster-map.ts';
-import { homeOf, regionOf } from '../../core/cluster/regions.ts';
 import type { NodeStatus, ReplicaStatus } from '../../ports/admin.ts';
 import type { RingReport } from '../../ports/ring-report.ts';
 import type { AdminService } from '../../services/admin/nodes.ts';
+import { regionName } from '../../services/admin/regions.ts';
 import { cacheStatuses } from '../../services/caches/caches.ts';
 import { version } from '../../telemetry/version.ts';
 import type { BackupCalls } from './backup-handlers.ts';
@@ -126,7 +126,7 @@ function mapMessage(map: ClusterMap) {
     nodes: nodes.map(({ id, name, region, zone, weight, addresses, state, isOut }) => ({
       id,
       name,
-      region: regionOf(map, { region }),
+      region: regionName(map, region),
       zone,
       weight,
       isOut,
@@ -145,7 +145,7 @@ function mapMessage(map: ClusterMap) {
       return {
         id,
         start,
-        home: homeOf(map, { home }),
+        home: regionName(map, home),
         ...(end === undefined ? {} : { end }),
         replicas: replicas.map(replicaMessage),
       };

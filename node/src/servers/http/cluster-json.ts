@@ -7,9 +7,9 @@ import { toHex } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap, NodeInfo } from '../../core/cluster/cluster-map.ts';
-import { homeOf, nodesIn, regionNames, regionOf } from '../../core/cluster/regions.ts';
 import type { NodeStatus, ReplicaStatus } from '../../ports/admin.ts';
 import type { LevelReport, RingNode, RingReport } from '../../ports/ring-report.ts';
+import { regionName, summarizeRegions } from '../../services/admin/regions.ts';
 import { version } from '../../telemetry/version.ts';
 
 export function clusterJson(
@@ -23,40 +23,20 @@ export function clusterJson(
     ringEpoch: map?.ringEpoch ?? null,
     self: { nodeId: nodeId ?? null, name, version, waitingFor: waitingFor ?? null },
     metaLeaderNodeId: leaderOf(metaShardId),
-    regions: map === undefined ? null : regionsJson(map, ring),
-    nodes: (map?.nodes ?? []).map((node) => ({ ...nodeJson(node, ring), region: regionOf(map ?? {}, node) })),
+    regions: map === undefined ? null : summarizeRegions(map, ring),
+    nodes: (map?.nodes ?? []).map((node) => ({ ...nodeJson(node, ring), region: regionName(map, node.region) })),
     meta: (map?.meta ?? []).map(replicaJson),
     shards: (map?.shards ?? []).map(({ id, start, end, home, replicas: members }) => ({
       id,
       start: toHex(start),
       end: end === undefined ? null : toHex(end),
-      home: homeOf(map ?? {}, { home }),
+      home: regionName(map, home),
       leaderNodeId: leaderOf(id),
       replicas: members.map(replicaJson),
     })),
     replicas: replicas.map(replicaStatusJson),
     ring: ring === undefined ? null : ringJson(ring),
   };
-}
-
-function regionsJson(map: ClusterMap, ring: RingReport | undefined) {
-  if (map.regions === undefined) return null;
-  const { homes, readers } = map.regions;
-  const list = regionNames(map).map((name) => {
-    const nodes = new Set(nodesIn(map, name).map(({ id }) => id));
-    const replicas = map.shards.flatMap((shard) => shard.replicas).filter(({ nodeId }) => nodes.has(nodeId));
-    const lags = (ring?.readers ?? []).filter(({ nodeId }) => nodes.has(nodeId)).map(({ lagMs }) => lagMs);
-    return {
-      name,
-      isHome: homes.includes(name),
-      nodes: nodes.size,
-      shards: map.shards.filter((shard) => homeOf(map, shard) === name).length,
-      readers: replicas.filter(({ role }) => role === 'reader').length,
-      brake: ring?.regions?.find((region) => region.name === name)?.brake ?? null,
-      maxLagMs: lags.length === 0 ? null : Math.max(...lags),
-    };
-  });
-  return { homes, readers, list };
 }
 
 function nodeJson({ id, name, zone, weight, state, isOut, addresses }: NodeInfo, ring: RingReport | undefined) {
