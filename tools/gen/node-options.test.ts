@@ -25,6 +25,8 @@ const ownOptions = [
   /^redirect\.countryFile$/,
   /^raft\.(?:tickMs|electionTicks|heartbeatTicks)$/,
   /^stateHash\./,
+  // Only `shortlink dev` simulates regions.
+  /^peer\.simulatedRoundTripMs$/,
   // These matter only with spec.redirect.serveWithoutQuorum, and can be set through the pod template.
   /^redirect\.stale/,
   // These tune the buffer of counts, and can be set through the pod template.

@@ -162,7 +162,7 @@ export class SimChunks {
   #library(files: ChunkFiles, onCorruptCopy: (name: string) => void): ChunkLibrary {
     return new ChunkLibrary({
       files,
-      peers: new EngineChunkPeers(this.#engine(this.#reader)),
+      peers: new EngineChunkPeers(this.#engine(this.#reader), this.#process.engine.nodeId),
       self: this.#process.engine.nodeId,
       objects: this.#objects('reads', this.#reader.timers),
       codec: simCodec,

@@ -258,6 +258,13 @@ export const options = {
     check: checkReachableAddress,
     help: 'Address that other nodes use to connect to this node.',
   },
+  'peer.simulatedRoundTripMs': {
+    kind: 'durationMs',
+    default: 0,
+    min: 0,
+    max: 1000,
+    help: 'For trying regions on one machine: delays messages to nodes in other regions by half of this time. Set it on all nodes.',
+  },
   'ops.address': {
     kind: 'string',
     default: '0.0.0.0:9090',

@@ -98,7 +98,8 @@ export class Engine implements EngineApi, PeerHandler {
     };
     const ring = new RingWatch({ nodeId, replicas, outbox, clock, readNowMs, settings: config.ring });
     const room = new DiskSpaceGuard({ ...deps, nodeId, map, config, ring });
-    const shared = { hasLeases: config.hasLeases, balancing: config.balancing, sendLease, room };
+    const areApart = replicas.places.areApart.bind(replicas.places);
+    const shared = { hasLeases: config.hasLeases, balancing: config.balancing, sendLease, areApart, room };
     const base = { ...deps, ...shared, nodeId, volume, map, maps, clockGuard, readNowMs, replicas, outbox, forwarder };
 
     const openMachine = machineOpener({

@@ -13,6 +13,8 @@ export type CopyAnswer = Uint8Array | 'late' | undefined;
 
 /** Reads copies of chunks on other nodes. */
 export interface ChunkPeers {
+  /** Returns whether a node is in another region. */
+  isRemote?(node: NodeId): boolean;
   /** Never rejects. */
   read(node: NodeId, range: ChunkCopyRange, timeoutMs: number): Promise<CopyAnswer>;
 }

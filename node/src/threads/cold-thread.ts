@@ -69,7 +69,7 @@ root.run(async () => {
   parts.defer(() => enginePort.close());
   const library = new ChunkLibrary({
     files,
-    peers: new EngineChunkPeers(engine),
+    peers: new EngineChunkPeers(engine, nodeId),
     self: nodeId,
     objects,
     codec: zlibChunkCodec,

@@ -2,6 +2,7 @@
 // Runs the engine's thread, where RocksDB, the Raft groups and the streams to the other nodes live.
 import { X509Certificate } from 'node:crypto';
 import { assert } from '@shortlink/common/assert.ts';
+import type { NodeId } from '@shortlink/common/ids.ts';
 import { DiskChunkReader } from '../adapters/chunk-files/disk-chunk-files.ts';
 import { createGrpcPeers } from '../adapters/peers/grpc-peers.ts';
 import type { GrpcPeers } from '../adapters/peers/grpc-peers.ts';
@@ -15,8 +16,10 @@ import { systemTimers } from '../adapters/system/system-timers.ts';
 import { openTokenKey } from '../adapters/system/token-key.ts';
 import { peerConnections } from '../config/component-limits.ts';
 import { levelOf } from '../core/cluster/cluster-map.ts';
+import { regionOfNode } from '../core/cluster/regions.ts';
 import { RemoteColdTier } from '../engine/client/cold-channel.ts';
 import { serveEngine } from '../engine/client/engine-server.ts';
+import { delayedPeers } from '../engine/cluster/delayed-peers.ts';
 import { zoneOf } from '../engine/cluster/own-description.ts';
 import { ForeignVolumeError, Volume } from '../engine/cluster/volume.ts';
 import { LeaseBoard } from '../engine/contract/lease-board.ts';
@@ -27,7 +30,7 @@ import { IdleMode } from '../engine/host/idle-mode.ts';
 import { noColdTier } from '../ports/cold-tier.ts';
 import type { ColdTier } from '../ports/cold-tier.ts';
 import { StoreCorruptError, StoreFailedError } from '../ports/kv-engine.ts';
-import type { PeerHandler } from '../ports/peers.ts';
+import type { PeerHandler, Peers } from '../ports/peers.ts';
 import type { SearchEndpoint } from '../ports/search-index.ts';
 import { publicKeyText } from '../servers/auth/signed-token.ts';
 import { formationGuard } from './check-free-place.ts';
@@ -154,6 +157,15 @@ function reportHealth(engine: Engine): void {
   parts.defer(() => clearInterval(timer));
 }
 
+function withSimulatedDelay(peers: Peers, open: OpenParts): Peers {
+  const oneWayMs = Math.round(config.peer.simulatedRoundTripMs / 2);
+  const isRemote = (node: NodeId): boolean => {
+    const { map, nodeId } = open.engine?.volume ?? {};
+    return map !== undefined && regionOfNode(map, node) !== regionOfNode(map, nodeId);
+  };
+  return oneWayMs === 0 ? peers : delayedPeers(peers, { oneWayMs, isRemote, timers: systemTimers });
+}
+
 async function start(): Promise<(order: EngineOrder) => void> {
   const kv = await openKv(config, keeper);
   parts.defer(async () => kv.close());
@@ -177,7 +189,7 @@ async function start(): Promise<(order: EngineOrder) => void> {
       linkVersions,
       pulse,
       leaseBoard,
-      peers: transport.peers,
+      peers: withSimulatedDelay(transport.peers, open),
       // Other nodes read copies of chunks here, and not on the chunk thread, which may be busy for seconds.
       chunkCopies: new DiskChunkReader(dataDirPaths(config.data.dir).chunks),
       formationGuard: formationGuard(config.objectStore),

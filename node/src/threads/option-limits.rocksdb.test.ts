@@ -336,13 +336,20 @@ const components: Readonly<Record<string, Component>> = {
     },
   },
   'timers of Node.js': {
-    takes: ['node.zoneWaitMs', 'cluster.removalNoticeMs', 'raft.tickMs', 'shutdown.lameDuckMs', 'shutdown.timeoutMs'],
-    use: async ({ node, cluster, raft, shutdown }) => {
+    takes: [
+      'node.zoneWaitMs',
+      'cluster.removalNoticeMs',
+      'raft.tickMs',
+      'peer.simulatedRoundTripMs',
+      'shutdown.lameDuckMs',
+      'shutdown.timeoutMs',
+    ],
+    use: async ({ node, cluster, raft, peer, shutdown }) => {
       const warnings: Error[] = [];
       const onWarning = (warning: Error): void => void warnings.push(warning);
       process.on('warning', onWarning);
       closers.push(() => void process.off('warning', onWarning));
-      const delays = [node.zoneWaitMs, cluster.removalNoticeMs, raft.tickMs];
+      const delays = [node.zoneWaitMs, cluster.removalNoticeMs, raft.tickMs, peer.simulatedRoundTripMs];
       for (const delayMs of [...delays, shutdown.lameDuckMs, shutdown.timeoutMs])
         clearTimeout(setTimeout(() => {}, delayMs));
       // Warnings come in a turn of their own. A timer that is too long would fire at once.

@@ -86,6 +86,7 @@ root.run(async () => {
     reader,
     coldTier: coldPort === undefined ? noColdTier : new RemoteColdTier(portChannel(coldPort), atOnce),
     linkVersions: versions,
+    leaseBoard: leases,
     linkCache: cache,
   });
   // Started before the server, so that the last report counts what the server answers until it is closed.

@@ -56,6 +56,11 @@ export function nodesIn(map: ClusterMap, region: string): readonly NodeInfo[] {
   return map.nodes.filter((node) => regionOf(map, node) === region);
 }
 
+export function isReader(map: ClusterMap | undefined, shard: ShardId, node: NodeId): boolean {
+  const replicas = map?.regions && findShard(map, shard)?.replicas;
+  return replicas?.some(({ nodeId, role }) => nodeId === node && role === 'reader') === true;
+}
+
 export function withoutReaders(replicas: readonly ReplicaInfo[]): readonly ReplicaInfo[] {
   return replicas.filter(({ role }) => role !== 'reader');
 }

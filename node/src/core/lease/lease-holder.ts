@@ -39,8 +39,8 @@ export class LeaseHolder {
   }
 
   /** Returns whether a renewal is due. It is due immediately after a leader change. */
-  isDue(term: number, nowMs: number): boolean {
-    return term !== this.#term || nowMs - this.#askedMs >= renewIntervalMs;
+  isDue(term: number, nowMs: number, intervalMs: number = renewIntervalMs): boolean {
+    return term !== this.#term || nowMs - this.#askedMs >= intervalMs;
   }
 
   /** Records a new request, and returns its number and the round that it confirms. */
@@ -81,18 +81,19 @@ export class LeaseHolder {
     if (this.#pending.length > remembered) this.#pending.shift();
   }
 
-  /** Activates the grants whose index is now applied and released. */
-  settled(index: number, nowMs: number): void {
+  /** Activates the grants whose index is now applied and released. Returns whether there were any. */
+  settled(index: number, nowMs: number): boolean {
     let endMs = this.#endMs;
     const waiting = this.#pending.filter((grant) => {
       if (grant.lastIndex > index) return true;
       endMs = Math.max(endMs, grant.endMs);
       return false;
     });
-    if (waiting.length === this.#pending.length) return;
+    if (waiting.length === this.#pending.length) return false;
     this.#pending = waiting;
     if (nowMs >= this.#endMs) this.#number++;
     this.#endMs = endMs;
+    return true;
   }
 
   /** Returns the active lease, if any. */

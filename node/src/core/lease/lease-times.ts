@@ -15,3 +15,9 @@ export const renewIntervalMs = 400;
 
 /** A replica that delays a change for this long cannot renew its lease until it catches up. */
 export const slowReplicaMs = 200;
+
+/** The longest round trip between regions that is supported. A replica in another region may lag by this much more. */
+export const maxRoundTripMs = 300;
+
+/** Its grants arrive up to a round trip late, so a replica in another region renews more often to leave no gap. */
+export const remoteRenewIntervalMs = 150;

@@ -28,6 +28,13 @@ export class LeasedReader {
     this.#states = new ShardStates(options.reader);
   }
 
+  /** Returns the slot of the local replica while this node holds the lease. */
+  heldSlot(shard: ShardId): number | undefined {
+    const { leases, clock } = this.#options;
+    const lease = leases.read(shard);
+    return lease !== undefined && leases.holds(lease, shard, clock.monotonicMs()) ? lease.slot : undefined;
+  }
+
   /**
    * Returns the link if the lease guarantees that it is current. Otherwise, or if the link is missing, returns
    * undefined, and the caller must query the shard. Order matters (L-I6): checking for changes before the read rules

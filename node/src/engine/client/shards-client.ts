@@ -34,6 +34,8 @@ import { LeasedReader } from './leased-reader.ts';
 import type { LinkCache } from './link-cache.ts';
 import { LocalChanges } from './local-changes.ts';
 import { movedError, ownersOfCommands, ownersOfReads, sendToOwners } from './new-owners.ts';
+import { RegionalLinks } from './regional-links.ts';
+import type { Resolutions } from './regional-links.ts';
 import { TieredReader } from './tiered-reader.ts';
 
 export interface ShardsClientOptions {
@@ -90,6 +92,7 @@ export class ShardsClient implements Shards {
   /** Undefined when this thread cannot use the read leases of the node. */
   readonly #leased: LeasedReader | undefined;
   readonly #changes: LocalChanges | undefined;
+  readonly #regional: RegionalLinks;
   #map: ClusterMap | undefined;
 
   constructor(options: ShardsClientOptions) {
@@ -100,6 +103,7 @@ export class ShardsClient implements Shards {
     this.#changes = reader && pulse && new LocalChanges(reader, pulse, clock);
     this.#leased =
       reader && tiers && leases && versions && new LeasedReader({ reader, tiers, leases, versions, clock });
+    this.#regional = new RegionalLinks({ engine: options.engine, leased: this.#leased, cache: options.linkCache });
     options.engine.onMap((map) => {
       this.#map = map;
     });
@@ -192,7 +196,9 @@ export class ShardsClient implements Shards {
     const [only] = operations;
     if (options.node !== undefined) return this.#readElsewhere(shard, operations, { ...options, deadlineMs });
     if (options.consistency === 'lease' && only?.type === 'link' && operations.length === 1) {
-      const link = await this.#leased?.find(shard, only.code, deadlineMs);
+      const link =
+        (await this.#leased?.find(shard, only.code, deadlineMs)) ??
+        (this.#map?.regions && (await this.#regional.findAtNeighbour(shard, only.code)));
       if (link !== undefined) return [link];
     }
     if (options.consistency !== 'stale' && tiers !== undefined) {
@@ -211,11 +217,16 @@ export class ShardsClient implements Shards {
     return this.#readElsewhere(shard, operations, { ...options, deadlineMs });
   }
 
-  async resolve(
-    shard: ShardId,
-    codes: readonly string[],
-    options: ReadOptions,
-  ): Promise<readonly (LinkResolution | LaterResolution)[]> {
+  async resolve(shard: ShardId, codes: readonly string[], options: ReadOptions): Promise<Resolutions> {
+    if (this.#map?.regions === undefined || options.consistency !== 'linearizable' || isReplaced(this.#map, shard))
+      return this.#resolve(shard, codes, options);
+    const deadlineMs = this.#deadline(options);
+    const confirm = async (some: readonly string[]): Promise<Resolutions> =>
+      this.#resolve(shard, some, { ...options, timeoutMs: deadlineMs - this.#options.clock.monotonicMs() });
+    return this.#regional.resolve(codes, { shard, deadlineMs, confirm });
+  }
+
+  async #resolve(shard: ShardId, codes: readonly string[], options: ReadOptions): Promise<Resolutions> {
     const tiers = this.#tiers;
     const { linkCache: cache, clock } = this.#options;
     const operations = (): ReadOp[] => codes.map((code) => ({ type: 'link', code }));

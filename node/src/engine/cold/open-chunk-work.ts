@@ -76,7 +76,7 @@ export function openChunkWork(ports: ChunkWorkPorts, settings: ChunkWorkSettings
     ...ports,
     // It only reads lifecycles, and those are never in chunks.
     shards: new ShardsClient({ engine, clock, timers, random, reader, coldTier: noColdTier }),
-    peers: new EngineChunkPeers(engine),
+    peers: new EngineChunkPeers(engine, ports.self),
     supersession,
     storeClock: new StoreClock(
       objects,

@@ -7,10 +7,11 @@
 import type { ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import { ChangeLog } from '../../core/lease/change-log.ts';
 import { EarlierLeases } from '../../core/lease/earlier-leases.ts';
+import { LeaseEligibility } from '../../core/lease/lease-eligibility.ts';
 import { LeaseGrantor } from '../../core/lease/lease-grantor.ts';
 import { LeaseHolder } from '../../core/lease/lease-holder.ts';
 import type { LeaseRequest, LeaseMessage } from '../../core/lease/lease-message.ts';
-import { driftMarginMs, leaseLengthMs, slowReplicaMs } from '../../core/lease/lease-times.ts';
+import { driftMarginMs, leaseLengthMs, maxRoundTripMs, remoteRenewIntervalMs } from '../../core/lease/lease-times.ts';
 import type { Entry, LogIndex } from '../../core/raft/model/types.ts';
 import type { RawNode } from '../../core/raft/raw-node.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -34,6 +35,8 @@ export interface LeaseTools {
   readonly hasLeases: boolean;
   /** The clock that reads use for expiry; 0 while it is not trusted. */
   readonly readNowMs: () => number;
+  /** Returns whether two replicas of a shard are in different regions. */
+  readonly areApart: (shard: ShardId, one: ReplicaId, other: ReplicaId) => boolean;
   readonly sendLease: (shard: ShardId, message: LeaseMessage) => void;
 }
 
@@ -61,12 +64,11 @@ export class ReplicaLeases {
   #quietUntilMs = 0;
   readonly #earlier: EarlierLeases;
   #waitingSinceMs = 0;
-  /** The index that each lagging replica must acknowledge before it gets a lease. */
-  readonly #targets = new Map<ReplicaId, LogIndex>();
+  readonly #eligibility = new LeaseEligibility();
+  /** True while the leader is in another region. */
+  #isRemote = false;
   /** No change up to this index waits for any lease. */
   #released: LogIndex;
-  /** The released index at the last two ticks. Under load, a replica outside the quorum always lags slightly. */
-  #releasedAtTick = { last: 0, before: 0 };
   /** Up to this index it is not known which entries are changes. */
   #unknownUpTo: LogIndex = 0;
   /** Everything up to this index is applied here and known as released. */
@@ -99,7 +101,12 @@ export class ReplicaLeases {
 
   /** True while serving threads may use their caches. */
   get isHeld(): boolean {
-    return this.#holder.lease(this.#tools.clock.monotonicMs()) !== undefined;
+    return this.leaseNumber !== undefined;
+  }
+
+  /** Identifies the active lease, and changes after every gap. */
+  get leaseNumber(): number | undefined {
+    return this.#holder.lease(this.#tools.clock.monotonicMs())?.number;
   }
 
   /** The staleness bound of local rows: more recent writes may be missing (L-I7). */
@@ -176,15 +183,17 @@ export class ReplicaLeases {
     this.#waiting.expire(nowMs);
     if (!healthy) return void this.end();
     this.advance();
-    this.#releasedAtTick = { last: this.#released, before: this.#releasedAtTick.last };
+    this.#eligibility.tick(this.#released, nowMs);
     const { role, lead, lastIndex, hardState } = raw.basicStatus();
     if (!machine.hasLeases) return;
+    this.#isRemote = lead !== 0 && this.#tools.areApart(this.#replica.shard, this.#replica.replicaId, lead);
     if (this.#grantor !== undefined && role === 'leader') {
       if (!this.#takesLeases()) return;
       const endMs = this.#grantor.authorityEndMs(nowMs) - driftMarginMs;
       if (!raw.isReconfiguring) this.#holder.takeOwn(endMs, lastIndex);
     } else if (lead !== 0 && lead !== this.#replica.replicaId && machine.appliedIndex > 0) {
-      if (this.#holder.isDue(hardState.term, nowMs)) this.#ask(lead, hardState.term, nowMs);
+      const intervalMs = this.#isRemote ? remoteRenewIntervalMs : undefined;
+      if (this.#holder.isDue(hardState.term, nowMs, intervalMs)) this.#ask(lead, hardState.term, nowMs);
     }
     this.#show(nowMs);
   }
@@ -224,8 +233,8 @@ export class ReplicaLeases {
     const settled = this.#changes.takeUpTo(this.#settled);
     this.#forget(settled);
     if (this.#grantor !== undefined && machine.hasLeases && settled.length > 0) this.#tell();
-    this.#holder.settled(this.#settled, nowMs);
-    if (settled.length > 0) this.#show(nowMs);
+    const isExtended = this.#holder.settled(this.#settled, nowMs);
+    if (settled.length > 0 || (isExtended && this.#isRemote)) this.#show(nowMs);
     this.#waiting.release(this.#settled);
   }
 
@@ -275,7 +284,7 @@ export class ReplicaLeases {
   #lead(term: number, nowMs: number): void {
     const { raw, replicaId } = this.#replica;
     this.#ledTerm = term;
-    this.#targets.clear();
+    this.#eligibility.reset();
     this.#earlier.lead();
     this.#grantor = new LeaseGrantor(replicaId, raw);
     // If no earlier leader wrote an entry, none released anything, so no earlier lease can be active.
@@ -320,23 +329,16 @@ export class ReplicaLeases {
     this.#send(ask.from, { kind: 'grant', ask: ask.ask, round, durationMs, lastIndex, released, term: ask.term });
   }
 
-  /**
-   * Returns whether a replica is eligible for a lease. A lagging replica could not use one and would delay every
-   * change, so it must first reach the index that the leader had when the lag was detected.
-   */
-  #isUpToDate(replica: ReplicaId, nowMs: number): boolean {
-    const { raw } = this.#replica;
-    const acked = raw.ackedIndex(replica);
+  #isUpToDate(id: ReplicaId, nowMs: number): boolean {
+    const { raw, shard, replicaId } = this.#replica;
+    const acked = raw.ackedIndex(id);
     // Ensures that a removed replica's last lease expires before a new leader stops accounting for it.
     if (acked === undefined || raw.isReconfiguring) return false;
-    const target = this.#targets.get(replica);
-    if (target !== undefined && acked < target) return false;
-    this.#targets.delete(replica);
     const change = this.#changes.firstAfter(this.#released);
-    const keepsWaiting = change !== undefined && acked < change && nowMs - this.#waitingSinceMs >= slowReplicaMs;
-    if (acked >= this.#releasedAtTick.before && !keepsWaiting) return true;
-    this.#targets.set(replica, keepsWaiting ? raw.basicStatus().lastIndex : this.#released);
-    return false;
+    const delayMs = change !== undefined && acked < change ? nowMs - this.#waitingSinceMs : undefined;
+    const roundTripMs = this.#tools.areApart(shard, replicaId, id) ? maxRoundTripMs : 0;
+    const leader = { released: this.#released, lastIndex: raw.basicStatus().lastIndex };
+    return this.#eligibility.admits({ id, acked, delayMs, roundTripMs }, leader);
   }
 
   /** Replicas that take no lease also send requests, to confirm leadership and learn the released index. */

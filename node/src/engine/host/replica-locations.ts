@@ -3,14 +3,17 @@ import type { NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import { hostedShards } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap, ReplicaInfo } from '../../core/cluster/cluster-map.ts';
+import { regionOf } from '../../core/cluster/regions.ts';
 
 /** Knows the node of each replica: from the cluster map, or from messages that arrived before the map. */
 export class ReplicaLocations {
   #mapped = new Map<string, NodeId>();
+  #regions = new Map<NodeId | undefined, string>();
   readonly #heard = new Map<string, NodeId>();
 
   useMap(map: ClusterMap): void {
     this.#mapped = new Map();
+    this.#regions = new Map(map.regions && map.nodes.map((node) => [node.id, regionOf(map, node)]));
     const add = (shard: ShardId, replicas: readonly ReplicaInfo[]): void => {
       for (const replica of replicas) this.#mapped.set(nameOf(shard, replica.id), replica.nodeId);
     };
@@ -23,6 +26,12 @@ export class ReplicaLocations {
   heard(shard: ShardId, replica: ReplicaId, node: NodeId): void {
     const name = nameOf(shard, replica);
     if (!this.#mapped.has(name) && this.#heard.size < maxHeard) this.#heard.set(name, node);
+  }
+
+  /** Returns whether two replicas of a shard are in different regions. */
+  areApart(shard: ShardId, one: ReplicaId, other: ReplicaId): boolean {
+    if (this.#regions.size === 0) return false;
+    return this.#regions.get(this.nodeOf(shard, one)) !== this.#regions.get(this.nodeOf(shard, other));
   }
 
   nodeOf(shard: ShardId, replica: ReplicaId): NodeId | undefined {

@@ -6,7 +6,7 @@ import { firstLevel, newestLevel, releaseFor } from '@shortlink/common/levels.ts
 import { limits } from '@shortlink/common/limits.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { encodeJson } from '../../core/cluster/map-codec.ts';
-import { replicasOf } from '../../core/cluster/meta-state.ts';
+import { isReader } from '../../core/cluster/regions.ts';
 import type { ChunkCopies, ChunkCopyRange } from '../../ports/chunk-peers.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { ColdTier } from '../../ports/cold-tier.ts';
@@ -22,7 +22,9 @@ import { readModes } from '../wire/shard-payload.ts';
 import { ColdChecks } from './cold-checks.ts';
 import { departureTexts } from './departure.ts';
 import type { Forwarder } from './forwarder.ts';
+import { noLease, readLeased } from './leased-read.ts';
 import type { LostMajorities } from './lost-majorities.ts';
+import { neighbours, replicaNodes } from './replica-choices.ts';
 import type { Replica } from './replica.ts';
 import type { Replicas } from './replicas.ts';
 
@@ -122,6 +124,8 @@ export class Router {
     if (departure === 'lost' || (departure === 'survivor' && !isStaleRead(request)))
       return answer('unavailable', explain(departureTexts[departure]), { lacksMajority: true });
     const replica = this.#options.replicas.byShard.get(request.shard);
+    if (request.kind === 'read' && request.payload[0] === readModes.lease)
+      return this.#readLeased(replica, request, answer);
     if (request.kind === 'read') return this.#read(replica, request, answer);
     if (replica?.isLeader !== true || !replica.healthy) return this.#toLeader(request, answer);
     if (request.kind === 'control') return this.#options.control.execute(replica, request.payload, answer);
@@ -231,6 +235,27 @@ export class Router {
     this.#options.replicas.activate(replica);
   }
 
+  /** Serves a read under a lease here, or at one other replica in this region. */
+  #readLeased(replica: Replica | undefined, request: RoutedRequest, answer: Answer): void {
+    const { clock, readNowMs, random, ring } = this.#options;
+    if (replica?.canRead === true && replica.leases.isHeld) {
+      const payload = request.payload.subarray(1);
+      const read = { payload, isHot: false, deadlineMs: clock.monotonicMs() + request.timeoutMs, nowMs: readNowMs };
+      return readLeased(replica.leases, payload, (to) => this.#coldChecks.read(replica, read, to), answer);
+    }
+    const nodes = request.hops > 0 ? [] : this.#neighbours(request).filter((node) => !ring.isSilent(node));
+    const node = nodes[random.int(Math.max(1, nodes.length))];
+    if (node === undefined) return answer('unavailable', explain(noLease));
+    this.askNode(node, { ...request, hops: 1 }, answer);
+  }
+
+  /** Returns the connected nodes in this region that have a replica of the shard. */
+  #neighbours({ shard }: RoutedRequest): readonly NodeId[] {
+    const { map, nodeId, peers } = this.#options;
+    const others = replicaNodes(map(), shard, true).filter((node) => node !== nodeId && peers.isConnected(node));
+    return neighbours(map(), nodeId, others);
+  }
+
   #toLeader(request: RoutedRequest, answer: Answer): void {
     const leader = this.leaderOf(request.shard);
     if (leader !== undefined && leader !== this.#options.nodeId) return this.#ask(leader, request, answer);
@@ -240,11 +265,14 @@ export class Router {
 
   /**
    * Forwards a stale read. Unless a replica is known to respond, all are asked and the first success counts: without
-   * quorum, nothing reports which of the connected nodes hang.
+   * quorum, nothing reports which of the connected nodes hang. Replicas in this region are preferred.
    */
   #toAnyReplica(request: RoutedRequest, answer: Answer): void {
-    const nodes = this.#otherReplicas(request).filter((node) => this.#options.peers.isConnected(node));
-    if (request.hops > 0 || nodes.length === 0 || this.#leaderByShard.has(request.shard))
+    const near = this.#neighbours(request);
+    const isConnected = (node: NodeId): boolean => this.#options.peers.isConnected(node);
+    const nodes = near.length > 0 ? near : this.#otherReplicas(request).filter(isConnected);
+    const known = this.#leaderByShard.get(request.shard);
+    if (request.hops > 0 || nodes.length === 0 || (known !== undefined && (near.length === 0 || near.includes(known))))
       return this.#toReplica(request, answer);
     let pending = nodes.length;
     const onReply: Answer = (status, reply, notes) => {
@@ -255,10 +283,9 @@ export class Router {
     for (const node of nodes) this.#forward(node, request, onReply);
   }
 
-  #otherReplicas({ shard, from }: RoutedRequest): readonly NodeId[] {
-    const map = this.#options.map();
-    const replicas = (map === undefined ? undefined : replicasOf(map, shard)) ?? [];
-    return replicas.map(({ nodeId }) => nodeId).filter((node) => node !== this.#options.nodeId && node !== from);
+  #otherReplicas(request: RoutedRequest): readonly NodeId[] {
+    const nodes = replicaNodes(this.#options.map(), request.shard, isStaleRead(request));
+    return nodes.filter((node) => node !== this.#options.nodeId && node !== request.from);
   }
 
   #toReplica(request: RoutedRequest, answer: Answer): void {
@@ -331,8 +358,8 @@ export class Router {
     const { kind, shard, payload, timeoutMs } = request;
     const forwarded: Omit<ForwardRequest, 'id'> = { kind, shard, payload, timeoutMs, hops: request.hops + 1 };
     this.#options.forwarder.forward(node, forwarded, (status, reply, notes) => {
-      if (status === 'ok') this.#leaderByShard.set(shard, node);
-      else this.#leaderByShard.delete(shard);
+      if (status !== 'ok') this.#leaderByShard.delete(shard);
+      else if (!isReader(this.#options.map(), shard, node)) this.#leaderByShard.set(shard, node);
       this.#options.observer.count(forwardEvents[status]);
       answer(status, reply, notes);
     });

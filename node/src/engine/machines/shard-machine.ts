@@ -365,7 +365,7 @@ export class ShardMachine implements Machine {
 }
 
 /** Returns a message instead of throwing when a request cannot be decoded: a faulty sender must not end this node. */
-function decodeRequest<T>(payload: Uint8Array, decode: (bytes: Uint8Array) => T): readonly T[] | string {
+export function decodeRequest<T>(payload: Uint8Array, decode: (bytes: Uint8Array) => T): readonly T[] | string {
   try {
     return decodeList(payload, decode);
   } catch (error) {

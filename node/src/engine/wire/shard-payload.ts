@@ -5,9 +5,9 @@ import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 
 /**
  * The first byte of a read's payload. `hot`: linearizable, with the result `cold` where only the chunks can tell. Nodes that do not know
- * it wait for the chunks.
+ * it wait for the chunks. `lease`: for links in a cluster with regions, see `readLeased`.
  */
-export const readModes = { linearizable: 0, stale: 1, hot: 2 } as const;
+export const readModes = { linearizable: 0, stale: 1, hot: 2, lease: 3 } as const;
 
 /** Encodes a list of records, such as commands or results. */
 export function encodeList<T>(items: readonly T[], encode: (item: T) => Uint8Array): Uint8Array {

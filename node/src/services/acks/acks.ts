@@ -8,6 +8,7 @@ import type { AckLevel } from '@shortlink/common/ack-level.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap, ShardInfo } from '../../core/cluster/cluster-map.ts';
+import { regionNames } from '../../core/cluster/regions.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import type { Caller, MutationOptions, ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap } from '../shared/find-shard.ts';
@@ -49,9 +50,8 @@ export class Acks {
   async run<T>(level: AckLevel | undefined, request: AckRequest, write: (actor: Caller) => Promise<T>): Promise<T> {
     if (level === undefined || level === 'quorum' || level === 'none') return write(request.actor);
     const { shards, clock } = this.#dependencies;
-    const { shardReplicas } = currentMap(shards).policy;
-    if (level !== 'all' && level > shardReplicas)
-      throw invalidAck(`is ${level}, but a shard has at most ${shardReplicas} replicas`);
+    const most = mostReplicas(currentMap(shards));
+    if (level !== 'all' && level > most) throw invalidAck(`is ${level}, but a shard has at most ${most} replicas`);
     const left = timeLeft(clock, { timeoutMs: request.timeoutMs });
     const writtenShards = new Set<ShardId>();
     const result = await write({ ...request.actor, writtenShards });
@@ -97,6 +97,10 @@ export class Acks {
       { isCommitted: true },
     );
   }
+}
+
+function mostReplicas(map: ClusterMap): number {
+  return map.policy.shardReplicas + (map.regions?.readers ?? 0) * (regionNames(map).length - 1);
 }
 
 /** A shard that has left the map was split or merged, so its rows may be in any other one. */

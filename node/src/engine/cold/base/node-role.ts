@@ -5,6 +5,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ClusterId, NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import { ringMembers } from '../../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
+import { nodesIn, regionOfNode } from '../../../core/cluster/regions.ts';
 import type { Placement } from '../../../core/lifecycle/types.ts';
 import { buildRing } from '../../../core/placement/ring.ts';
 import type { Ring } from '../../../core/placement/ring.ts';
@@ -30,6 +31,7 @@ export interface NodeRole {
   /** Shards that refuse messages of streams, or more, because a disk of their nodes is nearly full. */
   readonly lowDiskShards: ReadonlySet<ShardId>;
   readonly replicas: ReadonlyMap<ShardId, LocalReplica>;
+  /** Like `placement`, it has only the nodes of this node's region, so a leader counts only copies in the home. */
   readonly ring: Ring;
   readonly placement: Placement;
 }
@@ -52,7 +54,7 @@ export class RoleReader {
     const status = await this.#status();
     if (map === undefined || status?.nodeId === undefined) return undefined;
     const { nodeId: self, leaders, replicas, lowDiskShards } = status;
-    const members = ringMembers(map.nodes);
+    const members = ringMembers(nodesIn(map, regionOfNode(map, self)));
     if (members.length === 0) return undefined;
     if (this.#ring?.epoch !== map.ringEpoch) this.#ring = buildRing(map.ringEpoch, members);
     return {

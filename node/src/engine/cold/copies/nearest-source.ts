@@ -6,7 +6,7 @@ import type { HeldObject } from '../../../core/lifecycle/plan-holdings.ts';
 import type { ChunkObject } from '../../../core/lifecycle/types.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
 import { objectSource } from '../object-store/object-source.ts';
-import { readFromHolders } from './read-from-holders.ts';
+import { nearHolders, readFromHolders } from './read-from-holders.ts';
 
 /**
  * Reads a chunk from the copy on this disk, else from another node, else from the object store. For work that reads
@@ -24,7 +24,7 @@ export function nearestSource(context: ChunkContext, { object, holders }: HeldOb
 export function distantSource(context: ChunkContext, { object, holders }: HeldObject): ChunkSource {
   const { name, sizeBytes } = object;
   const store = objectSource(context.objects, name, sizeBytes);
-  const near = { peers: context.peers, others: holders.filter((node) => node !== context.self) };
+  const near = { peers: context.peers, others: nearHolders(context.peers, holders, context.self) };
   return {
     read: async (offset, length) =>
       (await readFromHolders(near, { name, offset, length })) ?? store.read(offset, length),

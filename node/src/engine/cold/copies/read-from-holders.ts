@@ -17,6 +17,11 @@ const copyTimeoutMs = 1500;
  */
 const timeoutsMax = 2;
 
+/** Returns the other holders in this node's region. Without one, the object store is the next source. */
+export function nearHolders(peers: ChunkPeers, holders: readonly NodeId[], self: NodeId): readonly NodeId[] {
+  return holders.filter((node) => node !== self && peers.isRemote?.(node) !== true);
+}
+
 /**
  * Reads a range of a copy on another node, in pieces that are small enough to go between Raft messages. Undefined when
  * no holder has the whole range.

@@ -12,7 +12,7 @@ import type { HeldObject } from '../../../core/lifecycle/plan-holdings.ts';
 import type { ChunkCopies, ChunkPeers } from '../../../ports/chunk-peers.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import type { ObjectStore } from '../../../ports/object-store.ts';
-import { readFromHolders } from '../copies/read-from-holders.ts';
+import { nearHolders, readFromHolders } from '../copies/read-from-holders.ts';
 import { ObjectMissingError, objectSource } from '../object-store/object-source.ts';
 import { ByteCache } from './byte-cache.ts';
 import type { DiskCache } from './disk-cache.ts';
@@ -121,7 +121,7 @@ export class ChunkLibrary {
     const { files, peers, objects, self, diskCache, onRead } = this.#options;
     const { name, sizeBytes } = object;
     const remote = objectSource(objects, name, sizeBytes);
-    const others = holders.filter((node) => node !== self);
+    const others = nearHolders(peers, holders, self);
     const counted = (tier: ReadTier, bytes: Uint8Array): Uint8Array => {
       asked.add(tier);
       onRead(tier, bytes.length);

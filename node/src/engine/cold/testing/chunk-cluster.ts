@@ -226,7 +226,7 @@ export class ChunkCluster {
     const onFatal = (error: unknown): void => void this.cluster.fatal.push(error);
     const library = new ChunkLibrary({
       files,
-      peers: new EngineChunkPeers(engine),
+      peers: new EngineChunkPeers(engine, engine.nodeId),
       self: engine.nodeId,
       objects,
       codec: zlibChunkCodec,

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId } from '@shortlink/common/ids.ts';
+import { isReader } from '../../../core/cluster/regions.ts';
 import { planGenerations } from '../../../core/lifecycle/plan-generations.ts';
 import type { ChunkPolicy, LifecycleWork } from '../../../core/lifecycle/plan-generations.ts';
 import type { GenerationSummary, LifecycleView } from '../../../core/lifecycle/view.ts';
@@ -45,7 +46,8 @@ export class GenerationDriver {
         view,
         records: records.generations,
         isLeader: role.leads.has(shard),
-        replica: role.replicas.get(shard)?.replica,
+        // The digest of a reader would never count.
+        replica: isReader(role.map, shard, role.self) ? undefined : role.replicas.get(shard)?.replica,
         policy: isFilling ? { ...this.#policy, sealAfterMs: Infinity } : this.#policy,
         placement: role.placement,
         nowMs: this.#context.clock.nowMs(),

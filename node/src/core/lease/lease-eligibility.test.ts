@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, it } from 'vitest';
+import { LeaseEligibility } from './lease-eligibility.ts';
+
+/** One entry is released per millisecond. */
+function afterOneSecond(): LeaseEligibility {
+  const eligibility = new LeaseEligibility();
+  for (let nowMs = 100; nowMs <= 1000; nowMs += 100) eligibility.tick(nowMs, nowMs);
+  return eligibility;
+}
+
+const leader = { released: 1000, lastIndex: 1010 };
+
+it.each([
+  { acked: 900, roundTripMs: 0, delayMs: undefined, isAdmitted: true },
+  { acked: 899, roundTripMs: 0, delayMs: undefined, isAdmitted: false },
+  { acked: 600, roundTripMs: 300, delayMs: undefined, isAdmitted: true },
+  { acked: 599, roundTripMs: 300, delayMs: undefined, isAdmitted: false },
+  { acked: 1000, roundTripMs: 0, delayMs: 200, isAdmitted: false },
+  { acked: 1000, roundTripMs: 300, delayMs: 499, isAdmitted: true },
+  { acked: 1000, roundTripMs: 300, delayMs: 500, isAdmitted: false },
+])('allows a replica its round trip: %j', ({ isAdmitted, ...applicant }) => {
+  expect(afterOneSecond().admits({ id: 2, ...applicant }, leader)).toBe(isAdmitted);
+});
+
+it('a replica that has lagged must first reach the index of that time', () => {
+  const eligibility = afterOneSecond();
+  const admits = (acked: number) => eligibility.admits({ id: 2, acked, roundTripMs: 0, delayMs: undefined }, leader);
+  expect([admits(1), admits(999), admits(1000)]).toEqual([false, false, true]);
+});

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+// In a cluster with regions, confirming a read with the leader may cross an ocean. So links that are not in memory are
+// first read under a lease: that of this node, which also covers cold links, or else that of another node in its region.
+// Only the links for which no lease vouches, such as missing ones, are confirmed by the leader.
+import { concatBytes } from '@shortlink/common/bytes.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import type { ShardId } from '@shortlink/common/ids.ts';
+import { decodeReadResult, encodeReadOp } from '../../core/statemachine/reads/read-codec.ts';
+import type { ReadOp, ReadResult } from '../../core/statemachine/reads/reads.ts';
+import { resolutionOf } from '../../core/statemachine/reads/resolution.ts';
+import type { LinkResolution } from '../../core/statemachine/reads/resolution.ts';
+import type { LaterResolution } from '../../ports/shards.ts';
+import type { EngineApi } from '../contract/engine-api.ts';
+import { decodeList, encodeList, readModes } from '../wire/shard-payload.ts';
+import type { LeasedReader } from './leased-reader.ts';
+import type { LinkCache } from './link-cache.ts';
+
+export type Resolutions = readonly (LinkResolution | LaterResolution)[];
+
+export interface RegionalLinksOptions {
+  readonly engine: Pick<EngineApi, 'submit'>;
+  readonly leased: LeasedReader | undefined;
+  readonly cache: LinkCache | undefined;
+}
+
+export interface RegionalRead {
+  readonly shard: ShardId;
+  readonly deadlineMs: number;
+  /** Resolves codes linearizably. */
+  readonly confirm: (codes: readonly string[]) => Promise<Resolutions>;
+}
+
+/** After this time, asking the leader is faster than waiting for a neighbour that may hang. */
+const neighbourTimeoutMs = 500;
+
+export class RegionalLinks {
+  readonly #options: RegionalLinksOptions;
+
+  constructor(options: RegionalLinksOptions) {
+    this.#options = options;
+  }
+
+  /** Without any lease, this waits for the leader, so that the caller notices when the shard is unavailable. */
+  async resolve(codes: readonly string[], read: RegionalRead): Promise<Resolutions> {
+    const slot = this.#options.leased?.heldSlot(read.shard);
+    if (slot !== undefined) return codes.map(async (code) => orUndefined(this.#resolveHere(code, slot, read)));
+    const results = await this.#askNeighbour(read.shard, codes);
+    if (results === undefined) return read.confirm(codes);
+    const missing = codes.filter((_, i) => results[i]?.kind !== 'link');
+    const confirmed = missing.length === 0 ? undefined : orUndefined(read.confirm(missing));
+    let place = 0;
+    const later = async (i: number): LaterResolution => (await confirmed)?.[i];
+    return results.map((result) => (result.kind === 'link' ? resolutionOf(result) : later(place++)));
+  }
+
+  /** Returns a link that the lease of another node in this region vouches for, unless this node holds one itself. */
+  async findAtNeighbour(shard: ShardId, code: string): Promise<ReadResult | undefined> {
+    if (this.#options.leased?.heldSlot(shard) !== undefined) return undefined;
+    const [result] = (await this.#askNeighbour(shard, [code])) ?? [];
+    return result?.kind === 'link' ? result : undefined;
+  }
+
+  async #resolveHere(code: string, slot: number, { shard, deadlineMs, confirm }: RegionalRead): LaterResolution {
+    const { leased, cache } = this.#options;
+    const stamp = cache?.stamp(shard, code);
+    const link = await leased?.find(shard, code, deadlineMs);
+    if (link === undefined) return (await confirm([code]))[0];
+    const resolution = resolutionOf(link);
+    if (stamp !== undefined) cache?.keep(code, stamp, { slot, resolution });
+    return resolution;
+  }
+
+  async #askNeighbour(shard: ShardId, codes: readonly string[]): Promise<readonly ReadResult[] | undefined> {
+    const operations = codes.map((code): ReadOp => ({ type: 'link', code }));
+    const payload = concatBytes(Uint8Array.of(readModes.lease), encodeList(operations, encodeReadOp));
+    const reply = await new Promise<Uint8Array | undefined>((resolve) => {
+      this.#options.engine.submit({ kind: 'read', shard, payload, timeoutMs: neighbourTimeoutMs }, (status, bytes) =>
+        resolve(status === 'ok' ? bytes : undefined),
+      );
+    });
+    return reply && decodeList(reply, decodeReadResult);
+  }
+}
+
+async function orUndefined<T>(work: Promise<T>): Promise<T | undefined> {
+  try {
+    return await work;
+  } catch (error) {
+    if (error instanceof ServiceError) return undefined;
+    throw error;
+  }
+}

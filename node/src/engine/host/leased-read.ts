@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+import { decodeReadOp, decodeReadResult, encodeReadResult } from '../../core/statemachine/reads/read-codec.ts';
+import type { ReadOp, ReadResult } from '../../core/statemachine/reads/reads.ts';
+import { decodeRequest } from '../machines/shard-machine.ts';
+import { explain } from '../wire/answer.ts';
+import type { Answer } from '../wire/answer.ts';
+import { decodeList, encodeList } from '../wire/shard-payload.ts';
+import type { ReplicaLeases } from './replica-leases.ts';
+
+export const noLease = 'no replica in this region holds a read lease';
+
+/**
+ * Reads links under this replica's lease for a node of the region that has none, with the checks of L-I6. It never waits for
+ * the leader: a link for which the lease does not vouch is `notFound`, and the caller must read it linearizably.
+ */
+export function readLeased(
+  leases: Pick<ReplicaLeases, 'leaseNumber' | 'isChanging'>,
+  payload: Uint8Array,
+  execute: (answer: Answer) => void,
+  answer: Answer,
+): void {
+  const operations = decodeRequest(payload, decodeReadOp);
+  if (typeof operations === 'string') return answer('refused', explain(operations));
+  const lease = leases.leaseNumber;
+  const isSettled = (operation: ReadOp | undefined): boolean =>
+    operation?.type === 'link' && !leases.isChanging(operation.code);
+  const wasSettled = operations.map(isSettled);
+  execute((status, reply) => {
+    if (status !== 'ok') return answer(status, reply);
+    if (lease === undefined || leases.leaseNumber !== lease) return answer('unavailable', explain(noLease));
+    const results = decodeList(reply, decodeReadResult).map((result, i): ReadResult =>
+      result.kind === 'link' && wasSettled[i] === true && isSettled(operations[i]) ? result : { kind: 'notFound' },
+    );
+    answer('ok', encodeList(results, encodeReadResult));
+  });
+}
