@@ -11,6 +11,12 @@ export const headerOptions = {
       'A retry with the same key returns the original response and has no further effect. Reusing the key for a different request on the same link or key is rejected.',
     schema: { type: 'string', maxLength: limits.idempotencyKeyMaxBytes },
   },
+  near: {
+    name: 'X-Shortlink-Near',
+    description:
+      'A routing hint from this header of an earlier response, with which a generated code is created in that node’s home region. A retry must repeat it with the idempotency key. With ask, a node that has a hint returns it with status 412 and creates nothing.',
+    schema: { type: 'string', pattern: '^(ask|[0-9a-fA-F]{8})$' },
+  },
   ifRevision: {
     name: 'If-Match',
     description: 'Rejects the request unless the resource has this ETag. The weak form (W/"1") is accepted.',

@@ -103,6 +103,6 @@ export function errorsOf(definition: Operation): readonly ProblemKind[] {
   }
   if (access === 'api' || access === 'admin') kinds.push('forbidden');
   if (headers.includes('idempotencyKey')) kinds.push('idempotencyMismatch');
-  if (headers.includes('ifRevision')) kinds.push('preconditionFailed');
+  if (headers.includes('ifRevision') || headers.includes('near')) kinds.push('preconditionFailed');
   return [...new Set(kinds)];
 }

@@ -6,6 +6,7 @@ import { routes } from './api-routes.gen.ts';
 import type { Methods } from './api.gen.ts';
 import { segmentOf } from './paths.ts';
 import { randomId } from './random-id.ts';
+import { nearHeader } from './routing-hint.ts';
 
 export interface ApiRequest {
   readonly method: string;
@@ -15,6 +16,8 @@ export interface ApiRequest {
   readonly body?: string;
   /** Repeating the request would repeat its effect, so it may be retried only after a definite rejection. */
   readonly isAtMostOnce?: boolean;
+  /** The sender may add a routing hint. */
+  readonly takesHint?: boolean;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -32,15 +35,23 @@ export function apiMethods(send: (request: ApiRequest) => Promise<unknown>): Met
 }
 
 function requestOf({ method, path, hasIdempotencyKey, isKeyExplicit, ...route }: Route, input: Input): ApiRequest {
-  const { body, idempotencyKey, ifRevision, ifAbsent, ack, consistency = 'linearizable', ...parameters } = input;
+  const { body, idempotencyKey, near, ifRevision, ifAbsent, ack, consistency = 'linearizable', ...parameters } = input;
   const headers: Record<string, string> = ackHeaders(ack);
   const isAtMostOnce = route.isAtMostOnce ?? (isKeyExplicit === true && idempotencyKey === undefined);
   // Every attempt carries the same key, so a retry after a lost response has no second effect.
   if (hasIdempotencyKey && !isAtMostOnce) headers['idempotency-key'] = idempotencyKey ?? randomId();
+  if (near !== undefined) headers[nearHeader] = near;
+  const takesHint = route.hasNear === true && idempotencyKey === undefined && near === undefined;
   if (ifRevision !== undefined) headers['if-match'] = `"${ifRevision}"`;
   if (ifAbsent === true) headers['if-none-match'] = '*';
   if (consistency !== 'linearizable') headers['x-shortlink-consistency'] = consistency;
-  const request = { method, path: expand(path, parameters), headers, ...(isAtMostOnce && { isAtMostOnce }) };
+  const request = {
+    method,
+    path: expand(path, parameters),
+    headers,
+    ...(isAtMostOnce && { isAtMostOnce }),
+    ...(takesHint && { takesHint }),
+  };
   if (body === undefined) return request;
   return { ...request, headers: { 'content-type': 'application/json', ...headers }, body: JSON.stringify(body) };
 }

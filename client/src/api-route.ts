@@ -5,6 +5,8 @@ export interface Route {
   readonly method: string;
   readonly path: string;
   readonly hasIdempotencyKey: boolean;
+  /** The operation creates links, and accepts a routing hint. */
+  readonly hasNear?: boolean;
   /** The key is sent only if the caller supplies one. */
   readonly isKeyExplicit?: boolean;
   /** The request must not be repeated after an unknown outcome. */
@@ -15,6 +17,11 @@ export interface Route {
 export interface HeaderOptions {
   /** Generated if omitted, except for `addToSeries`. Set it to make a retry safe across calls or restarts. */
   readonly idempotencyKey?: string | undefined;
+  /**
+   * A routing hint for a create with your own `idempotencyKey`. Every retry must repeat it. With a generated key, the client
+   * manages the hint.
+   */
+  readonly near?: string | undefined;
   /** Rejects the request unless the resource has this revision. */
   readonly ifRevision?: number | undefined;
   /** Rejects the request if the resource exists. */

@@ -6,12 +6,14 @@ export interface Methods {
   /** Create a link. */
   readonly createLink: (input: {
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
+    readonly near?: HeaderOptions['near'];
     readonly ack?: HeaderOptions['ack'];
     readonly body: Loose<NewLink>;
   }, options?: CallOptions) => Promise<Link>;
   /** Create up to 1,000 links. Each link succeeds or fails independently. A missing, unknown or wrongly typed field fails the whole request. */
   readonly createLinks: (input: {
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
+    readonly near?: HeaderOptions['near'];
     readonly ack?: HeaderOptions['ack'];
     readonly body: Loose<NewLinks>;
   }, options?: CallOptions) => Promise<BatchResults>;

@@ -11,6 +11,8 @@ import type { Methods } from './api.gen.ts';
 import { CallToken } from './call-token.ts';
 import type { TokenSource } from './call-token.ts';
 import { errorOf, hadNoEffect, isTransient, ShortlinkError, UsageError, webPageError } from './errors.ts';
+import { RoutingHints } from './routing-hint.ts';
+import type { HintedAttempt } from './routing-hint.ts';
 
 export interface ConnectOptions {
   /** Base URLs of nodes or of a proxy in front of them, such as `https://example.com/shortlink`. */
@@ -46,6 +48,8 @@ export interface Request {
   readonly body?: string;
   /** Retry only after a definite rejection. */
   readonly isAtMostOnce?: boolean;
+  /** A routing hint may be added. */
+  readonly takesHint?: boolean;
   /** Send the request to the live port, which serves watches and streams. */
   readonly isLive?: boolean;
   readonly signal?: AbortSignal | undefined;
@@ -79,6 +83,7 @@ export class Transport {
   readonly #live = new Map<string, string>();
   /** The earliest retry time for each address, on the `performance.now()` clock. */
   readonly #dueMs = new Map<string, number>();
+  readonly #hints = new RoutingHints();
   #turn: number;
 
   constructor(options: ConnectOptions, turn = 0) {
@@ -134,13 +139,14 @@ export class Transport {
   async ask(request: Request, patience: Patience = {}): Promise<Response> {
     const { endMs = performance.now() + this.timeoutMs, silenceMs = defaultSilenceMs } = patience;
     const token = this.newToken();
+    const hinted = request.isLive === true ? undefined : this.#hints.forCall(request.takesHint);
     let failure: unknown;
     for (let attempt = 0; ; attempt++) {
       request.signal?.throwIfAborted();
       const { turn } = this;
       try {
         const headersMs = this.#headersTimeoutMs(request, silenceMs, attempt);
-        return await this.#attempt(request, token, { endMs, silenceMs, headersMs });
+        return await this.#attempt(request, token, { endMs, silenceMs, headersMs }, hinted);
       } catch (error) {
         token.failed(error);
         // A cancelled consumer does not indicate a node failure.
@@ -175,6 +181,7 @@ export class Transport {
     request: Request,
     token: CallToken,
     { endMs, silenceMs, headersMs }: Required<Patience> & { readonly headersMs: number },
+    hinted: HintedAttempt | undefined,
   ): Promise<Response> {
     const silence = new AbortController();
     const node = this.#address(this.#turn % this.#options.nodes.length);
@@ -183,7 +190,7 @@ export class Transport {
     const release = forwardAbort(request.signal, silence);
     let timer = wait(headersMs);
     try {
-      const response = await this.send({ ...request, signal: silence.signal }, token);
+      const response = await this.send({ ...request, signal: silence.signal }, token, hinted);
       const reader = response.body?.getReader();
       const decoder = new TextDecoder();
       for (let text = ''; ;) {
@@ -200,14 +207,20 @@ export class Transport {
   }
 
   /** Sends one request to the current node. @throws ShortlinkError for an error response */
-  async send(request: Request & { readonly signal: AbortSignal }, token: CallToken): Promise<Response> {
+  async send(
+    request: Request & { readonly signal: AbortSignal },
+    token: CallToken,
+    hinted?: HintedAttempt,
+  ): Promise<Response> {
     const { isLive = false, path, headers, ...init } = request;
     const node = this.#turn % this.#options.nodes.length;
     const known = await untilAborted(token.get(), request.signal);
     const base = isLive ? await this.#liveAddress(node, known, request.signal) : this.#address(node);
     const authorization: Record<string, string> = known === undefined ? {} : { authorization: `Bearer ${known}` };
     if (this.#options.session === true) authorization['x-shortlink-session'] = '1';
-    const response = await this.#fetch(base, path, { ...init, headers: { ...authorization, ...headers } });
+    const send = async (hint = {}): Promise<Response> =>
+      this.#fetch(base, path, { ...init, headers: { ...authorization, ...headers, ...hint } });
+    const response = await (hinted?.(send) ?? send());
     if (!response.ok) throw await errorOf(response);
     if (response.headers.get('content-type')?.startsWith('text/html') === true) throw await webPageError(response);
     const problem = ackProblem(headers, response);

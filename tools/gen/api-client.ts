@@ -24,7 +24,7 @@ export function apiClientFiles(): readonly Generated[] {
   const routes = callable.map(([id, { method, path, headers = [], isKeyExplicit, isAtMostOnce }]) => {
     const once = isAtMostOnce === true ? ', isAtMostOnce: true' : '';
     const explicit = isKeyExplicit === true ? ', isKeyExplicit: true' : '';
-    return `${id}: { method: '${method}', path: '${path}', hasIdempotencyKey: ${headers.includes('idempotencyKey')}${explicit}${once} },`;
+    return `${id}: { method: '${method}', path: '${path}', hasIdempotencyKey: ${headers.includes('idempotencyKey')}${explicit}${once}${headers.includes('near') ? ', hasNear: true' : ''} },`;
   });
   const declarations = [
     `${head}\nimport type { CallOptions, HeaderOptions, Loose } from './api-route.ts';`,

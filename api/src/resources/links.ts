@@ -87,7 +87,7 @@ export const linkOperations = {
     path: '/api/v1/links',
     tag: 'links',
     summary: 'Create a link',
-    headers: ['idempotencyKey', 'ack'],
+    headers: ['idempotencyKey', 'near', 'ack'],
     body: newLink,
     response: {
       status: 201,
@@ -106,7 +106,7 @@ export const linkOperations = {
     summary: 'Create up to 1,000 links',
     description:
       'Each link succeeds or fails independently. A missing, unknown or wrongly typed field fails the whole request.',
-    headers: ['idempotencyKey', 'ack'],
+    headers: ['idempotencyKey', 'near', 'ack'],
     body: z
       .strictObject({ links: boundedArray(newLink, limits.batchMaxLinks).meta({ minItems: 1 }) })
       .meta({ id: 'NewLinks' }),

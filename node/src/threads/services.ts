@@ -140,6 +140,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     sha256: (bytes: Uint8Array): Uint8Array => hash('sha256', bytes, 'buffer'),
     scrypt: newQueuedScrypt(),
     streamMaxBytes: config.streams.maxBytes,
+    region: config.node.region === '' ? undefined : config.node.region,
   };
   const followed = { ...dependencies, timers: systemTimers };
   const feeds = new ShardFeeds(followed);

@@ -4,6 +4,8 @@ import { ackHeaders, ackProblem } from '@shortlink/client/ack.ts';
 import { apiMethods } from '@shortlink/client/api-client.ts';
 import type { ApiRequest } from '@shortlink/client/api-client.ts';
 import type { Methods } from '@shortlink/client/api.gen.ts';
+import { RoutingHints } from '@shortlink/client/routing-hint.ts';
+import type { HintedAttempt } from '@shortlink/client/routing-hint.ts';
 import type { AckLevel } from '@shortlink/common/ack-level.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { ExitName } from '@shortlink/common/cli/exit-codes.ts';
@@ -40,12 +42,13 @@ export function clientOf(api: Api): Methods {
 export async function sendRequest(api: Api, request: ApiRequest): Promise<unknown> {
   if (request.isAtMostOnce === true) return sendAtMostOnce(api, request);
   const isAdminCommand = request.method === 'POST' && request.headers['idempotency-key'] === undefined;
+  const hinted = new RoutingHints().forCall(request.takesHint);
   const reply = await callWithFailover<unknown>({
     addresses: api.endpoints,
     timeoutMs: api.timeoutMs,
     signal: api.signal,
     ...(isAdminCommand ? { silenceMs: adminSilenceMs } : {}),
-    ask: async (endpoint, signal) => attempt(api, endpoint, { ...request, signal }),
+    ask: async (endpoint, signal) => attempt(api, endpoint, { ...request, signal }, hinted),
   });
   if ('answer' in reply) return reply.answer;
   throw new CliError(
@@ -59,7 +62,7 @@ async function sendAtMostOnce(api: Api, request: ApiRequest): Promise<unknown> {
   const signal = AbortSignal.any([AbortSignal.timeout(api.timeoutMs), ...(api.signal ? [api.signal] : [])]);
   let failure = '';
   for (const endpoint of api.endpoints) {
-    const reply = await attempt(api, endpoint, { ...request, signal });
+    const reply = await attempt(api, endpoint, { ...request, signal }, async (send) => send({}));
     if ('answer' in reply) return reply.answer;
     ({ failure } = reply);
     if (!reply.isRefused && reply.isRejected !== true)
@@ -77,6 +80,7 @@ async function attempt(
   api: Api,
   endpoint: string,
   { path, headers, ...init }: ApiRequest & { readonly signal: AbortSignal },
+  hinted: HintedAttempt,
 ): Promise<{ readonly answer: unknown } | (Failure & { readonly isRejected?: boolean })> {
   const url = `${endpoint.replace(/\/$/, '')}${path}`;
   const authorization = api.token === undefined ? {} : { authorization: `Bearer ${api.token}` };
@@ -84,11 +88,13 @@ async function attempt(
   let response: Response;
   let text: string;
   try {
-    response = await fetch(url, {
-      ...init,
-      redirect: 'error',
-      headers: { accept: 'application/json', ...authorization, ...ack, ...headers },
-    });
+    const send = async (hint: object): Promise<Response> =>
+      fetch(url, {
+        ...init,
+        redirect: 'error',
+        headers: { accept: 'application/json', ...authorization, ...ack, ...headers, ...hint },
+      });
+    response = await hinted(send);
     text = await response.text();
   } catch (error) {
     const { reason, isRefused } = networkFailure(error);

@@ -29,7 +29,7 @@ it('a listed origin passes preflight and can read results and errors, without co
   const ask = await start({ origins: ['*', named] });
   const allowed = {
     'access-control-allow-origin': named,
-    'access-control-expose-headers': 'age, etag, location, retry-after, x-shortlink-ack',
+    'access-control-expose-headers': 'age, etag, location, retry-after, x-shortlink-ack, x-shortlink-near',
     vary: 'Origin',
   };
   expect(await ask('OPTIONS', { origin: named, ...asking })).toEqual({

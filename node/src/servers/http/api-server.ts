@@ -127,8 +127,8 @@ export class ApiServer {
       session: sessionTokenOf(message.headers),
     };
     const authenticate = async (): Promise<Principal> => this.#authenticate(credentials);
-    const { timeoutMs, acks } = this.#options;
-    const request = { ...match, message, query, authenticate, timeoutMs, acks };
+    const { timeoutMs, acks, links } = this.#options;
+    const request = { ...match, message, query, authenticate, timeoutMs, acks, routingHint: links.routingHint() };
     return withDeadline(invoke(request, this.#handlers[match.id as keyof typeof operations]), request.timeoutMs);
   }
 

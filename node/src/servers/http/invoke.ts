@@ -14,10 +14,10 @@ import { callerOf, hasScope, missingScope, requirePermissions } from '../auth/au
 import type { Principal } from '../auth/principals.ts';
 import { readWithAge } from '../shared/read-with-age.ts';
 import { readJsonBody } from './body.ts';
-import { ageHeader } from './error-body.ts';
+import { ageHeader, problemOfError } from './error-body.ts';
 import { JsonText } from './handler.ts';
 import type { Context } from './handler.ts';
-import { headerOptionsOf, isNotModified } from './request-headers.ts';
+import { headerOptionsOf, isNotModified, nearHeader } from './request-headers.ts';
 import { checkQueryEncoding } from './router.ts';
 import type { RouteMatch } from './router.ts';
 
@@ -28,6 +28,7 @@ export interface ApiRequest extends RouteMatch {
   readonly authenticate: () => Promise<Principal>;
   readonly timeoutMs: number;
   readonly acks: Acks;
+  readonly routingHint: string | undefined;
 }
 
 export interface ApiResponse {
@@ -55,13 +56,16 @@ export async function invoke(
   };
   if (limited !== undefined) requirePermissions(limited, operation.permissions?.(input) ?? []);
 
-  const { ack, consistency, ...conditions } = headerOptionsOf(operation, message.headers);
+  const { ack, consistency, near: asked, ...conditions } = headerOptionsOf(operation, message.headers);
+  const offer = request.routingHint === undefined ? {} : { [nearHeader]: request.routingHint };
+  if (asked === 'ask' && request.routingHint !== undefined) return hintRequired(offer);
+  const near = asked === 'ask' ? undefined : asked;
   const caller = principal && callerOf(principal);
-  const headers: Record<string, string> = {};
+  const headers: Record<string, string> = { ...offer };
   const setHeader = (name: string, value: string): void => void (headers[name] = value);
   const { value, ageMs } = await readWithAge({ timeoutMs, consistency }, async (read) => {
     const run = async (actor: Caller | undefined): Promise<unknown> => {
-      const options = { ...read, ...conditions, actor, ifCreator: principal?.owner };
+      const options = { ...read, ...conditions, near, actor, ifCreator: principal?.owner };
       return handle(input as never, { options, principal, message, bodyText: body?.text ?? '', setHeader });
     };
     return ack === undefined || caller === undefined
@@ -77,6 +81,13 @@ export async function invoke(
   if (schema === undefined) return { status, headers };
   if (operation.method === 'GET' && isNotModified(message.headers, headers['etag'])) return { status: 304, headers };
   return { status, headers, text: value instanceof JsonText ? value.text : JSON.stringify(value) };
+}
+
+function hintRequired(offer: Readonly<Record<string, string>>): ApiResponse {
+  const error = new ServiceError('preconditionFailed', 'repeat the request with the X-Shortlink-Near of this response');
+  const problem = problemOfError(error);
+  const headers = { ...offer, 'content-type': 'application/problem+json' };
+  return { status: problem.status, headers, text: JSON.stringify(problem) };
 }
 
 /** Authenticates the caller. `limited` is the principal if it lacks the operation's scope, so that its grants decide. */

@@ -84,6 +84,13 @@ describe('responses match the OpenAPI document', () => {
   const link = '/api/v1/links/c';
   const large = { url: 'a'.repeat(5_000_000) };
 
+  test('a request for a routing hint', async () => {
+    const offer = vi.spyOn(api.links, 'routingHint').mockReturnValue('80000000');
+    for (const [id, body] of Object.entries({ createLink: { url }, createLinks: { links: [{ url }] } }))
+      await expectAnswer(id, 412, { body, headers: { 'x-shortlink-near': 'ask' } });
+    offer.mockRestore();
+  });
+
   test('links', async () => {
     await expectAnswer('createLink', 201, {
       body: { url, code: 'c', expiresAt: '2031-01-01T00:00:00Z' },

@@ -9,11 +9,16 @@ import type { AckLevel } from '@shortlink/common/ack-level.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import type { Consistency } from '../../ports/shards.ts';
+import { checkRoutingHint } from '../../services/links/routing-hint.ts';
+
+export const nearHeader = 'x-shortlink-near';
 
 interface HeaderOptions {
   readonly ack: AckLevel | undefined;
   readonly consistency: Consistency;
   readonly idempotencyKey: string | undefined;
+  /** `ask` if the client wants a routing hint before its request is executed. */
+  readonly near?: string;
   readonly ifRevision: Revision | undefined;
 }
 
@@ -23,6 +28,7 @@ export function headerOptionsOf(operation: Operation, headers: IncomingHttpHeade
     ack: ackOf(operation, headers),
     consistency: operation.headers?.includes('consistency') === true ? consistencyOf(headers) : 'linearizable',
     idempotencyKey: idempotencyKeyOf(operation, headers),
+    ...nearOf(operation, headers),
     ifRevision: operation.method === 'GET' ? undefined : requiredRevision(operation, headers),
   };
 }
@@ -43,6 +49,12 @@ function ackOf(operation: Operation, headers: IncomingHttpHeaders): AckLevel | u
   if (text === undefined || operation.method === 'GET') return undefined;
   if (operation.headers?.includes('ack') !== true) throw unsupported('X-Shortlink-Ack');
   return ackLevelOf(text);
+}
+
+function nearOf(operation: Operation, headers: IncomingHttpHeaders): Pick<HeaderOptions, 'near'> {
+  const text = headers[nearHeader]?.toString() ?? '';
+  if (text === '' || operation.headers?.includes('near') !== true) return {};
+  return { near: text === 'ask' ? text : checkRoutingHint(text) };
 }
 
 function consistencyOf(headers: IncomingHttpHeaders): Consistency {

@@ -28,11 +28,14 @@ import type { LinkPage, ListQuery } from './link-pages.ts';
 import { withPasswordHash } from './passwords.ts';
 import { newCreateMany } from './propose-links.ts';
 import type { CreateMany, CreateOutcome, CreateRequest } from './propose-links.ts';
+import { drawRoutingHint } from './routing-hint.ts';
 import { listTrash } from './trash.ts';
 import type { TrashPage, TrashQuery } from './trash.ts';
 
 /** The operations on links, for the servers of all protocols. Failures are ServiceErrors. */
 export interface LinksService {
+  /** Returns a hint that routes a create to this node's home region; undefined if it needs none. */
+  routingHint(): string | undefined;
   create(link: NewLink, options: MutationOptions): Promise<Link>;
   /** Returns one outcome per link, in the order of the links; those that fail do not affect the others. */
   createBatch(links: readonly NewLink[], options: MutationOptions): Promise<readonly CreateOutcome[]>;
@@ -62,8 +65,9 @@ export function newLinksService(
   const createMany = newCreateMany(dependencies, policy);
   const createOne = createTogether(createMany, soon);
   return {
-    create: async (link, { timeoutMs, idempotencyKey, actor }) => createOne({ link, idempotencyKey, actor }, timeoutMs),
-    createBatch: async (links, { timeoutMs, idempotencyKey, actor }) => {
+    create: async (link, { timeoutMs, idempotencyKey, near, actor }) =>
+      createOne({ link, idempotencyKey, near, actor }, timeoutMs),
+    createBatch: async (links, { timeoutMs, idempotencyKey, near, actor }) => {
       if (links.length === 0 || links.length > limits.batchMaxLinks) {
         const message = `a batch must have 1 to ${limits.batchMaxLinks} links, got ${links.length}`;
         throw new ServiceError('invalid', message, { field: 'links' });
@@ -75,9 +79,10 @@ export function newLinksService(
       // These two fail the batch, not each of its rows.
       currentMap(shards);
       if (idempotencyKey !== undefined) clientKey(idempotencyKey);
-      const requests = links.map((link, row) => ({ link, idempotencyKey, row, actor }));
+      const requests = links.map((link, row) => ({ link, idempotencyKey, near, row, actor }));
       return outcomesOf(createMany, requests, { timeoutMs });
     },
+    routingHint: () => drawRoutingHint(dependencies),
     createMany,
     get: async (code, options) => getLink(dependencies, knownCode(code), options),
     update: async (code, changes, options) => {

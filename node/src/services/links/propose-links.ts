@@ -26,12 +26,14 @@ import type { LinkPolicy, NewLink } from './link-fields.ts';
 import { checkNewLink, createLinkCommand, createLinksCommand } from './new-links.ts';
 import type { CheckedLink, CreateContext } from './new-links.ts';
 import { withPasswordHash } from './passwords.ts';
+import { drawRoutingHint, routedTo } from './routing-hint.ts';
 
 /** A link that a client asks for, alone or as a row of a batch. */
 export interface CreateRequest {
   readonly link: NewLink;
   /** The client's key; undefined: one is made here, so that only this call can repeat the request. */
   readonly idempotencyKey: string | undefined;
+  readonly near?: string | undefined;
   /** Place in the batch that the client sent under its key; undefined: the link came alone. */
   readonly row?: number | undefined;
   readonly actor?: Caller | undefined;
@@ -118,7 +120,7 @@ type CheckedRequest = IndexedLink | LinkWithCommand;
 /** Settles the invalid requests and returns the others. */
 function checkRequests(context: CreateContext, requests: IndexedRequests, settle: Settle): CheckedRequest[] {
   const checked: CheckedRequest[] = [];
-  for (const [index, { link: asked, idempotencyKey, row = 0, actor }] of requests) {
+  for (const [index, { link: asked, idempotencyKey, near, row = 0, actor }] of requests) {
     try {
       // Throws before the cluster has formed.
       currentMap(context.shards);
@@ -127,7 +129,10 @@ function checkRequests(context: CreateContext, requests: IndexedRequests, settle
         checked.push({ index, link, actor });
       } else {
         const key = requestKey({ idempotencyKey, actor }, context.random);
-        const command = { ...createLinkCommand(context, link, key, row), actors: actorsOf([actor?.name]) };
+        const create = createLinkCommand(context, link, key, row);
+        const hint = idempotencyKey === undefined ? drawRoutingHint(context) : near;
+        const dedup = create.generated ? routedTo(hint, create.dedup) : create.dedup;
+        const command = { ...create, dedup, actors: actorsOf([actor?.name]) };
         checked.push({ index, link, actor, command });
       }
     } catch (error) {
@@ -210,7 +215,8 @@ function splitToFit<T extends IndexedLink>(links: readonly T[]): T[][] {
 function unitOf(context: CreateContext, links: readonly IndexedLink[], codeLength: number): Unit {
   const all = links.map(({ link }) => link);
   const actors = actorsOf(links.map(({ actor }) => actor?.name));
-  return { command: { ...createLinksCommand(context, all, codeLength), actors }, links };
+  const command = createLinksCommand(context, all, codeLength);
+  return { command: { ...command, dedup: routedTo(drawRoutingHint(context), command.dedup), actors }, links };
 }
 
 interface Proposal {

@@ -16,6 +16,8 @@ export interface ServiceDependencies {
   readonly sha256: Sha256;
   /** Needed only to set the password of a link. */
   readonly scrypt?: Scrypt | undefined;
+  /** The region of this node; undefined for the first home. */
+  readonly region?: string | undefined;
   /** What one stream may hold; undefined: as much as it likes. */
   readonly streamMaxBytes?: number | undefined;
 }
@@ -42,6 +44,8 @@ export interface WriteOptions extends CallOptions {
 export interface MutationOptions extends WriteOptions {
   /** The client's key; undefined: the service makes one, so that retries within this call are safe. */
   readonly idempotencyKey?: string | undefined;
+  /** The routing hint of a create. It is part of the request's identity, so retries must repeat it. */
+  readonly near?: string | undefined;
 }
 
 export type QueryOptions = ReadOptions;

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, it } from 'vitest';
+import { nearHeader, RoutingHints } from './routing-hint.ts';
+
+/** A node that offers a hint, and records the hints that it receives. */
+function nodeWith(hint: string, sent: (string | undefined)[], status = 201) {
+  return async (headers: Readonly<Record<string, string>>): Promise<Response> => {
+    sent.push(headers[nearHeader]);
+    return new Response(null, {
+      status: headers[nearHeader] === 'ask' ? 412 : status,
+      headers: { [nearHeader]: hint },
+    });
+  };
+}
+
+function failing(code: string) {
+  return async (): Promise<Response> =>
+    Promise.reject(new TypeError('fetch failed', { cause: Object.assign(new Error(code), { code }) }));
+}
+
+it('a call keeps its hint when it fails over, and the next call uses the new region', async () => {
+  const [hints, sent] = [new RoutingHints(), [] as string[]];
+  const call = hints.forCall(true);
+  await call(nodeWith('eu', sent, 503));
+  await call(nodeWith('us', sent));
+  await hints.forCall(true)(nodeWith('us', sent));
+  await hints.forCall(false)(nodeWith('us', sent));
+  expect(sent).toEqual(['ask', 'eu', 'eu', 'us', undefined]);
+});
+
+it.each([
+  ['ECONNRESET', [undefined]],
+  ['ECONNREFUSED', ['ask', 'us']],
+])('after %s, a retry asks for a hint only if the first attempt had no effect', async (code, expected) => {
+  const [call, sent] = [new RoutingHints().forCall(true), [] as string[]];
+  await expect(call(failing(code))).rejects.toThrow('fetch failed');
+  await call(nodeWith('us', sent));
+  expect(sent).toEqual(expected);
+});
+
+it('an offer is ignored once an overlapping attempt has gone without it', async () => {
+  const [call, sent] = [new RoutingHints().forCall(true), [] as string[]];
+  await Promise.all([call(nodeWith('eu', sent)), call(nodeWith('us', sent))]);
+  expect(sent).toEqual(['ask', undefined, undefined]);
+});

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+// The deduplication key of a create picks the shard that generates its code. To commit in the caller's home region, the first
+// bytes of that key are replaced by a point in one of the region's shards. A request without an idempotency key gets a point
+// here. With one, the point must come from the client as a routing hint, because a retry through another region has to
+// reach the same shard (RG-I4).
+import { concatBytes, fromHex } from '@shortlink/common/bytes.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
+import { homeOf, regionOf } from '../../core/cluster/regions.ts';
+import { codeSpace } from '../../core/statemachine/codes/code-space.ts';
+import type { Dedup } from '../../core/statemachine/commands/base/dedup.ts';
+import type { ServiceDependencies } from '../shared/dependencies.ts';
+
+/** A range of points. A point is a position among all generated codes, in units of 2⁻³². */
+interface Span {
+  readonly first: number;
+  readonly count: number;
+}
+
+const points = 2n ** 32n;
+/** Codes of this length are finer than points. */
+const codeLength = 8;
+const spansByMap = new WeakMap<ClusterMap, ReadonlyMap<string, readonly Span[]>>();
+
+/** Returns a random point in the shards of this node's region; undefined if the region has all or none of the codes. */
+export function drawRoutingHint({
+  shards,
+  random,
+  region,
+}: Pick<ServiceDependencies, 'shards' | 'random' | 'region'>): string | undefined {
+  const map = shards.map();
+  if (map?.regions === undefined) return undefined;
+  const byHome = spansByMap.get(map) ?? spansOf(map);
+  spansByMap.set(map, byHome);
+  const spans = byHome.get(regionOf(map, { region }));
+  if (spans === undefined || byHome.size === 1) return undefined;
+  let offset = random.int(spans.reduce((sum, { count }) => sum + count, 0));
+  for (const { first, count } of spans) {
+    if (offset < count) return (first + offset).toString(16).padStart(8, '0');
+    offset -= count;
+  }
+  return undefined;
+}
+
+/** @throws ServiceError invalid */
+export function checkRoutingHint(hint: string): string {
+  if (/^[0-9a-f]{8}$/i.test(hint)) return hint.toLowerCase();
+  const field = 'X-Shortlink-Near';
+  throw new ServiceError('invalid', `${field} must be "ask" or the value of that header in a response`, { field });
+}
+
+/** Returns a deduplication record that routes to the hint. Twelve bytes of its key still identify the request. */
+export function routedTo(hint: string | undefined, dedup: Dedup): Dedup {
+  if (hint === undefined) return dedup;
+  const point = fromHex(hint);
+  return { ...dedup, key: concatBytes(point, dedup.key.subarray(point.length)) };
+}
+
+function spansOf(map: ClusterMap): ReadonlyMap<string, readonly Span[]> {
+  const pointOf = (code: bigint): number => Number((code * points) / 36n ** BigInt(codeLength));
+  const spans = map.shards.flatMap((shard) => {
+    const space = codeSpace(shard, codeLength);
+    // The point that contains the boundary belongs to both neighbours.
+    const first = pointOf(space.first) + 1;
+    const count = pointOf(space.first + space.count) - first;
+    return count > 0 ? [{ home: homeOf(map, shard), first, count }] : [];
+  });
+  return Map.groupBy(spans, ({ home }) => home);
+}
