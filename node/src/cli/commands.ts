@@ -29,6 +29,7 @@ import { linkStats } from './commands/link-stats.ts';
 import { linkCreate, linkDelete, linkGet, linkList, linkUpdate } from './commands/link.ts';
 import { nodeCommand } from './commands/node.ts';
 import { objectStoreCheckCommand } from './commands/object-store.ts';
+import { regionList, regionSet, shardHome } from './commands/region.ts';
 import { removeNodeCommand } from './commands/remove-node.ts';
 import { ringHasten, ringHold, ringRelease, ringStatus } from './commands/ring.ts';
 import { roomFollow, roomMembers, roomPublish } from './commands/room.ts';
@@ -116,10 +117,13 @@ export const shortlink: Program = {
     clusterRebuildVolumeCommand,
     addNodeCommand,
     removeNodeCommand,
+    regionList,
+    regionSet,
     shardList,
     shardSplit,
     shardMerge,
     shardCancel,
+    shardHome,
     shardUploadCommand,
     shardTrustCommand,
     chunkListCommand,

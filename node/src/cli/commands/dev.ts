@@ -11,6 +11,7 @@ import { existingNodes, planNodes, writeNode } from '../dev/folders.ts';
 import type { DevNode } from '../dev/folders.ts';
 import { devMaxNodes, parseSettings } from '../dev/layout.ts';
 import type { GivenOptions } from '../dev/layout.ts';
+import { parseRegions } from '../dev/regions-flag.ts';
 import { withResp } from '../dev/resp.ts';
 import { runNodes } from '../dev/run-nodes.ts';
 import { settingsFlag } from '../dev/settings-flag.ts';
@@ -18,6 +19,17 @@ import { startableNodes } from '../dev/startable-nodes.ts';
 
 const flags = {
   nodes: { kind: 'int', default: 3, min: 1, max: devMaxNodes, help: 'Number of nodes. Missing nodes are created.' },
+  regions: {
+    kind: 'string',
+    unit: 'REGION:NODES,…',
+    help: 'Regions and their numbers of nodes, instead of --nodes, as in eu:3,us:1. The first region is the home, and nodes are numbered in this order.',
+  },
+  'region-delay': {
+    kind: 'durationMs',
+    min: 0,
+    max: 1000,
+    help: 'Simulated round trip between regions, for new nodes. Up to 300 ms is supported.',
+  },
   data: {
     kind: 'string',
     default: '.data/dev',
@@ -70,27 +82,51 @@ export function devCommand(program: string): Command {
   });
 }
 
+const delayOption = 'peer.simulatedRoundTripMs';
+
 type Values = RawValues<typeof flags>;
 
 /** The existing nodes of the folder, and those that were missing and are created, without those that run. @throws CliError */
 async function nodesToRun(values: Values, io: Io): Promise<readonly DevNode[]> {
   const existing = existingNodes(values.data, io);
-  const missing = Array.from({ length: values.nodes }, (_, i) => i).filter(
+  const regions = regionsOf(values, existing);
+  const missing = Array.from({ length: regions?.length ?? values.nodes }, (_, i) => i).filter(
     (index) => !existing.some((node) => node.index === index),
   );
   const settings = settingsOf(values);
   if (missing.length === 0 && settings.size > 0) {
     io.err(
-      `shortlink: all nodes in ${values.data} already exist; ignoring --shards, --replicas, --object-store and --set`,
+      `shortlink: all nodes in ${values.data} already exist; ignoring --shards, --replicas, --object-store${settings.has(delayOption) ? ', --region-delay' : ''} and --set`,
     );
   }
-  const plan = { data: values.data, indexes: missing, basePort: values['base-port'], settings };
+  const plan = { data: values.data, indexes: missing, basePort: values['base-port'], settings, regions };
   const planned = planNodes(existing, plan, io);
   const all = [...existing, ...planned].toSorted((a, b) => a.index - b.index);
   const startable = await startableNodes(values.resp ? all.map(withResp) : all, io);
   if (existing.length === 0) await refuseUsedStore(planned[0]);
   for (const node of planned) writeNode(node);
   return startable;
+}
+
+/** Returns the region of each node. @throws CliError */
+function regionsOf(values: Values, existing: readonly DevNode[]): readonly string[] | undefined {
+  if (values.regions === undefined) {
+    if (values['region-delay'] === undefined) return undefined;
+    throw new CliError('usage', '--region-delay requires --regions');
+  }
+  const regions = parseRegions(values.regions);
+  if (typeof regions === 'string') throw new CliError('usage', `--regions: ${regions}`);
+  if (![flags.nodes.default, regions.length].includes(values.nodes))
+    throw new CliError('usage', `--nodes is ${values.nodes}, but --regions has ${regions.length} nodes; omit --nodes`);
+  for (const { index, name, config } of existing) {
+    const actual = config.node.region === '' ? regions[0] : config.node.region;
+    if ((regions[index] ?? actual) !== actual)
+      throw new CliError(
+        'conflict',
+        `--regions puts ${name} in ${regions[index]}, but it exists in ${actual}; choose another directory with --data`,
+      );
+  }
+  return regions;
 }
 
 /** @throws CliError when the nodes would refuse to form a cluster, since the object store holds another one */
@@ -108,6 +144,7 @@ function settingsOf(values: Values): GivenOptions {
   const settings = new Map<string, OptionValue>(given);
   if (values.shards !== undefined) settings.set('shards.initial', values.shards);
   if (values.replicas !== undefined) settings.set('shards.replicas', values.replicas);
+  if (values['region-delay'] !== undefined) settings.set(delayOption, values['region-delay']);
   const url = values['object-store'];
   if (url !== undefined) settings.set('objectStore.url', url);
   return settings;

@@ -130,3 +130,31 @@ test('a listener on every interface is reached on the loopback', () => {
   expect(connectable('0.0.0.0:80')).toBe('127.0.0.1:80');
   expect(connectable('[::1]:80')).toBe('[::1]:80');
 });
+
+test('the first region founds the cluster, the others join it, and later nodes inherit the delay', () => {
+  const settings = new Map([['peer.simulatedRoundTripMs', 80]]);
+  const [, second, third] = createNodes([], plan([0, 1, 2], { regions: ['eu', 'eu', 'us'], settings }), io);
+  expect(second?.config).toMatchObject({
+    node: { region: 'eu' },
+    cluster: { initialNodes: ['node0=127.0.0.1:7700', 'node1=127.0.0.1:7701'], join: [] },
+  });
+  expect(third?.config).toMatchObject({
+    node: { region: 'us' },
+    cluster: { initialNodes: [], join: ['127.0.0.1:7700', '127.0.0.1:7701'] },
+  });
+  expect(createNodes(existingNodes(data, io), plan([3]), io)[0]?.config.peer.simulatedRoundTripMs).toBe(80);
+});
+
+test.each([
+  [['--regions', 'eu'], '"eu" is not REGION:NODES'],
+  [['--regions', 'eu:3,us:0'], '"us:0" is not REGION:NODES'],
+  [['--regions', 'EU:3'], '"EU" is not a valid region name'],
+  [['--regions', 'eu:1,eu:2'], 'region eu is listed twice'],
+  [['--regions', 'eu:99,us:2'], 'at most 100 nodes'],
+  [['--regions', 'eu:3,us:1', '--nodes', '5'], '--nodes is 5, but --regions has 4 nodes'],
+  [['--region-delay', '80ms'], '--region-delay requires --regions'],
+  [['--regions', 'eu:1, us:1'], '--regions puts node1 in us, but it exists in eu'],
+])('dev %j is rejected', async (args, message) => {
+  createNodes([], plan([0, 1]), io);
+  expect((await runCli(['dev', '--data', data, ...args])).err).toContain(message);
+});

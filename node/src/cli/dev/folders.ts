@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
+import type { OptionValue } from '@shortlink/common/option-values.ts';
 import type { Config } from '../../config/options.ts';
 import { configOrThrow, readConfigFile } from '../node-process/node-config.ts';
 import {
@@ -44,6 +45,8 @@ export interface NodesToCreate {
   /** Undefined for the base port of the existing nodes. */
   readonly basePort: number | undefined;
   readonly settings: GivenOptions;
+  /** The region of each node, by its number. Only the nodes of the first region found the cluster. */
+  readonly regions?: readonly string[] | undefined;
 }
 
 /** A node whose folder does not exist yet. */
@@ -81,17 +84,23 @@ export function inFolder<T>(folder: string, use: () => T): T {
 /** Plans the nodes that `createNodes` creates. */
 export function planNodes(existing: readonly DevNode[], plan: NodesToCreate, io: Io): PlannedNode[] {
   const basePort = plan.basePort ?? inferredBasePort(existing) ?? devDefaultBasePort;
-  const founders = plan.indexes.map((index) => `node${index}=${devAddresses(basePort, index).peer}`);
-  const members = existing.map((node) => node.config.peer.advertise);
+  const { regions = [] } = plan;
+  const peerOf = (index: number): string => devAddresses(basePort, index).peer;
+  const founders = existing.length > 0 ? [] : plan.indexes.filter((index) => regions[index] === regions[0]);
+  const members = [...existing.map((node) => node.config.peer.advertise), ...founders.map(peerOf)];
+  const roundTripMs = existing[0]?.config.peer.simulatedRoundTripMs ?? 0;
   const objectStore = objectStoreOf(existing[0], plan.data);
   return plan.indexes.map((index) => {
+    const isFounder = founders.includes(index);
+    const placement = new Map<string, OptionValue>(roundTripMs > 0 ? [['peer.simulatedRoundTripMs', roundTripMs]] : []);
+    if (regions[index] !== undefined) placement.set('node.region', regions[index]);
     const text = renderDevConfig({
       index,
       basePort,
-      initialNodes: existing.length === 0 ? founders : [],
-      join: members,
+      initialNodes: isFounder ? founders.map((one) => `node${one}=${peerOf(one)}`) : [],
+      join: isFounder ? [] : members,
       objectStore,
-      settings: plan.settings,
+      settings: new Map([...placement, ...plan.settings]),
     });
     const configFile = configFileOf(plan.data, index);
     const file = { name: configFile, folder: resolve(folderOf(plan.data, index)), text };

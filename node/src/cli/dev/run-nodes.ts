@@ -21,6 +21,7 @@ const pollMs = 100;
 const stragglerMs = 3000;
 /** Added to the time that the node itself allows for its shutdown. */
 const killAfterMs = 5000;
+const readersMs = 30_000;
 const probeMs = 2000;
 const keepAliveMs = 60_000;
 const tailLines = 3;
@@ -55,6 +56,7 @@ export async function runNodes(nodes: readonly DevNode[], program: string, io: I
     }
     const writable = await firstWritable(children, stop.signal, io);
     if (writable !== undefined) {
+      await awaitReaders(children, stop.signal, io);
       if (extras.resp === true) await createDevCache(nodes, stop.signal, io);
       if (extras.demo === true)
         await addDemoData(writable.config, io, stop.signal).catch((error: unknown) => {
@@ -74,8 +76,10 @@ export async function runNodes(nodes: readonly DevNode[], program: string, io: I
 /** To be called before the nodes start, since it looks which ports are free for `live`. */
 async function addressTable(nodes: readonly DevNode[]): Promise<string> {
   const configs = await Promise.all(nodes.map(async (node) => withDevLive(node.config, node.configFile)));
+  const hasRegions = nodes.some(({ config }) => config.node.region !== '');
   const rows = nodes.map(({ config, folder }, i) => [
     config.node.name,
+    ...(hasRegions ? [config.node.region] : []),
     `http://${connectable(config.redirect.address)}`,
     `http://${connectable(config.api.address)}`,
     connectable(config.grpc.address),
@@ -83,7 +87,10 @@ async function addressTable(nodes: readonly DevNode[]): Promise<string> {
     `http://${connectable(config.ops.address)}`,
     folder,
   ]);
-  return renderTable(['node', 'redirect', 'api', 'grpc', 'live', 'ops', 'folder'], rows);
+  return renderTable(
+    ['node', ...(hasRegions ? ['region'] : []), 'redirect', 'api', 'grpc', 'live', 'ops', 'folder'],
+    rows,
+  );
 }
 
 function liveUrl(address: string): string {
@@ -121,6 +128,37 @@ async function firstWritable(children: readonly Child[], stop: AbortSignal, io: 
   }
   clearProgress(io);
   return undefined;
+}
+
+/** Nodes of other regions join after the cluster has formed. Waits until they serve, and one of each region has a lease. */
+async function awaitReaders(children: readonly Child[], stop: AbortSignal, io: Io): Promise<void> {
+  const home = children[0]?.node.config.node.region;
+  const remote = children.filter(({ node }) => ![home, ''].includes(node.config.node.region));
+  const deadline = AbortSignal.any([stop, AbortSignal.timeout(readersMs)]);
+  for (const [region, members] of Map.groupBy(remote, ({ node }) => node.config.node.region)) {
+    const isServing = async (): Promise<boolean> => {
+      const alive = members.filter((child) => child.end() === undefined).map(({ node }) => node);
+      const [writable, leased] = [await Promise.all(alive.map(takesWrites)), await Promise.all(alive.map(holdsLease))];
+      return alive.length === 0 || (writable.every(Boolean) && leased.some(Boolean));
+    };
+    while (!(await isServing())) {
+      if (deadline.aborted)
+        return stop.aborted ? undefined : io.err(`shortlink: region ${region} is still catching up`);
+      await sleep(pollMs);
+    }
+  }
+}
+
+async function holdsLease({ config }: DevNode): Promise<boolean> {
+  if (!config.redirect.leases) return true;
+  try {
+    const url = `http://${connectable(config.ops.address)}/metrics`;
+    const text = await (await fetch(url, { signal: AbortSignal.timeout(probeMs) })).text();
+    const leases = text.match(/^shortlink_node_read_lease\{.*$/gm) ?? [];
+    return leases.length > 0 && leases.every((line) => line.endsWith(' 1'));
+  } catch {
+    return false;
+  }
 }
 
 /** Returns whether the node accepts writes. It may serve redirects earlier. */
