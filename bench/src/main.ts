@@ -22,6 +22,7 @@ import { benchMessages } from './workloads/messages.ts';
 import type { BenchPlan } from './workloads/plan.ts';
 import { profileNode } from './workloads/profile.ts';
 import { benchRedirects } from './workloads/redirects.ts';
+import { benchRegions } from './workloads/regions.ts';
 import { benchRelease } from './workloads/release.ts';
 import { benchRooms } from './workloads/rooms.ts';
 import { benchSeal } from './workloads/seal.ts';
@@ -117,6 +118,8 @@ async function reportOf(
       return benchImport({ ...plan, links: flags.links, nodes: flags.nodes, settings: flags.set }, processes);
     case 'split':
       return benchSplit({ ...plan, links: flags.links, nodes: flags.nodes, settings: flags.set }, processes);
+    case 'regions':
+      return benchRegions({ ...plan, roundTripMs: flags['round-trip'] }, processes);
     case 'tiers':
       return benchTiers(plan, processes);
     case 'zipf':

@@ -15,6 +15,9 @@ import { eventually } from './wait.ts';
 export interface ClusterOptions extends Launch {
   readonly nodes: number;
   readonly shards?: number;
+  /** Passes --regions, which must list `nodes` nodes. */
+  readonly regions?: string;
+  readonly regionDelayMs?: number;
   /** Passes --demo. */
   readonly demo?: boolean;
   readonly replicas?: number;
@@ -66,6 +69,8 @@ export class TestCluster implements AsyncDisposable {
     const basePort = options.basePort ?? (await freeBasePort(options.nodes + spareNodes));
     const args = ['dev', '--nodes', String(options.nodes), '--data', data, '--base-port', String(basePort)];
     if (options.shards !== undefined) args.push('--shards', String(options.shards));
+    if (options.regions !== undefined) args.push('--regions', options.regions);
+    if (options.regionDelayMs !== undefined) args.push('--region-delay', `${options.regionDelayMs}ms`);
     if (options.demo === true) args.push('--demo');
     if (options.replicas !== undefined) args.push('--replicas', String(options.replicas));
     if (options.hasResp === true) args.push('--resp');

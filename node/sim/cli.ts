@@ -8,13 +8,14 @@ import { runSeed } from './seeds/seed.ts';
 import type { SeedSettings } from './seeds/seed.ts';
 import { Summary } from './summary.ts';
 
-const usage = `npm run -s sim -- [--seeds A..B | --seed N | --minutes N] [--seconds N] [--production] [--splits] [--marks] [--verbose] [--history FILE]
+const usage = `npm run -s sim -- [--seeds A..B | --seed N | --minutes N] [--seconds N] [--production] [--splits] [--regions] [--marks] [--verbose] [--history FILE]
   --seeds A..B    runs these seeds (default 1..40)
   --seed N        runs one
   --minutes N     runs seeds on all cores until N minutes are over, with --production
   --seconds N     simulated seconds with faults, of each seed (default 120; 200 with --production)
   --production    ticks, time-outs and leases of production and about 100 operations a minute, instead of dense work
   --splits        splits and merges shards in every seed; otherwise only some seeds with --production do
+  --regions       spreads the cluster of every seed over two regions
   --marks         fails if one of the marked branches was never taken
   --verbose       prints every event
   --history FILE  writes the clients' history to FILE.link.jsonl and FILE.kv.jsonl (one seed)
@@ -93,6 +94,7 @@ function parseArguments(args: readonly string[]): Arguments | undefined {
         seconds: { type: 'string' },
         production: { type: 'boolean', default: false },
         splits: { type: 'boolean', default: false },
+        regions: { type: 'boolean', default: false },
         marks: { type: 'boolean', default: false },
         verbose: { type: 'boolean', default: false },
         history: { type: 'string' },
@@ -107,7 +109,8 @@ function parseArguments(args: readonly string[]): Arguments | undefined {
     if (range === null || last < first || !(seconds > 0)) return undefined;
     if (minutes !== undefined && (!(minutes > 0) || values.verbose || values.history !== undefined)) return undefined;
     const { marks, verbose, history } = values;
-    return { first, last, minutes, seconds, isProduction, hasSplits: values.splits, marks, verbose, history };
+    const shape = { hasSplits: values.splits, hasRegions: values.regions };
+    return { first, last, minutes, seconds, isProduction, ...shape, marks, verbose, history };
   } catch {
     return undefined;
   }

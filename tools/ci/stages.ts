@@ -79,6 +79,7 @@ export function fullStages(): Stage[] {
     requiring(etcdScripts, stage('conformance-etcd', [...raft, etcdScripts], 'line')),
     requiring(histories, stage('conformance-histories', [node, 'e2e/checkers/main.ts', histories], 'verdicts')),
     simulator('sim-dense', '--seeds=1..40', '--seconds=60'),
+    simulator('sim-regions', '--seeds=1..20', '--seconds=60', '--regions'),
     // Fails if no run takes one of the marked branches. About one seed in 30 takes the rarest.
     simulator('sim-production', '--seeds=1..70', '--production', '--marks'),
     stage('mutants', [node, 'node/sim/main.ts', 'mutants'], 'mutants'),

@@ -7,6 +7,8 @@ interface ClusterPlan extends Launch {
   readonly folder: string;
   readonly nodes: number;
   readonly basePort: number;
+  readonly regions?: string;
+  readonly regionDelayMs?: number;
   /** Node options, as `option=value`. */
   readonly settings: readonly string[];
 }

@@ -11,6 +11,7 @@ import { fenceMutants } from './fences.ts';
 import { gatewayMutants } from './gateways.ts';
 import { leaseMutants } from './leases.ts';
 import { readMutants } from './reads.ts';
+import { regionMutants } from './regions.ts';
 import { replicationMutants } from './replication.ts';
 import { roomMutants } from './rooms.ts';
 import { salvageMutants } from './salvage.ts';
@@ -30,6 +31,7 @@ export const mutants: readonly Mutant[] = [
   ...fenceMutants,
   ...exportMutants,
   ...leaseMutants,
+  ...regionMutants,
   ...cacheMutants,
   ...collectorMutants,
   ...readMutants,

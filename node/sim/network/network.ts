@@ -23,6 +23,8 @@ export class Network implements StreamNetwork {
   /** The directions that are blocked. */
   readonly #blocked = new Set<string>();
   readonly #slowUs = new Map<string, number>();
+  /** The constant delay between regions, which no repair removes. */
+  readonly #distancesUs = new Map<string, number>();
   /** The probability that a packet is lost, by direction. */
   readonly #losses = new Map<string, number>();
 
@@ -83,7 +85,8 @@ export class Network implements StreamNetwork {
     const { least, most } = this.options.delayUs;
     const slow = this.#slowUs.get(directionOf(from, to)) ?? 0;
     const usual = this.random.between(least, most) + (slow === 0 ? 0 : this.random.between(slow >> 1, slow));
-    return usual + this.#resendingUs(this.#losses.get(directionOf(from, to)) ?? 0);
+    const distance = this.#distancesUs.get(directionOf(from, to)) ?? 0;
+    return distance + usual + this.#resendingUs(this.#losses.get(directionOf(from, to)) ?? 0);
   }
 
   block(from: string, to: string): void {
@@ -99,6 +102,10 @@ export class Network implements StreamNetwork {
     if (!this.#blocked.delete(directionOf(from, to))) return;
     this.world.note('unblock', directionOf(from, to));
     this.stream(from, to)?.release();
+  }
+
+  setRoundTrip(a: string, b: string, roundTripUs: number): void {
+    for (const direction of [directionOf(a, b), directionOf(b, a)]) this.#distancesUs.set(direction, roundTripUs / 2);
   }
 
   slowDown(from: string, to: string, delayUs: number): void {

@@ -48,6 +48,7 @@ const arrivalUs = 100;
 const recentCodes = 12;
 
 export interface GatewayOptions {
+  readonly region?: string | undefined;
   readonly engine: EngineApi;
   readonly timeoutMs: number;
   /** True if the serving threads of each process read RocksDB themselves and have room for all links. */
@@ -84,7 +85,8 @@ export class Gateway {
   #reads = 0;
   #recentCodes: readonly string[] = [];
 
-  constructor(world: World, process: SimProcess, { engine, timeoutMs, hasRoomyCaches, watchedShards }: GatewayOptions) {
+  constructor(world: World, process: SimProcess, settings: GatewayOptions) {
+    const { engine, timeoutMs, hasRoomyCaches, watchedShards, region } = settings;
     this.timeoutMs = timeoutMs;
     this.#world = world;
     this.#thread = process.newThread();
@@ -127,7 +129,7 @@ export class Gateway {
     const stale = new StaleLinks({ afterMs, maxMs, clock, timers });
     this.staleRedirects = newRedirectService(this.#shards, policy, new LeasedLinks(known), stale);
     const sha256 = (bytes: Uint8Array): Uint8Array => createHash('sha256').update(bytes).digest();
-    const dependencies = { shards: this.#shards, clock, random, sha256 };
+    const dependencies = { shards: this.#shards, clock, random, sha256, region };
     const destinations = { schemes: new Set(['https']), ownHosts: new Set<string>() };
     this.#links = newLinksService(dependencies, { codeLength: 8, destinations });
     this.#kv = newKvService(dependencies);
@@ -160,9 +162,13 @@ export class Gateway {
   }
 
   /** Creates a link and returns its code. */
-  async create(link: NewLink, idempotencyKey: string | undefined): Promise<string> {
-    const { code } = await this.#links.create(link, { timeoutMs: this.timeoutMs, idempotencyKey });
+  async create(link: NewLink, idempotencyKey: string | undefined, near?: string): Promise<string> {
+    const { code } = await this.#links.create(link, { timeoutMs: this.timeoutMs, idempotencyKey, near });
     return code;
+  }
+
+  routingHint(): string | undefined {
+    return this.#links.routingHint();
   }
 
   /** Creates links in one request. The gateway chooses the idempotency key. */

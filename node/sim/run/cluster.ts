@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ClusterId } from '@shortlink/common/ids.ts';
 import { firstLevel } from '@shortlink/common/levels.ts';
+import { options as nodeOptions } from '../../src/config/options.ts';
 import type { ClusterMap } from '../../src/core/cluster/cluster-map.ts';
 import type { ChunkEvent } from '../../src/engine/cold/base/chunk-context.ts';
 import type { ChunkWorkPorts } from '../../src/engine/cold/open-chunk-work.ts';
@@ -111,11 +112,19 @@ export class Cluster {
     const founders = names.slice(0, profile.founders);
     const hooks = this.#hooks();
     this.nodes = names.map((name, i) => {
-      const config = engineConfig({ ...profile, name, founders, maxHotBytes: profile.chunks?.maxHotBytes });
+      const usual = engineConfig({ ...profile, name, founders, maxHotBytes: profile.chunks?.maxHotBytes });
+      const regional = {
+        region: founders.includes(name) ? 'eu' : 'us',
+        staleMaxMs: nodeOptions['redirect.staleMaxMs'].default,
+      };
+      const config = profile.regions === undefined ? usual : { ...usual, ...regional };
       const firstStart =
         before === undefined && profile.isUpgraded && founders.includes(name) ? { supportedLevel: firstLevel } : {};
       return new SimNode({ world, network: this.network, config, firstStart, hooks, platter: successor?.platters[i] });
     });
+    for (const remote of this.remotes)
+      for (const { address } of this.founders)
+        this.network.setRoundTrip(remote.address, address, profile.regions?.roundTripUs ?? 0);
   }
 
   /** Returns true if the cluster has an object store. */
@@ -125,6 +134,11 @@ export class Cluster {
 
   get founders(): readonly SimNode[] {
     return this.nodes.slice(0, this.#options.profile.founders);
+  }
+
+  /** The nodes of the second region. */
+  get remotes(): readonly SimNode[] {
+    return this.#options.profile.regions === undefined ? [] : this.nodes.slice(this.#options.profile.founders);
   }
 
   get live(): readonly SimNode[] {
@@ -188,7 +202,8 @@ export class Cluster {
         const engine = mutation.engineFor?.(process) ?? process.engine;
         const { hasRoomyCaches, callTimeoutMs } = this.#options.profile;
         const watchedShards = mutation.watchedShards ?? ((shards) => shards);
-        const settings = { timeoutMs: callTimeoutMs, engine, hasRoomyCaches, watchedShards };
+        const region = this.remotes.some(({ name }) => name === process.name) ? 'us' : undefined;
+        const settings = { region, timeoutMs: callTimeoutMs, engine, hasRoomyCaches, watchedShards };
         this.#gateways.set(process, new Gateway(world, process, settings));
         for (const replica of process.engine.host.replicasByShard.values()) {
           this.invariants.recovered(replica);

@@ -7,6 +7,7 @@ import type { Cluster } from './cluster.ts';
 import { Membership } from './membership.ts';
 import { allowsClocks } from './profile.ts';
 import type { FaultName, Profile } from './profile.ts';
+import { leaderAndReaders, moveShard } from './regions.ts';
 
 const second = 1_000_000;
 const takesNodesAway: ReadonlySet<FaultName> = new Set([
@@ -23,6 +24,8 @@ const takesNodesAway: ReadonlySet<FaultName> = new Set([
   'cut one way',
   'split',
   'bridge',
+  'cut regions',
+  'leader keeps only readers',
   'wipe',
 ]);
 
@@ -135,6 +138,8 @@ export class Faults {
       case 'transfer leadership':
         void this.membership.transfer(random);
         return true;
+      case 'move a shard':
+        return moveShard(this.#cluster, random);
       case 'wipe':
       case 'add node':
       case 'remove node':
@@ -187,6 +192,15 @@ export class Faults {
         // Its connections break at once. So a leader has a successor while its lease still runs, and before it notices.
         for (const { address } of others) network.breakPair(node.address, address);
         return this.#block(between([node], others), random.between(2 * second, 6 * second));
+      case 'cut regions':
+        return this.#block(between(this.#cluster.founders, this.#cluster.remotes));
+      case 'leader keeps only readers': {
+        const side = leaderAndReaders(this.#cluster, random);
+        const rest = nodes.filter((one) => !side.includes(one));
+        const directions = between(side, rest);
+        for (const [from, to] of directions) network.breakPair(from, to);
+        return side.length > 0 && this.#block(directions, random.between(2 * second, 6 * second));
+      }
       case 'cut one way':
         return this.#block(
           random.chance(0.5)

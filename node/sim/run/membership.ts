@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
+import { withoutReaders } from '../../src/core/cluster/regions.ts';
 import type { AdminRequest } from '../../src/ports/admin.ts';
 import type { SimNode } from '../process/sim-node.ts';
 import type { SimRandom } from '../world/sim-random.ts';
@@ -120,7 +121,8 @@ export class Membership {
     // Successors are not repaired before they serve.
     if (map.succession !== undefined) return false;
     return [metaShardId, ...map.shards.map(({ id }) => id)].every((shard) => {
-      const planned = shard === metaShardId ? map.meta : (map.shards.find(({ id }) => id === shard)?.replicas ?? []);
+      const all = shard === metaShardId ? map.meta : (map.shards.find(({ id }) => id === shard)?.replicas ?? []);
+      const planned = withoutReaders(all);
       const voters = planned.map(({ id }) => id).toSorted((a, b) => a - b);
       const replicas = this.#cluster.replicasOf(shard).filter((replica) => voters.includes(replica.key.replicaId));
       const isComplete = planned.every(({ role }) => role === 'voter') && replicas.length === voters.length;

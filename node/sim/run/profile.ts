@@ -33,9 +33,25 @@ const nodeFaultNames = [
   'add node',
   'remove node',
 ] as const;
-export type FaultName = (typeof nodeFaultNames)[number] | 'cut off' | 'quick restarts' | ChunkFaultName;
+export type FaultName =
+  | (typeof nodeFaultNames)[number]
+  | 'cut off'
+  | 'quick restarts'
+  | RegionFaultName
+  | ChunkFaultName;
+
+export const regionFaultNames = ['cut regions', 'leader keeps only readers', 'move a shard'] as const;
+export type RegionFaultName = (typeof regionFaultNames)[number];
+
+export interface RegionProfile {
+  readonly roundTripUs: number;
+  /** True if the second region is a home, too. */
+  readonly hasTwoHomes: boolean;
+}
 
 export interface Profile {
+  /** If set, the founders are in region eu, and the spares run from the start in region us. */
+  readonly regions?: RegionProfile | undefined;
   readonly founders: number;
   /** Number of additional nodes, which may join later. */
   readonly spares: number;
@@ -162,6 +178,23 @@ export function profileOf(random: SimRandom): Profile {
     isSalvaged: random.split('salvage').chance(0.7),
     isBackedUp: random.split('backup').chance(0.3),
     chunks,
+  };
+}
+
+/** Spreads a cluster over two regions. Its nodes are neither added nor removed, and it is not rebuilt. */
+export function withRegions(profile: Profile, random: SimRandom): Profile {
+  const own = random.split('regions');
+  const hasTwoHomes = own.chance(0.5);
+  const faults = profile.faults.filter((name) => name !== 'add node' && name !== 'remove node');
+  return {
+    ...profile,
+    founders: 3,
+    spares: hasTwoHomes ? 3 : own.between(1, 3),
+    regions: { roundTripUs: own.pick([80_000, 250_000, 300_000]), hasTwoHomes },
+    faults: [...faults, ...regionFaultNames],
+    faultsFromStart: false,
+    isUpgraded: false,
+    isRebuilt: false,
   };
 }
 

@@ -30,6 +30,7 @@ import type { Mutation } from './mutant.ts';
 import { profileOf } from './profile.ts';
 import type { FaultName, Profile } from './profile.ts';
 import { loseAndRebuild } from './rebuild.ts';
+import { addRegion, isPlaced } from './regions.ts';
 import { RoomUsers } from './room-users.ts';
 import { scrubEverything } from './scrub.ts';
 import { Splitter } from './splitter.ts';
@@ -232,12 +233,15 @@ function usersOf(
 
 async function play(
   run: Run,
-  { faultsFromStart, isUpgraded, isScrubbed, isRebuilt, isSalvaged, hasSplits }: Profile,
+  { faultsFromStart, isUpgraded, isScrubbed, isRebuilt, isSalvaged, hasSplits, regions }: Profile,
 ): Promise<void> {
   const { world, cluster, users, streams, watchers, faults, options } = run;
   for (const node of cluster.founders) node.start();
   const isFormed = (): boolean => isServing(cluster) && (isUpgraded || hasLeases(cluster));
   if (!faultsFromStart) await reach(run, 'formation', formationUs, isFormed);
+  const hasRegions = (): boolean => regions === undefined || isPlaced(cluster, regions);
+  if (regions !== undefined) void addRegion(cluster, regions);
+  if (regions !== undefined) await reach(run, 'second region', formationUs, hasRegions);
   for (const some of users) some.start();
   watchers.start();
   run.splitter.start();
@@ -247,7 +251,7 @@ async function play(
   faults.stop();
   run.splitter.stop();
   world.note('phase', 'healing');
-  await reach(run, 'recovery', healingUs, () => isServing(cluster) && faults.membership.isSettled());
+  await reach(run, 'recovery', healingUs, () => isServing(cluster) && faults.membership.isSettled() && hasRegions());
   await world.sleep(2 * second);
   for (const some of users) some.stop();
   await reach(run, 'answers', 60 * second, () => users.every(({ isIdle = true }) => isIdle));

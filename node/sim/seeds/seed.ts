@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { successionMarks } from '../checkers/coverage.ts';
 import { productionProfileOf } from '../run/production-profile.ts';
-import { profileOf as denseProfileOf } from '../run/profile.ts';
+import { profileOf as denseProfileOf, withRegions } from '../run/profile.ts';
 import type { Profile } from '../run/profile.ts';
 import { simulate } from '../run/simulation.ts';
 import type { SimulationOptions, SimulationReport } from '../run/simulation.ts';
@@ -15,6 +15,8 @@ export interface SeedSettings {
   readonly isProduction: boolean;
   /** True if every seed splits and merges shards. */
   readonly hasSplits?: boolean;
+  /** True if every seed has two regions. */
+  readonly hasRegions?: boolean;
 }
 
 /** What a seed adds to the summary. Threads can post it. */
@@ -36,18 +38,21 @@ export interface SeedResult {
 
 export async function runSeed(
   seed: number,
-  { seconds, isProduction, hasSplits = false }: SeedSettings,
+  { seconds, isProduction, hasSplits = false, hasRegions = false }: SeedSettings,
   onNote?: SimulationOptions['onNote'],
 ): Promise<SeedResult> {
   const startNs = process.hrtime.bigint();
   const draw = isProduction ? productionProfileOf : denseProfileOf;
-  const profileOf = hasSplits ? (random: SimRandom): Profile => withSplits(draw(random), random) : draw;
+  const profileOf = (random: SimRandom): Profile => {
+    const profile = hasSplits ? withSplits(draw(random), random) : draw(random);
+    return hasRegions ? withRegions(profile, random) : profile;
+  };
   const report = await simulate({ seed, faultyUs: seconds * 1_000_000, profileOf, onNote });
   const tookMs = Number((process.hrtime.bigint() - startNs) / 1_000_000n);
   const { simulatedUs, events, operations, marks, violations } = report;
   const faults = [...report.faults.values()].reduce((sum, count) => sum + count, 0);
   const totals = { simulatedUs, events, operations, faults, violations: violations.length, marks };
-  const replay = `npm run -s sim -- --seed ${seed} --seconds ${seconds}${isProduction ? ' --production' : ''}${hasSplits ? ' --splits' : ''} --verbose`;
+  const replay = `npm run -s sim -- --seed ${seed} --seconds ${seconds}${isProduction ? ' --production' : ''}${hasSplits ? ' --splits' : ''}${hasRegions ? ' --regions' : ''} --verbose`;
   const found = violations.map(
     ({ property, message }) => `VIOLATION of ${property} with seed ${seed}\n  ${message}\n  replay: ${replay}\n`,
   );

@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+// Follows docs/operations/regions.md on real nodes. REGION_PARTITION_S sets the length of the partition.
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect, it } from 'vitest';
+import { connect } from '../../client/src/index.ts';
+import type { Api } from '../../client/src/index.ts';
+import { cli } from '../harness/command-line.ts';
+import { createLink, follow } from '../harness/links-api.ts';
+import { metric } from '../harness/metric.ts';
+import { freeBasePort } from '../harness/ports.ts';
+import { RegionNetwork } from '../harness/region-network.ts';
+import { TestCluster } from '../harness/test-cluster.ts';
+import type { TestNode } from '../harness/test-node.ts';
+import { userAgents } from '../harness/user-agents.ts';
+import { eventually } from '../harness/wait.ts';
+
+const url = 'https://example.com/';
+const token = 'admin-test-token';
+const partitionMs = 1000 * Number(process.env['REGION_PARTITION_S'] ?? 300);
+/** How long a node keeps accepting an API key that it cannot confirm, and a margin. */
+const keyGraceMs = 65_000;
+const patiently = { timeout: 60_000, interval: 500 };
+const regionOf = ({ index }: TestNode): string => (index < 3 ? 'eu' : 'us');
+
+function apiOf(node: TestNode, bearer?: string): Api.Methods {
+  return connect({ nodes: [node.api], token: bearer, timeoutMs: 30_000 }).api;
+}
+
+function homeOf({ shards }: Api.Cluster, code: string): string | undefined {
+  return shards.findLast(({ start }) => start <= Buffer.from(code).toString('hex'))?.home;
+}
+
+it('serves a region of readers, and salvages it after the home is lost', { timeout: 300_000 }, async () => {
+  await using cluster = await TestCluster.start({ nodes: 4, regions: 'eu:3,us:1', regionDelayMs: 80 });
+  await eventually('ready', () => /^ready$/m.test(cluster.output));
+  const [eu, us] = [cluster.node(0), cluster.node(3)];
+  expect((await cli(cluster, 'region', 'list')).out).toMatch(/^eu +home +node\d, .*\nus +readers +node3 +1\b/m);
+  expect(await cli(cluster, 'region', 'set', '--homes', 'eu,us')).toMatchObject({
+    exitCode: 4,
+    err: expect.stringContaining('region us has too few nodes to be a home: it has 1, and needs 3'),
+  });
+
+  const { code: cold } = await apiOf(us).createLink({ body: { url } });
+  expect(await cli(cluster, 'shard', 'upload', '--all', '--wait')).toMatchObject({ exitCode: 0 });
+  await expect
+    .poll(async () => (await apiOf(eu).getCluster()).ring?.nodes.every((one) => one.chunksHeld === 1), patiently)
+    .toBe(true);
+  expect(await follow(us, cold)).toMatchObject({ location: url, isStale: false });
+  await apiOf(eu).updateLink({ code: cold, body: { url: `${url}new` } });
+  expect(await follow(us, cold)).toMatchObject({ location: `${url}new`, isStale: false });
+  expect((await follow(us, 'missing')).status).toBe(404);
+  expect(await metric(await cluster.leader(), 'shortlink_node_readers_responding{')).toBe(1);
+
+  await us.kill();
+  const { code: missed } = await apiOf(eu).createLink({ body: { url } });
+  await expect
+    .poll(async () => (await apiOf(eu).getCluster()).regions?.list[1]?.maxLagMs, patiently)
+    .toBeGreaterThan(0);
+  us.start({ SHORTLINK_NODE_REGION: 'eu' });
+  await expect.poll(async () => (await us.health())?.waitingFor, patiently).toContain('is a member of region us');
+  await us.terminate();
+  await us.startUntilReady();
+  const { code: last } = await apiOf(eu).createLink({ body: { url }, ack: 4 });
+
+  for (const node of cluster.nodes.slice(0, 3)) await node.kill();
+  await expect.poll(async () => follow(us, missed), patiently).toMatchObject({ location: url, isStale: true });
+  expect((await fetch(`${us.ops}/readyz?allow=stale`)).status).toBe(200);
+  const salvage = await cli({ nodes: [us] }, 'cluster', 'salvage', '--lost', 'node0,node1,node2');
+  expect(salvage).toMatchObject({ exitCode: 0, out: expect.stringMatching(/^1 +node3 .* later writes$/m) });
+  const [data, basePort] = [join(cluster.data, 'new'), await freeBasePort(1)];
+  const words = (/^npx shortlink (.*)$/m.exec(salvage.out)?.[1] ?? '').replace('DIR', data).split(' ');
+  expect(await cli(cluster, ...words, '--nodes', '1', '--base-port', String(basePort))).toMatchObject({ exitCode: 0 });
+  await using rebuilt = await TestCluster.open({ data, basePort, nodes: 1 });
+  expect(await follow(rebuilt.node(0), last)).toMatchObject({ location: url, isStale: false });
+  expect(await follow(rebuilt.node(0), cold)).toMatchObject({ location: `${url}new` });
+  expect((await apiOf(rebuilt.node(0)).getCluster()).regions).toBeNull();
+});
+
+it('gains and drops a home online, and creates links in the region of the caller', { timeout: 400_000 }, async () => {
+  await using cluster = await TestCluster.start({ nodes: 6, regions: 'eu:3,us:3', regionDelayMs: 80 });
+  const [eu, us] = [cluster.node(0), cluster.node(3)];
+  const created: string[] = [];
+  const stop = new AbortController();
+  const writer = (async () => {
+    for (const api = apiOf(eu); !stop.signal.aborted; await sleep(100))
+      created.push((await api.createLink({ body: { url } })).code);
+  })();
+  expect(await cli(cluster, 'region', 'set', '--homes', 'eu, us', '--wait')).toMatchObject({ exitCode: 0 });
+
+  const map = await apiOf(us).getCluster();
+  for (const node of [eu, us])
+    for (let i = 0; i < 5; i++) {
+      const printed = await cli({ nodes: [node] }, 'link', 'create', url, '--output', 'json');
+      const links = [JSON.parse(printed.out), await (await createLink(node, { url })).json()] as Api.Link[];
+      links.push(await apiOf(node).createLink({ body: { url } }));
+      expect(links.map(({ code }) => homeOf(map, code))).toEqual(links.map(() => regionOf(node)));
+    }
+  const near = (await fetch(`${us.api}/api/v1/cluster`)).headers.get('x-shortlink-near') ?? '';
+  const request = { body: { url }, idempotencyKey: 'once', near };
+  const [first, retry] = await Promise.all([apiOf(us).createLink(request), apiOf(eu).createLink(request)]);
+  expect([retry, homeOf(map, first.code)]).toEqual([first, 'us']);
+
+  const [low] = map.shards;
+  expect(await cli(cluster, 'shard', 'home', String(low?.id), 'us', '--wait')).toMatchObject({ exitCode: 0 });
+  expect(await cli(cluster, 'region', 'set', '--homes', 'eu', '--wait')).toMatchObject({ exitCode: 0 });
+  await cluster.node(5).kill();
+  for (const node of cluster.nodes.slice(3))
+    expect(await cli({ nodes: [eu] }, 'remove-node', node.name)).toMatchObject({ exitCode: 0 });
+  await expect.poll(async () => (await cluster.node(4).health())?.waitingFor, patiently).toContain('was removed');
+  stop.abort();
+  await writer;
+  for (const code of created) expect(await follow(eu, code)).toMatchObject({ location: url, isStale: false });
+  expect((await apiOf(eu).getCluster()).regions?.list).toMatchObject([{ name: 'eu', nodes: 3, readers: 0 }]);
+});
+
+it('keeps two homes working through a partition, with authentication', { timeout: partitionMs + 400_000 }, async () => {
+  const data = mkdtempSync(join(tmpdir(), 'shortlink-regions-'));
+  writeFileSync(join(data, 'token'), token);
+  const set = [`auth.adminTokenFile=${data}/token`];
+  await using cluster = await TestCluster.start({ nodes: 6, regions: 'eu:3,us:3', shards: 2, data, set });
+  const admin = ['--token', token];
+  expect(await cli(cluster, 'region', 'set', '--homes', 'eu,us', '--wait', ...admin)).toMatchObject({ exitCode: 0 });
+  await using network = await RegionNetwork.insert(cluster, regionOf);
+  network.setRoundTrip(80);
+  const [eu, us] = [apiOf(cluster.node(0), token), apiOf(cluster.node(3), token)];
+  const codes = {
+    eu: (await eu.createLink({ body: { url } })).code,
+    us: (await us.createLink({ body: { url } })).code,
+  };
+  const map = await eu.getCluster();
+  expect([homeOf(map, codes.eu), homeOf(map, codes.us)]).toEqual(['eu', 'us']);
+  const key = (await eu.createApiKey({ body: { name: 'ann', role: 'member' } })).token;
+  const keyStatus = async (node: TestNode): Promise<number> =>
+    (await createLink(node, { url }, { authorization: `Bearer ${key}` })).status;
+  const withKey = [cluster.node(0), cluster.node(3)];
+  for (const node of withKey) expect(await keyStatus(node)).toBe(201);
+  await sleep(2000);
+
+  network.partition();
+  const startMs = performance.now();
+  await sleep(2000);
+  expect(await Promise.all(withKey.map(keyStatus))).toEqual([201, 201]);
+  let rounds = 0;
+  for (; performance.now() - startMs < partitionMs; rounds++) {
+    const work = cluster.nodes.map(async (node) => {
+      const [own, foreign] = regionOf(node) === 'eu' ? [codes.eu, codes.us] : [codes.us, codes.eu];
+      const api = apiOf(node, token);
+      expect(homeOf(map, (await api.createLink({ body: { url } })).code)).toBe(regionOf(node));
+      await api.updateLink({ code: own, body: { title: `round ${rounds}` } });
+      expect(await visitAsBrowser(node, own)).toEqual({ location: url, isStale: false });
+      expect(await visitAsBrowser(node, foreign)).toEqual({ location: url, isStale: true });
+      expect(await node.isWritable()).toBe(true);
+    });
+    await Promise.all([...work, sleep(5000)]);
+  }
+  if (partitionMs > keyGraceMs)
+    expect((await Promise.all(withKey.map(keyStatus))).toSorted((a, b) => a - b)).toEqual([201, 503]);
+  expect((await us.getCluster()).ring).toBeNull();
+
+  network.heal();
+  for (const code of Object.values(codes))
+    for (const api of [eu, us])
+      await expect.poll(async () => (await api.getClicks({ code })).total, patiently).toBe(6 * rounds);
+  for (const node of cluster.nodes) {
+    await expect.poll(async () => keyStatus(node), patiently).toBe(201);
+    for (const code of Object.values(codes))
+      await expect.poll(async () => (await follow(node, code)).isStale, patiently).toBe(false);
+  }
+});
+
+/** Clients that are not browsers do not count as clicks. */
+async function visitAsBrowser(node: TestNode, code: string) {
+  const response = await fetch(`${node.redirect}/${code}`, {
+    redirect: 'manual',
+    headers: { 'user-agent': userAgents.iPhone },
+  });
+  await response.arrayBuffer();
+  return { location: response.headers.get('location'), isStale: response.headers.has('age') };
+}

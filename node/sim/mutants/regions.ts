@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+// Breaks the rules of readers (docs/spec/regions.md), each of which the simulator must notice.
+import type { Mutant } from '../run/mutant.ts';
+import type { Profile } from '../run/profile.ts';
+import { popularLinks } from './base/profiles.ts';
+
+const grantor = 'core/lease/lease-grantor.ts';
+
+/** The third node of the second region has no replica, and reads under the leases of the others. */
+const withReaders: Partial<Profile> = { spares: 3, regions: { roundTripUs: 250_000, hasTwoHomes: false } };
+
+export const regionMutants: readonly Mutant[] = [
+  {
+    name: 'a release skips readers',
+    knownFrom: 'invariant RG-I2: a change waits for every reader with a lease',
+    breaks: 'linearizability',
+    source: [
+      {
+        file: grantor,
+        from: 'else index = Math.min(index, this.#group.ackedIndex(replica) ?? 0);',
+        to: `else this.#group.quorumValue((voter) => {
+          if (voter === replica) index = Math.min(index, this.#group.ackedIndex(replica) ?? 0);
+          return 0;
+        });`,
+      },
+    ],
+    mutation: { profile: popularLinks({ ...withReaders, faults: [] }) },
+  },
+  {
+    name: 'a reader confirms a lease round for the quorum',
+    knownFrom: 'invariant RG-I1: readers count toward no quorum',
+    breaks: 'linearizability',
+    source: [
+      {
+        file: grantor,
+        from: 'Math.min(since, nowMs) + leaseLengthMs',
+        to: 'Math.min(Math.max(since, ...this.#confirmedMs.values()), nowMs) + leaseLengthMs',
+      },
+    ],
+    mutation: {
+      profile: popularLinks({
+        ...withReaders,
+        faults: ['leader keeps only readers'],
+        thinkMs: 20_000,
+        popularity: { links: 2, editEveryUs: 700_000, visitEveryUs: 10_000 },
+      }),
+    },
+  },
+  {
+    name: 'a read for a neighbour looks for no changes',
+    knownFrom: 'invariant RG-I3: a read under the lease of a neighbour makes the checks of a local one',
+    breaks: 'linearizability',
+    source: [{ file: 'engine/host/leased-read.ts', from: ' && !leases.isChanging(operation.code)', to: '' }],
+    mutation: { profile: popularLinks({ ...withReaders, faults: [] }) },
+  },
+];

@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: Apache-2.0
+// Latencies here are in simulated time, so they count network round trips and do not depend on the machine.
+import { defined } from '@shortlink/common/assert.ts';
+import { describe, expect, it } from 'vitest';
+import { homeOf } from '../../src/core/cluster/regions.ts';
+import { shardOfCode } from '../../src/services/shared/find-shard.ts';
+import { Violations } from '../checkers/violations.ts';
+import type { SimNode } from '../process/sim-node.ts';
+import { SimRandom } from '../world/sim-random.ts';
+import { World } from '../world/world.ts';
+import { chunkProfileOf } from './chunk-profile.ts';
+import { describeCluster, isCold } from './cluster-state.ts';
+import { Cluster } from './cluster.ts';
+import { productionProfileOf } from './production-profile.ts';
+import type { Profile, RegionProfile } from './profile.ts';
+import { addRegion, isPlaced } from './regions.ts';
+
+const second = 1_000_000;
+const url = 'https://example.com/';
+const slow = { tags: ['slow'], timeout: 300_000 };
+
+/** Three nodes in eu and three in us, one of which has no reader of a given shard. */
+async function startRegions(regions: RegionProfile, chunks?: Profile['chunks']) {
+  const world = new World({ seed: 1 });
+  const layout = { founders: 3, spares: 3, initialShards: 1, isUpgraded: false, compactEntries: 10_000 };
+  const calm = { delayUs: { least: 50, most: 500 }, snapshotCutChance: 0, hasFlakyStore: false };
+  const profile = { ...productionProfileOf(world.random('profile')), ...layout, ...calm, regions, chunks };
+  const violations = new Violations(() => {});
+  const cluster = new Cluster({ world, profile, violations, mutation: {} });
+  const finish = async <T>(work: Promise<T>): Promise<T> => {
+    let isOver = false;
+    const done = work.finally(() => (isOver = true));
+    done.catch(() => {});
+    await world.run(Number.MAX_SAFE_INTEGER, () => isOver);
+    return done;
+  };
+  const pass = async (durationUs: number) => finish(world.sleep(durationUs));
+  const until = async (condition: () => boolean) => {
+    for (let waited = 0; !condition(); waited++) {
+      if (waited === 120) throw new Error(`timed out: ${describeCluster(cluster)}`);
+      await pass(second);
+    }
+  };
+  const gatewayOf = (node: SimNode | undefined) => defined(node && cluster.gatewayOf(node), 'a running node');
+  const timed = async <T>(work: () => Promise<T>) => {
+    const startUs = world.nowUs;
+    return { value: await work(), ms: (world.nowUs - startUs) / 1000 };
+  };
+  const visit = async (node: SimNode | undefined, code: string) =>
+    timed(async () => {
+      const redirects = gatewayOf(node).staleRedirects;
+      return (redirects.now?.(code) ?? (await (await redirects.resolve([code]))[0]))?.kind;
+    });
+  const cut = () => {
+    for (const { address: a } of cluster.founders)
+      for (const { address: b } of cluster.remotes) {
+        cluster.network.block(a, b);
+        cluster.network.block(b, a);
+      }
+  };
+  for (const node of cluster.founders) node.start();
+  void addRegion(cluster, regions);
+  await until(() => isPlaced(cluster, regions));
+  await pass(3 * second);
+  return { cluster, violations, finish, pass, until, gatewayOf, timed, visit, cut };
+}
+
+function quantile(results: readonly { readonly ms: number }[], share: number): number {
+  const sorted = results.map(({ ms }) => ms).sort((a, b) => a - b);
+  return defined(sorted[Math.ceil(share * sorted.length) - 1], 'a result');
+}
+
+describe.each([80, 250, 300])('at a round trip of %i ms', (roundTripMs) => {
+  const roundTripUs = roundTripMs * 1000;
+
+  it('readers redirect hot and cold links locally, and delay no create', slow, async () => {
+    const drawn = chunkProfileOf(new SimRandom(1));
+    const policy = { ...drawn.settings.policy, sealAfterMs: 5_000, sealAfterBytes: 1e6 };
+    const chunks = { ...drawn, maxHotBytes: 1e9, settings: { ...drawn.settings, policy, redundancy: 2 } };
+    const run = await startRegions({ roundTripUs, hasTwoHomes: false }, chunks);
+    const { cluster, finish, pass, until, gatewayOf, timed, visit } = run;
+    const home = gatewayOf(cluster.founders[0]);
+    const cold = await finish(Promise.all(Array.from({ length: 300 }, async () => home.create({ url }, undefined))));
+    await until(() => isCold(cluster));
+    await pass(10 * second);
+    for (const nodes of [cluster.founders, cluster.remotes]) {
+      const copies = nodes.flatMap((node) => [...node.copies.files.keys()]);
+      expect(copies.length).toBeGreaterThan(0);
+      expect(copies).toHaveLength(2 * new Set(copies).size);
+    }
+
+    const hot: string[] = [];
+    const creates = [];
+    const visits = [];
+    for (let i = 0; i < 600; i++) {
+      creates.push(timed(async () => hot.push(await home.create({ url }, undefined))));
+      // A link that was created within the last round trip may not have arrived yet.
+      const code = i % 2 === 0 ? cold[i / 2] : hot.at(-50);
+      if (code !== undefined) visits.push(visit(cluster.remotes[i % 3], code));
+      await pass(second / 100);
+    }
+    const [created, visited] = await finish(Promise.all([Promise.all(creates), Promise.all(visits)]));
+    expect(new Set(visited.map(({ value }) => value))).toEqual(new Set(['found']));
+    expect(quantile(visited, 0.5)).toBeLessThan(10);
+    expect(quantile(visited, 0.99)).toBeLessThan(roundTripMs / 2);
+    expect(quantile(created, 0.99)).toBeLessThan(roundTripMs / 2);
+    expect(run.violations.found).toEqual([]);
+  });
+
+  it('an idle reader holds its lease without a gap, and sees each change at once', slow, async () => {
+    const { cluster, finish, pass, gatewayOf, visit } = await startRegions({ roundTripUs, hasTwoHomes: false });
+    const home = gatewayOf(cluster.founders[0]);
+    const code = await finish(home.create({ url }, undefined));
+    expect(await finish(gatewayOf(cluster.remotes[0]).follow(code))).toBe(url);
+    await pass(second);
+    const visits = [];
+    for (let i = 0; i < 500; i++) {
+      visits.push(visit(cluster.remotes[i % 3], code));
+      await pass(second / 50);
+    }
+    expect(quantile(await finish(Promise.all(visits)), 1)).toBeLessThan(10);
+    for (const node of cluster.remotes) {
+      await finish(home.updateLink(code, url + node.name, undefined));
+      expect(await finish(gatewayOf(node).follow(code))).toBe(url + node.name);
+    }
+  });
+});
+
+it('each of two homes creates links locally, and a retry through the other gets the first result', slow, async () => {
+  const { cluster, finish, gatewayOf, timed } = await startRegions({ roundTripUs: 250_000, hasTwoHomes: true });
+  const map = defined(cluster.newestMap(), 'map');
+  for (const [i, node] of cluster.nodes.entries()) {
+    const [gateway, other] = [gatewayOf(node), gatewayOf(cluster.nodes[(i + 3) % 6])];
+    for (const key of [undefined, `${i}a`, `${i}b`]) {
+      const near = key && gateway.routingHint();
+      const { value: code, ms } = await finish(timed(async () => gateway.create({ url }, key, near)));
+      const shard = map.shards.find(({ id }) => id === shardOfCode(map, code));
+      expect(homeOf(map, shard)).toBe(i < 3 ? 'eu' : 'us');
+      expect(ms).toBeLessThan(125);
+      if (key !== undefined) expect(await finish(other.create({ url }, key, near))).toBe(code);
+    }
+  }
+});
+
+it('both homes stay ready and writable during a partition, and serve foreign links as stale', slow, async () => {
+  const run = await startRegions({ roundTripUs: 80_000, hasTwoHomes: true });
+  const { cluster, finish, pass, gatewayOf, timed, visit } = run;
+  const [eu = '', us = ''] = await finish(
+    Promise.all([0, 3].map(async (i) => gatewayOf(cluster.nodes[i]).create({ url }, undefined))),
+  );
+  await pass(2 * second);
+  run.cut();
+  for (let round = 0; round < 20; round++) {
+    const work = cluster.nodes.map(async (node, i) => {
+      const [own, foreign] = i < 3 ? [eu, us] : [us, eu];
+      const gateway = gatewayOf(node);
+      const foreignVisit = visit(node, foreign);
+      await gateway.create({ url }, `${round} ${i}`, gateway.routingHint());
+      expect((await timed(async () => gateway.updateLink(own, url + i, undefined))).ms).toBeLessThan(3000);
+      expect((await visit(node, own)).value).toBe('found');
+      expect((await foreignVisit).value).toBe(round === 0 ? 'found' : 'stale');
+      expect(node.process?.engine.health()).toMatchObject({ ready: true, writable: true });
+    });
+    await finish(Promise.all([...work, cluster.world.sleep(3 * second)]));
+  }
+  expect(cluster.newestMap()?.nodes.filter(({ isOut }) => isOut)).toEqual([]);
+  cluster.network.heal();
+  await pass(10 * second);
+  for (const node of cluster.nodes)
+    for (const code of [eu, us]) expect((await finish(visit(node, code))).value).toBe('found');
+  expect(run.violations.found).toEqual([]);
+});
