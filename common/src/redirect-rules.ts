@@ -18,6 +18,9 @@ export const rulesMaxBytes = 8192;
 export const ruleConditions = ['devices', 'languages', 'countries'] as const;
 export type RuleCondition = (typeof ruleConditions)[number];
 
+/** A visitor's values for each condition. An unknown value is an empty list, and matches no rule. */
+export type VisitorTraits = Readonly<Record<RuleCondition, readonly string[]>>;
+
 interface ConditionSpec {
   readonly normalize: (text: string) => string;
   readonly pattern: RegExp;

@@ -2,8 +2,8 @@
 import type { Link } from '@shortlink/client/api.gen.ts';
 import { textOf } from '@shortlink/common/cli/json.ts';
 import { renderPairs, renderTable } from '@shortlink/common/cli/table.ts';
-import { ruleText } from '../commands/link-option-flags.ts';
 import { cells } from './cells.ts';
+import { ruleText } from './rule-text.ts';
 
 /** A link as `link create`, `link get` and `link update` print it: a line for each field that has a value. */
 export function linkText(link: Link): string {

@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Chooses the URL for one visitor of a link with rules or query forwarding.
 import { ruleConditions } from '@shortlink/common/redirect-rules.ts';
-import type { RedirectRule, RuleCondition } from '@shortlink/common/redirect-rules.ts';
-
-/** A visitor's values for each condition. An unknown value is an empty list, and matches no rule. */
-export type VisitorTraits = Readonly<Record<RuleCondition, readonly string[]>>;
+import type { RedirectRule, VisitorTraits } from '@shortlink/common/redirect-rules.ts';
 
 export function matchingRule(rules: readonly RedirectRule[], traits: VisitorTraits): RedirectRule | undefined {
   return rules.find((rule) =>

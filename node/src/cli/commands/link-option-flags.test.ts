@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { runCli } from '../testing/fake-io.ts';
+import { apiWithBodies } from '../testing/test-api.ts';
+
+const url = 'https://example.com/?a=b,c';
+const rules = [{ devices: ['ios'], countries: ['AT', 'CH'], url }];
+
+async function update(...flags: readonly string[]) {
+  const api = await apiWithBodies({ code: 'a', url, rules });
+  return { ...(await runCli(['link', 'update', 'a', ...flags, '--api', api.url])), body: api.seen[0]?.body };
+}
+
+test('parses rules as they are typed, and prints them in the same form', async () => {
+  const { body, out } = await update('--rule', ` Device = ios  country=AT, CH ${url}`, '--max-visits', '3');
+  expect(body).toEqual({ rules, maxVisits: 3 });
+  expect(out).toContain(`device=ios country=AT,CH ${url}`);
+});
+
+test('removes options', async () => {
+  const empty = ['--valid-from', '--expired-url', '--max-visits', '--rule'].flatMap((flag) => [flag, '']);
+  const { body } = await update(...empty, '--no-password', '--no-forward-query');
+  const nulls = { validFrom: null, expiredUrl: null, maxVisits: null, password: null };
+  expect(body).toEqual({ ...nulls, rules: [], forwardQuery: false });
+});
+
+test('reads a password from a UTF-16 file', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'shortlink-password-'));
+  writeFileSync(join(folder.path, 'p'), '\uFEFFé', 'utf16le');
+  expect((await update('--password-file', join(folder.path, 'p'))).body).toEqual({ password: 'é' });
+});
+
+test.each([
+  [['--rule', url], 'conditions and then a URL'],
+  [['--rule', 'device=ios'], 'conditions and then a URL'],
+  [['--rule', `os=ios ${url}`], 'unknown condition "os"'],
+  [['--max-visits', 'one'], 'whole number'],
+  [['--password', 'p', '--no-password'], 'only one of'],
+])('rejects %j', async (flags, message) => {
+  expect(await update(...flags)).toMatchObject({ exitCode: 2, err: expect.stringContaining(message), body: undefined });
+});
