@@ -967,6 +967,13 @@ spec:
                         description: An IP address or a CIDR range, such as 10.0.0.0/8 or fd00::/8.
                         maxLength: 43
                         pattern: ^((25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])(\.(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])){3}(/(3[0-2]|[12]?[0-9]))?|([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){7}|([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){0,2})?::([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){0,3})?|[0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){3,5}::([0-9a-fA-F]{1,4})?)(/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))?)$
+                    missesPerMinute:
+                      type: integer
+                      format: int32
+                      description: Requests for unknown codes that one /24 or /56 network may make per minute on each redirect thread. Beyond that, all its requests get 429. Behind a proxy, also set trustedProxies. 0 disables the limit. Requires release 0.3 on the nodes.
+                      default: 0
+                      minimum: 0
+                      maximum: 1000000
                     countryDatabase:
                       type: object
                       description: An MMDB file that maps IP addresses to countries. Nodes reload it when it changes. If unset, countries are unknown. Requires release 0.3 on the nodes.

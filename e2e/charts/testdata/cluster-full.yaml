@@ -237,6 +237,7 @@ spec:
     leases: false
     maxAgeSeconds: 0
     maxConnections: 20000
+    missesPerMinute: 60
     serveWithoutQuorum: true
     status: 307
     threads: 2

@@ -28,6 +28,7 @@ import { create, engineAt, read, write } from '../engine/testing/engine-client.t
 import { TestCluster } from '../engine/testing/test-cluster.ts';
 import { noColdTier } from '../ports/cold-tier.ts';
 import { RecordingHandler, TextSource } from '../ports/testing/peers-contract.ts';
+import { MissLimiter } from '../servers/redirect/miss-limiter.ts';
 import { RedirectServer } from '../servers/redirect/redirect-server.ts';
 import { newVisitMemory, VisitQueue } from '../servers/redirect/visit-queue.ts';
 import { startApi } from '../servers/testing/api-fixture.ts';
@@ -317,6 +318,16 @@ const components: Readonly<Record<string, Component>> = {
       expect(status).toBe(302);
       const age = redirect.maxAgeSeconds;
       expect(headers.get('cache-control')).toContain(age === 0 ? 'no-store' : `max-age=${age}`);
+    },
+  },
+  'the limit on misses': {
+    takes: ['redirect.missesPerMinute'],
+    use: async ({ redirect: { missesPerMinute: perMinute } }) => {
+      // With 0, the redirect thread creates no limiter.
+      const misses = new MissLimiter({ perMinute: perMinute || 1, clientAddress: () => '::1', monotonicMs: () => 0 });
+      const head = { bytes: Buffer.alloc(0), start: 0, end: 0 };
+      misses.countMiss('code', {}, head);
+      expect(misses.waitMs({}, head)).toBe(perMinute === 0 ? 60_000 : 0);
     },
   },
   'redirects without a majority': {

@@ -707,6 +707,13 @@ export const shortLinkClusterSchema: Schema = {
               },
               "x-kubernetes-list-type": "set"
             },
+            "missesPerMinute": {
+              "type": "integer",
+              "format": "int32",
+              "default": 0,
+              "minimum": 0,
+              "maximum": 1000000
+            },
             "countryDatabase": {
               "type": "object",
               "required": [

@@ -488,6 +488,12 @@ export interface RedirectSpec {
    */
   readonly trustedProxies: readonly string[];
   /**
+   * Requests for unknown codes that one /24 or /56 network may make per minute on each redirect thread. Beyond that,
+   * all its requests get 429. Behind a proxy, also set trustedProxies. 0 disables the limit. Requires release 0.3 on
+   * the nodes.
+   */
+  readonly missesPerMinute: number;
+  /**
    * An MMDB file that maps IP addresses to countries. Nodes reload it when it changes. If unset, countries are unknown.
    * Requires release 0.3 on the nodes.
    */
