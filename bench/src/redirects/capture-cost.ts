@@ -5,9 +5,12 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { systemClock } from '../../../node/src/adapters/system/system-clock.ts';
+import type { LinkResolution } from '../../../node/src/core/statemachine/reads/resolution.ts';
 import { captureVisits } from '../../../node/src/servers/redirect/capture-visits.ts';
 import { RedirectServer } from '../../../node/src/servers/redirect/redirect-server.ts';
 import { newVisitMemory, VisitQueue } from '../../../node/src/servers/redirect/visit-queue.ts';
+import { redirectOf } from '../../../node/src/services/links/link-gate.ts';
+import { VisitorClassifier } from '../../../node/src/services/visitors/visitors.ts';
 import { noMetrics } from '../../../node/src/telemetry/sink.ts';
 import { interleave } from '../report/rounds.ts';
 
@@ -23,7 +26,7 @@ const connections = 64;
 const visitsPerConnection = 4;
 const warmUpRounds = 40;
 const queueBytes = 8 * 1024 * 1024;
-const links = new Map(
+const plainLinks = new Map<string, LinkResolution>(
   Array.from(
     { length: 100 },
     (_, i) =>
@@ -34,18 +37,34 @@ const links = new Map(
   ),
 );
 
-/** Returns the microseconds of CPU time per redirect in each round: with counting off, on, and off again as a control. */
+const rules = ['ios', 'android', 'tablet'].map((device) => ({
+  devices: [device],
+  url: `https://example.com/${device}`,
+}));
+const linksWithRules = new Map(
+  Array.from(plainLinks, ([code, link]): [string, LinkResolution] => [
+    code,
+    link.kind === 'found' ? { ...link, kind: 'conditional', options: { rules }, isEarly: false } : link,
+  ]),
+);
+
+/**
+ * Returns the microseconds of CPU time per redirect in each round: with counting off, on, and off again as a control,
+ * and for links with rules.
+ */
 export async function measureCapture(rounds: number): Promise<readonly (readonly number[])[]> {
   const visits = newVisitMemory(queueBytes);
-  let isCounting = false;
+  let [isCounting, served] = [false, plainLinks];
+  const visitors = new VisitorClassifier({ countryOf: () => undefined });
   const server = new RedirectServer({
-    resolver: { now: (code) => links.get(code), groupOf: () => 0, resolve: async () => [] },
+    resolver: { now: (code) => served.get(code), groupOf: () => 0, resolve: async () => [] },
     clock: systemClock,
     metrics: noMetrics,
     status: 302,
     maxAgeSeconds: 0,
     maxConnections: connections,
     onError: fail,
+    gate: { decide: (link, request) => redirectOf(link, request, visitors) },
     onVisit: captureVisits({
       queue: new VisitQueue(visits),
       metrics: { add: () => fail('the visit queue is full') },
@@ -55,10 +74,22 @@ export async function measureCapture(rounds: number): Promise<readonly (readonly
   });
   const { host, port } = await server.listen({ host: '127.0.0.1', port: 0 });
   const url = `http://${host}:${port}`;
-  const workerData: BrowserThreadData = { url, connections, visitsPerConnection, codes: [...links.keys()], visits };
+  const workerData: BrowserThreadData = {
+    url,
+    connections,
+    visitsPerConnection,
+    codes: [...plainLinks.keys()],
+    visits,
+  };
   const browser = new Worker(new URL('browser-thread.ts', import.meta.url), { workerData });
-  const contenders = [false, true, false].map((counts) => async () => {
-    isCounting = counts;
+  const settings = [
+    [false, plainLinks],
+    [true, plainLinks],
+    [false, plainLinks],
+    [false, linksWithRules],
+  ] as const;
+  const contenders = settings.map((setting) => async () => {
+    [isCounting, served] = setting;
     const before = process.threadCpuUsage();
     browser.postMessage(undefined, []);
     await once(browser, 'message');

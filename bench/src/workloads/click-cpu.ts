@@ -10,12 +10,14 @@ const rounds = 200;
 const reads = 40;
 
 export async function benchClickCpu(): Promise<{ readonly text: string }> {
-  const [off = [], on = [], control = []] = await measureCapture(rounds);
-  const rows = Object.entries({ off, on, 'off (control)': control }).map(([counting, costsUs]) => [
-    counting,
-    median(costsUs).toFixed(1),
-    median(costsUs.map((costUs, round) => costUs / (off[round] ?? costUs))).toFixed(3),
-  ]);
+  const [off = [], on = [], control = [], rules = []] = await measureCapture(rounds);
+  const rows = Object.entries({ off, on, 'off (control)': control, 'off, with rules': rules }).map(
+    ([counting, costsUs]) => [
+      counting,
+      median(costsUs).toFixed(1),
+      median(costsUs.map((costUs, round) => costUs / (off[round] ?? costUs))).toFixed(3),
+    ],
+  );
   const readsMs = await measureHistoryReads(reads);
   const history = `${historyDays} days of one link: median ${median(readsMs).toFixed(1)} ms of CPU time, first read ${readsMs[0]?.toFixed(1)} ms`;
   return { text: `${renderTable(['counting', 'µs per redirect', 'ratio'], rows)}\n\n${history}` };

@@ -55,7 +55,7 @@ export class LinkGate {
   /** Returns a promise only for links with a password or a visit limit. It rejects only on a defect. */
   decide(link: ConditionalLink, request: GateRequest): GateOutcome | Promise<GateOutcome> {
     if (link.isEarly) return { kind: 'notFound' };
-    if (!acceptsForm(link)) return this.#redirect(link, request);
+    if (!acceptsForm(link)) return redirectOf(link, request, this.#dependencies.visitors);
     if (this.#pending >= maxPending) return unavailable;
     this.#pending++;
     return this.#admit(link, request)
@@ -81,10 +81,10 @@ export class LinkGate {
       const rejection = await this.#checkPassword(passwordHash, code, form?.password ?? '');
       if (rejection !== undefined) return rejection;
     }
-    if (maxVisits === undefined) return this.#redirect(link, request);
+    if (maxVisits === undefined) return redirectOf(link, request, visitors);
     if (form === undefined && visitors.classify(head, peerAddress).kind !== 'person') return { kind: 'confirm' };
     const result = await takeVisit(this.#dependencies, limited, left());
-    if (result === 'admitted') return this.#redirect(link, request);
+    if (result === 'admitted') return redirectOf(link, request, visitors);
     return { kind: 'gone', expiredUrl: result === 'expired' ? expiredUrl : undefined };
   }
 
@@ -103,14 +103,18 @@ export class LinkGate {
     }
     return isWrong ? { kind: 'wrongPassword' } : undefined;
   }
+}
 
-  #redirect(link: ConditionalLink, { head, peerAddress }: GateRequest): GateOutcome {
-    const { rules, forwardQuery } = link.options;
-    const rule = rules && matchingRule(rules, this.#dependencies.visitors.traitsOf(head, peerAddress));
-    const { url } = rule ?? link;
-    const query = forwardQuery === true ? /^[^ ]+ [^ ?]*\?([^ ]*)/.exec(head)?.[1] : undefined;
-    return { kind: 'redirect', url: query === undefined ? url : withForwardedQuery(url, query) };
-  }
+/** Applies the rules and query forwarding. */
+export function redirectOf(
+  link: ConditionalLink,
+  { head, peerAddress }: GateRequest,
+  visitors: GateDependencies['visitors'],
+): GateOutcome {
+  const { rules, forwardQuery } = link.options;
+  const { url } = (rules && matchingRule(rules, visitors.traitsOf(head, peerAddress))) ?? link;
+  const query = forwardQuery === true ? /^[^ ]+ [^ ?]*\?([^ ]*)/.exec(head)?.[1] : undefined;
+  return { kind: 'redirect', url: query === undefined ? url : withForwardedQuery(url, query) };
 }
 
 /** Returns whether visitors of the link may be shown a form. */
