@@ -99,7 +99,7 @@ export function errorsOf(definition: Operation): readonly ProblemKind[] {
   if (path.includes('{')) kinds.push('malformed');
   if (access !== 'public') {
     if (parameters !== undefined) kinds.push('invalid');
-    kinds.push('unauthenticated', 'overloaded', 'unavailable', 'timeout', 'internal');
+    kinds.push('unauthenticated', 'rateLimited', 'overloaded', 'unavailable', 'timeout', 'internal');
   }
   if (access === 'api' || access === 'admin') kinds.push('forbidden');
   if (headers.includes('idempotencyKey')) kinds.push('idempotencyMismatch');

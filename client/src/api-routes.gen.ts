@@ -9,6 +9,7 @@ export const routes = {
   deleteLink: { method: 'DELETE', path: '/api/v1/links/{code}', hasIdempotencyKey: true },
   linkHistory: { method: 'GET', path: '/api/v1/links:history', hasIdempotencyKey: false },
   restoreLink: { method: 'POST', path: '/api/v1/links:restore', hasIdempotencyKey: true },
+  purgeLink: { method: 'POST', path: '/api/v1/links:purge', hasIdempotencyKey: false },
   listTrash: { method: 'GET', path: '/api/v1/links:trash', hasIdempotencyKey: false },
   importLinks: { method: 'POST', path: '/api/v1/links:import', hasIdempotencyKey: false },
   exportLinks: { method: 'GET', path: '/api/v1/links:export', hasIdempotencyKey: false },

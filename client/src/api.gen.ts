@@ -63,6 +63,11 @@ export interface Methods {
     readonly ack?: HeaderOptions['ack'];
     readonly body: Loose<LinkRestore>;
   }, options?: CallOptions) => Promise<Link>;
+  /** Permanently erase a link. Erases a live, deleted or expired link with its history and clicks. Only its code remains. The request is safe to repeat. */
+  readonly purgeLink: (input: {
+    readonly ack?: HeaderOptions['ack'];
+    readonly body: Loose<LinkPurge>;
+  }, options?: CallOptions) => Promise<PurgedLink>;
   /** List deleted and expired links. */
   readonly listTrash: (input?: {
     /** Only the links of this creator. */
@@ -445,7 +450,7 @@ export interface Methods {
     /** The key ID. */
     readonly id: string;
   }, options?: CallOptions) => Promise<ApiKey>;
-  /** Change the expiry of an API key. */
+  /** Change the expiry or rate limit of an API key. */
   readonly updateApiKey: (input: {
     /** The key ID. */
     readonly id: string;
@@ -591,6 +596,8 @@ export interface ApiKey {
   readonly createdAt: string;
   readonly createdBy: string;
   readonly expiresAt?: string;
+  /** The rate limit of the key on each node. Further requests get 429. */
+  readonly requestsPerMinute?: number;
   readonly revokedAt?: string;
   /** Updated about once an hour. */
   readonly lastUsedAt?: string;
@@ -598,7 +605,9 @@ export interface ApiKey {
 
 export interface ApiKeyChanges {
   /** A past time expires the key now. Null removes the expiry. */
-  readonly expiresAt: string | null;
+  readonly expiresAt?: string | null;
+  /** Null removes the rate limit. */
+  readonly requestsPerMinute?: number | null;
 }
 
 export interface ApiKeyPage {
@@ -1018,6 +1027,8 @@ export interface CreatedApiKey {
   readonly createdAt: string;
   readonly createdBy: string;
   readonly expiresAt?: string;
+  /** The rate limit of the key on each node. Further requests get 429. */
+  readonly requestsPerMinute?: number;
   readonly revokedAt?: string;
   /** Updated about once an hour. */
   readonly lastUsedAt?: string;
@@ -1445,6 +1456,10 @@ export interface LinkPage {
   readonly cursor: string | null;
 }
 
+export interface LinkPurge {
+  readonly code: string;
+}
+
 export interface LinkRestore {
   readonly code: string;
   /** The version to restore. By default, the last change is undone. */
@@ -1521,6 +1536,8 @@ export interface NewApiKey {
   /** The creator of links made with this key. Defaults to the name. Members with the same creator share links. */
   readonly creatorId?: string;
   readonly expiresAt?: string | null;
+  /** The rate limit of the key on each node. Further requests get 429. */
+  readonly requestsPerMinute?: number;
 }
 
 export interface NewBackup {
@@ -1650,6 +1667,13 @@ export interface Problem {
   readonly retryable: boolean;
   /** Present if the write is committed, but did not reach its acknowledgement level in time. */
   readonly committed?: true;
+}
+
+export interface PurgedLink {
+  /** When the data is erased from the object store. Omitted if there is none. */
+  readonly objectStoreUntil?: string;
+  /** When the last backup with the data expires, provided that there is a newer one. */
+  readonly backupsUntil?: string;
 }
 
 export interface RaiseLevel {

@@ -43,7 +43,8 @@ export function isFinal(error: unknown): boolean {
 
 /** Whether a failed request was certainly not executed: the connection was refused, or a node rejected it. */
 export function hadNoEffect(error: unknown): boolean {
-  if (error instanceof ShortlinkError) return ['overloaded', 'unauthenticated', 'unavailable'].includes(error.kind);
+  if (error instanceof ShortlinkError)
+    return ['overloaded', 'rate-limited', 'unauthenticated', 'unavailable'].includes(error.kind);
   const cause: unknown = error instanceof TypeError ? error.cause : undefined;
   return cause instanceof Error && 'code' in cause && cause.code === 'ECONNREFUSED';
 }

@@ -47,6 +47,11 @@ export class Links {
     return this.#api.restoreLink({ body: { code, ...options }, ack });
   }
 
+  /** Permanently erases a link with its history and clicks. Requires an administrator. */
+  async purge(code: string, { ack }: AckOption = {}): Promise<Api.PurgedLink> {
+    return this.#api.purgeLink({ body: { code }, ack });
+  }
+
   /** Lists the deleted and expired links that can be restored, most recently removed first. */
   async *trash(creatorId?: string): AsyncGenerator<Api.TrashedLink> {
     let cursor: string | undefined;

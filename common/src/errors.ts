@@ -20,6 +20,7 @@ export const errorKinds = {
     retryable: false,
     title: 'Idempotency key reused with a different request',
   },
+  rateLimited: { http: 429, grpc: 8, retryable: true, title: 'Rate limit exceeded' },
   overloaded: { http: 503, grpc: 8, retryable: true, title: 'Node overloaded' },
   unavailable: { http: 503, grpc: 14, retryable: true, title: 'Shard unavailable' },
   timeout: { http: 503, grpc: 4, retryable: true, title: 'Deadline exceeded; the outcome is unknown' },

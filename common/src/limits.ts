@@ -16,6 +16,7 @@ export const limits = {
   creatorIdMaxBytes: 128,
   /** Bytes of a token's name that are kept. */
   tokenNameMaxBytes: 128,
+  requestsPerMinuteMax: 100_000_000,
   /** Links in one batch. */
   batchMaxLinks: 1000,
   /** Links in one page of a list. */

@@ -24,6 +24,10 @@ const name = z
   )
   .meta({ maxLength: limits.tokenNameMaxBytes, description: 'The person or program. It appears in link history.' });
 
+const requestsPerMinute = positive
+  .max(limits.requestsPerMinuteMax)
+  .describe('The rate limit of the key on each node. Further requests get 429.');
+
 export const newApiKey = z
   .strictObject({
     name,
@@ -38,6 +42,7 @@ export const newApiKey = z
         'The creator of links made with this key. Defaults to the name. Members with the same creator share links.',
       ),
     expiresAt: timestampMs.nullish(),
+    requestsPerMinute: requestsPerMinute.optional(),
   })
   .refine((key) => (key.role === undefined) !== (key.grants === undefined), {
     path: ['role'],
@@ -56,6 +61,7 @@ export const apiKey = z
     createdAt: timestamp,
     createdBy: z.string(),
     expiresAt: timestamp.optional(),
+    requestsPerMinute: requestsPerMinute.optional(),
     revokedAt: timestamp.optional(),
     lastUsedAt: timestamp.optional().describe('Updated about once an hour.'),
   })
@@ -125,10 +131,11 @@ export const apiKeyOperations = {
   updateApiKey: operation({
     ...byId,
     method: 'PATCH',
-    summary: 'Change the expiry of an API key',
+    summary: 'Change the expiry or rate limit of an API key',
     body: z
       .strictObject({
-        expiresAt: timestampMs.nullable().describe('A past time expires the key now. Null removes the expiry.'),
+        expiresAt: timestampMs.nullish().describe('A past time expires the key now. Null removes the expiry.'),
+        requestsPerMinute: requestsPerMinute.nullish().describe('Null removes the rate limit.'),
       })
       .meta({ id: 'ApiKeyChanges' }),
     response: { status: 200, description: 'The updated key.', schema: apiKey },

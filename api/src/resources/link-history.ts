@@ -67,6 +67,33 @@ export const linkHistoryOperations = {
     access: 'api',
     permissions: () => [write('links', 'all')],
   }),
+  purgeLink: operation({
+    method: 'POST',
+    path: '/api/v1/links:purge',
+    tag: 'links',
+    summary: 'Permanently erase a link',
+    description:
+      'Erases a live, deleted or expired link with its history and clicks. Only its code remains. The request is safe to repeat.',
+    isIdempotent: true,
+    headers: ['ack'],
+    body: z.strictObject({ code: linkCode }).meta({ id: 'LinkPurge' }),
+    response: {
+      status: 200,
+      description: 'How long copies of the data remain.',
+      schema: z
+        .object({
+          objectStoreUntil: timestamp
+            .optional()
+            .describe('When the data is erased from the object store. Omitted if there is none.'),
+          backupsUntil: timestamp
+            .optional()
+            .describe('When the last backup with the data expires, provided that there is a newer one.'),
+        })
+        .meta({ id: 'PurgedLink' }),
+    },
+    errors: ['notFound', 'preconditionFailed'],
+    access: 'admin',
+  }),
   listTrash: operation({
     method: 'GET',
     path: '/api/v1/links:trash',

@@ -190,7 +190,7 @@ export class Gateway {
     const recent = this.#recentCodes.slice(-recentCodes);
     this.#recentCodes = [...recent, code];
     const [resolution] = await Promise.all((await this.#redirects.resolve([code, ...recent])).map(async (one) => one));
-    if (resolution?.kind === 'found') return resolution.url;
+    if (isCurrent(resolution)) return resolution.url;
     throw refusalOf(resolution, code);
   }
 
@@ -206,14 +206,16 @@ export class Gateway {
     const known = this.#redirects.now?.(code);
     if (known !== undefined) this.leasedCount++;
     const resolution = known ?? (await (await this.#redirects.resolve([code]))[0]);
-    if (resolution?.kind === 'found') return resolution.url;
+    if (isCurrent(resolution)) return resolution.url;
     throw refusalOf(resolution, code);
   }
 
   async updateLink(code: string, url: string, idempotencyKey: string | undefined): Promise<void> {
-    // Some links get attributes, so that snapshots, chunks and backups carry both row formats.
+    // Some links get attributes, so that snapshots, chunks and backups carry both row formats, and caches both
+    // kinds of resolution.
     const title = url.endsWith('/titled') ? url : undefined;
-    await this.#links.update(code, { url, title }, { timeoutMs: this.timeoutMs, idempotencyKey });
+    const forwardQuery = title === undefined ? undefined : true;
+    await this.#links.update(code, { url, title, forwardQuery }, { timeoutMs: this.timeoutMs, idempotencyKey });
   }
 
   async deleteLink(code: string, idempotencyKey: string | undefined): Promise<void> {
@@ -270,6 +272,10 @@ export class Gateway {
   async admin(request: AdminRequest): Promise<AdminResponse> {
     return this.#shards.admin(request, { timeoutMs: this.timeoutMs });
   }
+}
+
+function isCurrent(resolution: Resolution | undefined): resolution is Extract<Resolution, { readonly url: string }> {
+  return (resolution?.kind === 'found' || resolution?.kind === 'conditional') && !('ageMs' in resolution);
 }
 
 function refusalOf(resolution: Resolution | undefined, code: string): ServiceError {

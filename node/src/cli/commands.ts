@@ -4,7 +4,14 @@ import { fileURLToPath } from 'node:url';
 import type { Program } from '@shortlink/common/cli/program-description.ts';
 import { version } from '../telemetry/version.ts';
 import { addNodeCommand } from './commands/add-node.ts';
-import { apiKeyCreate, apiKeyExpire, apiKeyList, apiKeyRevoke, whoamiCommand } from './commands/api-key.ts';
+import {
+  apiKeyCreate,
+  apiKeyExpire,
+  apiKeyLimit,
+  apiKeyList,
+  apiKeyRevoke,
+  whoamiCommand,
+} from './commands/api-key.ts';
 import { backupCreate, backupDelete, backupList, backupStatus, backupVerify } from './commands/backup.ts';
 import { cacheCreate, cacheDelete, cacheList } from './commands/cache.ts';
 import { changeCommand } from './commands/change.ts';
@@ -23,7 +30,7 @@ import { groupConsume, groupDelete, groupReset, groupShow } from './commands/gro
 import { importCommand } from './commands/import.ts';
 import { deleteCommand, getCommand, scanCommand, setCommand } from './commands/kv.ts';
 import { levelCommand } from './commands/level.ts';
-import { linkHistory, linkRestore, linkTrash } from './commands/link-history.ts';
+import { linkHistory, linkPurge, linkRestore, linkTrash } from './commands/link-history.ts';
 import { linkSearch, linkTags } from './commands/link-search.ts';
 import { linkStats } from './commands/link-stats.ts';
 import { linkCreate, linkDelete, linkGet, linkList, linkUpdate } from './commands/link.ts';
@@ -58,6 +65,7 @@ export const shortlink: Program = {
     linkRestore,
     linkHistory,
     linkTrash,
+    linkPurge,
     linkList,
     linkSearch,
     linkStats,
@@ -102,6 +110,7 @@ export const shortlink: Program = {
     apiKeyCreate,
     apiKeyList,
     apiKeyExpire,
+    apiKeyLimit,
     apiKeyRevoke,
     whoamiCommand,
     infoCommand,

@@ -126,6 +126,8 @@ function linkPolicy(config: Config, engine: ReturnType<typeof connectShards>['en
     destinations,
     codeLength: config.links.codeLength,
     historyMs: config.links.historyDays * 24 * 3_600_000,
+    eraseWithinMs: config.objectStore.url === '' ? undefined : config.streams.eraseWithinMs,
+    backupKeepMs: config.backup.url === '' ? undefined : config.backup.keepMs,
   };
 }
 

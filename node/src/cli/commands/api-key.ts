@@ -4,6 +4,7 @@ import type { ApiKey } from '@shortlink/client/api.gen.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { renderPairs, renderTable } from '@shortlink/common/cli/table.ts';
+import { limits } from '@shortlink/common/limits.ts';
 import { roles, rolesHelp } from '@shortlink/common/roles.ts';
 import { signedTokenLimits } from '@shortlink/common/token-id.ts';
 import { clientOf } from '../client/api-client.ts';
@@ -13,6 +14,13 @@ import { cells } from '../output/cells.ts';
 import { printResult } from '../output/print-result.ts';
 
 const idArgument = { name: 'id', help: 'key ID, as shown by api-key list' } as const;
+
+const rateFlag = {
+  kind: 'int',
+  min: 0,
+  max: limits.requestsPerMinuteMax,
+  help: 'Rate limit on each node. 0 means no limit.',
+} as const;
 
 export const apiKeyCreate = command({
   path: ['api-key', 'create'],
@@ -32,6 +40,7 @@ export const apiKeyCreate = command({
       verbatim: true,
       help: 'Creator of the links made with this key. Defaults to NAME.',
     },
+    'requests-per-minute': { ...rateFlag, default: 0 },
     ...expiryFlags,
     ...clientFlags,
   },
@@ -41,7 +50,8 @@ export const apiKeyCreate = command({
     if (role !== flags.role || (role === undefined) === (grants === undefined))
       throw new CliError('usage', `specify either --role (${roles.join(', ')}) or --grants`);
     const body = { name: args.name, role, grants, creatorId: flags['creator-id'], expiresAt: expiryOf(flags) };
-    const key = await clientOf(apiOf(flags)).createApiKey({ body });
+    const requestsPerMinute = flags['requests-per-minute'] || undefined;
+    const key = await clientOf(apiOf(flags)).createApiKey({ body: { ...body, requestsPerMinute } });
     printResult(io, flags.output, key, () => `${keyText(key)}\n\nCopy the token now. It cannot be shown again.`);
   },
 });
@@ -85,6 +95,18 @@ export const apiKeyExpire = command({
     // The node replaces a past time with its own current time, so this machine's clock does not matter.
     const expiresAt = flags['no-expiry'] ? null : (at ?? new Date(0).toISOString());
     const key = await clientOf(apiOf(flags)).updateApiKey({ id: idOf(args), body: { expiresAt } });
+    printResult(io, flags.output, key, () => keyText(key));
+  },
+});
+
+export const apiKeyLimit = command({
+  path: ['api-key', 'limit'],
+  summary: 'Set or remove the rate limit of an API key',
+  args: [idArgument],
+  flags: { 'requests-per-minute': { ...rateFlag, required: true }, ...clientFlags },
+  run: async ({ flags, args, io }) => {
+    const body = { requestsPerMinute: flags['requests-per-minute'] || null };
+    const key = await clientOf(apiOf(flags)).updateApiKey({ id: idOf(args), body });
     printResult(io, flags.output, key, () => keyText(key));
   },
 });

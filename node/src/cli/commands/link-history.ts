@@ -4,7 +4,7 @@ import { command } from '@shortlink/common/cli/command.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { clientOf } from '../client/api-client.ts';
-import { apiOf, clientFlags } from '../client/client-flags.ts';
+import { ackFlags, apiOf, clientFlags } from '../client/client-flags.ts';
 import { cells } from '../output/cells.ts';
 import { linkText } from '../output/link-text.ts';
 import { printResult } from '../output/print-result.ts';
@@ -55,6 +55,29 @@ export const linkRestore = command({
     const body = { code: args.code, revision: flags.revision, ifRevision: flags['if-revision'] };
     const link = await clientOf(apiOf(flags)).restoreLink({ body, idempotencyKey: flags['idempotency-key'] });
     printResult(io, flags.output, link, () => linkText(link));
+  },
+});
+
+export const linkPurge = command({
+  path: ['link', 'purge'],
+  summary: 'Permanently erase a link with its history and clicks',
+  details: ['Works on live, deleted and expired links, and cannot be undone. Requires the admin scope.'],
+  args: [codeArgument],
+  flags: { ...ackFlags, ...clientFlags },
+  run: async ({ flags, args, io }) => {
+    const purged = await clientOf(apiOf(flags)).purgeLink({ body: { code: args.code } });
+    const { objectStoreUntil, backupsUntil } = purged;
+    const lines = [
+      `purged ${args.code}`,
+      objectStoreUntil === undefined
+        ? 'The cluster has no object store.'
+        : `The object store keeps its data until ${objectStoreUntil} at the latest.`,
+      backupsUntil === undefined
+        ? 'The cluster has no backup bucket.'
+        : `Backups keep its data until ${backupsUntil}, or until there is a newer backup if that is later.`,
+      'Restoring the cluster to an earlier time brings the link back.',
+    ];
+    printResult(io, flags.output, purged, () => lines.join('\n'));
   },
 });
 

@@ -26,6 +26,7 @@ function codesChangedBy(command: Command): readonly string[] {
   switch (command.type) {
     case 'updateLink':
     case 'deleteLink':
+    case 'purgeLink':
     case 'restoreLink':
       return [command.code];
     case 'createLink':

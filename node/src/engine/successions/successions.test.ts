@@ -39,6 +39,7 @@ async function populate(cluster: SuccessionCluster): Promise<void> {
     ...names.flatMap((name): Command[] => [
       createLink(`${name}-live`, { expiresAtMs }),
       createLink(`${name}-dead`),
+      createLink(`${name}-purged`),
       kvPut(`${name}-key`, name),
       kvPut(`${name}-gone`, name),
       appendStream(streamOf(name), ['one', 'two']),
@@ -53,8 +54,9 @@ async function populate(cluster: SuccessionCluster): Promise<void> {
     ]),
   );
   await cluster.write(
-    ...names.flatMap((name) => [
+    ...names.flatMap((name): Command[] => [
       updateLink(`${name}-live`, { url: 'https://example.com/changed' }),
+      { type: 'purgeLink', dedup: dedup(), code: `${name}-purged` },
       deleteLink(`${name}-dead`),
       kvDelete(`${name}-gone`),
       appendStream(streamOf(name), ['three']),
@@ -65,13 +67,14 @@ async function populate(cluster: SuccessionCluster): Promise<void> {
 /** Returns everything that clients can read, without the shards' own revisions. */
 async function contents(cluster: SuccessionCluster): Promise<unknown[]> {
   const points = names.flatMap((name): ReadOp[] => [
-    ...['live', 'dead'].flatMap((kind): ReadOp[] => [
+    ...['live', 'dead', 'purged'].flatMap((kind): ReadOp[] => [
       { type: 'link', code: `${name}-${kind}` },
       { type: 'linkHistory', code: `${name}-${kind}` },
     ]),
     ...['key', 'gone'].map((kind): ReadOp => ({ type: 'kvGet', key: utf8(`${name}-${kind}`) })),
     { type: 'stream', name: streamOf(name), from: 1, maxBytes: 100_000 },
     { type: 'record', key: recordSuffix('apiKey', name) },
+    { type: 'record', key: recordSuffix('linkPurge', `${name}-purged`) },
   ]);
   const found: unknown[] = [];
   for (const point of points) found.push({ ...(await cluster.read(point)), shardRevision: 0 });

@@ -10,7 +10,8 @@
 // revokes them too. All checks after `load` are synchronous. Long-lived requests repeat them every `recheckMs`, which is
 // how a revocation closes subscriptions.
 import type { Permission, Scope } from '@shortlink/api/permissions.ts';
-import type { ServiceError } from '@shortlink/common/errors.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { RateLimiter } from '@shortlink/common/rate-limiter.ts';
 import { freshMs } from '../../services/access/record-cache.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
 import { callerOf, hasScope, missingGrant, missingPermission, missingScope, missingToken } from './authorization.ts';
@@ -40,10 +41,13 @@ export interface Authenticator {
   authorize(credentials: Credentials, required: readonly Permission[]): AuthResult;
   /** Returns undefined if the credentials are invalid or expired. */
   principalOf(credentials: Credentials): Principal | undefined;
+  /** Counts one request against the rate limit of the client's API key. Returns the error if it exceeds the limit. */
+  charge(credentials: Credentials): ServiceError | undefined;
 }
 
 /** Together with the time to notice a changed file or record, this closes a revoked subscription within 5 s. */
 export const recheckMs = 2000;
+const limitedKeysMax = 100_000;
 /** Every client of a node without authentication. */
 export const anonymousCaller: Caller = { name: 'anonymous' };
 
@@ -63,9 +67,11 @@ export function newAuthenticator(
       authenticate: () => granted,
       authorize: () => granted,
       principalOf: () => principal,
+      charge: () => undefined,
     };
   }
   const resolver = new PrincipalResolver({ tokens: tokens ?? (() => []), acceptsCertificates, signed, stored });
+  const limiter = new RateLimiter(limitedKeysMax);
   const decide = (
     credentials: Credentials,
     findMissing: (principal: Principal) => Scope | Permission | undefined,
@@ -85,7 +91,18 @@ export function newAuthenticator(
       const principal = resolver.resolve(credentials);
       return principal?.isExpired === true ? undefined : principal;
     },
+    charge: (credentials) => charge(limiter, resolver.resolve(credentials)),
   };
+}
+
+function charge(limiter: RateLimiter, principal: Principal | undefined): ServiceError | undefined {
+  if (principal?.requestsPerMinute === undefined || principal.isExpired) return undefined;
+  const { id, requestsPerMinute: burst } = principal;
+  // The rate is part of the key, so that a changed limit starts a new bucket.
+  const retryAfterMs = limiter.take(`${burst} ${id}`, { perSecond: burst / 60, burst }, performance.now());
+  if (retryAfterMs === 0) return undefined;
+  const message = `this API key is limited to ${burst} requests per minute; retry in ${Math.ceil(retryAfterMs / 1000)} s`;
+  return new ServiceError('rateLimited', message, { retryAfterMs });
 }
 
 /** Reloads the records of a long-lived request until the returned function is called. `onError` must end the request. */

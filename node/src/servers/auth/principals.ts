@@ -22,6 +22,8 @@ export interface Principal {
   readonly creatorId?: string | undefined;
   /** Whether it holds the permission unconditionally, and so may delegate it. Requests use `missingPermission`. */
   readonly may: (permission: Permission) => boolean;
+  /** The rate limit of an API key, which its sessions and signed tokens share. */
+  readonly requestsPerMinute?: number | undefined;
   /** `Infinity` if it never expires. */
   readonly expiresAtMs: number;
   /** Marks a signed token that is no longer valid but that its client can renew. */

@@ -24,11 +24,12 @@ export function principalOfApiKey({
   grants = [],
   creatorId,
   expiresAtMs = Infinity,
+  requestsPerMinute,
 }: ApiKey): Principal {
   const identity = { id: `${apiKeyPrefix}${id}`, name };
-  if (role === 'admin') return { ...scopedPrincipal(identity, 'admin'), creatorId, expiresAtMs };
+  if (role === 'admin') return { ...scopedPrincipal(identity, 'admin'), creatorId, expiresAtMs, requestsPerMinute };
   const permissions = role === 'custom' ? grants.flatMap((grant) => parseGrant(grant) ?? []) : presets[role](creatorId);
-  return { ...limitedPrincipal(identity, permissions), creatorId, expiresAtMs };
+  return { ...limitedPrincipal(identity, permissions), creatorId, expiresAtMs, requestsPerMinute };
 }
 
 /** Returns the most privileged role whose permissions the principal has. */

@@ -14,6 +14,15 @@ import { methodPermissions } from './method-permissions.ts';
 /** The clients of open calls. */
 const actors = new WeakMap<Metadata, Caller>();
 
+/** Only calls whose credentials may depend on an API key have an entry. */
+const chargers = new WeakMap<Metadata, () => ServiceError | undefined>();
+
+/** Counts one message of a pipelined call against the client's rate limit. @throws ServiceError rateLimited */
+export function chargeMessage({ metadata }: { readonly metadata: Metadata }): void {
+  const excess = chargers.get(metadata)?.();
+  if (excess !== undefined) throw excess;
+}
+
 export function actorOf({ metadata }: { readonly metadata: Metadata }): Caller {
   return actors.get(metadata) ?? anonymousCaller;
 }
@@ -52,7 +61,7 @@ export function authorization(
           onReceiveMetadata: (metadata, proceed) => {
             guard.credentials = credentialsOfCall(metadata, call);
             const admit = (): void => {
-              if (isStopped || isRejected(guard.check())) return;
+              if (isStopped || isRejected(guard.check() ?? chargers.get(metadata)?.())) return;
               actors.set(metadata, guard.actor ?? anonymousCaller);
               // A permission can be revoked while a stream is open.
               if (responseStream) timer = setInterval(() => isRejected(guard.check()), recheckMs).unref();
@@ -60,6 +69,7 @@ export function authorization(
             };
             const loading = authenticator.load(guard.credentials);
             if (loading === undefined) return admit();
+            chargers.set(metadata, () => authenticator.charge(guard.credentials));
             stopLoading = keepLoaded(authenticator, guard.credentials, reject);
             // grpc-js delivers no message until the metadata has been passed on.
             loading.then(admit).catch(reject);

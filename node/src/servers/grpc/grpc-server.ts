@@ -12,7 +12,7 @@ import { CacheAdminService as CacheAdminContract, CacheService as CacheContract 
 import { ChangeService as ChangesContract } from '@shortlink/proto/changes.ts';
 import { Health } from '@shortlink/proto/health.ts';
 import { KvService as KvContract } from '@shortlink/proto/kv.ts';
-import { LinksService as LinksContract } from '@shortlink/proto/links.ts';
+import { LinkAdminService, LinksService as LinksContract } from '@shortlink/proto/links.ts';
 import { ServerReflection as AlphaReflection } from '@shortlink/proto/reflection-v1alpha.ts';
 import { ServerReflection } from '@shortlink/proto/reflection.ts';
 import { RoomService as RoomsContract } from '@shortlink/proto/rooms.ts';
@@ -53,6 +53,7 @@ import { defaultGrpcLimits } from './grpc-limits.ts';
 import type { GrpcLimits } from './grpc-limits.ts';
 import { healthHandlers } from './health-handlers.ts';
 import { kvHandlers } from './kv-handlers.ts';
+import { linkAdminHandlers } from './link-admin-handlers.ts';
 import { linksHandlers } from './links-handlers.ts';
 import { addRawService } from './raw-service.ts';
 import { reflectionHandlers } from './reflection-handlers.ts';
@@ -103,6 +104,7 @@ const keepaliveTimeoutMs = 10_000;
 
 const contracts = [
   LinksContract,
+  LinkAdminService,
   KvContract,
   CacheContract,
   CacheAdminContract,
@@ -115,6 +117,7 @@ const contracts = [
   AdminContract,
 ] as const;
 const scopes: ReadonlyMap<string, Scope | undefined> = new Map<string, Scope | undefined>([
+  [LinkAdminService.typeName, 'admin'],
   [AdminContract.typeName, 'admin'],
   [CacheAdminContract.typeName, 'admin'],
   [Health.typeName, undefined],
@@ -145,6 +148,7 @@ export class GrpcServer {
       interceptors: [guardedCalls(authenticator)],
     });
     addRawService(this.#grpc, LinksContract, linksHandlers(context, links));
+    addRawService(this.#grpc, LinkAdminService, linkAdminHandlers(context, links));
     addRawService(this.#grpc, KvContract, kvHandlers(context, kv));
     addRawService(this.#grpc, CacheContract, cacheHandlers(context, options.caches));
     addRawService(this.#grpc, CacheAdminContract, cacheAdminHandlers(context, options.caches));

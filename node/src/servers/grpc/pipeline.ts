@@ -4,7 +4,7 @@ import type { handleBidiStreamingCall, ServerDuplexStream } from '@grpc/grpc-js'
 import type { AckLevel } from '@shortlink/common/ack-level.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
-import { actorOf } from './authorization.ts';
+import { actorOf, chargeMessage } from './authorization.ts';
 import { acceptAck } from './call-ack.ts';
 import { countAnswer, publicError, timeLeftMs } from './call-context.ts';
 import type { GrpcContext, OpenStream } from './call-context.ts';
@@ -136,6 +136,7 @@ class PipelineStream<Request extends { readonly requestId: bigint }, Outcome> im
       this.#open.add(exchange);
       this.#heldBytes += exchange.heldBytes;
       exchange.timeoutMs = timeLeftMs(context, this.#call);
+      chargeMessage(this.#call);
       this.#method.start(request, exchange);
     } catch (error) {
       if (exchange === undefined) this.#abort(publicError(context, error));

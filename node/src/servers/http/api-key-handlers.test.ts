@@ -32,6 +32,28 @@ async function newKey(fields: object, headers = {}): Promise<CreatedApiKey> {
 }
 
 describe('an API key', () => {
+  test('is rate limited together with its signed tokens, until the limit is changed', async () => {
+    const { id, token } = await newKey({ role: 'editor', requestsPerMinute: 3 });
+    const other = await newKey({ role: 'editor', requestsPerMinute: 3 });
+    const signed = (await call(token, 'POST /tokens', { grants: ['read code=a'] })).body as { token: string };
+    expect([await status(token, 'POST /links', { url }), await status(signed.token, 'GET /links/a')]).toEqual([
+      201, 404,
+    ]);
+    const rejected = await call(token, 'POST /links', { url, code: 'a' });
+    expect(rejected).toMatchObject({ status: 429, body: { retryable: true } });
+    expect(Number(rejected.headers.get('retry-after'))).toBeGreaterThan(0);
+    expect([await status(signed.token, 'GET /links/a'), await status(other.token, 'GET /links/a')]).toEqual([429, 404]);
+    const expiresAt = '2040-01-01T00:00:00.000Z';
+    expect((await call(adminToken, `PATCH /api-keys/${id}`, { expiresAt })).body).toHaveProperty(
+      'requestsPerMinute',
+      3,
+    );
+    expect((await call(adminToken, `PATCH /api-keys/${id}`, { requestsPerMinute: null })).body).toMatchObject({
+      expiresAt,
+    });
+    expect(await status(token, 'GET /session')).toBe(200);
+  });
+
   test('reveals its token once, and stores only a hash', async () => {
     const { token, ...key } = await newKey({ role: 'editor' });
     expect(key).toMatchObject({ name: 'ann', creatorId: 'ann', createdBy: 'root', status: 'active' });

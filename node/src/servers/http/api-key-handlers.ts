@@ -22,6 +22,7 @@ export function apiKeyHandlers(apiKeys: ApiKeys, authenticator: Authenticator): 
     createdAt: formatTimestamp(key.createdAtMs),
     createdBy: key.createdBy,
     expiresAt: optionalTimestamp(key.expiresAtMs),
+    requestsPerMinute: key.requestsPerMinute,
     revokedAt: optionalTimestamp(key.revokedAtMs),
     lastUsedAt: optionalTimestamp(key.lastUsedAtMs),
   });
@@ -37,13 +38,14 @@ export function apiKeyHandlers(apiKeys: ApiKeys, authenticator: Authenticator): 
       return { apiKeys: keys.map(toJson), nextCursor: next };
     },
     getApiKey: async ({ id }, { options }) => toJson(await apiKeys.get(id, options)),
-    updateApiKey: async ({ id, body }, { options }) =>
-      toJson(await apiKeys.setExpiry(id, body.expiresAt ?? undefined, options)),
+    updateApiKey: async ({ id, body: { expiresAt, requestsPerMinute } }, { options }) =>
+      toJson(await apiKeys.update(id, { expiresAtMs: expiresAt, requestsPerMinute }, options)),
     revokeApiKey: async ({ id }, { options }) => apiKeys.revoke(id, options),
   };
 }
 
-function newKeyOf({ name, role, grants, creatorId, expiresAt }: Json<typeof newApiKey>): NewApiKey {
+function newKeyOf(body: Json<typeof newApiKey>): NewApiKey {
+  const { name, role, grants, creatorId, expiresAt, requestsPerMinute } = body;
   const owner = ownerOf(checkGrants(grants ?? []));
   for (const [i, warning] of (grants ?? []).map(grantWarning).entries())
     if (warning !== undefined) throw new ServiceError('invalid', warning, { field: `grants[${i}]` });
@@ -61,6 +63,7 @@ function newKeyOf({ name, role, grants, creatorId, expiresAt }: Json<typeof newA
     grants,
     creatorId: creatorId ?? owner ?? name,
     expiresAtMs: expiresAt ?? undefined,
+    requestsPerMinute,
   };
 }
 

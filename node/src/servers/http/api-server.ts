@@ -126,7 +126,15 @@ export class ApiServer {
       ...credentialsOf(message, message.headers.authorization, isPage || skipsPreflight),
       session: sessionTokenOf(message.headers),
     };
-    const authenticate = async (): Promise<Principal> => this.#authenticate(credentials);
+    let isCharged = false;
+    const authenticate = async (): Promise<Principal> => {
+      const principal = await this.#authenticate(credentials);
+      // A request with a body is authenticated twice.
+      const excess = isCharged ? undefined : this.#options.authenticator.charge(credentials);
+      isCharged = true;
+      if (excess !== undefined) throw excess;
+      return principal;
+    };
     const { timeoutMs, acks, links } = this.#options;
     const request = { ...match, message, query, authenticate, timeoutMs, acks, routingHint: links.routingHint() };
     return withDeadline(invoke(request, this.#handlers[match.id as keyof typeof operations]), request.timeoutMs);

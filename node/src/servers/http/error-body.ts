@@ -46,7 +46,8 @@ function describe(error: unknown): { readonly problem: Problem } & Pick<ProblemR
     return { problem: problemOf('internal', "an unexpected error occurred; see the node's log"), headers: {} };
   const problem = { ...problemOfError(error), ...(error.isCommitted ? ({ committed: true } as const) : {}) };
   const headers: Record<string, string> = {};
-  if (problem.status === 503) headers['retry-after'] = String(Math.ceil((error.retryAfterMs ?? retryAfterMs) / 1000));
+  if (problem.status === 503 || problem.status === 429)
+    headers['retry-after'] = String(Math.ceil((error.retryAfterMs ?? retryAfterMs) / 1000));
   if (problem.status === 401) headers['www-authenticate'] = 'Bearer realm="shortlink"';
   return { problem, headers: { ...headers, ...(error.ageMs === undefined ? {} : ageHeader(error.ageMs)) } };
 }

@@ -20,6 +20,13 @@ export function linkHistoryHandlers(links: LinksService): Handlers<typeof linkHi
     },
     restoreLink: async ({ body: { code, revision, ifRevision } }, { options }) =>
       linkJson(await links.restore(code, { ...options, revision, ifRevision: ifRevision ?? options.ifRevision })),
+    purgeLink: async ({ body: { code } }, { options }) => {
+      const { objectStoreUntilMs, backupsUntilMs } = await links.purge(code, options);
+      return {
+        objectStoreUntil: objectStoreUntilMs === undefined ? undefined : formatTimestamp(objectStoreUntilMs),
+        backupsUntil: backupsUntilMs === undefined ? undefined : formatTimestamp(backupsUntilMs),
+      };
+    },
     listTrash: async (query, { options }) => {
       const { removals, cursor } = await links.trash(query, options);
       return {

@@ -64,3 +64,12 @@ export function checkAny(
     throw new TemporaryAuthError('unauthenticated', 'the token has expired');
   throw errorOfRejection(results.find((result) => result.kind === 'forbidden') ?? { kind: 'unauthenticated' });
 }
+
+/** Charges every credential, because any of them may be the one that grants the request. @throws ServiceError rateLimited */
+export function chargeAll(authenticator: Authenticator, credentials: readonly Credentials[]): void {
+  for (const one of credentials) {
+    const excess = authenticator.charge(one);
+    if (excess !== undefined)
+      throw new TemporaryAuthError(excess.kind, excess.message, { retryAfterMs: excess.retryAfterMs });
+  }
+}

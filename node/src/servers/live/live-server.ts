@@ -17,7 +17,7 @@ import { checkHost } from '../shared/host-check.ts';
 import type { HostPolicy } from '../shared/host-check.ts';
 import { HttpListener } from '../shared/http-listener.ts';
 import { requestTarget } from '../shared/request-target.ts';
-import { browserCredentials, checkAny, loadWhileOpen, TemporaryAuthError } from './browser-credentials.ts';
+import { browserCredentials, chargeAll, checkAny, loadWhileOpen, TemporaryAuthError } from './browser-credentials.ts';
 import { comeBack, isEventSource } from './event-source.ts';
 import type { LiveRoute } from './live-route.ts';
 
@@ -137,6 +137,7 @@ export class LiveServer {
       return check();
     };
     check();
+    chargeAll(authenticator, credentials);
     const problem = ['POST', 'PUT'].includes(method)
       ? contentEncodingProblem(message.headers['content-encoding'])
       : undefined;

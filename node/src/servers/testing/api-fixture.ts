@@ -47,6 +47,8 @@ import { FakeMaintenance } from './fake-maintenance.ts';
 const linkPolicy = {
   destinations: { schemes: new Set(['http', 'https']), ownHosts: new Set(['go.example.com']) },
   codeLength: 8,
+  eraseWithinMs: 30 * 86_400_000,
+  backupKeepMs: 10 * 86_400_000,
 };
 
 export const apiToken = 'api-token';

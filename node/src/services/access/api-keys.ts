@@ -22,6 +22,14 @@ export interface NewApiKey {
   readonly grants?: readonly string[] | undefined;
   readonly creatorId: string;
   readonly expiresAtMs?: number | undefined;
+  readonly requestsPerMinute?: number | undefined;
+}
+
+/** Undefined keeps a field, and null removes it. */
+export interface ApiKeyChanges {
+  /** A time in the past expires the key now. */
+  readonly expiresAtMs?: number | null | undefined;
+  readonly requestsPerMinute?: number | null | undefined;
 }
 
 export interface ApiKey extends NewApiKey {
@@ -44,6 +52,7 @@ const isApiKey = hasFields<ApiKey>({
   createdAtMs: isCount,
   createdBy: isText,
   expiresAtMs: isOptional(isCount),
+  requestsPerMinute: isOptional(isCount),
   revokedAtMs: isOptional(isCount),
   lastUsedAtMs: isOptional(isCount),
 });
@@ -110,14 +119,20 @@ export class ApiKeys {
     return { keys: records.map(({ value }) => value), next };
   }
 
-  /** Undefined removes the expiry. A time in the past expires the key now. */
-  async setExpiry(id: string, atMs: number | undefined, options: WriteOptions): Promise<ApiKey> {
+  async update(id: string, changes: ApiKeyChanges, options: WriteOptions): Promise<ApiKey> {
+    const { expiresAtMs: atMs, requestsPerMinute: rate } = changes;
+    if (atMs === undefined && rate === undefined)
+      throw new ServiceError('invalid', 'nothing to change; specify expiresAt or requestsPerMinute');
     const nowMs = this.#dependencies.clock.nowMs();
-    if (atMs !== undefined && atMs > nowMs) checkExpiry(atMs, nowMs);
+    if (typeof atMs === 'number' && atMs > nowMs) checkExpiry(atMs, nowMs);
     return this.#modify(id, options, (key = notFound(id)) => {
       if (key.revokedAtMs !== undefined)
         throw new ServiceError('preconditionFailed', `API key ${id} is revoked; create a new key`);
-      return { ...key, expiresAtMs: atMs === undefined ? undefined : Math.max(atMs, nowMs) };
+      return {
+        ...key,
+        ...(atMs !== undefined && { expiresAtMs: atMs === null ? undefined : Math.max(atMs, nowMs) }),
+        ...(rate !== undefined && { requestsPerMinute: rate ?? undefined }),
+      };
     });
   }
 
@@ -178,8 +193,8 @@ export class ApiKeys {
 }
 
 function isRetry(key: ApiKey, request: NewApiKey, nowMs: number): boolean {
-  const fingerprint = ({ name, role, grants, creatorId, expiresAtMs }: NewApiKey): string =>
-    JSON.stringify([name, role, grants, creatorId, expiresAtMs]);
+  const fingerprint = ({ name, role, grants, creatorId, expiresAtMs, requestsPerMinute }: NewApiKey): string =>
+    JSON.stringify([name, role, grants, creatorId, expiresAtMs, requestsPerMinute]);
   const isRecent = nowMs - key.createdAtMs < retryWindowMs && key.hashes.length < maxAttempts;
   return isRecent && key.revokedAtMs === undefined && fingerprint(key) === fingerprint(request);
 }

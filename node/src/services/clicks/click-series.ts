@@ -3,9 +3,10 @@
 // day, whose named sums hold the hours and the breakdowns. Breakdowns are independent of each other, so the size of a
 // bucket is the sum of their cardinalities rather than the product.
 import type { LinkIdentity } from '../../core/statemachine/reads/resolution.ts';
-import { internalSeries, internalSeriesParts } from '../../core/statemachine/rows/series-row.ts';
+import { internalSeries } from '../../core/statemachine/rows/series-row.ts';
 import type { CountBuffer } from '../counters/count-buffer.ts';
 import type { SeriesShape } from '../counters/pending-series.ts';
+import { linkSeries } from '../shared/link-series.ts';
 import type { Visitor } from '../visitors/visitors.ts';
 
 export const hourMs = 3_600_000;
@@ -25,18 +26,6 @@ const shape: SeriesShape = {
 
 export interface CountedLink extends LinkIdentity {
   readonly code: string;
-}
-
-/** The create revision keeps a reused code from inheriting clicks. */
-export function linkSeries({ code, createRevision }: CountedLink): string {
-  return internalSeries(code, `c${createRevision}`);
-}
-
-/** Returns undefined for any series but that of a link. */
-export function linkOfSeries(series: string): Omit<CountedLink, 'creatorId'> | undefined {
-  const parts = internalSeriesParts(series);
-  if (parts === undefined || !/^c\d+$/.test(parts.qualifier)) return undefined;
-  return { code: parts.routingKey, createRevision: Number(parts.qualifier.slice(1)) };
 }
 
 /** Returns the series that counts the links of one creator, or all links. */

@@ -9,13 +9,14 @@ import type { SeriesReader } from '../counters/series-reader.ts';
 import { checkCreatorId } from '../links/link-fields.ts';
 import type { LinksService } from '../links/links.ts';
 import type { MutationOptions, ServiceDependencies } from '../shared/dependencies.ts';
+import { linkSeries } from '../shared/link-series.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { timeLeft } from '../shared/time-left.ts';
 import { kindCounts, periodOf, periodStats } from './click-period.ts';
 import type { KindCounts, Period, PeriodQuery, PeriodStats } from './click-period.ts';
 import { countsClicks } from './click-policy.ts';
 import type { ClickSetting } from './click-policy.ts';
-import { linkSeries, overviewSeries } from './click-series.ts';
+import { overviewSeries } from './click-series.ts';
 import type { Visits } from './click-series.ts';
 import { importVisits } from './import-visits.ts';
 

@@ -25,6 +25,10 @@ export interface LinkPolicy {
   readonly codeLength: number;
   /** How far back the trash lists removed links; undefined: without a limit. */
   readonly historyMs?: number | undefined;
+  /** How long a purged link stays in the object store; undefined if there is none. */
+  readonly eraseWithinMs?: number | undefined;
+  /** How long a backup is kept; undefined without a backup bucket. */
+  readonly backupKeepMs?: number | undefined;
 }
 
 export interface OwnerRestriction {

@@ -28,6 +28,8 @@ import type { LinkPage, ListQuery } from './link-pages.ts';
 import { withPasswordHash } from './passwords.ts';
 import { newCreateMany } from './propose-links.ts';
 import type { CreateMany, CreateOutcome, CreateRequest } from './propose-links.ts';
+import { purgeLink } from './purge-link.ts';
+import type { Purged } from './purge-link.ts';
 import { drawRoutingHint } from './routing-hint.ts';
 import { listTrash } from './trash.ts';
 import type { TrashPage, TrashQuery } from './trash.ts';
@@ -51,6 +53,8 @@ export interface LinksService {
   /** Returns the versions of a live, deleted or expired link, newest first. */
   history(code: string, options: QueryOptions & OwnerRestriction): Promise<readonly HistoryEntry[]>;
   restore(code: string, options: RestoreOptions): Promise<Link>;
+  /** Erases a live, deleted or expired link of any creator. */
+  purge(code: string, options: MutationOptions): Promise<Purged>;
   trash(query: TrashQuery, options: QueryOptions & OwnerRestriction): Promise<TrashPage>;
 }
 
@@ -102,6 +106,7 @@ export function newLinksService(
     list: (query, options) => listAcrossShards(dependencies, query, options),
     history: async (code, options) => linkHistory(dependencies, knownCode(code), options),
     restore: async (code, options) => restoreLink(context, knownCode(code), options),
+    purge: (code, options) => purgeLink(context, code, options),
     trash: (query, options) => listTrash(context, query, options),
   };
 }

@@ -28,6 +28,7 @@ import { createLinks } from './links/create-links.ts';
 import { deleteLink } from './links/delete-link.ts';
 import { importLink } from './links/import-link.ts';
 import { noteOwners } from './links/note-owners.ts';
+import { purgeLink } from './links/purge-link.ts';
 import { restoreLink } from './links/restore-link.ts';
 import { updateLink } from './links/update-link.ts';
 import { raiseLevel } from './raise-level.ts';
@@ -70,6 +71,7 @@ const commands = {
   deleteLink,
   restoreLink,
   importLink,
+  purgeLink,
   countVisit,
   collectExpired,
   noteOwners,

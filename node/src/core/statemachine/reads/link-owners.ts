@@ -11,12 +11,12 @@ import { NewLinkReader } from '../rows/new-link-rows.ts';
 import { hotGetMany } from '../state/generations.ts';
 import type { HotTier } from '../state/generations.ts';
 
-type LinkChange = Extract<Command, { readonly type: 'collectExpired' | 'deleteLink' | 'restoreLink' | 'updateLink' }>;
+const changeTypes = ['updateLink', 'deleteLink', 'restoreLink', 'purgeLink', 'collectExpired'] as const;
+type LinkChange = Extract<Command, { readonly type: (typeof changeTypes)[number] }>;
 
 /** Returns whether a command changes an existing link. */
 export function isLinkChange(command: Command): command is LinkChange {
-  const { type } = command;
-  return type === 'updateLink' || type === 'deleteLink' || type === 'restoreLink' || type === 'collectExpired';
+  return (changeTypes as readonly string[]).includes(command.type);
 }
 
 /**

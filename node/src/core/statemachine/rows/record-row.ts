@@ -20,6 +20,7 @@ export const recordKinds = {
   topic: 14,
   consumerGroup: 15,
   linkVisits: 20,
+  linkPurge: 21,
 } as const;
 export type RecordKind = keyof typeof recordKinds;
 

@@ -3,7 +3,7 @@
 // each time bucket, and one record for each writer, which holds the number of its last batch.
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
-import { fitsUtf8, utf8 } from '@shortlink/common/bytes.ts';
+import { emptyBytes, fitsUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { bucketMs, seriesEndMs } from '@shortlink/common/series.ts';
 import type { Resolution } from '@shortlink/common/series.ts';
@@ -131,9 +131,16 @@ export function encodeSeriesHead({ retentionMs, totals }: SeriesHead): Uint8Arra
   return writer.finish();
 }
 
+/** The head of an erased series, which ignores additions. */
+export const erasedHead: Uint8Array = emptyBytes;
+
+export function isErasedHead(bytes: Uint8Array | undefined): boolean {
+  return bytes?.length === 0;
+}
+
 /** A missing record is a series without additions. @throws DecodeError */
 export function decodeSeriesHead(bytes: Uint8Array | undefined): SeriesHead & { readonly totals: Map<string, number> } {
-  if (bytes === undefined) return { retentionMs: undefined, totals: new Map() };
+  if (bytes === undefined || isErasedHead(bytes)) return { retentionMs: undefined, totals: new Map() };
   const reader = new ByteReader(bytes);
   expectVersion(reader, formatVersion, 'series head');
   return { retentionMs: readOptionalNumber(reader), totals: readSums(reader) };

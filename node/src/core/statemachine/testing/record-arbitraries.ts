@@ -68,6 +68,7 @@ export const recordCommand: fc.Arbitrary<Command> = fc.oneof(
     keepMs: fc.nat(),
     cold,
   }),
+  fc.record({ type: fc.constant('purgeLink'), dedup, code: name, cold, coldHistory: cold }),
   fc.record({ type: fc.constant('collectRecords'), keys: fc.array(key, { maxLength: 3 }) }),
   fc.record({
     type: fc.constant('restoreLink'),

@@ -9,6 +9,7 @@ import type { ChunkContext } from '../base/chunk-context.ts';
 import type { NodeRole } from '../base/node-role.ts';
 import type { ShardWatch, WatchedShard } from '../base/shard-watch.ts';
 import { findDeadMessages, mayHaveStreams } from './find-dead-messages.ts';
+import { findPurgedLinks } from './find-purged-links.ts';
 import { oldChunks } from './old-chunks.ts';
 
 /** Timing derived from `streams.eraseWithinMs`, after allowing for upload and garbage collection delays. */
@@ -55,8 +56,8 @@ const retryAfterMs = 60_000;
 const spread = 0.618;
 
 /**
- * Enforces `streams.eraseWithinMs` by scanning the shards that this node leads for deleted messages in old chunks. A
- * chunk that was clean in the previous scan waits one more scan, so that each new deletion does not trigger a rewrite.
+ * Enforces `streams.eraseWithinMs` by scanning the shards that this node leads for deleted messages and purged links in
+ * old chunks. A chunk that was clean in the previous scan waits one more scan, so that each new deletion does not trigger a rewrite.
  *
  * The schedule is not persisted: chunk age comes from the object store and scan periods from the clock. A new leader
  * has no scan history, so it scans early and acts on the first result.
@@ -161,9 +162,12 @@ export class ErasureSchedule {
     const chunks = (): readonly ChunkRecord[] => latest()?.records.chunks ?? [];
     const { rewriteAfterMs, searchEveryMs } = this.#settings;
     const ageMs = isLowOnDisk ? 0 : rewriteAfterMs - searchEveryMs;
-    const written = await oldChunks(this.#context, shard, chunks().filter(mayHaveStreams), ageMs);
-    if (!chunks().some((chunk) => mayHaveStreams(chunk) && written.has(chunk.object.name))) return;
-    const dead = await findDeadMessages(this.#context, latest);
+    const purged = await findPurgedLinks(this.#context, chunks(), () => latest() !== undefined);
+    const isSuspect = (chunk: ChunkRecord): boolean => mayHaveStreams(chunk) || purged.has(chunk.object.name);
+    const written = await oldChunks(this.#context, shard, chunks().filter(isSuspect), ageMs);
+    if (!chunks().some((chunk) => isSuspect(chunk) && written.has(chunk.object.name))) return;
+    const messages = await findDeadMessages(this.#context, latest);
+    const dead = { ...messages, chunks: new Set([...messages.chunks, ...purged]) };
     if (latest() === undefined) return;
     const last = this.#suspects.get(shard);
     const before = last !== undefined && last.period >= period - 1 ? last.chunks : dead.chunks;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
-import { streamLevel } from '@shortlink/common/levels.ts';
+import { recordLevel, streamLevel } from '@shortlink/common/levels.ts';
 import { expect, it, vi } from 'vitest';
 import { checkpointAgesWithin } from '../../../core/backup/checkpoint-plan.ts';
 import { allRows, openBytes } from '../../../core/chunk/testing/chunks.ts';
@@ -12,6 +12,7 @@ import type { Command } from '../../../core/statemachine/commands/table.ts';
 import { latin1 } from '../../../core/statemachine/rows/point-id.ts';
 import { encodeMessages } from '../../../core/statemachine/rows/stream-batch.ts';
 import { keepAll } from '../../../core/statemachine/rows/stream-retention.ts';
+import { updateLink } from '../../../core/statemachine/testing/commands.ts';
 import { pageOf } from '../../../services/streams/stream-page.ts';
 import { create, engineAt, read, readOne, write } from '../../testing/engine-client.ts';
 import { checkpointed, idleFor, retire } from '../backup/testing/checkpoints.ts';
@@ -131,6 +132,26 @@ it(
       expect(await read(chunks.cluster, engineAt(chunks.cluster, 2), `link${i}`)).toMatchObject({ kind: 'link' });
   },
 );
+
+it('a purged link and its history leave every object in time, and other links stay', async () => {
+  const erasures = { rewriteAfterMs: 20 * minuteMs, searchEveryMs: 10 * minuteMs };
+  const work = { ...patient.work, checkpointAges: checkpointAgesWithin(110 * minuteMs, 60 * minuteMs) };
+  const chunks = await ChunkCluster.start({ nodes: 1, collector: { minAgeMs: minuteMs }, erasures, work });
+  await chunks.until('the level of records', () => levelOf(engineAt(chunks.cluster, 0).volume.map) >= recordLevel);
+  const change = async (command: Command) => write(chunks.cluster, engineAt(chunks.cluster, 0), command);
+  await change(create('purged', 'https://example.com/first-to-go'));
+  for (let i = 0; i < 8; i++) await change(create(`link${i}`, `https://example.com/to-stay-${i}`));
+  await idle(chunks, 40);
+  await change({ ...updateLink('purged', { url: 'https://example.com/second-to-go' }), dedup: dedup() });
+  await idle(chunks, 40);
+  for (const text of ['first-to-go', 'second-to-go'])
+    expect(mentions(await contents(chunks), text)).toContainEqual(expect.stringContaining('/chunks/'));
+  await change({ type: 'purgeLink', dedup: dedup(), code: 'purged' });
+  await idleFor(chunks, 4 * 60, 5);
+  expect(mentions(await contents(chunks), 'to-go')).toEqual([]);
+  expect(await read(chunks.cluster, engineAt(chunks.cluster, 0), 'purged')).toMatchObject({ kind: 'gone' });
+  expect(await read(chunks.cluster, engineAt(chunks.cluster, 0), 'link7')).toMatchObject({ kind: 'link' });
+});
 
 it('messages that become too old while their shard is idle leave every object in time', async () => {
   const erasures = { rewriteAfterMs: 20 * minuteMs, searchEveryMs: 10 * minuteMs };

@@ -27,7 +27,7 @@ export const file_shortlink_types_v1_types: GenFile = /*@__PURE__*/
 export type Error = Message<"shortlink.types.v1.Error"> & {
   /**
    * A stable name for programs: invalid, conflict, notFound, gone, preconditionFailed, idempotencyMismatch, tooLarge,
-   * overloaded, unavailable, timeout, forbidden, unauthenticated, malformed, internal.
+   * rateLimited, overloaded, unavailable, timeout, forbidden, unauthenticated, malformed, internal.
    *
    * @generated from field: string kind = 1;
    */

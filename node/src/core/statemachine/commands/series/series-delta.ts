@@ -12,6 +12,7 @@ import {
   decodeSeriesHead,
   encodeBucket,
   encodeSeriesHead,
+  isErasedHead,
   readSums,
   seriesHeadKey,
   seriesIdProblem,
@@ -108,7 +109,12 @@ export function applyDeltas(deltas: readonly SeriesDelta[], records: readonly Op
   let next = 0;
   for (const { caps, defaultRetentionMs, totals, buckets } of deltas) {
     const headRecord = defined(records[next++], 'head of a series');
-    const head = decodeSeriesHead(headRecord.get());
+    const stored = headRecord.get();
+    if (isErasedHead(stored)) {
+      next += buckets.length;
+      continue;
+    }
+    const head = decodeSeriesHead(stored);
     addSums(head.totals, totals, caps);
     headRecord.put(encodeSeriesHead(head), undefined);
     for (const bucket of buckets) {

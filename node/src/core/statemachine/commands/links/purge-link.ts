@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+// Erases a live, deleted or expired link. Only a bare tombstone remains, which keeps the code from being reused, and an
+// empty record, by which the leader finds the chunks that it must rewrite (`find-purged-links.ts`).
+import { emptyBytes, utf8 } from '@shortlink/common/bytes.ts';
+import type { CommandResult } from '../../results/command-result.ts';
+import { linkIndexes } from '../../rows/indexes.ts';
+import { linkSuffix, namespaces } from '../../rows/keys.ts';
+import { historySuffix } from '../../rows/link-history.ts';
+import { encodeDeadLink } from '../../rows/link-row.ts';
+import { visitsSuffix } from '../../rows/link-visits.ts';
+import { recordSuffix } from '../../rows/record-row.ts';
+import { nextRevision, putRow } from '../base/apply-context.ts';
+import type { ApplyContext } from '../base/apply-context.ts';
+import { readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';
+import type { CommandSpec } from '../base/command-spec.ts';
+import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
+import type { Dedup } from '../base/dedup.ts';
+import { codeProblem } from '../base/field-problems.ts';
+import { updateIndexes } from '../base/update-indexes.ts';
+import { findRecord, replaceRecord } from '../records/record-rows.ts';
+import { recordRows } from '../series/series-rows.ts';
+import { linkChangeSpec } from './link-extension.ts';
+import type { LinkChange } from './link-extension.ts';
+import { findLink, linkRowOf } from './link-rows.ts';
+
+export interface PurgeLink extends Pick<LinkChange, 'code' | 'cold' | 'coldHistory'> {
+  readonly type: 'purgeLink';
+  readonly dedup: Dedup;
+}
+
+export const purgeLink: CommandSpec<PurgeLink> = {
+  number: 45,
+  write(writer, { dedup, code, cold, coldHistory }) {
+    writeDedup(writer, dedup);
+    writeColdLookup(writer.text(code), cold);
+    writeColdLookup(writer, coldHistory);
+  },
+  read: (reader) => ({
+    type: 'purgeLink',
+    dedup: readDedup(reader),
+    code: reader.text(),
+    cold: readColdLookup(reader),
+    coldHistory: readColdLookup(reader),
+  }),
+  problem: ({ dedup, code }) => dedupProblem(dedup) ?? codeProblem(code),
+  rows: ({ code }) => [
+    linkRowOf(code),
+    ...recordRows([historySuffix(code), visitsSuffix(code), recordSuffix('linkPurge', code)]),
+  ],
+  routingKeys: ({ code }) => [utf8(code)],
+  coldCheck: linkChangeSpec.coldCheck,
+  apply,
+};
+
+function apply(context: ApplyContext, { code, cold, coldHistory }: PurgeLink): CommandResult {
+  const found = findLink(context, code, cold);
+  const history = findRecord(context, historySuffix(code), coldHistory);
+  if (found.kind === 'lookAgain' || history === 'lookAgain') return { kind: 'lookAgain' };
+  if (found.kind === 'absent') return { kind: 'notFound' };
+  const revision = nextRevision(context);
+  const tombstone = encodeDeadLink({ reason: 'deleted', timeMs: context.state.timeMs, revision });
+  putRow(context, namespaces.link, linkSuffix(code), tombstone);
+  const indexed = found.kind === 'live' ? found.link : found.expired;
+  if (indexed !== undefined) updateIndexes(context, linkIndexes(context.state), indexed, undefined);
+  replaceRecord(context, historySuffix(code), history, undefined);
+  // No index covers these two records, so their previous versions are not needed.
+  replaceRecord(context, visitsSuffix(code), undefined, undefined);
+  const mark = { value: emptyBytes, revision, expiresAtMs: undefined };
+  replaceRecord(context, recordSuffix('linkPurge', code), undefined, mark);
+  return { kind: 'deleted', revision };
+}

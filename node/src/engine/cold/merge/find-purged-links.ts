@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+import { compareBytes, concatBytes, keyAfter } from '@shortlink/common/bytes.ts';
+import { candidateOf, runsOf } from '../../../core/lifecycle/chunk-set.ts';
+import type { ChunkRun } from '../../../core/lifecycle/chunk-set.ts';
+import type { ChunkRecord } from '../../../core/lifecycle/types.ts';
+import { namespaces } from '../../../core/statemachine/rows/keys.ts';
+import { recordKinds } from '../../../core/statemachine/rows/record-row.ts';
+import type { ChunkContext } from '../base/chunk-context.ts';
+import { rowsOfChunk } from './rows-of-chunk.ts';
+
+const marks = {
+  gte: Uint8Array.of(namespaces.record, recordKinds.linkPurge),
+  lt: Uint8Array.of(namespaces.record, recordKinds.linkPurge + 1),
+};
+
+/**
+ * Returns the names of chunks that have a row of a link that a newer run marks as purged. A link's history and clicks are
+ * never older than its oldest row, so merging all runs down to such a chunk erases them too.
+ * @throws ObjectStoreError, ObjectMissingError, ChunkCorruptError
+ */
+export async function findPurgedLinks(
+  context: ChunkContext,
+  chunks: readonly ChunkRecord[],
+  isWanted: () => boolean,
+): Promise<ReadonlySet<string>> {
+  const found = new Set<string>();
+  const runs = runsOf(chunks);
+  for (const [i, run] of runs.slice(0, -1).entries()) {
+    for await (const key of purgedKeys(context, run)) {
+      if (!isWanted()) return found;
+      for (const older of runs.slice(i + 1)) {
+        const chunk = candidateOf(older, key);
+        if (chunk !== undefined && !found.has(chunk.object.name) && (await hasRow(context, chunk, key)))
+          found.add(chunk.object.name);
+      }
+      await context.yieldThread();
+    }
+  }
+  return found;
+}
+
+/** Yields the key of the link row for each mark in a run. */
+async function* purgedKeys(context: ChunkContext, { chunks }: ChunkRun): AsyncGenerator<Uint8Array> {
+  for (const chunk of chunks) {
+    const { firstKey, lastKey } = chunk.object;
+    if (compareBytes(lastKey, marks.gte) < 0 || compareBytes(firstKey, marks.lt) >= 0) continue;
+    for await (const rows of rowsOfChunk(context, chunk, marks))
+      for (const { key } of rows) yield concatBytes(Uint8Array.of(namespaces.link), key.subarray(marks.gte.length));
+  }
+}
+
+async function hasRow(context: ChunkContext, chunk: ChunkRecord, key: Uint8Array): Promise<boolean> {
+  for await (const rows of rowsOfChunk(context, chunk, { gte: key, lt: keyAfter(key) }))
+    if (rows.length > 0) return true;
+  return false;
+}

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+import { create } from '@bufbuild/protobuf';
+import { LinkAdminService, PurgeLinkResponseSchema } from '@shortlink/proto/links.ts';
+import type { LinksService } from '../../services/links/links.ts';
+import type { GrpcContext } from './call-context.ts';
+import type { RawHandlers } from './raw-service.ts';
+import { unary } from './unary.ts';
+import { timestampOf } from './values.ts';
+
+export function linkAdminHandlers(context: GrpcContext, links: LinksService): RawHandlers<typeof LinkAdminService> {
+  return {
+    purgeLink: unary(context, LinkAdminService.method.purgeLink, async ({ code }, timeoutMs, actor) => {
+      const { objectStoreUntilMs, backupsUntilMs } = await links.purge(code, { timeoutMs, actor });
+      return create(PurgeLinkResponseSchema, {
+        ...(objectStoreUntilMs === undefined ? {} : { objectStoreUntil: timestampOf(objectStoreUntilMs) }),
+        ...(backupsUntilMs === undefined ? {} : { backupsUntil: timestampOf(backupsUntilMs) }),
+      });
+    }),
+  };
+}

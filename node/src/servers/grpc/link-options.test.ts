@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+import { create } from '@bufbuild/protobuf';
+import { status } from '@grpc/grpc-js';
+import { serviceClient } from '@shortlink/proto/grpc-service.ts';
+import {
+  GetLinkRequestSchema,
+  LinkAdminService,
+  LinksService,
+  MutateRequestSchema,
+  PurgeLinkRequestSchema,
+  ReadRequestSchema,
+  UpdateLinkRequestSchema,
+} from '@shortlink/proto/links.ts';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { asAdmin, asApp, hear, startGrpc, withToken } from './testing/grpc-fixture.ts';
+import type { GrpcFixture } from './testing/grpc-fixture.ts';
+
+const url = 'https://example.org/';
+const options = { timeoutMs: 1000 };
+let grpc: GrpcFixture;
+
+beforeEach(async () => void (grpc = await startGrpc()));
+afterEach(async () => grpc.close());
+
+it('sets, returns and clears options', async () => {
+  const client = serviceClient(LinksService, grpc.client);
+  const shown = {
+    validFrom: { seconds: 2_000_000_000n },
+    expiredUrl: url,
+    maxVisits: 2,
+    forwardQuery: true,
+    rules: [{ devices: ['ios'], languages: [], url }],
+  };
+  const call = client.mutate(asApp);
+  const heard = hear(call);
+  const link = { ...shown, url, code: 'a', password: 'p' };
+  call.end(create(MutateRequestSchema, { mutation: { case: 'create', value: { link } } }));
+  await heard.ended;
+  const got = await client.getLink(create(GetLinkRequestSchema, { code: 'a' }), asApp);
+  expect(got.link).toMatchObject({ ...shown, hasPassword: true });
+  expect(heard.replies[0]?.outcome.value).toMatchObject({ link: got.link });
+
+  const clearAttributes = ['valid_from', 'expired_url', 'password', 'max_visits', 'forward_query', 'rules'];
+  const update = async (fields: object) =>
+    client.updateLink(create(UpdateLinkRequestSchema, { code: 'a', clearAttributes, ...fields }), asApp);
+  await expect(update({ maxVisits: 1 })).rejects.toMatchObject({ code: status.INVALID_ARGUMENT });
+  const { link: cleared } = await update({});
+  expect(cleared).toMatchObject({ expiredUrl: '', hasPassword: false, maxVisits: 0, forwardQuery: false, rules: [] });
+  expect(cleared?.validFrom).toBeUndefined();
+});
+
+it('purges a link for administrators only', async () => {
+  await grpc.links.create({ url, code: 'a' }, options);
+  const client = serviceClient(LinkAdminService, grpc.client);
+  const request = create(PurgeLinkRequestSchema, { code: 'a' });
+  await expect(client.purgeLink(request, asApp)).rejects.toMatchObject({ code: status.PERMISSION_DENIED });
+  expect((await client.purgeLink(request, asAdmin)).backupsUntil).toBeDefined();
+});
+
+it('counts each call and each pipelined request against the rate limit of a key', async () => {
+  await grpc.links.create({ url, code: 'a' }, options);
+  const { token } = await grpc.apiKeys.create(
+    { name: 'k', creatorId: 'k', role: 'viewer', requestsPerMinute: 3 },
+    options,
+  );
+  const client = serviceClient(LinksService, grpc.client);
+  const call = client.read(withToken(token));
+  const heard = hear(call);
+  for (const requestId of [1n, 2n, 3n])
+    call.write(create(ReadRequestSchema, { requestId, read: { case: 'get', value: { code: 'a' } } }));
+  call.end();
+  expect(await heard.ended).toBeUndefined();
+  const errors = heard.replies.filter(({ outcome }) => outcome.case === 'error');
+  expect(errors).toMatchObject([{ requestId: 3n, outcome: { value: { kind: 'rateLimited' } } }]);
+  await expect(client.getLink(create(GetLinkRequestSchema, { code: 'a' }), withToken(token))).rejects.toMatchObject({
+    code: status.RESOURCE_EXHAUSTED,
+  });
+});

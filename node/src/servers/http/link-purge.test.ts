@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { changedLinks } from '../../core/statemachine/changed-links.ts';
+import { encodeEntry } from '../../core/statemachine/entry-codec.ts';
+import { countVisits, dayMs } from '../../services/clicks/click-series.ts';
+import type { CountedLink } from '../../services/clicks/click-series.ts';
+import { takeVisit } from '../../services/links/visit-limits.ts';
+import { listRecords } from '../../services/records/records.ts';
+import { linkSeries } from '../../services/shared/link-series.ts';
+import { noDedup } from '../../services/streams/streams.ts';
+import { fakeDependencies } from '../../services/testing/fake-shards.ts';
+import { adminToken, startApi } from '../testing/api-fixture.ts';
+import type { Answer, ApiFixture } from '../testing/api-fixture.ts';
+
+const url = 'https://example.org/secret';
+const options = { timeoutMs: 1000, consistency: 'linearizable' } as const;
+let api: ApiFixture;
+
+beforeEach(async () => void (api = await startApi()));
+afterEach(async () => api.server.close());
+
+const purge = async (code: string, token = adminToken): Promise<Answer> =>
+  api.ask('POST', '/api/v1/links:purge', { body: { code }, token });
+
+function click(link: CountedLink, days: number): void {
+  const visitor = { kind: 'person', hasReferrer: true, referrerHost: 'referrer.example' } as const;
+  for (let day = 0; day < days; day++)
+    countVisits(api.counts, link, { visitor, atMs: api.shards.nowMs - day * dayMs, count: 1 });
+}
+
+async function recordIds(kind: Parameters<typeof listRecords>[1]): Promise<string[]> {
+  const records = await listRecords(fakeDependencies(api.shards), kind, { limit: 10_000 }, options);
+  return records.filter(({ value }) => value.length > 0).map(({ id }) => id);
+}
+
+it.each(['live', 'deleted', 'expired'])(
+  'erases a %s link, its history and its clicks, and nothing else',
+  async (state) => {
+    const fields = { url, expiredUrl: url, maxVisits: 5, expiresAtMs: api.shards.nowMs + 1000, creatorId: 'a' };
+    const link = await api.links.create({ ...fields, code: 'a' }, options);
+    const other = await api.links.create({ url: 'https://example.org/', code: 'ab' }, options);
+    await api.links.update('a', { title: 'secret' }, options);
+    await takeVisit(fakeDependencies(api.shards), link, options);
+    click(link, 150);
+    click(other, 2);
+    await api.counts.close(1000);
+    const bucketsBefore = await recordIds('seriesBucket');
+    if (state === 'deleted') await api.links.delete('a', options);
+    if (state === 'expired') api.shards.nowMs += 1000;
+
+    const until = (days: number): string => new Date(api.shards.nowMs + days * dayMs).toISOString();
+    expect((await purge('a')).body).toEqual({ objectStoreUntil: until(30), backupsUntil: until(40) });
+    const bucketsAfter = bucketsBefore.filter((id) => !id.startsWith(linkSeries(link)));
+    expect(bucketsBefore.length - bucketsAfter.length).toBe(150);
+    expect(await recordIds('seriesBucket')).toEqual(bucketsAfter);
+    expect(await recordIds('seriesHead')).not.toContain(linkSeries(link));
+    expect([await recordIds('linkHistory'), await recordIds('linkVisits')]).toEqual([[], []]);
+    expect(await api.shards.resolve(1, ['a'], options)).toEqual([{ kind: 'gone' }]);
+    expect((await api.ask('GET', '/api/v1/links:trash')).body).toEqual({ links: [] });
+    expect((await api.ask('POST', '/api/v1/links:restore', { body: { code: 'a' } })).status).toBe(410);
+    expect((await api.ask('POST', '/api/v1/links', { body: { url, code: 'a' } })).status).toBe(409);
+    expect((await purge('a')).status).toBe(200);
+  },
+);
+
+it('ignores clicks that were still buffered', async () => {
+  const link = await api.links.create({ url, code: 'a' }, options);
+  click(link, 1);
+  await purge('a');
+  await api.counts.close(1000);
+  const ids = [...(await recordIds('seriesHead')), ...(await recordIds('seriesBucket'))];
+  expect(ids).toHaveLength(4);
+  expect(ids.filter((id) => id.startsWith(linkSeries(link)))).toEqual([]);
+});
+
+it('requires an administrator and an existing code', async () => {
+  await api.links.create({ url, code: 'a' }, options);
+  expect([(await purge('a', 'api-token')).status, (await purge('b')).status]).toEqual([403, 404]);
+  expect((await api.ask('GET', '/api/v1/links/a')).status).toBe(200);
+});
+
+it('invalidates cached redirects', () => {
+  const commands = [{ type: 'purgeLink', dedup: noDedup, code: 'a' } as const];
+  expect(changedLinks(encodeEntry({ timeMs: 1, idempotencyWindowMs: 1000, commands }))).toEqual(['a']);
+});

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+// Erases the click series of every link that has had a code. Each head is first replaced by one that ignores additions,
+// because nodes may still have clicks in their buffers. It expires once no buffer can be that old.
+import { assert } from '@shortlink/common/assert.ts';
+import { keyAfter } from '@shortlink/common/bytes.ts';
+import type { Revision } from '@shortlink/common/ids.ts';
+import { writerTtlMs } from '../../core/statemachine/commands/series/add-counts.ts';
+import { recordSuffix } from '../../core/statemachine/rows/record-row.ts';
+import type { RecordKind } from '../../core/statemachine/rows/record-row.ts';
+import { erasedHead, seriesHeadKey } from '../../core/statemachine/rows/series-row.ts';
+import type { CallOptions } from '../../ports/shards.ts';
+import type { ServiceDependencies } from '../shared/dependencies.ts';
+import { currentMap, retryMoved, shardOfCode } from '../shared/find-shard.ts';
+import { requestDedup } from '../shared/idempotency-keys.ts';
+import { linkSeries, linkSeriesRange } from '../shared/link-series.ts';
+import { failureOf } from '../shared/result-errors.ts';
+
+/** The cold lookups of a proposal carry whole buckets. */
+const recordsPerProposal = 100;
+
+/** `createRevision` identifies the latest link, whose first clicks may not be stored yet. @throws ServiceError */
+export async function eraseClicks(
+  dependencies: ServiceDependencies,
+  code: string,
+  createRevision: Revision | undefined,
+  left: () => CallOptions,
+): Promise<void> {
+  const { shards, clock } = dependencies;
+  const write = async (keys: readonly Uint8Array[], value?: Uint8Array): Promise<void> => {
+    const expiresAtMs = value && clock.nowMs() + writerTtlMs;
+    for (let at = 0; at < keys.length; at += recordsPerProposal) {
+      const commands = keys.slice(at, at + recordsPerProposal).map((key) => {
+        const dedup = requestDedup(dependencies, undefined, key);
+        return { type: 'writeRecord', dedup, key, value, expiresAtMs, ifRevision: undefined } as const;
+      });
+      for (const result of await shards.write(shardOfCode(currentMap(shards), code), commands, left()))
+        if (result.kind !== 'kv') throw failureOf(result);
+    }
+  };
+  if (createRevision !== undefined) await write([seriesHeadKey(linkSeries({ code, createRevision }))], erasedHead);
+  for await (const keys of keysOf(dependencies, 'seriesHead', code, left)) await write(keys, erasedHead);
+  for await (const keys of keysOf(dependencies, 'seriesBucket', code, left)) await write(keys);
+}
+
+async function* keysOf(
+  { shards }: ServiceDependencies,
+  kind: RecordKind,
+  code: string,
+  left: () => CallOptions,
+): AsyncGenerator<readonly Uint8Array[]> {
+  const range = linkSeriesRange(code);
+  const lt = recordSuffix(kind, range.lt);
+  for (let gte = recordSuffix(kind, range.gte); ;) {
+    const operations = [{ type: 'recordRange', gte, lt } as const];
+    const [page] = await retryMoved(async () =>
+      shards.read(shardOfCode(currentMap(shards), code), operations, { ...left(), consistency: 'linearizable' }),
+    );
+    assert(page?.kind === 'records', 'a record read returns records');
+    yield page.records.map(({ id }) => recordSuffix(kind, id));
+    if (page.next === undefined) return;
+    gte = keyAfter(recordSuffix(kind, page.next));
+  }
+}

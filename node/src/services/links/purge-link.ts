@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+// Erases a link with its history, visit count and clicks, and reports how long copies of them remain.
+import { utf8 } from '@shortlink/common/bytes.ts';
+import { recordLevel } from '@shortlink/common/levels.ts';
+import type { WriteOptions } from '../shared/dependencies.ts';
+import { currentMap, shardOfCode } from '../shared/find-shard.ts';
+import { requestDedup } from '../shared/idempotency-keys.ts';
+import { proposeCommand } from '../shared/propose-command.ts';
+import { requireLevel } from '../shared/require-level.ts';
+import { failureOf, notFound } from '../shared/result-errors.ts';
+import { timeLeft } from '../shared/time-left.ts';
+import { eraseClicks } from './erase-clicks.ts';
+import { knownCode } from './link-codes.ts';
+import type { CreateContext } from './new-links.ts';
+
+export interface Purged {
+  /** When the last object with the link's data is deleted; undefined without an object store. */
+  readonly objectStoreUntilMs: number | undefined;
+  /** When the last backup with the link's data expires; undefined without a backup bucket. */
+  readonly backupsUntilMs: number | undefined;
+}
+
+/** The link is erased last, so that a purge that fails midway can be repeated. @throws ServiceError */
+export async function purgeLink(context: CreateContext, given: string, options: WriteOptions): Promise<Purged> {
+  const { shards, clock, policy } = context;
+  const left = timeLeft(clock, options);
+  const code = knownCode(given);
+  const shard = shardOfCode(currentMap(shards), code);
+  await requireLevel(context, { level: recordLevel, feature: 'purges of links' }, options);
+  const [found] = await shards.read(shard, [{ type: 'linkHistory', code }], { ...left(), consistency: 'linearizable' });
+  if (found?.kind === 'notFound') throw notFound();
+  const createRevision = found?.kind === 'linkHistory' ? found.versions[0]?.link.createRevision : undefined;
+  await eraseClicks(context, code, createRevision, left);
+  const dedup = requestDedup(context, undefined, utf8(code));
+  const result = await proposeCommand(shards, { type: 'purgeLink', dedup, code }, left());
+  if (result.kind !== 'deleted') throw failureOf(result);
+  const { eraseWithinMs, backupKeepMs } = policy;
+  if (eraseWithinMs === undefined) return { objectStoreUntilMs: undefined, backupsUntilMs: undefined };
+  const objectStoreUntilMs = clock.nowMs() + eraseWithinMs;
+  // Later backups still copy the old chunks, until those are rewritten.
+  return {
+    objectStoreUntilMs,
+    backupsUntilMs: backupKeepMs === undefined ? undefined : objectStoreUntilMs + backupKeepMs,
+  };
+}

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+// Names the series that counts the clicks of a link.
+import type { Link } from '../../core/statemachine/rows/link.ts';
+import { internalSeries, internalSeriesParts } from '../../core/statemachine/rows/series-row.ts';
+
+type SeriesLink = Pick<Link, 'code' | 'createRevision'>;
+
+/** The create revision keeps a reused code from inheriting clicks. */
+export function linkSeries({ code, createRevision }: SeriesLink): string {
+  return internalSeries(code, `c${createRevision}`);
+}
+
+/** Returns the range of the series of every link that has had the code. It excludes those of a creator with that ID. */
+export function linkSeriesRange(code: string): { readonly gte: string; readonly lt: string } {
+  return { gte: internalSeries(code, 'c0'), lt: internalSeries(code, 'c:') };
+}
+
+/** Returns undefined for any series but that of a link. */
+export function linkOfSeries(series: string): SeriesLink | undefined {
+  const parts = internalSeriesParts(series);
+  if (parts === undefined || !/^c\d+$/.test(parts.qualifier)) return undefined;
+  return { code: parts.routingKey, createRevision: Number(parts.qualifier.slice(1)) };
+}
