@@ -9,7 +9,7 @@ import { PageHeader, Table } from '../ui/layout.tsx';
 import { usePagedQuery } from '../ui/pager.tsx';
 import { Empty, Loaded } from '../ui/states.tsx';
 import { Time } from '../ui/time.tsx';
-import { CreateDialog, ExpiryDialog, RevokeDialog, TokenDialog } from './key-dialogs.tsx';
+import { CreateDialog, ExpiryDialog, RateDialog, RevokeDialog, TokenDialog } from './key-dialogs.tsx';
 
 export function ApiKeysPage({ user }: { readonly user: Api.Session }): VNode {
   const [isCreating, setCreating] = useState(false);
@@ -49,6 +49,9 @@ function KeyTable(): VNode {
       >
         Set expiry
       </Button>
+      <Button label={`Set limit of ${key.name}`} onClick={() => setDialog(<RateDialog apiKey={key} onClose={close} />)}>
+        Set limit
+      </Button>
       <Button label={`Revoke ${key.name}`} onClick={() => setDialog(<RevokeDialog apiKey={key} onClose={close} />)}>
         Revoke
       </Button>
@@ -81,6 +84,7 @@ function KeyTable(): VNode {
                   ),
                   'Last used': (key) => (key.lastUsedAt ? <Time value={key.lastUsedAt} /> : 'Never'),
                   Expires: (key) => (key.expiresAt ? <Time value={key.expiresAt} /> : 'Never'),
+                  Limit: (key) => (key.requestsPerMinute ? `${key.requestsPerMinute}/min` : 'None'),
                   Actions: (key) => key.status !== 'revoked' && actions(key),
                 }}
               />

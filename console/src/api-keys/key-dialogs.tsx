@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The dialogs that create, show, expire and revoke an API key.
+// The dialogs that create, show, expire, limit and revoke an API key.
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
@@ -30,6 +30,12 @@ const expiryField = {
   hint: 'Local time. Leave empty for no expiry.',
 } as const;
 
+const rateField = {
+  label: 'Requests per minute',
+  type: 'count',
+  hint: 'On each node. Leave empty for no limit.',
+} as const;
+
 export function CreateDialog({
   onCreated,
   onClose,
@@ -37,9 +43,11 @@ export function CreateDialog({
   const [name, setName] = useState('');
   const [role, setRole] = useState<(typeof roles)[number][0]>('member');
   const [expiry, setExpiry] = useState('');
+  const [rate, setRate] = useState('');
   const run = async (): Promise<void> => {
     const expiresAt = fromLocalInput(expiry);
-    const { token } = await api.createApiKey({ body: { name: name.trim(), role, ...(expiresAt && { expiresAt }) } });
+    const limits = { ...(expiresAt && { expiresAt }), ...(rate && { requestsPerMinute: Number(rate) }) };
+    const { token } = await api.createApiKey({ body: { name: name.trim(), role, ...limits } });
     onCreated(token);
   };
   return (
@@ -55,6 +63,7 @@ export function CreateDialog({
         ))}
       </fieldset>
       <Field {...expiryField} value={expiry} onChange={setExpiry} />
+      <Field {...rateField} value={rate} onChange={setRate} />
     </Dialog>
   );
 }
@@ -77,6 +86,17 @@ export function ExpiryDialog({ apiKey: { id, name, expiresAt }, onClose }: KeyPr
   return (
     <Dialog title={`Expiry of ${name}`} action={{ label: 'Save', run }} onClose={onClose}>
       <Field {...expiryField} value={expiry} onChange={setExpiry} />
+    </Dialog>
+  );
+}
+
+export function RateDialog({ apiKey: { id, name, requestsPerMinute }, onClose }: KeyProps): VNode {
+  const [rate, setRate] = useState(String(requestsPerMinute ?? ''));
+  const run = async (): Promise<unknown> =>
+    api.updateApiKey({ id, body: { requestsPerMinute: rate === '' ? null : Number(rate) } });
+  return (
+    <Dialog title={`Rate limit of ${name}`} action={{ label: 'Save', run }} onClose={onClose}>
+      <Field {...rateField} value={rate} onChange={setRate} />
     </Dialog>
   );
 }

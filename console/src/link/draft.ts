@@ -2,6 +2,7 @@
 // Converts between links and the text of their form fields, and detects conflicting edits.
 import type { Api } from '@shortlink/client';
 import { formatTime, fromLocalInput, toLocalInput } from '../text/format.ts';
+import { describeRules, parseRules, rulesText } from './rule-rows.ts';
 
 export const fieldLabels = {
   url: 'Destination',
@@ -9,6 +10,12 @@ export const fieldLabels = {
   tags: 'Tags',
   expiresAt: 'Expires',
   notes: 'Notes',
+  validFrom: 'Starts',
+  expiredUrl: 'Fallback URL',
+  password: 'Password',
+  maxVisits: 'Visit limit',
+  forwardQuery: 'Forward query',
+  rules: 'Rules',
 } as const;
 export type DraftField = keyof typeof fieldLabels;
 export type Draft = Readonly<Record<DraftField, string>>;
@@ -18,12 +25,31 @@ export type Edits = Readonly<Partial<Record<DraftField, { readonly from: string;
 
 export const draftFields = Object.keys(fieldLabels) as readonly DraftField[];
 
-export function draftOf({ url = '', title = '', tags = [], expiresAt, notes = '' }: Partial<Api.Link>): Draft {
-  return { url, title, tags: tags.join(', '), expiresAt: toLocalInput(expiresAt), notes };
+/** Stands for a stored password, which the API never returns. It cannot be typed. */
+export const storedPassword = '\n';
+
+export function draftOf(link: Partial<Api.Link>): Draft {
+  const { url = '', title = '', tags = [], expiresAt, notes = '', expiredUrl = '' } = link;
+  return {
+    url,
+    title,
+    tags: tags.join(', '),
+    expiresAt: toLocalInput(expiresAt),
+    notes,
+    validFrom: toLocalInput(link.validFrom),
+    expiredUrl,
+    password: link.hasPassword ? storedPassword : '',
+    maxVisits: String(link.maxVisits ?? ''),
+    forwardQuery: link.forwardQuery ? 'Yes' : '',
+    rules: rulesText(link.rules ?? []),
+  };
 }
 
 export function displayValue(field: DraftField, value: string): string {
-  return field === 'expiresAt' && value !== '' ? formatTime(value) : value;
+  if (value === '') return '';
+  if (field === 'rules') return describeRules(value);
+  if (field === 'password') return 'Set';
+  return field === 'expiresAt' || field === 'validFrom' ? formatTime(value) : value;
 }
 
 /** Typing the saved value again removes the edit. */
@@ -41,13 +67,20 @@ export function conflictingFields(edits: Edits, latest: Draft): readonly DraftFi
 }
 
 /** Includes edited fields only, so that concurrent changes to other fields are kept. */
-export function changesOf({ url, title, tags, expiresAt, notes }: Edits): Api.LinkChanges {
+export function changesOf({ url, title, tags, expiresAt, notes, ...options }: Edits): Api.LinkChanges {
+  const { validFrom, expiredUrl, password, maxVisits, forwardQuery, rules } = options;
   return {
     ...(url && { url: completeUrl(url.to) }),
     ...(title && { title: title.to.trim() }),
     ...(tags && { tags: parseTags(tags.to) }),
     ...(expiresAt && { expiresAt: fromLocalInput(expiresAt.to) }),
     ...(notes && { notes: notes.to }),
+    ...(validFrom && { validFrom: fromLocalInput(validFrom.to) }),
+    ...(expiredUrl && { expiredUrl: completeUrl(expiredUrl.to) || null }),
+    ...(password && { password: password.to || null }),
+    ...(maxVisits && { maxVisits: maxVisits.to === '' ? null : Number(maxVisits.to) }),
+    ...(forwardQuery && { forwardQuery: forwardQuery.to !== '' }),
+    ...(rules && { rules: parseRules(rules.to).map((rule) => ({ ...rule, url: completeUrl(rule.url) })) }),
   };
 }
 

@@ -17,7 +17,7 @@ export function History({ link, isEditable }: { readonly link: Api.Link; readonl
     <Loaded query={query} subject="the history">
       {({ versions }) => (
         <ol class="timeline">
-          {versions.map(({ revision, action, actor, at, link: after }, i) => (
+          {versions.map(({ revision, action, actor, at, changed, link: after }, i) => (
             <li key={`${revision} ${action}`}>
               <div class="grow">
                 <p>
@@ -28,6 +28,9 @@ export function History({ link, isEditable }: { readonly link: Api.Link; readonl
                   </span>
                 </p>
                 <Difference before={versions[i + 1]?.link ?? {}} after={after} />
+                {changed.includes('password') && after.hasPassword && versions[i + 1]?.link.hasPassword && (
+                  <small>The password was changed.</small>
+                )}
               </div>
               {isEditable && i > 0 && action !== 'deleted' && action !== 'expired' && (
                 <Button

@@ -14,6 +14,7 @@ import { ErrorNotice, Notice } from '../ui/states.tsx';
 import { changesOf, conflictingFields, displayValue, draftOf, fieldLabels, withEdit } from './draft.ts';
 import type { DraftField, Edits } from './draft.ts';
 import { saveLink } from './link-actions.ts';
+import { OptionFields } from './option-fields.tsx';
 
 /** Unsaved edits by link code. They survive navigation within the console. */
 const unsaved = new Store<ReadonlyMap<string, Edits>>(new Map());
@@ -64,6 +65,7 @@ export function LinkForm({ link, isEditable }: { readonly link: Api.Link; readon
         <Field {...bind('expiresAt')} type="datetime-local" hint="Local time. Leave empty for no expiry." />
       </div>
       <Field {...bind('notes')} type="multiline" />
+      <OptionFields bind={bind} />
       {conflicts.map((field) => (
         <Notice key={field} tone="warn">
           <p>

@@ -103,7 +103,7 @@ function Details({ link, isLive }: { readonly link: Api.Link; readonly isLive: b
     <>
       {!isLive && (
         <Notice tone="warn" action={restore}>
-          This link is in the trash and does not redirect.
+          This link is in the trash and does not redirect to its destination.
         </Notice>
       )}
       {isLive && link.disabled && <Notice tone="warn">This link is disabled and does not redirect.</Notice>}

@@ -92,10 +92,14 @@ function RowActions({ link }: { readonly link: Api.Link }): VNode {
   );
 }
 
-function Badges({ link: { disabled, expiresAt, tags = [] } }: { readonly link: Api.Link }): VNode {
+function Badges({ link }: { readonly link: Api.Link }): VNode {
+  const { disabled, expiresAt, hasPassword, maxVisits, validFrom, tags = [] } = link;
   return (
     <div class="badges">
       {disabled && <span class="badge outlined">Disabled</span>}
+      {validFrom && Date.parse(validFrom) > Date.now() && <span class="badge outlined">Scheduled</span>}
+      {hasPassword && <span class="badge outlined">Password</span>}
+      {maxVisits && <span class="badge outlined">{maxVisits === 1 ? 'One-time' : 'Visit limit'}</span>}
       {expiresAt && (
         <span class="badge outlined">
           Expires <Time value={expiresAt} />

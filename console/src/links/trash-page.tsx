@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
 import { undeleteLink } from '../link/link-actions.ts';
 import { api } from '../state/api.ts';
-import { canEdit } from '../state/session.ts';
+import { canEdit, session } from '../state/session.ts';
 import { capitalize } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
 import { PageHeader } from '../ui/layout.tsx';
@@ -10,9 +11,11 @@ import { usePagedQuery } from '../ui/pager.tsx';
 import { Empty, Loaded } from '../ui/states.tsx';
 import { Time } from '../ui/time.tsx';
 import { LinkSummary } from './link-summary.tsx';
+import { PurgeDialog } from './purge-dialog.tsx';
 
 export function TrashPage(): VNode {
   const query = usePagedQuery('trash', async (page, options) => api.listTrash(page, options));
+  const [purging, setPurging] = useState<string>();
   return (
     <>
       <PageHeader title="Trash" subtitle="A restored link keeps its short URL and its history." />
@@ -38,6 +41,9 @@ export function TrashPage(): VNode {
                       Restore
                     </Button>
                   )}
+                  {session.value.user?.role === 'admin' && (
+                    <Button icon="trash" label={`Purge /${link.code}`} onClick={() => setPurging(link.code)} />
+                  )}
                 </li>
               ))}
             </ul>
@@ -45,6 +51,7 @@ export function TrashPage(): VNode {
         }
       </Loaded>
       {query.pager}
+      {purging && <PurgeDialog code={purging} onClose={() => setPurging(undefined)} />}
     </>
   );
 }

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+// Converts between redirect rules and the rows of their editor. A draft holds the rows as JSON, or '' for none.
+import type { Api } from '@shortlink/client';
+
+export type RuleRow = Readonly<Record<keyof Api.RedirectRule, string>>;
+
+export function rowsOf(text: string): readonly RuleRow[] {
+  return text === '' ? [] : (JSON.parse(text) as RuleRow[]);
+}
+
+export function rowsText(rows: readonly RuleRow[]): string {
+  return rows.length === 0 ? '' : JSON.stringify(rows);
+}
+
+export function rulesText(rules: readonly Api.RedirectRule[]): string {
+  return rowsText(
+    rules.map(({ devices = [], languages = [], countries = [], url }) => ({
+      devices: devices.join(', '),
+      languages: languages.join(', '),
+      countries: countries.join(', '),
+      url,
+    })),
+  );
+}
+
+/** Omits blank rows. */
+export function parseRules(text: string): Api.RedirectRule[] {
+  const split = (list: string): string[] => list.split(/[\s,;]+/).filter((value) => value !== '');
+  return rowsOf(text)
+    .filter((row) => Object.values(row).some((value) => value.trim() !== ''))
+    .map(({ devices, languages, countries, url }) => ({
+      devices: split(devices),
+      languages: split(languages),
+      countries: split(countries),
+      url,
+    }));
+}
+
+export function describeRules(text: string): string {
+  return rowsOf(text)
+    .map(({ url, ...conditions }) => `${Object.values(conditions).filter(Boolean).join(' and ')} → ${url}`)
+    .join('\n');
+}

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { expect, test } from 'vitest';
+import { adminToken, useSite } from './testing/site.ts';
+import { expectAccessible, expectText, field, navigate, press, signIn } from './testing/steps.ts';
+
+const site = useSite({ authentication: true });
+const url = 'https://example.com/';
+
+async function destinationSite(): Promise<Server> {
+  const server = createServer((_, response) => response.setHeader('connection', 'close').end('Arrived'));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return server;
+}
+
+test('sets and removes the options of a link', async () => {
+  await site.api.createLink({ body: { url, code: 'a' } });
+  const page = await site.open('/links/a', { timezoneId: 'Asia/Kolkata' });
+  await signIn(page, adminToken);
+  await page.getByText('Access and routing').click();
+  await field(page, 'Password').fill('sésame');
+  await field(page, 'Visit limit').fill('5');
+  await field(page, 'Starts').fill('2020-01-01T12:00');
+  await field(page, 'Fallback URL').fill('example.com/over');
+  await field(page, 'Forward query parameters to the destination').check();
+  await press(page, 'Add rule');
+  await field(page, 'Device').selectOption('iOS');
+  await field(page, 'Countries').fill('Austria');
+  await field(page, 'Redirect to').fill('example.com/ios');
+  await press(page, 'Save changes');
+  await expectText(page, 'two-letter country code');
+  await field(page, 'Countries').fill('at ch');
+  await press(page, 'Save changes');
+  await expectText(page, 'Saved /a');
+  expect(await site.api.getLink({ code: 'a' })).toMatchObject({
+    hasPassword: true,
+    maxVisits: 5,
+    validFrom: '2020-01-01T06:30:00.000Z',
+    expiredUrl: `${url}over`,
+    forwardQuery: true,
+    rules: [{ devices: ['ios'], countries: ['AT', 'CH'], url: `${url}ios` }],
+  });
+  await expectAccessible(page);
+
+  await press(page, 'Change or remove the password');
+  await press(page, 'Remove rule 1');
+  await field(page, 'Visit limit').fill('');
+  await press(page, 'Save changes');
+  await expect.poll(async () => site.visit('a?b=c')).toBe(`${url}?b=c`);
+});
+
+test('a visitor enters a password in the browser', async () => {
+  await using web = await destinationSite();
+  const { redirect } = site.cluster.node(0);
+  const destination = `http://127.0.0.1:${(web.address() as AddressInfo).port}/`;
+  await site.api.createLink({ body: { url: destination, code: 'locked', password: 'sésame', maxVisits: 1 } });
+  const page = await (await site.open()).context().newPage();
+  await page.goto(`${redirect}/locked`);
+  await field(page, 'Password').fill('wrong');
+  await press(page, 'Continue');
+  await expectText(page, 'The password is incorrect');
+  await expectAccessible(page);
+  await field(page, 'Password').fill('sésame');
+  await press(page, 'Continue');
+  await page.waitForURL(destination);
+  expect(await site.visit('locked')).toBe(410);
+});
+
+test('purges a link from the trash, and limits a key', async () => {
+  await site.api.createLink({ body: { url, code: 'old' } });
+  await site.api.deleteLink({ code: 'old' });
+  const { id } = await site.api.createApiKey({ body: { name: 'ann', role: 'viewer' } });
+  const page = await site.open();
+  await signIn(page, adminToken);
+  await navigate(page, 'Trash');
+  await press(page, 'Purge /old');
+  await press(page, 'Purge link');
+  await expectText(page, 'The trash is empty');
+  await navigate(page, 'API keys');
+  await press(page, 'Set limit of ann');
+  await field(page, 'Requests per minute').fill('60');
+  await press(page, 'Save');
+  await expectText(page, '60/min');
+  expect(await site.api.getApiKey({ id })).toMatchObject({ requestsPerMinute: 60 });
+});
