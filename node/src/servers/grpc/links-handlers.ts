@@ -6,6 +6,7 @@ import {
   CreateLinkResponseSchema,
   DeleteLinkResponseSchema,
   GetLinkResponseSchema,
+  GetRoutingHintResponseSchema,
   LinksService as LinksContract,
   ListLinksResponseSchema,
   MutateRequestSchema,
@@ -31,6 +32,7 @@ import type { Link } from '../../core/statemachine/rows/link.ts';
 import { pageMaxBytes } from '../../services/links/answer-size.ts';
 import type { LinksService } from '../../services/links/links.ts';
 import type { CreateOutcome, CreateRequest } from '../../services/links/propose-links.ts';
+import { checkRoutingHint } from '../../services/links/routing-hint.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
 import type { GrpcContext } from './call-context.ts';
 import { errorMessage } from './grpc-errors.ts';
@@ -63,6 +65,9 @@ export function linksHandlers(context: GrpcContext, links: LinksService): RawHan
     createLink: unary(context, method.createLink, calls.create),
     batchCreateLinks: encodedUnary(context, method.batchCreateLinks.input, async (request, timeoutMs, actor) =>
       Buffer.concat((await calls.batchCreate(request, timeoutMs, actor)).map(encodeResult)),
+    ),
+    getRoutingHint: unary(context, method.getRoutingHint, async () =>
+      create(GetRoutingHintResponseSchema, { routingHint: links.routingHint() ?? '' }),
     ),
     getLink: unary(context, method.getLink, calls.get),
     updateLink: unary(context, method.updateLink, calls.update),
@@ -126,26 +131,31 @@ function readOutcome({ value: link, ageField }: Awaited<ReturnType<typeof readLi
   return { case: 'get', value: create(GetLinkResponseSchema, { link: linkMessage(link), ...ageField }) };
 }
 
-function createRequestOf({ link, idempotencyKey }: CreateLinkRequest): CreateRequest {
-  return { link: newLinkOf(link, 'link'), idempotencyKey: textOf(idempotencyKey) };
+function createRequestOf({ link, idempotencyKey, routingHint }: CreateLinkRequest): CreateRequest {
+  return { link: newLinkOf(link, 'link'), idempotencyKey: textOf(idempotencyKey), near: hintOf(routingHint) };
+}
+
+function hintOf(text: string): string | undefined {
+  return text === '' ? undefined : checkRoutingHint(text, 'routing_hint');
 }
 
 type LinksCalls = ReturnType<typeof linksCalls>;
 
 function linksCalls(links: LinksService) {
   return {
-    create: async ({ link, idempotencyKey }: CreateLinkRequest, timeoutMs: number, actor: Caller) => {
+    create: async ({ link, idempotencyKey, routingHint }: CreateLinkRequest, timeoutMs: number, actor: Caller) => {
       const created = await links.create(newLinkOf(link, 'link'), {
         timeoutMs,
         actor,
         idempotencyKey: textOf(idempotencyKey),
+        near: hintOf(routingHint),
       });
       return create(CreateLinkResponseSchema, { link: linkMessage(created) });
     },
     batchCreate: async (request: BatchCreateLinksRequest, timeoutMs: number, actor: Caller) => {
       const rows = request.links.map((link, i) => newLinkOf(link, `links[${i}]`));
       const options = { timeoutMs, actor, idempotencyKey: textOf(request.idempotencyKey) };
-      return links.createBatch(rows, options);
+      return links.createBatch(rows, { ...options, near: hintOf(request.routingHint) });
     },
     get: async (request: GetLinkRequest, timeoutMs: number, actor: Caller) => {
       const { value: link, ageField } = await readLink(links, request, timeoutMs, actor);

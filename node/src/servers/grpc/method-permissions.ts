@@ -42,6 +42,7 @@ export const methodPermissions: ReadonlyMap<string, (bytes: Uint8Array) => Permi
   ...entriesOf(LinksService, {
     createLink: ({ link }) => permissionsForLinks([link]),
     batchCreateLinks: ({ links }) => permissionsForLinks(links),
+    getRoutingHint: () => [],
     getLink: ({ code }) => [{ action: 'read', item: 'code', value: code }],
     updateLink: ({ code }) => [{ action: 'write', item: 'code', value: code }],
     deleteLink: ({ code }) => [{ action: 'write', item: 'code', value: code }],

@@ -54,7 +54,7 @@ function ackOf(operation: Operation, headers: IncomingHttpHeaders): AckLevel | u
 function nearOf(operation: Operation, headers: IncomingHttpHeaders): Pick<HeaderOptions, 'near'> {
   const text = headers[nearHeader]?.toString() ?? '';
   if (text === '' || operation.headers?.includes('near') !== true) return {};
-  return { near: text === 'ask' ? text : checkRoutingHint(text) };
+  return { near: text === 'ask' ? text : checkRoutingHint(text, 'X-Shortlink-Near') };
 }
 
 function consistencyOf(headers: IncomingHttpHeaders): Consistency {

@@ -1,8 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
+import { create as message } from '@bufbuild/protobuf';
 import { connect } from '@shortlink/client';
 import { defined } from '@shortlink/common/assert.ts';
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { serviceClient } from '@shortlink/proto/grpc-service.ts';
+import {
+  BatchCreateLinksRequestSchema,
+  CreateLinkRequestSchema,
+  GetRoutingHintRequestSchema,
+  LinksService,
+} from '@shortlink/proto/links.ts';
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { FakeShards, fakeDependencies } from '../../services/testing/fake-shards.ts';
+import { asApp, startGrpc } from '../grpc/testing/grpc-fixture.ts';
 import { apiToken, servicesOver, startApi } from '../testing/api-fixture.ts';
 import type { ApiFixture } from '../testing/api-fixture.ts';
 
@@ -15,13 +24,15 @@ const hintOf = async (region: string) =>
 const create = async (region: string, headers: Record<string, string>, more = {}) =>
   apiIn(region).ask('POST', '/api/v1/links', { body: { ...body, ...more }, headers });
 
+const shards = new FakeShards(['i']);
+const dependencies = fakeDependencies(shards);
+const servicesIn = (region: string) => servicesOver({ ...dependencies, region });
+
 beforeAll(async () => {
-  const shards = new FakeShards(['i']);
   const usual = defined(shards.map(), 'map');
   const homed = usual.shards.map((shard, i) => ({ ...shard, home: [undefined, 'us'][i] }));
   vi.spyOn(shards, 'map').mockReturnValue({ ...usual, shards: homed, regions: { homes: ['eu', 'us'], readers: 2 } });
-  const dependencies = fakeDependencies(shards);
-  for (const region of ['eu', 'us', 'ap']) apis.set(region, await startApi(servicesOver({ ...dependencies, region })));
+  for (const region of ['eu', 'us', 'ap']) apis.set(region, await startApi(servicesIn(region)));
 });
 afterAll(async () => {
   await Promise.all([...apis.values()].map(async ({ server }) => server.close()));
@@ -68,4 +79,20 @@ it('a malformed hint is rejected', async () => {
     status: 422,
     body: { field: 'X-Shortlink-Near' },
   });
+});
+
+it('gRPC offers and accepts the same hints', async () => {
+  const grpc = await startGrpc(servicesIn('us'));
+  onTestFinished(async () => grpc.close());
+  const links = serviceClient(LinksService, grpc.client);
+  const { routingHint } = await links.getRoutingHint(message(GetRoutingHintRequestSchema), asApp);
+  const batch = { links: Array.from({ length: 20 }, () => body), idempotencyKey: 'batch', routingHint };
+  const { results } = await links.batchCreateLinks(message(BatchCreateLinksRequestSchema, batch), asApp);
+  expect(results.map(({ outcome }) => homeOf(outcome.value))).toEqual(batch.links.map(() => 'us'));
+
+  const request = message(CreateLinkRequestSchema, { link: body, idempotencyKey: 'grpc', routingHint });
+  const { link } = await links.createLink(request, asApp);
+  const retry = await create('eu', { 'idempotency-key': 'grpc', 'x-shortlink-near': routingHint });
+  expect([homeOf(link), retry.body]).toMatchObject(['us', { code: link?.code }]);
+  await expect(links.createLink({ ...request, routingHint: 'us' }, asApp)).rejects.toThrow('routing_hint must be');
 });

@@ -43,10 +43,13 @@ export function drawRoutingHint({
 }
 
 /** @throws ServiceError invalid */
-export function checkRoutingHint(hint: string): string {
+export function checkRoutingHint(hint: string, field: string): string {
   if (/^[0-9a-f]{8}$/i.test(hint)) return hint.toLowerCase();
-  const field = 'X-Shortlink-Near';
-  throw new ServiceError('invalid', `${field} must be "ask" or the value of that header in a response`, { field });
+  throw new ServiceError(
+    'invalid',
+    `${field} must be a routing hint that a node has returned (eight hexadecimal digits)`,
+    { field },
+  );
 }
 
 /** Returns a deduplication record that routes to the hint. Twelve bytes of its key still identify the request. */

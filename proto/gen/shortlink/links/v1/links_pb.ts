@@ -16,7 +16,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file shortlink/links/v1/links.proto.
  */
 export const file_shortlink_links_v1_links: GenFile = /*@__PURE__*/
-  fileDesc("Ch5zaG9ydGxpbmsvbGlua3MvdjEvbGlua3MucHJvdG8SEnNob3J0bGluay5saW5rcy52MSLPAwoETGluaxIMCgRjb2RlGAEgASgJEgsKA3VybBgCIAEoCRISCgpjcmVhdG9yX2lkGAMgASgJEi8KC2NyZWF0ZV90aW1lGAQgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBIvCgt1cGRhdGVfdGltZRgFIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASLwoLZXhwaXJlX3RpbWUYBiABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEhAKCGRpc2FibGVkGAcgASgIEhAKCHJldmlzaW9uGAggASgEEg0KBXRpdGxlGAkgASgJEgwKBHRhZ3MYCiADKAkSDQoFbm90ZXMYCyABKAkSLgoKdmFsaWRfZnJvbRgMIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASEwoLZXhwaXJlZF91cmwYDSABKAkSFAoMaGFzX3Bhc3N3b3JkGA4gASgIEhIKCm1heF92aXNpdHMYDyABKA0SFQoNZm9yd2FyZF9xdWVyeRgQIAEoCBIvCgVydWxlcxgRIAMoCzIgLnNob3J0bGluay5saW5rcy52MS5SZWRpcmVjdFJ1bGUiUgoMUmVkaXJlY3RSdWxlEg8KB2RldmljZXMYASADKAkSEQoJbGFuZ3VhZ2VzGAIgAygJEhEKCWNvdW50cmllcxgDIAMoCRILCgN1cmwYBCABKAkivwMKB05ld0xpbmsSCwoDdXJsGAEgASgJEgwKBGNvZGUYAiABKAkSDgoGZG9tYWluGB4gASgJEhMKC2NvZGVfbGVuZ3RoGAMgASgNEi8KC2V4cGlyZV90aW1lGAQgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBISCgpjcmVhdG9yX2lkGAUgASgJEg0KBXRpdGxlGAYgASgJEgwKBHRhZ3MYByADKAkSDQoFbm90ZXMYCCABKAkSLgoKdmFsaWRfZnJvbRgMIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASGAoLZXhwaXJlZF91cmwYDSABKAlIAIgBARIVCghwYXNzd29yZBgOIAEoCUgBiAEBEhcKCm1heF92aXNpdHMYDyABKA1IAogBARIaCg1mb3J3YXJkX3F1ZXJ5GBAgASgISAOIAQESLwoFcnVsZXMYESADKAsyIC5zaG9ydGxpbmsubGlua3MudjEuUmVkaXJlY3RSdWxlQg4KDF9leHBpcmVkX3VybEILCglfcGFzc3dvcmRCDQoLX21heF92aXNpdHNCEAoOX2ZvcndhcmRfcXVlcnkiVwoRQ3JlYXRlTGlua1JlcXVlc3QSKQoEbGluaxgBIAEoCzIbLnNob3J0bGluay5saW5rcy52MS5OZXdMaW5rEhcKD2lkZW1wb3RlbmN5X2tleRgCIAEoCSI8ChJDcmVhdGVMaW5rUmVzcG9uc2USJgoEbGluaxgBIAEoCzIYLnNob3J0bGluay5saW5rcy52MS5MaW5rIl4KF0JhdGNoQ3JlYXRlTGlua3NSZXF1ZXN0EioKBWxpbmtzGAEgAygLMhsuc2hvcnRsaW5rLmxpbmtzLnYxLk5ld0xpbmsSFwoPaWRlbXBvdGVuY3lfa2V5GAIgASgJIssBChhCYXRjaENyZWF0ZUxpbmtzUmVzcG9uc2USRAoHcmVzdWx0cxgBIAMoCzIzLnNob3J0bGluay5saW5rcy52MS5CYXRjaENyZWF0ZUxpbmtzUmVzcG9uc2UuUmVzdWx0GmkKBlJlc3VsdBIoCgRsaW5rGAEgASgLMhguc2hvcnRsaW5rLmxpbmtzLnYxLkxpbmtIABIqCgVlcnJvchgCIAEoCzIZLnNob3J0bGluay50eXBlcy52MS5FcnJvckgAQgkKB291dGNvbWUiVAoOR2V0TGlua1JlcXVlc3QSDAoEY29kZRgBIAEoCRI0Cgtjb25zaXN0ZW5jeRgCIAEoDjIfLnNob3J0bGluay50eXBlcy52MS5Db25zaXN0ZW5jeSJhCg9HZXRMaW5rUmVzcG9uc2USJgoEbGluaxgBIAEoCzIYLnNob3J0bGluay5saW5rcy52MS5MaW5rEiYKA2FnZRgCIAEoCzIZLmdvb2dsZS5wcm90b2J1Zi5EdXJhdGlvbiLXBAoRVXBkYXRlTGlua1JlcXVlc3QSDAoEY29kZRgBIAEoCRIQCgN1cmwYAiABKAlIAIgBARIvCgtleHBpcmVfdGltZRgDIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASGQoRY2xlYXJfZXhwaXJlX3RpbWUYBCABKAgSFQoIZGlzYWJsZWQYBSABKAhIAYgBARIYCgtpZl9yZXZpc2lvbhgGIAEoBEgCiAEBEhcKD2lkZW1wb3RlbmN5X2tleRgHIAEoCRIYChBjbGVhcl9hdHRyaWJ1dGVzGAggAygJEhIKBXRpdGxlGAkgASgJSAOIAQESDAoEdGFncxgKIAMoCRISCgVub3RlcxgLIAEoCUgEiAEBEi4KCnZhbGlkX2Zyb20YDCABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEhgKC2V4cGlyZWRfdXJsGA0gASgJSAWIAQESFQoIcGFzc3dvcmQYDiABKAlIBogBARIXCgptYXhfdmlzaXRzGA8gASgNSAeIAQESGgoNZm9yd2FyZF9xdWVyeRgQIAEoCEgIiAEBEi8KBXJ1bGVzGBEgAygLMiAuc2hvcnRsaW5rLmxpbmtzLnYxLlJlZGlyZWN0UnVsZUIGCgRfdXJsQgsKCV9kaXNhYmxlZEIOCgxfaWZfcmV2aXNpb25CCAoGX3RpdGxlQggKBl9ub3Rlc0IOCgxfZXhwaXJlZF91cmxCCwoJX3Bhc3N3b3JkQg0KC19tYXhfdmlzaXRzQhAKDl9mb3J3YXJkX3F1ZXJ5IjwKElVwZGF0ZUxpbmtSZXNwb25zZRImCgRsaW5rGAEgASgLMhguc2hvcnRsaW5rLmxpbmtzLnYxLkxpbmsiZAoRRGVsZXRlTGlua1JlcXVlc3QSDAoEY29kZRgBIAEoCRIYCgtpZl9yZXZpc2lvbhgCIAEoBEgAiAEBEhcKD2lkZW1wb3RlbmN5X2tleRgDIAEoCUIOCgxfaWZfcmV2aXNpb24iJgoSRGVsZXRlTGlua1Jlc3BvbnNlEhAKCHJldmlzaW9uGAEgASgEIiAKEFB1cmdlTGlua1JlcXVlc3QSDAoEY29kZRgBIAEoCSJ+ChFQdXJnZUxpbmtSZXNwb25zZRI2ChJvYmplY3Rfc3RvcmVfdW50aWwYASABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEjEKDWJhY2t1cHNfdW50aWwYAiABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wIoMBChBMaXN0TGlua3NSZXF1ZXN0EhIKCmNyZWF0b3JfaWQYASABKAkSEQoJcGFnZV9zaXplGAIgASgNEhIKCnBhZ2VfdG9rZW4YAyABKAkSNAoLY29uc2lzdGVuY3kYBCABKA4yHy5zaG9ydGxpbmsudHlwZXMudjEuQ29uc2lzdGVuY3kifQoRTGlzdExpbmtzUmVzcG9uc2USJwoFbGlua3MYASADKAsyGC5zaG9ydGxpbmsubGlua3MudjEuTGluaxIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkSJgoDYWdlGAMgASgLMhkuZ29vZ2xlLnByb3RvYnVmLkR1cmF0aW9uIp8CCg1NdXRhdGVSZXF1ZXN0EhIKCnJlcXVlc3RfaWQYASABKAQSNwoGY3JlYXRlGAIgASgLMiUuc2hvcnRsaW5rLmxpbmtzLnYxLkNyZWF0ZUxpbmtSZXF1ZXN0SAASQwoMYmF0Y2hfY3JlYXRlGAMgASgLMisuc2hvcnRsaW5rLmxpbmtzLnYxLkJhdGNoQ3JlYXRlTGlua3NSZXF1ZXN0SAASNwoGdXBkYXRlGAQgASgLMiUuc2hvcnRsaW5rLmxpbmtzLnYxLlVwZGF0ZUxpbmtSZXF1ZXN0SAASNwoGZGVsZXRlGAUgASgLMiUuc2hvcnRsaW5rLmxpbmtzLnYxLkRlbGV0ZUxpbmtSZXF1ZXN0SABCCgoIbXV0YXRpb24izwIKDk11dGF0ZVJlc3BvbnNlEhIKCnJlcXVlc3RfaWQYASABKAQSOAoGY3JlYXRlGAIgASgLMiYuc2hvcnRsaW5rLmxpbmtzLnYxLkNyZWF0ZUxpbmtSZXNwb25zZUgAEkQKDGJhdGNoX2NyZWF0ZRgDIAEoCzIsLnNob3J0bGluay5saW5rcy52MS5CYXRjaENyZWF0ZUxpbmtzUmVzcG9uc2VIABI4CgZ1cGRhdGUYBCABKAsyJi5zaG9ydGxpbmsubGlua3MudjEuVXBkYXRlTGlua1Jlc3BvbnNlSAASOAoGZGVsZXRlGAUgASgLMiYuc2hvcnRsaW5rLmxpbmtzLnYxLkRlbGV0ZUxpbmtSZXNwb25zZUgAEioKBWVycm9yGAYgASgLMhkuc2hvcnRsaW5rLnR5cGVzLnYxLkVycm9ySABCCQoHb3V0Y29tZSKSAQoLUmVhZFJlcXVlc3QSEgoKcmVxdWVzdF9pZBgBIAEoBBIxCgNnZXQYAiABKAsyIi5zaG9ydGxpbmsubGlua3MudjEuR2V0TGlua1JlcXVlc3RIABI0CgRsaXN0GAMgASgLMiQuc2hvcnRsaW5rLmxpbmtzLnYxLkxpc3RMaW5rc1JlcXVlc3RIAEIGCgRyZWFkIsQBCgxSZWFkUmVzcG9uc2USEgoKcmVxdWVzdF9pZBgBIAEoBBIyCgNnZXQYAiABKAsyIy5zaG9ydGxpbmsubGlua3MudjEuR2V0TGlua1Jlc3BvbnNlSAASNQoEbGlzdBgDIAEoCzIlLnNob3J0bGluay5saW5rcy52MS5MaXN0TGlua3NSZXNwb25zZUgAEioKBWVycm9yGAQgASgLMhkuc2hvcnRsaW5rLnR5cGVzLnYxLkVycm9ySABCCQoHb3V0Y29tZTLmBQoMTGlua3NTZXJ2aWNlElsKCkNyZWF0ZUxpbmsSJS5zaG9ydGxpbmsubGlua3MudjEuQ3JlYXRlTGlua1JlcXVlc3QaJi5zaG9ydGxpbmsubGlua3MudjEuQ3JlYXRlTGlua1Jlc3BvbnNlEm0KEEJhdGNoQ3JlYXRlTGlua3MSKy5zaG9ydGxpbmsubGlua3MudjEuQmF0Y2hDcmVhdGVMaW5rc1JlcXVlc3QaLC5zaG9ydGxpbmsubGlua3MudjEuQmF0Y2hDcmVhdGVMaW5rc1Jlc3BvbnNlElIKB0dldExpbmsSIi5zaG9ydGxpbmsubGlua3MudjEuR2V0TGlua1JlcXVlc3QaIy5zaG9ydGxpbmsubGlua3MudjEuR2V0TGlua1Jlc3BvbnNlElsKClVwZGF0ZUxpbmsSJS5zaG9ydGxpbmsubGlua3MudjEuVXBkYXRlTGlua1JlcXVlc3QaJi5zaG9ydGxpbmsubGlua3MudjEuVXBkYXRlTGlua1Jlc3BvbnNlElsKCkRlbGV0ZUxpbmsSJS5zaG9ydGxpbmsubGlua3MudjEuRGVsZXRlTGlua1JlcXVlc3QaJi5zaG9ydGxpbmsubGlua3MudjEuRGVsZXRlTGlua1Jlc3BvbnNlElgKCUxpc3RMaW5rcxIkLnNob3J0bGluay5saW5rcy52MS5MaXN0TGlua3NSZXF1ZXN0GiUuc2hvcnRsaW5rLmxpbmtzLnYxLkxpc3RMaW5rc1Jlc3BvbnNlElMKBk11dGF0ZRIhLnNob3J0bGluay5saW5rcy52MS5NdXRhdGVSZXF1ZXN0GiIuc2hvcnRsaW5rLmxpbmtzLnYxLk11dGF0ZVJlc3BvbnNlKAEwARJNCgRSZWFkEh8uc2hvcnRsaW5rLmxpbmtzLnYxLlJlYWRSZXF1ZXN0GiAuc2hvcnRsaW5rLmxpbmtzLnYxLlJlYWRSZXNwb25zZSgBMAEybAoQTGlua0FkbWluU2VydmljZRJYCglQdXJnZUxpbmsSJC5zaG9ydGxpbmsubGlua3MudjEuUHVyZ2VMaW5rUmVxdWVzdBolLnNob3J0bGluay5saW5rcy52MS5QdXJnZUxpbmtSZXNwb25zZWIGcHJvdG8z", [file_google_protobuf_duration, file_google_protobuf_timestamp, file_shortlink_types_v1_types]);
+  fileDesc("Ch5zaG9ydGxpbmsvbGlua3MvdjEvbGlua3MucHJvdG8SEnNob3J0bGluay5saW5rcy52MSLPAwoETGluaxIMCgRjb2RlGAEgASgJEgsKA3VybBgCIAEoCRISCgpjcmVhdG9yX2lkGAMgASgJEi8KC2NyZWF0ZV90aW1lGAQgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBIvCgt1cGRhdGVfdGltZRgFIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASLwoLZXhwaXJlX3RpbWUYBiABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEhAKCGRpc2FibGVkGAcgASgIEhAKCHJldmlzaW9uGAggASgEEg0KBXRpdGxlGAkgASgJEgwKBHRhZ3MYCiADKAkSDQoFbm90ZXMYCyABKAkSLgoKdmFsaWRfZnJvbRgMIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASEwoLZXhwaXJlZF91cmwYDSABKAkSFAoMaGFzX3Bhc3N3b3JkGA4gASgIEhIKCm1heF92aXNpdHMYDyABKA0SFQoNZm9yd2FyZF9xdWVyeRgQIAEoCBIvCgVydWxlcxgRIAMoCzIgLnNob3J0bGluay5saW5rcy52MS5SZWRpcmVjdFJ1bGUiUgoMUmVkaXJlY3RSdWxlEg8KB2RldmljZXMYASADKAkSEQoJbGFuZ3VhZ2VzGAIgAygJEhEKCWNvdW50cmllcxgDIAMoCRILCgN1cmwYBCABKAkivwMKB05ld0xpbmsSCwoDdXJsGAEgASgJEgwKBGNvZGUYAiABKAkSDgoGZG9tYWluGB4gASgJEhMKC2NvZGVfbGVuZ3RoGAMgASgNEi8KC2V4cGlyZV90aW1lGAQgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBISCgpjcmVhdG9yX2lkGAUgASgJEg0KBXRpdGxlGAYgASgJEgwKBHRhZ3MYByADKAkSDQoFbm90ZXMYCCABKAkSLgoKdmFsaWRfZnJvbRgMIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASGAoLZXhwaXJlZF91cmwYDSABKAlIAIgBARIVCghwYXNzd29yZBgOIAEoCUgBiAEBEhcKCm1heF92aXNpdHMYDyABKA1IAogBARIaCg1mb3J3YXJkX3F1ZXJ5GBAgASgISAOIAQESLwoFcnVsZXMYESADKAsyIC5zaG9ydGxpbmsubGlua3MudjEuUmVkaXJlY3RSdWxlQg4KDF9leHBpcmVkX3VybEILCglfcGFzc3dvcmRCDQoLX21heF92aXNpdHNCEAoOX2ZvcndhcmRfcXVlcnkibQoRQ3JlYXRlTGlua1JlcXVlc3QSKQoEbGluaxgBIAEoCzIbLnNob3J0bGluay5saW5rcy52MS5OZXdMaW5rEhcKD2lkZW1wb3RlbmN5X2tleRgCIAEoCRIUCgxyb3V0aW5nX2hpbnQYAyABKAkiPAoSQ3JlYXRlTGlua1Jlc3BvbnNlEiYKBGxpbmsYASABKAsyGC5zaG9ydGxpbmsubGlua3MudjEuTGluayJ0ChdCYXRjaENyZWF0ZUxpbmtzUmVxdWVzdBIqCgVsaW5rcxgBIAMoCzIbLnNob3J0bGluay5saW5rcy52MS5OZXdMaW5rEhcKD2lkZW1wb3RlbmN5X2tleRgCIAEoCRIUCgxyb3V0aW5nX2hpbnQYAyABKAkiywEKGEJhdGNoQ3JlYXRlTGlua3NSZXNwb25zZRJECgdyZXN1bHRzGAEgAygLMjMuc2hvcnRsaW5rLmxpbmtzLnYxLkJhdGNoQ3JlYXRlTGlua3NSZXNwb25zZS5SZXN1bHQaaQoGUmVzdWx0EigKBGxpbmsYASABKAsyGC5zaG9ydGxpbmsubGlua3MudjEuTGlua0gAEioKBWVycm9yGAIgASgLMhkuc2hvcnRsaW5rLnR5cGVzLnYxLkVycm9ySABCCQoHb3V0Y29tZSIXChVHZXRSb3V0aW5nSGludFJlcXVlc3QiLgoWR2V0Um91dGluZ0hpbnRSZXNwb25zZRIUCgxyb3V0aW5nX2hpbnQYASABKAkiVAoOR2V0TGlua1JlcXVlc3QSDAoEY29kZRgBIAEoCRI0Cgtjb25zaXN0ZW5jeRgCIAEoDjIfLnNob3J0bGluay50eXBlcy52MS5Db25zaXN0ZW5jeSJhCg9HZXRMaW5rUmVzcG9uc2USJgoEbGluaxgBIAEoCzIYLnNob3J0bGluay5saW5rcy52MS5MaW5rEiYKA2FnZRgCIAEoCzIZLmdvb2dsZS5wcm90b2J1Zi5EdXJhdGlvbiLXBAoRVXBkYXRlTGlua1JlcXVlc3QSDAoEY29kZRgBIAEoCRIQCgN1cmwYAiABKAlIAIgBARIvCgtleHBpcmVfdGltZRgDIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASGQoRY2xlYXJfZXhwaXJlX3RpbWUYBCABKAgSFQoIZGlzYWJsZWQYBSABKAhIAYgBARIYCgtpZl9yZXZpc2lvbhgGIAEoBEgCiAEBEhcKD2lkZW1wb3RlbmN5X2tleRgHIAEoCRIYChBjbGVhcl9hdHRyaWJ1dGVzGAggAygJEhIKBXRpdGxlGAkgASgJSAOIAQESDAoEdGFncxgKIAMoCRISCgVub3RlcxgLIAEoCUgEiAEBEi4KCnZhbGlkX2Zyb20YDCABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEhgKC2V4cGlyZWRfdXJsGA0gASgJSAWIAQESFQoIcGFzc3dvcmQYDiABKAlIBogBARIXCgptYXhfdmlzaXRzGA8gASgNSAeIAQESGgoNZm9yd2FyZF9xdWVyeRgQIAEoCEgIiAEBEi8KBXJ1bGVzGBEgAygLMiAuc2hvcnRsaW5rLmxpbmtzLnYxLlJlZGlyZWN0UnVsZUIGCgRfdXJsQgsKCV9kaXNhYmxlZEIOCgxfaWZfcmV2aXNpb25CCAoGX3RpdGxlQggKBl9ub3Rlc0IOCgxfZXhwaXJlZF91cmxCCwoJX3Bhc3N3b3JkQg0KC19tYXhfdmlzaXRzQhAKDl9mb3J3YXJkX3F1ZXJ5IjwKElVwZGF0ZUxpbmtSZXNwb25zZRImCgRsaW5rGAEgASgLMhguc2hvcnRsaW5rLmxpbmtzLnYxLkxpbmsiZAoRRGVsZXRlTGlua1JlcXVlc3QSDAoEY29kZRgBIAEoCRIYCgtpZl9yZXZpc2lvbhgCIAEoBEgAiAEBEhcKD2lkZW1wb3RlbmN5X2tleRgDIAEoCUIOCgxfaWZfcmV2aXNpb24iJgoSRGVsZXRlTGlua1Jlc3BvbnNlEhAKCHJldmlzaW9uGAEgASgEIiAKEFB1cmdlTGlua1JlcXVlc3QSDAoEY29kZRgBIAEoCSJ+ChFQdXJnZUxpbmtSZXNwb25zZRI2ChJvYmplY3Rfc3RvcmVfdW50aWwYASABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEjEKDWJhY2t1cHNfdW50aWwYAiABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wIoMBChBMaXN0TGlua3NSZXF1ZXN0EhIKCmNyZWF0b3JfaWQYASABKAkSEQoJcGFnZV9zaXplGAIgASgNEhIKCnBhZ2VfdG9rZW4YAyABKAkSNAoLY29uc2lzdGVuY3kYBCABKA4yHy5zaG9ydGxpbmsudHlwZXMudjEuQ29uc2lzdGVuY3kifQoRTGlzdExpbmtzUmVzcG9uc2USJwoFbGlua3MYASADKAsyGC5zaG9ydGxpbmsubGlua3MudjEuTGluaxIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkSJgoDYWdlGAMgASgLMhkuZ29vZ2xlLnByb3RvYnVmLkR1cmF0aW9uIp8CCg1NdXRhdGVSZXF1ZXN0EhIKCnJlcXVlc3RfaWQYASABKAQSNwoGY3JlYXRlGAIgASgLMiUuc2hvcnRsaW5rLmxpbmtzLnYxLkNyZWF0ZUxpbmtSZXF1ZXN0SAASQwoMYmF0Y2hfY3JlYXRlGAMgASgLMisuc2hvcnRsaW5rLmxpbmtzLnYxLkJhdGNoQ3JlYXRlTGlua3NSZXF1ZXN0SAASNwoGdXBkYXRlGAQgASgLMiUuc2hvcnRsaW5rLmxpbmtzLnYxLlVwZGF0ZUxpbmtSZXF1ZXN0SAASNwoGZGVsZXRlGAUgASgLMiUuc2hvcnRsaW5rLmxpbmtzLnYxLkRlbGV0ZUxpbmtSZXF1ZXN0SABCCgoIbXV0YXRpb24izwIKDk11dGF0ZVJlc3BvbnNlEhIKCnJlcXVlc3RfaWQYASABKAQSOAoGY3JlYXRlGAIgASgLMiYuc2hvcnRsaW5rLmxpbmtzLnYxLkNyZWF0ZUxpbmtSZXNwb25zZUgAEkQKDGJhdGNoX2NyZWF0ZRgDIAEoCzIsLnNob3J0bGluay5saW5rcy52MS5CYXRjaENyZWF0ZUxpbmtzUmVzcG9uc2VIABI4CgZ1cGRhdGUYBCABKAsyJi5zaG9ydGxpbmsubGlua3MudjEuVXBkYXRlTGlua1Jlc3BvbnNlSAASOAoGZGVsZXRlGAUgASgLMiYuc2hvcnRsaW5rLmxpbmtzLnYxLkRlbGV0ZUxpbmtSZXNwb25zZUgAEioKBWVycm9yGAYgASgLMhkuc2hvcnRsaW5rLnR5cGVzLnYxLkVycm9ySABCCQoHb3V0Y29tZSKSAQoLUmVhZFJlcXVlc3QSEgoKcmVxdWVzdF9pZBgBIAEoBBIxCgNnZXQYAiABKAsyIi5zaG9ydGxpbmsubGlua3MudjEuR2V0TGlua1JlcXVlc3RIABI0CgRsaXN0GAMgASgLMiQuc2hvcnRsaW5rLmxpbmtzLnYxLkxpc3RMaW5rc1JlcXVlc3RIAEIGCgRyZWFkIsQBCgxSZWFkUmVzcG9uc2USEgoKcmVxdWVzdF9pZBgBIAEoBBIyCgNnZXQYAiABKAsyIy5zaG9ydGxpbmsubGlua3MudjEuR2V0TGlua1Jlc3BvbnNlSAASNQoEbGlzdBgDIAEoCzIlLnNob3J0bGluay5saW5rcy52MS5MaXN0TGlua3NSZXNwb25zZUgAEioKBWVycm9yGAQgASgLMhkuc2hvcnRsaW5rLnR5cGVzLnYxLkVycm9ySABCCQoHb3V0Y29tZTLPBgoMTGlua3NTZXJ2aWNlElsKCkNyZWF0ZUxpbmsSJS5zaG9ydGxpbmsubGlua3MudjEuQ3JlYXRlTGlua1JlcXVlc3QaJi5zaG9ydGxpbmsubGlua3MudjEuQ3JlYXRlTGlua1Jlc3BvbnNlEm0KEEJhdGNoQ3JlYXRlTGlua3MSKy5zaG9ydGxpbmsubGlua3MudjEuQmF0Y2hDcmVhdGVMaW5rc1JlcXVlc3QaLC5zaG9ydGxpbmsubGlua3MudjEuQmF0Y2hDcmVhdGVMaW5rc1Jlc3BvbnNlEmcKDkdldFJvdXRpbmdIaW50Eikuc2hvcnRsaW5rLmxpbmtzLnYxLkdldFJvdXRpbmdIaW50UmVxdWVzdBoqLnNob3J0bGluay5saW5rcy52MS5HZXRSb3V0aW5nSGludFJlc3BvbnNlElIKB0dldExpbmsSIi5zaG9ydGxpbmsubGlua3MudjEuR2V0TGlua1JlcXVlc3QaIy5zaG9ydGxpbmsubGlua3MudjEuR2V0TGlua1Jlc3BvbnNlElsKClVwZGF0ZUxpbmsSJS5zaG9ydGxpbmsubGlua3MudjEuVXBkYXRlTGlua1JlcXVlc3QaJi5zaG9ydGxpbmsubGlua3MudjEuVXBkYXRlTGlua1Jlc3BvbnNlElsKCkRlbGV0ZUxpbmsSJS5zaG9ydGxpbmsubGlua3MudjEuRGVsZXRlTGlua1JlcXVlc3QaJi5zaG9ydGxpbmsubGlua3MudjEuRGVsZXRlTGlua1Jlc3BvbnNlElgKCUxpc3RMaW5rcxIkLnNob3J0bGluay5saW5rcy52MS5MaXN0TGlua3NSZXF1ZXN0GiUuc2hvcnRsaW5rLmxpbmtzLnYxLkxpc3RMaW5rc1Jlc3BvbnNlElMKBk11dGF0ZRIhLnNob3J0bGluay5saW5rcy52MS5NdXRhdGVSZXF1ZXN0GiIuc2hvcnRsaW5rLmxpbmtzLnYxLk11dGF0ZVJlc3BvbnNlKAEwARJNCgRSZWFkEh8uc2hvcnRsaW5rLmxpbmtzLnYxLlJlYWRSZXF1ZXN0GiAuc2hvcnRsaW5rLmxpbmtzLnYxLlJlYWRSZXNwb25zZSgBMAEybAoQTGlua0FkbWluU2VydmljZRJYCglQdXJnZUxpbmsSJC5zaG9ydGxpbmsubGlua3MudjEuUHVyZ2VMaW5rUmVxdWVzdBolLnNob3J0bGluay5saW5rcy52MS5QdXJnZUxpbmtSZXNwb25zZWIGcHJvdG8z", [file_google_protobuf_duration, file_google_protobuf_timestamp, file_shortlink_types_v1_types]);
 
 /**
  * @generated from message shortlink.links.v1.Link
@@ -291,6 +291,13 @@ export type CreateLinkRequest = Message<"shortlink.links.v1.CreateLinkRequest"> 
    * @generated from field: string idempotency_key = 2;
    */
   idempotencyKey: string;
+
+  /**
+   * From GetRoutingHint. A retry must repeat it with the idempotency key.
+   *
+   * @generated from field: string routing_hint = 3;
+   */
+  routingHint: string;
 };
 
 /**
@@ -330,6 +337,11 @@ export type BatchCreateLinksRequest = Message<"shortlink.links.v1.BatchCreateLin
    * @generated from field: string idempotency_key = 2;
    */
   idempotencyKey: string;
+
+  /**
+   * @generated from field: string routing_hint = 3;
+   */
+  routingHint: string;
 };
 
 /**
@@ -386,6 +398,38 @@ export const BatchCreateLinksResponse_ResultSchema: GenMessage<BatchCreateLinksR
   messageDesc(file_shortlink_links_v1_links, 6, 0);
 
 /**
+ * @generated from message shortlink.links.v1.GetRoutingHintRequest
+ */
+export type GetRoutingHintRequest = Message<"shortlink.links.v1.GetRoutingHintRequest"> & {
+};
+
+/**
+ * Describes the message shortlink.links.v1.GetRoutingHintRequest.
+ * Use `create(GetRoutingHintRequestSchema)` to create a new message.
+ */
+export const GetRoutingHintRequestSchema: GenMessage<GetRoutingHintRequest> = /*@__PURE__*/
+  messageDesc(file_shortlink_links_v1_links, 7);
+
+/**
+ * @generated from message shortlink.links.v1.GetRoutingHintResponse
+ */
+export type GetRoutingHintResponse = Message<"shortlink.links.v1.GetRoutingHintResponse"> & {
+  /**
+   * Empty unless the node is in one of several home regions.
+   *
+   * @generated from field: string routing_hint = 1;
+   */
+  routingHint: string;
+};
+
+/**
+ * Describes the message shortlink.links.v1.GetRoutingHintResponse.
+ * Use `create(GetRoutingHintResponseSchema)` to create a new message.
+ */
+export const GetRoutingHintResponseSchema: GenMessage<GetRoutingHintResponse> = /*@__PURE__*/
+  messageDesc(file_shortlink_links_v1_links, 8);
+
+/**
  * @generated from message shortlink.links.v1.GetLinkRequest
  */
 export type GetLinkRequest = Message<"shortlink.links.v1.GetLinkRequest"> & {
@@ -405,7 +449,7 @@ export type GetLinkRequest = Message<"shortlink.links.v1.GetLinkRequest"> & {
  * Use `create(GetLinkRequestSchema)` to create a new message.
  */
 export const GetLinkRequestSchema: GenMessage<GetLinkRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 7);
+  messageDesc(file_shortlink_links_v1_links, 9);
 
 /**
  * @generated from message shortlink.links.v1.GetLinkResponse
@@ -429,7 +473,7 @@ export type GetLinkResponse = Message<"shortlink.links.v1.GetLinkResponse"> & {
  * Use `create(GetLinkResponseSchema)` to create a new message.
  */
 export const GetLinkResponseSchema: GenMessage<GetLinkResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 8);
+  messageDesc(file_shortlink_links_v1_links, 10);
 
 /**
  * @generated from message shortlink.links.v1.UpdateLinkRequest
@@ -538,7 +582,7 @@ export type UpdateLinkRequest = Message<"shortlink.links.v1.UpdateLinkRequest"> 
  * Use `create(UpdateLinkRequestSchema)` to create a new message.
  */
 export const UpdateLinkRequestSchema: GenMessage<UpdateLinkRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 9);
+  messageDesc(file_shortlink_links_v1_links, 11);
 
 /**
  * @generated from message shortlink.links.v1.UpdateLinkResponse
@@ -555,7 +599,7 @@ export type UpdateLinkResponse = Message<"shortlink.links.v1.UpdateLinkResponse"
  * Use `create(UpdateLinkResponseSchema)` to create a new message.
  */
 export const UpdateLinkResponseSchema: GenMessage<UpdateLinkResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 10);
+  messageDesc(file_shortlink_links_v1_links, 12);
 
 /**
  * @generated from message shortlink.links.v1.DeleteLinkRequest
@@ -582,7 +626,7 @@ export type DeleteLinkRequest = Message<"shortlink.links.v1.DeleteLinkRequest"> 
  * Use `create(DeleteLinkRequestSchema)` to create a new message.
  */
 export const DeleteLinkRequestSchema: GenMessage<DeleteLinkRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 11);
+  messageDesc(file_shortlink_links_v1_links, 13);
 
 /**
  * @generated from message shortlink.links.v1.DeleteLinkResponse
@@ -599,7 +643,7 @@ export type DeleteLinkResponse = Message<"shortlink.links.v1.DeleteLinkResponse"
  * Use `create(DeleteLinkResponseSchema)` to create a new message.
  */
 export const DeleteLinkResponseSchema: GenMessage<DeleteLinkResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 12);
+  messageDesc(file_shortlink_links_v1_links, 14);
 
 /**
  * @generated from message shortlink.links.v1.PurgeLinkRequest
@@ -616,7 +660,7 @@ export type PurgeLinkRequest = Message<"shortlink.links.v1.PurgeLinkRequest"> & 
  * Use `create(PurgeLinkRequestSchema)` to create a new message.
  */
 export const PurgeLinkRequestSchema: GenMessage<PurgeLinkRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 13);
+  messageDesc(file_shortlink_links_v1_links, 15);
 
 /**
  * @generated from message shortlink.links.v1.PurgeLinkResponse
@@ -642,7 +686,7 @@ export type PurgeLinkResponse = Message<"shortlink.links.v1.PurgeLinkResponse"> 
  * Use `create(PurgeLinkResponseSchema)` to create a new message.
  */
 export const PurgeLinkResponseSchema: GenMessage<PurgeLinkResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 14);
+  messageDesc(file_shortlink_links_v1_links, 16);
 
 /**
  * @generated from message shortlink.links.v1.ListLinksRequest
@@ -678,7 +722,7 @@ export type ListLinksRequest = Message<"shortlink.links.v1.ListLinksRequest"> & 
  * Use `create(ListLinksRequestSchema)` to create a new message.
  */
 export const ListLinksRequestSchema: GenMessage<ListLinksRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 15);
+  messageDesc(file_shortlink_links_v1_links, 17);
 
 /**
  * @generated from message shortlink.links.v1.ListLinksResponse
@@ -709,7 +753,7 @@ export type ListLinksResponse = Message<"shortlink.links.v1.ListLinksResponse"> 
  * Use `create(ListLinksResponseSchema)` to create a new message.
  */
 export const ListLinksResponseSchema: GenMessage<ListLinksResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 16);
+  messageDesc(file_shortlink_links_v1_links, 18);
 
 /**
  * @generated from message shortlink.links.v1.MutateRequest
@@ -757,7 +801,7 @@ export type MutateRequest = Message<"shortlink.links.v1.MutateRequest"> & {
  * Use `create(MutateRequestSchema)` to create a new message.
  */
 export const MutateRequestSchema: GenMessage<MutateRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 17);
+  messageDesc(file_shortlink_links_v1_links, 19);
 
 /**
  * @generated from message shortlink.links.v1.MutateResponse
@@ -809,7 +853,7 @@ export type MutateResponse = Message<"shortlink.links.v1.MutateResponse"> & {
  * Use `create(MutateResponseSchema)` to create a new message.
  */
 export const MutateResponseSchema: GenMessage<MutateResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 18);
+  messageDesc(file_shortlink_links_v1_links, 20);
 
 /**
  * @generated from message shortlink.links.v1.ReadRequest
@@ -843,7 +887,7 @@ export type ReadRequest = Message<"shortlink.links.v1.ReadRequest"> & {
  * Use `create(ReadRequestSchema)` to create a new message.
  */
 export const ReadRequestSchema: GenMessage<ReadRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 19);
+  messageDesc(file_shortlink_links_v1_links, 21);
 
 /**
  * @generated from message shortlink.links.v1.ReadResponse
@@ -883,7 +927,7 @@ export type ReadResponse = Message<"shortlink.links.v1.ReadResponse"> & {
  * Use `create(ReadResponseSchema)` to create a new message.
  */
 export const ReadResponseSchema: GenMessage<ReadResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_links_v1_links, 20);
+  messageDesc(file_shortlink_links_v1_links, 22);
 
 /**
  * Short links. Codes are case-sensitive and at most 255 bytes of UTF-8.
@@ -909,6 +953,16 @@ export const LinksService: GenService<{
     methodKind: "unary";
     input: typeof BatchCreateLinksRequestSchema;
     output: typeof BatchCreateLinksResponseSchema;
+  },
+  /**
+   * Returns a hint with which a create that has an idempotency key commits in this node's home region.
+   *
+   * @generated from rpc shortlink.links.v1.LinksService.GetRoutingHint
+   */
+  getRoutingHint: {
+    methodKind: "unary";
+    input: typeof GetRoutingHintRequestSchema;
+    output: typeof GetRoutingHintResponseSchema;
   },
   /**
    * Fails with NOT_FOUND when the link never existed, or was deleted or has expired; the message says which.
