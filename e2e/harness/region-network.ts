@@ -1,93 +1,93 @@
 // SPDX-License-Identifier: Apache-2.0
 // Delays and partitions the connections between the regions of a local cluster. A router takes over each node's peer port.
-// It finds out from /proc which node is connecting, and passes connections from another region through a TcpProxy.
+// The first message of a peer connection contains the ID of the dialling node, from which the router learns its region.
 import { once } from 'node:events';
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { createConnection, createServer } from 'node:net';
 import type { Socket } from 'node:net';
+import { DelayLine } from './delay-line.ts';
 import { freePorts } from './ports.ts';
-import { TcpProxy } from './tcp-proxy.ts';
 import type { TestCluster } from './test-cluster.ts';
-import type { TestNode } from './test-node.ts';
 
-export class RegionNetwork implements AsyncDisposable {
-  readonly #proxies: TcpProxy[] = [];
-  readonly #cleanup = new AsyncDisposableStack();
+interface Member {
+  readonly id: string;
+  readonly name: string;
+  readonly region?: string | undefined;
+}
+
+export class RegionNetwork implements Disposable {
+  readonly #members: readonly Member[];
+  readonly #oneWayMs: number;
+  /** Both directions of the open connections between regions. */
+  readonly #lines = new Set<DelayLine>();
+  readonly #cleanup = new DisposableStack();
+  #isPartitioned = false;
+
+  private constructor(members: readonly Member[], roundTripMs: number) {
+    this.#members = members;
+    this.#oneWayMs = roundTripMs / 2;
+  }
 
   /** Restarts the cluster behind the routers. */
-  static async insert(cluster: TestCluster, regionOf: (node: TestNode) => string): Promise<RegionNetwork> {
-    const network = new RegionNetwork();
+  static async insert(cluster: TestCluster, members: readonly Member[], roundTripMs: number): Promise<RegionNetwork> {
+    const network = new RegionNetwork(members, roundTripMs);
     await Promise.all(cluster.nodes.map(async (node) => node.terminate()));
     const ports = await freePorts(cluster.nodes.length);
     for (const node of cluster.nodes) {
       const port = ports[node.index] ?? 0;
-      const proxy = network.#cleanup.use(await TcpProxy.open({ host: '127.0.0.1', port }));
-      network.#proxies.push(proxy);
-      await network.#route(node.peerPort, (socket) => {
-        const from = nodeOf(cluster, socket);
-        return from !== undefined && regionOf(from) === regionOf(node) ? port : proxy.port;
-      });
-    }
-    for (const node of cluster.nodes)
+      const server = createServer({ noDelay: true }, (client) => network.#route(client, node.name, port));
+      await once(server.listen(node.peerPort, '127.0.0.1'), 'listening');
+      network.#cleanup.defer(() => void server.close());
       node.start({
-        SHORTLINK_PEER_ADDRESS: `127.0.0.1:${ports[node.index]}`,
+        SHORTLINK_PEER_ADDRESS: `127.0.0.1:${port}`,
         SHORTLINK_PEER_ADVERTISE: `127.0.0.1:${node.peerPort}`,
       });
+    }
     await cluster.ready();
     return network;
   }
 
-  setRoundTrip(roundTripMs: number): void {
-    for (const proxy of this.#proxies) proxy.delay(roundTripMs / 2);
-  }
-
-  /** Drops all packets between regions, so that no node is told of it. */
+  /** Holds back all bytes between regions, like lost packets, so that no node is notified. */
   partition(): void {
-    for (const proxy of this.#proxies) proxy.hold();
+    this.#isPartitioned = true;
+    for (const line of this.#lines) line.hold();
   }
 
   heal(): void {
-    for (const proxy of this.#proxies) proxy.mend();
+    this.#isPartitioned = false;
+    for (const line of this.#lines) line.release();
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.#cleanup.disposeAsync();
+  [Symbol.dispose](): void {
+    this.#cleanup.dispose();
   }
 
-  async #route(port: number, targetOf: (socket: Socket) => number): Promise<void> {
-    const server = createServer({ noDelay: true }, (client) => {
-      const target = createConnection({ host: '127.0.0.1', port: targetOf(client), noDelay: true });
-      for (const [from, to] of [
-        [client, target],
-        [target, client],
-      ] as const)
-        from
-          .on('error', () => to.destroy())
-          .on('close', () => to.end())
-          .pipe(to);
-    });
-    await once(server.listen(port, '127.0.0.1'), 'listening');
-    this.#cleanup.defer(() => void server.close());
+  #route(client: Socket, name: string, port: number): void {
+    const target = createConnection({ host: '127.0.0.1', port, noDelay: true });
+    const region = this.#members.find((member) => member.name === name)?.region;
+    const [up, down] = [new DelayLine(), new DelayLine()];
+    const identify = (bytes: Buffer): void => {
+      const from = this.#members.find((member) => member.name !== name && bytes.includes(member.id));
+      if (from === undefined) return;
+      client.off('data', identify);
+      if (from.region === region) return;
+      for (const line of [up, down]) this.#lines.add(line);
+      if (this.#isPartitioned) this.partition();
+    };
+    client.on('data', identify);
+    this.#forward(client, target, up);
+    this.#forward(target, client, down);
   }
-}
 
-/** Returns the node that owns the other end of a connection. The columns are those of proc_net_tcp(5). */
-function nodeOf(cluster: TestCluster, { remotePort = 0, localPort = 0 }: Socket): TestNode | undefined {
-  const [from = '', to = ''] = [remotePort, localPort].map((port) => port.toString(16).toUpperCase().padStart(4, '0'));
-  const row = readFileSync('/proc/net/tcp', 'utf8')
-    .split('\n')
-    .map((line) => line.trim().split(/\s+/))
-    .find(([, local = '', remote = '']) => local.endsWith(`:${from}`) && remote.endsWith(`:${to}`));
-  return cluster.nodes.find((node) => node.isRunning() && openFiles(node.pid()).includes(`socket:[${row?.[9]}]`));
-}
-
-function openFiles(pid: number): readonly string[] {
-  return readdirSync(`/proc/${pid}/fd`).map((file) => {
-    try {
-      return readlinkSync(`/proc/${pid}/fd/${file}`);
-    } catch {
-      // It was closed in the meantime.
-      return '';
-    }
-  });
+  #forward(from: Socket, to: Socket, line: DelayLine): void {
+    const pass = (action: () => void): void => line.push(this.#lines.has(line) ? this.#oneWayMs : 0, action);
+    from.on('data', (bytes: Buffer) => pass(() => to.write(bytes)));
+    // An error is followed by 'close'.
+    from.on('error', () => {});
+    from.on('close', () =>
+      pass(() => {
+        this.#lines.delete(line);
+        to.end();
+      }),
+    );
+  }
 }

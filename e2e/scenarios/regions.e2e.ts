@@ -29,8 +29,32 @@ function apiOf(node: TestNode, bearer?: string): Api.Methods {
   return connect({ nodes: [node.api], token: bearer, timeoutMs: 30_000 }).api;
 }
 
+function clientOf(node: TestNode): ReturnType<typeof connect> {
+  return connect({ nodes: [node.api], token, timeoutMs: 30_000 });
+}
+
 function homeOf({ shards }: Api.Cluster, code: string): string | undefined {
   return shards.findLast(({ start }) => start <= Buffer.from(code).toString('hex'))?.home;
+}
+
+/** Salvages region us as the manual says, and starts the new cluster. */
+async function salvage(cluster: TestCluster, ...flags: readonly string[]): Promise<TestCluster> {
+  const { exitCode, out, err } = await cli(
+    { nodes: [cluster.node(3)] },
+    'cluster',
+    'salvage',
+    '--lost',
+    'node0,node1,node2',
+    ...flags,
+  );
+  expect({ exitCode, out, err }).toMatchObject({
+    exitCode: 0,
+    out: expect.stringMatching(/^\d+ +node[3-5] .* later writes$/m),
+  });
+  const [data, basePort] = [join(cluster.data, 'new'), await freeBasePort(1)];
+  const words = (/^npx shortlink (.*)$/m.exec(out)?.[1] ?? '').replace('DIR', data).split(' ');
+  expect(await cli(cluster, ...words, '--nodes', '1', '--base-port', String(basePort))).toMatchObject({ exitCode: 0 });
+  return TestCluster.open({ data, basePort, nodes: 1 });
 }
 
 it('serves a region of readers, and salvages it after the home is lost', { timeout: 300_000 }, async () => {
@@ -68,12 +92,15 @@ it('serves a region of readers, and salvages it after the home is lost', { timeo
   for (const node of cluster.nodes.slice(0, 3)) await node.kill();
   await expect.poll(async () => follow(us, missed), patiently).toMatchObject({ location: url, isStale: true });
   expect((await fetch(`${us.ops}/readyz?allow=stale`)).status).toBe(200);
-  const salvage = await cli({ nodes: [us] }, 'cluster', 'salvage', '--lost', 'node0,node1,node2');
-  expect(salvage).toMatchObject({ exitCode: 0, out: expect.stringMatching(/^1 +node3 .* later writes$/m) });
-  const [data, basePort] = [join(cluster.data, 'new'), await freeBasePort(1)];
-  const words = (/^npx shortlink (.*)$/m.exec(salvage.out)?.[1] ?? '').replace('DIR', data).split(' ');
-  expect(await cli(cluster, ...words, '--nodes', '1', '--base-port', String(basePort))).toMatchObject({ exitCode: 0 });
-  await using rebuilt = await TestCluster.open({ data, basePort, nodes: 1 });
+  await us.kill();
+  us.start();
+  await expect.poll(async () => follow(us, cold), patiently).toMatchObject({ location: `${url}new`, isStale: true });
+  await us.kill();
+  us.start({ SHORTLINK_REDIRECT_STALE_MAX_MS: '1000' });
+  await expect.poll(async () => (await follow(us, missed)).status, patiently).toBe(503);
+  expect((await fetch(`${us.ops}/readyz?allow=stale`)).status).toBe(503);
+
+  await using rebuilt = await salvage(cluster);
   expect(await follow(rebuilt.node(0), last)).toMatchObject({ location: url, isStale: false });
   expect(await follow(rebuilt.node(0), cold)).toMatchObject({ location: `${url}new` });
   expect((await apiOf(rebuilt.node(0)).getCluster()).regions).toBeNull();
@@ -123,20 +150,21 @@ it('keeps two homes working through a partition, with authentication', { timeout
   await using cluster = await TestCluster.start({ nodes: 6, regions: 'eu:3,us:3', shards: 2, data, set });
   const admin = ['--token', token];
   expect(await cli(cluster, 'region', 'set', '--homes', 'eu,us', '--wait', ...admin)).toMatchObject({ exitCode: 0 });
-  await using network = await RegionNetwork.insert(cluster, regionOf);
-  network.setRoundTrip(80);
   const [eu, us] = [apiOf(cluster.node(0), token), apiOf(cluster.node(3), token)];
+  const map = await eu.getCluster();
+  using network = await RegionNetwork.insert(cluster, map.nodes, 80);
   const codes = {
     eu: (await eu.createLink({ body: { url } })).code,
     us: (await us.createLink({ body: { url } })).code,
   };
-  const map = await eu.getCluster();
   expect([homeOf(map, codes.eu), homeOf(map, codes.us)]).toEqual(['eu', 'us']);
   const key = (await eu.createApiKey({ body: { name: 'ann', role: 'member' } })).token;
   const keyStatus = async (node: TestNode): Promise<number> =>
     (await createLink(node, { url }, { authorization: `Bearer ${key}` })).status;
   const withKey = [cluster.node(0), cluster.node(3)];
   for (const node of withKey) expect(await keyStatus(node)).toBe(201);
+  await eu.putCache({ cache: 'sessions', body: {} });
+  await clientOf(cluster.node(3)).cache('sessions').set('key', 'value');
   await sleep(2000);
 
   network.partition();
@@ -159,6 +187,8 @@ it('keeps two homes working through a partition, with authentication', { timeout
   if (partitionMs > keyGraceMs)
     expect((await Promise.all(withKey.map(keyStatus))).toSorted((a, b) => a - b)).toEqual([201, 503]);
   expect((await us.getCluster()).ring).toBeNull();
+  expect(await Promise.all(withKey.map(cacheStatus))).toEqual([200, 503]);
+  await expectRoomsWithinRegions(cluster);
 
   network.heal();
   for (const code of Object.values(codes))
@@ -168,8 +198,38 @@ it('keeps two homes working through a partition, with authentication', { timeout
     await expect.poll(async () => keyStatus(node), patiently).toBe(201);
     for (const code of Object.values(codes))
       await expect.poll(async () => (await follow(node, code)).isStale, patiently).toBe(false);
+    await expect.poll(async () => cacheStatus(node), patiently).toBe(200);
   }
+
+  for (const node of cluster.nodes.slice(0, 3)) await node.kill();
+  await using rebuilt = await salvage(cluster, ...admin);
+  for (const code of Object.values(codes))
+    expect(await apiOf(rebuilt.node(0), token).getLink({ code })).toMatchObject({ title: `round ${rounds - 1}` });
 });
+
+async function cacheStatus({ api }: TestNode): Promise<number> {
+  const response = await fetch(`${api}/api/v1/caches/sessions/keys/key`, {
+    headers: { authorization: `Bearer ${token}` },
+  });
+  await response.arrayBuffer();
+  return response.status;
+}
+
+async function expectRoomsWithinRegions(cluster: TestCluster): Promise<void> {
+  const roomAt = (index: number) => clientOf(cluster.node(index)).room<string>('lobby');
+  const signal = AbortSignal.timeout(patiently.timeout);
+  const firstMessageAt = async (index: number): Promise<string | undefined> => {
+    for await (const event of roomAt(index).events({ signal })) if (event.type === 'message') return event.value;
+    return undefined;
+  };
+  const received = Promise.all([firstMessageAt(0), firstMessageAt(3)]);
+  for (const index of [1, 4])
+    await expect
+      .poll(async () => roomAt(index).members(), patiently)
+      .toMatchObject({ subscribers: 1, isComplete: false });
+  expect([await roomAt(1).publish('eu'), await roomAt(4).publish('us')]).toEqual([1, 1]);
+  expect(await received).toEqual(['eu', 'us']);
+}
 
 /** Clients that are not browsers do not count as clicks. */
 async function visitAsBrowser(node: TestNode, code: string) {
