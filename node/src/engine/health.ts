@@ -3,7 +3,7 @@ import type { ShardId } from '@shortlink/common/ids.ts';
 import { leaseLevel } from '@shortlink/common/levels.ts';
 import { levelOf } from '../core/cluster/cluster-map.ts';
 import type { ShardInfo } from '../core/cluster/cluster-map.ts';
-import { homeOf, regionOfNode, regionsOf, withoutReaders } from '../core/cluster/regions.ts';
+import { regionOfNode, withoutReaders, writingRegion } from '../core/cluster/regions.ts';
 import type { Peers } from '../ports/peers.ts';
 import type { Formation } from './cluster/formation.ts';
 import type { OwnDescription } from './cluster/own-description.ts';
@@ -23,7 +23,7 @@ export interface HealthParts {
   readonly router: Router;
   readonly peers: Peers;
   readonly lostMajorities: LostMajorities;
-  readonly config: Pick<EngineConfig, 'staleMaxMs'>;
+  readonly config: Pick<EngineConfig, 'staleMaxMs' | 'tickMs'>;
 }
 
 /**
@@ -60,14 +60,17 @@ export function healthCheck(parts: HealthParts): () => EngineHealth {
 function requiredShards({ volume: { map, nodeId } }: HealthParts): readonly ShardInfo[] {
   if (map === undefined) return [];
   const region = regionOfNode(map, nodeId);
-  const own = regionsOf(map).homes.includes(region) ? map.shards.filter((shard) => homeOf(map, shard) === region) : [];
+  const own = map.shards.filter((shard) => writingRegion(map, shard) === region);
   return own.length > 0 ? own : map.shards;
 }
 
-function canReadStale({ replicas, peers, volume, config: { staleMaxMs } }: HealthParts, shard: ShardInfo): boolean {
+function canReadStale({ replicas, peers, volume, lostMajorities, config }: HealthParts, shard: ShardInfo): boolean {
+  const { staleMaxMs, tickMs } = config;
   if (staleMaxMs === undefined || levelOf(volume.map) < leaseLevel) return false;
   const replica = replicas.byShard.get(shard.id);
   if (replica?.canRead === true) return replica.leases.ageMs <= staleMaxMs;
+  // The readers that remain reachable are at least as stale as the outage is long.
+  if (lostMajorities.ticksWithout(shard.id) * tickMs > staleMaxMs) return false;
   return shard.replicas.some(({ nodeId }) => peers.isConnected(nodeId));
 }
 

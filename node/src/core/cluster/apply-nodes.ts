@@ -8,7 +8,7 @@ import type { ClusterMap, NodeDescription, NodeInfo } from './cluster-map.ts';
 import type { MetaCommand } from './meta-commands.ts';
 import { changed, isHeld, noted, refused, unchanged } from './meta-state.ts';
 import type { MetaState, NewEvent, Outcome } from './meta-state.ts';
-import { describeRegion, firstHome, nodesIn, regionOf, regionOfNode, regionsOf } from './regions.ts';
+import { describeRegion, firstHome, isHome, nodesIn, regionOf, regionOfNode, regionsOf } from './regions.ts';
 
 interface Change {
   readonly nodeId: NodeId;
@@ -85,8 +85,13 @@ export function regionObjection(
   const known = map.nodes.find(({ id }) => id === node.id);
   if (known !== undefined) {
     const listed = regionOf(map, known);
-    if (listed === '' || listed === region) return undefined;
-    const message = `node ${node.name} is a member of region ${listed}, but its node.region is ${node.region ?? 'not set'}; restore the option, or remove the node and empty its data.dir`;
+    const namesHome = listed === '' && nodesIn(map, region).length === 0;
+    if (namesHome || listed === region) return undefined;
+    const mismatch =
+      listed === ''
+        ? `is in the first home region, but its node.region is ${region}, which is another region`
+        : `is a member of region ${listed}, but its node.region is ${node.region ?? 'not set'}`;
+    const message = `node ${node.name} ${mismatch}; restore the option, or remove the node and empty its data.dir`;
     return { reason: 'RegionChanged', message };
   }
   const namesake = map.nodes.find((other) => other.name === node.name && regionOf(map, other) !== region);
@@ -187,7 +192,7 @@ function activeNamesake(map: ClusterMap, { id, name }: NodeDescription): NodeInf
 /** Returns true if the node is in a home in which no other node takes data. */
 function isLast(map: ClusterMap, nodeId: NodeId): boolean {
   const region = regionOfNode(map, nodeId);
-  return regionsOf(map).homes.includes(region) && nodesIn(map, region).every((n) => n.id === nodeId || !takesData(n));
+  return isHome(map, region) && nodesIn(map, region).every((n) => n.id === nodeId || !takesData(n));
 }
 
 function inHome(map: ClusterMap): string {

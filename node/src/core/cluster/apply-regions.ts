@@ -61,6 +61,13 @@ export function lacksShards(map: ClusterMap, homes: readonly string[]): boolean 
   return newHomes(map, homes).some((home) => !shards.some((shard) => (shard.home ?? homes[0]) === home));
 }
 
+/** Returns the shards whose home changes with this list of homes. */
+export function movedShards(map: ClusterMap, homes: readonly string[]): readonly ShardInfo[] {
+  const [first = ''] = homes;
+  const assigned = assignHomes(map, homes);
+  return map.shards.filter((shard, i) => (homeOf(map, shard) || first) !== (assigned[i]?.home ?? first));
+}
+
 export function setRegions(
   state: MetaState,
   map: ClusterMap,

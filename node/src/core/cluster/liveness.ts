@@ -3,7 +3,8 @@
 // too many nodes are DOWN (`ring.brakePercent`).
 import type { NodeId } from '@shortlink/common/ids.ts';
 import { takesData } from './cluster-map.ts';
-import type { NodeInfo } from './cluster-map.ts';
+import type { ClusterMap, NodeInfo } from './cluster-map.ts';
+import { isHome, regionOf } from './regions.ts';
 
 /** Thresholds for the liveness of nodes. Times are measured from a node's last heartbeat. */
 export interface RingSettings {
@@ -47,6 +48,14 @@ export interface ClusterLiveness {
 
 export function brakeIn({ brake, otherBrakes }: ClusterLiveness, region: string): string | undefined {
   return otherBrakes?.has(region) === true ? otherBrakes.get(region) : brake;
+}
+
+/** Returns whether no node of a home is draining or failing. A lost read-only region never goes OUT, and does not count. */
+export function areHomesHealthy(map: ClusterMap, { nodes }: ClusterLiveness): boolean {
+  const failing = new Set(nodes.filter(({ state }) => state === 'SUSPECT' || state === 'DOWN').map(({ id }) => id));
+  return map.nodes.every(
+    (node) => !isHome(map, regionOf(map, node)) || (node.state === 'active' && !failing.has(node.id)),
+  );
 }
 
 /**

@@ -18,7 +18,7 @@ import { change, meta, removeLearner } from './membership-action.ts';
 import type { PlannedAction } from './membership-action.ts';
 import { replicasOf } from './meta-state.ts';
 import { planReaders } from './reader-plan.ts';
-import { homeOfGroup, nodesIn, regionNames, withoutReaders } from './regions.ts';
+import { homeOfGroup, nodesIn, regionNames, regionsOf, withoutReaders } from './regions.ts';
 import { bestNode, surplusReplica } from './replica-choice.ts';
 
 /** Returns at most one action per group. */
@@ -35,8 +35,10 @@ export function planMembership(
   });
   const steps = groups.flatMap((group) => planGroup(fleets, group) ?? []);
   if (steps.length > 0) return steps;
+  const { homes } = regionsOf(map);
   const free = fleets.filter(({ isBraked }) => !isBraked);
-  const empty = free.flatMap(removeEmptyNodes);
+  // A lost read-only region keeps its brake until its last node is removed.
+  const empty = fleets.filter(({ isBraked, region }) => !isBraked || !homes.includes(region)).flatMap(removeEmptyNodes);
   if (empty.length > 0) return empty;
   return free.flatMap((fleet) => balance(fleet, groups, restraints.isAnyHeld === true)).slice(0, 1);
 }

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { applyMetaCommand } from './apply-meta.ts';
 import { ownerCandidates } from './caches.ts';
 import type { ClusterMap } from './cluster-map.ts';
-import { assessLiveness } from './liveness.ts';
+import { areHomesHealthy, assessLiveness } from './liveness.ts';
 import { decodeMap, encodeJson } from './map-codec.ts';
 import type { MetaCommand } from './meta-commands.ts';
 import type { MetaState } from './meta-state.ts';
@@ -85,8 +85,17 @@ describe('readers (RG-I1)', () => {
   it('are removed with a region that is unavailable', () => {
     const groups = settled(new FakeGroups(withUs(2, 1)));
     groups.silent.add('us0').add('us1');
-    expect(settled(groups, drain('us0'), drain('us1')).map.nodes).toHaveLength(3);
+    expect(settled(groups, drain('us0')).map.nodes).toHaveLength(4);
+    expect(settled(groups, drain('us1')).map.nodes).toHaveLength(3);
     groups.expectVoters(3);
+  });
+
+  it('do not prevent automatic splits while they are unavailable', () => {
+    const groups = new FakeGroups(withUs(2));
+    groups.silent.add('us0').add('us1');
+    expect(areHomesHealthy(groups.map, groups.liveness())).toBe(true);
+    groups.silent.add('n0');
+    expect(areHomesHealthy(groups.map, groups.liveness())).toBe(false);
   });
 
   it('and the home are inherited by a split', () => {
@@ -140,6 +149,7 @@ describe('homes', () => {
     [{ type: 'setRegions', readers: 0 }, 'readers must be 1 to 7'],
     [{ type: 'setShardHome', shard: 9, region: 'us' }, 'shard 9 not found'],
     [put('new', 'us', 'n0'), 'the name n0 belongs to a node in the first home region'],
+    [put('n0', 'us'), 'is in the first home region, but its node.region is us, which is another region'],
     [put('us0', 'ap'), 'is a member of region us, but its node.region is ap'],
     [put('us0', undefined), 'is a member of region us, but its node.region is not set'],
   ])('%j is rejected', (command, message) => {

@@ -42,6 +42,18 @@ export function homeOfGroup(map: ClusterMap, shard: ShardId): string {
   return map.regions === undefined ? '' : homeOf(map, findShard(map, shard));
 }
 
+/** Returns the region that has a majority of a shard's voters. That is its home, except while the shard moves. */
+export function writingRegion(map: ClusterMap, shard: ShardInfo): string {
+  if (map.regions === undefined) return '';
+  const voters = shard.replicas.filter(({ role }) => role === 'voter').map(({ nodeId }) => regionOfNode(map, nodeId));
+  const hasMajority = (region: string): boolean => 2 * voters.filter((one) => one === region).length > voters.length;
+  return voters.find(hasMajority) ?? homeOf(map, shard);
+}
+
+export function isHome(map: WithRegions, region: string): boolean {
+  return regionsOf(map).homes.includes(region);
+}
+
 /** Returns whether a node is outside the home of a group. */
 export function isRemote(map: ClusterMap | undefined, shard: ShardId, node: NodeId | undefined): boolean {
   return map !== undefined && regionOfNode(map, node) !== homeOfGroup(map, shard);

@@ -13,7 +13,7 @@ import {
 import { noCachesYet } from '../../core/cluster/apply-caches.ts';
 import { noDenialsYet } from '../../core/cluster/apply-denials.ts';
 import { noDomainsYet } from '../../core/cluster/apply-domains.ts';
-import { regionLevelObjection } from '../../core/cluster/apply-regions.ts';
+import { regionsObjection } from '../../core/cluster/apply-regions.ts';
 import { levelOf, liveShards } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { decodeMap, readShape } from '../../core/cluster/map-codec.ts';
@@ -37,7 +37,8 @@ import type { ClusterMember } from './cluster-member.ts';
 import type { DiskSpaceGuard } from './disk-space-guard.ts';
 import { encodeOrder } from './group-control.ts';
 import type { OwnDescription } from './own-description.ts';
-import { prepareRegions } from './region-requests.ts';
+import { lostShardObjection, prepareRegions } from './region-requests.ts';
+import type { RegionRequest } from './region-requests.ts';
 import type { RingWatch } from './ring-watch.ts';
 import { ShardInspector } from './shard-inspector.ts';
 import type { Volume } from './volume.ts';
@@ -150,13 +151,13 @@ export class Admin {
     }
   }
 
-  async #changeRegions(
-    request: Extract<AdminRequest, { type: 'setRegions' | 'setShardHome' }>,
-  ): Promise<AdminResponse> {
-    const current = await this.#readMap();
+  async #changeRegions(request: RegionRequest): Promise<AdminResponse> {
+    const [current, ring] = await Promise.all([this.#readMap(), this.#askForRing()]);
     if (current.type !== 'map') return current;
-    // Replicas of older releases cannot apply the commands.
-    const message = regionLevelObjection(current.map);
+    if (ring === undefined) return noLeader;
+    // This includes the feature level: replicas of older releases cannot apply the commands.
+    const invalid = regionsObjection(current.map, request.type === 'setRegions' ? request : {});
+    const message = invalid ?? lostShardObjection(current.map, request, ring);
     if (message !== undefined) return { type: 'refused', message };
     const early =
       request.type === 'setRegions' ? await prepareRegions(current.map, request, this.#successions) : undefined;

@@ -7,6 +7,7 @@ import { reshardCandidates } from '../../core/balance/reshard-plan.ts';
 import type { ReshardCandidate } from '../../core/balance/reshard-plan.ts';
 import { findShard, levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
+import { areHomesHealthy } from '../../core/cluster/liveness.ts';
 import type { SuccessionPlan } from '../../core/cluster/meta-commands.ts';
 import type { BalancingSettings } from '../../core/cluster/shard-load.ts';
 import type { AdminResponse } from '../../ports/admin.ts';
@@ -38,7 +39,7 @@ const backoffMaxWindows = 288;
 const unavailableRetryMs = 2000;
 
 /**
- * Begins automatic splits and merges, on the meta group leader. It acts only after all nodes have been healthy for a whole
+ * Begins automatic splits and merges, on the meta group leader. It acts only after all homes have been healthy for a whole
  * window, so it starts nothing between two restarts of a rolling update.
  */
 export class AutoResharder {
@@ -82,8 +83,7 @@ export class AutoResharder {
       view !== undefined &&
       levelOf(view.map) >= successionLevel &&
       !ring.isAnyHeld() &&
-      view.map.nodes.every(({ state }) => state === 'active') &&
-      view.liveness.nodes.every(({ state }) => state === 'ALIVE' || state === 'OUT');
+      areHomesHealthy(view.map, view.liveness);
     // An operation that was cancelled or abandoned must not be replaced at once.
     const wasAbandoned = this.#running?.from.some((id) => view?.map.shards.some((shard) => shard.id === id));
     this.#running = view?.map.succession;

@@ -1,16 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
 // Changes the homes of the cluster. A new home needs a shard of links, so the request may first have to split one.
-import { lacksShards, regionsObjection } from '../../core/cluster/apply-regions.ts';
+import { lacksShards, movedShards } from '../../core/cluster/apply-regions.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { RegionChange } from '../../core/cluster/meta-commands.ts';
-import { regionsOf } from '../../core/cluster/regions.ts';
+import { describeRegion, homeOf, regionsOf, writingRegion } from '../../core/cluster/regions.ts';
 import { describeSuccession } from '../../core/cluster/succession-plan.ts';
 import { codeSpace, middleCode } from '../../core/statemachine/codes/code-space.ts';
-import type { AdminResponse } from '../../ports/admin.ts';
+import type { AdminRequest, AdminResponse } from '../../ports/admin.ts';
+import type { RingReport } from '../../ports/ring-report.ts';
 import type { SuccessionRequests } from '../successions/succession-requests.ts';
 
+export type RegionRequest = Extract<AdminRequest, { readonly type: 'setRegions' | 'setShardHome' }>;
+
+/** Only its own quorum can move a shard, so dropping a lost home would look like a recovery and never complete. */
+export function lostShardObjection(map: ClusterMap, request: RegionRequest, ring: RingReport): string | undefined {
+  const moved =
+    request.type === 'setRegions'
+      ? movedShards(map, request.homes ?? regionsOf(map).homes)
+      : map.shards.filter((shard) => shard.id === request.shard && homeOf(map, shard) !== request.region);
+  const down = new Set(ring.nodes.filter(({ state }) => state === 'DOWN' || state === 'OUT').map(({ id }) => id));
+  const lost = moved.find(({ replicas }) => {
+    const voters = replicas.filter(({ role }) => role === 'voter');
+    return 2 * voters.filter(({ nodeId }) => down.has(nodeId)).length >= voters.length;
+  });
+  return (
+    lost &&
+    `shard ${lost.id} cannot move without a quorum in ${describeRegion(writingRegion(map, lost))}; wait until its nodes return, or run cluster salvage if they are permanently lost`
+  );
+}
+
 /**
- * Returns the response if the change cannot be proposed yet, or at all. The caller repeats a request that is
+ * Returns the response if a valid change cannot be proposed yet. The caller repeats a request that is
  * `unavailable` until the split has completed.
  */
 export async function prepareRegions(
@@ -18,8 +38,6 @@ export async function prepareRegions(
   change: RegionChange & { readonly actor?: string | undefined },
   successions: Pick<SuccessionRequests, 'begin'>,
 ): Promise<AdminResponse | undefined> {
-  const message = regionsObjection(map, change);
-  if (message !== undefined) return { type: 'refused', message };
   const { homes, actor } = change;
   if (homes === undefined || homes.join() === regionsOf(map).homes.join()) return undefined;
   if (map.succession !== undefined)

@@ -32,7 +32,12 @@ export class LostMajorities {
   }
 
   has(shard: ShardId): boolean {
-    return this.#options.replicas.departure !== undefined || (this.#ticks.get(shard) ?? 0) >= this.#patienceTicks;
+    return this.#options.replicas.departure !== undefined || this.ticksWithout(shard) >= this.#patienceTicks;
+  }
+
+  /** Returns for how long the shard has had no leader or, without a local replica, no reachable voter. */
+  ticksWithout(shard: ShardId): number {
+    return this.#ticks.get(shard) ?? 0;
   }
 
   tick(ticks: number): void {

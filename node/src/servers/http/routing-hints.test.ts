@@ -30,7 +30,7 @@ const servicesIn = (region: string) => servicesOver({ ...dependencies, region })
 
 beforeAll(async () => {
   const usual = defined(shards.map(), 'map');
-  const homed = usual.shards.map((shard, i) => ({ ...shard, home: [undefined, 'us'][i] }));
+  const homed = usual.shards.map((shard, i) => ({ ...shard, home: [undefined, 'us'][i], replicas: [] }));
   vi.spyOn(shards, 'map').mockReturnValue({ ...usual, shards: homed, regions: { homes: ['eu', 'us'], readers: 2 } });
   for (const region of ['eu', 'us', 'ap']) apis.set(region, await startApi(servicesIn(region)));
 });

@@ -6,7 +6,7 @@
 import { concatBytes, fromHex } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
-import { homeOf, regionOf } from '../../core/cluster/regions.ts';
+import { regionOf, writingRegion } from '../../core/cluster/regions.ts';
 import { codeSpace } from '../../core/statemachine/codes/code-space.ts';
 import type { Dedup } from '../../core/statemachine/commands/base/dedup.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
@@ -66,7 +66,12 @@ function spansOf(map: ClusterMap): ReadonlyMap<string, readonly Span[]> {
     // The point that contains the boundary belongs to both neighbours.
     const first = pointOf(space.first) + 1;
     const count = pointOf(space.first + space.count) - first;
-    return count > 0 ? [{ home: homeOf(map, shard), first, count }] : [];
+    return count > 0 ? [{ shard: shard.id, home: writingRegion(map, shard), first, count }] : [];
   });
-  return Map.groupBy(spans, ({ home }) => home);
+  // A shard that is being split or merged closes until the meta group has decided, which a partition can prolong.
+  const preferOpen = (all: typeof spans): readonly Span[] => {
+    const open = all.filter(({ shard }) => map.succession?.from.includes(shard) !== true);
+    return open.length > 0 ? open : all;
+  };
+  return new Map([...Map.groupBy(spans, ({ home }) => home)].map(([home, all]) => [home, preferOpen(all)]));
 }

@@ -1,15 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import { applyMetaCommand } from '../apply-meta.ts';
 import type { ClusterMap } from '../cluster-map.ts';
 import type { GroupObservation } from '../group-view.ts';
+import { assessLiveness } from '../liveness.ts';
 import type { ClusterLiveness } from '../liveness.ts';
 import type { MembershipAction, PlannedAction } from '../membership-action.ts';
 import { planMembership } from '../membership-plan.ts';
 import { replicasOf } from '../meta-state.ts';
 import type { MetaState } from '../meta-state.ts';
+import { firstHome } from '../regions.ts';
 import { mapOf } from './maps.ts';
+
+const ringSettings = { suspectAfterMs: 1, downAfterMs: 2, outAfterMs: 3, brakePercent: 34 };
 
 /** Simulates groups that carry out each action at once, so that a test can follow a plan to its end. */
 export class FakeGroups {
@@ -24,6 +29,7 @@ export class FakeGroups {
   readonly full = new Set<NodeId>();
   /** Nodes whose replicas do not answer their leaders, although the nodes count as ALIVE. */
   readonly stalled = new Set<NodeId>();
+  /** The brake of the first home. Those of other regions follow from `silent`. */
   brake: string | undefined;
   weights: ReadonlyMap<number, number> = new Map();
 
@@ -80,7 +86,13 @@ export class FakeGroups {
         state: isOut ? ('OUT' as const) : isSilent ? ('DOWN' as const) : ('ALIVE' as const),
       };
     });
-    return { nodes, brake: this.brake };
+    const heardOf = (id: NodeId) =>
+      defined(
+        nodes.find((node) => node.id === id),
+        'node',
+      );
+    const { otherBrakes } = assessLiveness(this.map.nodes, heardOf, ringSettings, firstHome(this.map));
+    return { nodes, brake: this.brake, otherBrakes };
   }
 
   observe(): GroupObservation[] {
