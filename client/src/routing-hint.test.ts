@@ -38,6 +38,26 @@ it.each([
   expect(sent).toEqual(expected);
 });
 
+it('a known hint is dropped if its node refuses the connection', async () => {
+  const [hints, sent] = [new RoutingHints(), [] as string[]];
+  await hints.forCall(true)(nodeWith('eu', []));
+  const call = hints.forCall(true);
+  await expect(call(failing('ECONNREFUSED'))).rejects.toThrow('fetch failed');
+  await call(nodeWith('us', sent));
+  expect(sent).toEqual(['ask', 'us']);
+});
+
+it.each([
+  [401, ['ask', 'us']],
+  [429, ['ask', 'us']],
+  [502, [undefined]],
+])('after status %i, a retry asks for a hint only if the first attempt had no effect', async (status, expected) => {
+  const [call, sent] = [new RoutingHints().forCall(true), [] as string[]];
+  await call(async () => new Response(null, { status }));
+  await call(nodeWith('us', sent));
+  expect(sent).toEqual(expected);
+});
+
 it('an offer is ignored once an overlapping attempt has gone without it', async () => {
   const [call, sent] = [new RoutingHints().forCall(true), [] as string[]];
   await Promise.all([call(nodeWith('eu', sent)), call(nodeWith('us', sent))]);

@@ -13,28 +13,38 @@ export type HintedAttempt = (send: Send) => Promise<Response>;
 /** A proxy may not allow the header across origins, so browsers send it only after a node has offered a hint. */
 const mayAsk = !('document' in globalThis || 'importScripts' in globalThis);
 
+/** Statuses with which a create is rejected before it is executed. */
+const rejections: ReadonlySet<number> = new Set([401, 412, 429]);
+
 export class RoutingHints {
   /** Empty if the node offers none; undefined while that is unknown. */
   #latest: string | undefined;
 
   /** @param takesHint true for a create whose idempotency key the client has generated, so no other call repeats it. */
   forCall(takesHint: boolean | undefined): HintedAttempt {
-    let hint = takesHint === true ? (this.#latest ?? (mayAsk ? undefined : '')) : '';
-    let attempts = 0;
-    return async (send) => {
-      const attempt = ++attempts;
-      if (hint === undefined) {
-        hint = '';
-        const response = await this.#learn(send({ [nearHeader]: 'ask' })).catch((error: unknown) => {
-          if (attempts === attempt && isRefused(error)) hint = undefined;
+    let hint = '';
+    /** Attempts that are in progress or may have taken effect. The hint can change only while there are none. */
+    let open = 0;
+    const attempt = async (send: Send, header: string): Promise<Response> => {
+      open++;
+      const response = await this.#learn(send(header === '' ? {} : { [nearHeader]: header })).catch(
+        (error: unknown) => {
+          if (isRefused(error)) open--;
           throw error;
-        });
-        const offered = response.status === 412 ? response.headers.get(nearHeader) : null;
-        if (offered === null) return response;
-        if (attempts === attempt) hint = offered;
-        await response.body?.cancel();
-      }
-      return this.#learn(send(hint === '' || hint === undefined ? {} : { [nearHeader]: hint }));
+        },
+      );
+      if (rejections.has(response.status)) open--;
+      return response;
+    };
+    return async (send) => {
+      if (takesHint !== true || open > 0) return attempt(send, hint);
+      hint = this.#latest ?? '';
+      if (this.#latest !== undefined || !mayAsk) return attempt(send, hint);
+      const response = await attempt(send, 'ask');
+      const offered = response.status === 412 ? response.headers.get(nearHeader) : null;
+      if (offered === null) return response;
+      if (open === 0) hint = offered;
+      return (await Promise.all([attempt(send, hint), response.body?.cancel()]))[0];
     };
   }
 
