@@ -47,8 +47,8 @@ export const regionMutants: readonly Mutant[] = [
     },
   },
   {
-    name: 'a read for a neighbour looks for no changes',
-    knownFrom: 'invariant RG-I3: a read under the lease of a neighbour makes the checks of a local one',
+    name: 'a read for another node looks for no changes',
+    knownFrom: 'invariant RG-I3: a read under the lease of another node makes the checks of a local one',
     breaks: 'linearizability',
     source: [{ file: 'engine/host/leased-read.ts', from: ' && !leases.isChanging(operation.code)', to: '' }],
     mutation: { profile: popularLinks({ ...withReaders, faults: [] }) },

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// In a cluster with regions, confirming a read with the leader may cross an ocean. So links that are not in memory are
+// In a cluster with regions, confirming a read with the leader may cross regions. So links that are not in memory are
 // first read under a lease: that of this node, which also covers cold links, or else that of another node in its region.
-// Only the links for which no lease vouches, such as missing ones, are confirmed by the leader.
+// Only the links that no lease covers, such as missing ones, are confirmed by the leader.
 import { concatBytes } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
@@ -30,8 +30,8 @@ export interface RegionalRead {
   readonly confirm: (codes: readonly string[]) => Promise<Resolutions>;
 }
 
-/** After this time, asking the leader is faster than waiting for a neighbour that may hang. */
-const neighbourTimeoutMs = 500;
+/** After this time, asking the leader is faster than waiting for a node that may hang. */
+const regionTimeoutMs = 500;
 
 export class RegionalLinks {
   readonly #options: RegionalLinksOptions;
@@ -44,7 +44,7 @@ export class RegionalLinks {
   async resolve(codes: readonly string[], read: RegionalRead): Promise<Resolutions> {
     const slot = this.#options.leased?.heldSlot(read.shard);
     if (slot !== undefined) return codes.map(async (code) => orUndefined(this.#resolveHere(code, slot, read)));
-    const results = await this.#askNeighbour(read.shard, codes);
+    const results = await this.#askInRegion(read.shard, codes);
     if (results === undefined) return read.confirm(codes);
     const missing = codes.filter((_, i) => results[i]?.kind !== 'link');
     const confirmed = missing.length === 0 ? undefined : orUndefined(read.confirm(missing));
@@ -53,10 +53,10 @@ export class RegionalLinks {
     return results.map((result) => (result.kind === 'link' ? resolutionOf(result) : later(place++)));
   }
 
-  /** Returns a link that the lease of another node in this region vouches for, unless this node holds one itself. */
-  async findAtNeighbour(shard: ShardId, code: string): Promise<ReadResult | undefined> {
+  /** Returns a link that the lease of another node in this region covers, unless this node holds one itself. */
+  async findInRegion(shard: ShardId, code: string): Promise<ReadResult | undefined> {
     if (this.#options.leased?.heldSlot(shard) !== undefined) return undefined;
-    const [result] = (await this.#askNeighbour(shard, [code])) ?? [];
+    const [result] = (await this.#askInRegion(shard, [code])) ?? [];
     return result?.kind === 'link' ? result : undefined;
   }
 
@@ -70,11 +70,11 @@ export class RegionalLinks {
     return resolution;
   }
 
-  async #askNeighbour(shard: ShardId, codes: readonly string[]): Promise<readonly ReadResult[] | undefined> {
+  async #askInRegion(shard: ShardId, codes: readonly string[]): Promise<readonly ReadResult[] | undefined> {
     const operations = codes.map((code): ReadOp => ({ type: 'link', code }));
     const payload = concatBytes(Uint8Array.of(readModes.lease), encodeList(operations, encodeReadOp));
     const reply = await new Promise<Uint8Array | undefined>((resolve) => {
-      this.#options.engine.submit({ kind: 'read', shard, payload, timeoutMs: neighbourTimeoutMs }, (status, bytes) =>
+      this.#options.engine.submit({ kind: 'read', shard, payload, timeoutMs: regionTimeoutMs }, (status, bytes) =>
         resolve(status === 'ok' ? bytes : undefined),
       );
     });

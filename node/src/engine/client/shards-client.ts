@@ -198,7 +198,7 @@ export class ShardsClient implements Shards {
     if (options.consistency === 'lease' && only?.type === 'link' && operations.length === 1) {
       const link =
         (await this.#leased?.find(shard, only.code, deadlineMs)) ??
-        (this.#map?.regions && (await this.#regional.findAtNeighbour(shard, only.code)));
+        (this.#map?.regions && (await this.#regional.findInRegion(shard, only.code)));
       if (link !== undefined) return [link];
     }
     if (options.consistency !== 'stale' && tiers !== undefined) {

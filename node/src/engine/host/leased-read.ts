@@ -11,7 +11,7 @@ export const noLease = 'no replica in this region holds a read lease';
 
 /**
  * Reads links under this replica's lease for a node of the region that has none, with the checks of L-I6. It never waits for
- * the leader: a link for which the lease does not vouch is `notFound`, and the caller must read it linearizably.
+ * the leader: a link that the lease does not cover is `notFound`, and the caller must read it linearizably.
  */
 export function readLeased(
   leases: Pick<ReplicaLeases, 'leaseNumber' | 'isChanging'>,

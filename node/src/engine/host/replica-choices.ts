@@ -12,6 +12,6 @@ export function replicaNodes(map: ClusterMap | undefined, shard: ShardId, isStal
 }
 
 /** Returns those of the nodes that are in the region of `self`; none in a cluster without regions. */
-export function neighbours(map: ClusterMap | undefined, self: NodeId, nodes: readonly NodeId[]): readonly NodeId[] {
+export function inSameRegion(map: ClusterMap | undefined, self: NodeId, nodes: readonly NodeId[]): readonly NodeId[] {
   return map?.regions === undefined ? [] : nodes.filter((node) => regionOfNode(map, node) === regionOfNode(map, self));
 }

@@ -24,7 +24,7 @@ import { departureTexts } from './departure.ts';
 import type { Forwarder } from './forwarder.ts';
 import { noLease, readLeased } from './leased-read.ts';
 import type { LostMajorities } from './lost-majorities.ts';
-import { neighbours, replicaNodes } from './replica-choices.ts';
+import { inSameRegion, replicaNodes } from './replica-choices.ts';
 import type { Replica } from './replica.ts';
 import type { Replicas } from './replicas.ts';
 
@@ -243,17 +243,17 @@ export class Router {
       const read = { payload, isHot: false, deadlineMs: clock.monotonicMs() + request.timeoutMs, nowMs: readNowMs };
       return readLeased(replica.leases, payload, (to) => this.#coldChecks.read(replica, read, to), answer);
     }
-    const nodes = request.hops > 0 ? [] : this.#neighbours(request).filter((node) => !ring.isSilent(node));
+    const nodes = request.hops > 0 ? [] : this.#replicasInRegion(request).filter((node) => !ring.isSilent(node));
     const node = nodes[random.int(Math.max(1, nodes.length))];
     if (node === undefined) return answer('unavailable', explain(noLease));
     this.askNode(node, { ...request, hops: 1 }, answer);
   }
 
   /** Returns the connected nodes in this region that have a replica of the shard. */
-  #neighbours({ shard }: RoutedRequest): readonly NodeId[] {
+  #replicasInRegion({ shard }: RoutedRequest): readonly NodeId[] {
     const { map, nodeId, peers } = this.#options;
     const others = replicaNodes(map(), shard, true).filter((node) => node !== nodeId && peers.isConnected(node));
-    return neighbours(map(), nodeId, others);
+    return inSameRegion(map(), nodeId, others);
   }
 
   #toLeader(request: RoutedRequest, answer: Answer): void {
@@ -268,7 +268,7 @@ export class Router {
    * quorum, nothing reports which of the connected nodes hang. Replicas in this region are preferred.
    */
   #toAnyReplica(request: RoutedRequest, answer: Answer): void {
-    const near = this.#neighbours(request);
+    const near = this.#replicasInRegion(request);
     const isConnected = (node: NodeId): boolean => this.#options.peers.isConnected(node);
     const nodes = near.length > 0 ? near : this.#otherReplicas(request).filter(isConnected);
     const known = this.#leaderByShard.get(request.shard);
