@@ -80,6 +80,7 @@ export function fullStages(): Stage[] {
     requiring(histories, stage('conformance-histories', [node, 'e2e/checkers/main.ts', histories], 'verdicts')),
     simulator('sim-dense', '--seeds=1..40', '--seconds=60'),
     simulator('sim-regions', '--seeds=1..20', '--seconds=60', '--regions'),
+    simulator('sim-regions-splits', '--seeds=21..30', '--seconds=60', '--regions', '--splits'),
     // Fails if no run takes one of the marked branches. About one seed in 30 takes the rarest.
     simulator('sim-production', '--seeds=1..70', '--production', '--marks'),
     stage('mutants', [node, 'node/sim/main.ts', 'mutants'], 'mutants'),

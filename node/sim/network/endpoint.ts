@@ -29,7 +29,7 @@ export interface StreamNetwork {
   readonly world: World;
   readonly random: SimRandom;
   readonly options: NetworkOptions;
-  /** True after the end of all faults. */
+  /** True while faults are off. */
   readonly isHealed: boolean;
   endpointAt(address: string): Endpoint | undefined;
   isBlocked(from: string, to: string): boolean;

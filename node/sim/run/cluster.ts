@@ -115,7 +115,7 @@ export class Cluster {
       const usual = engineConfig({ ...profile, name, founders, maxHotBytes: profile.chunks?.maxHotBytes });
       const regional = {
         region: founders.includes(name) ? 'eu' : 'us',
-        staleMaxMs: nodeOptions['redirect.staleMaxMs'].default,
+        staleMaxMs: profile.regions?.staleMaxMs ?? nodeOptions['redirect.staleMaxMs'].default,
       };
       const config = profile.regions === undefined ? usual : { ...usual, ...regional };
       const firstStart =

@@ -47,6 +47,7 @@ export interface RegionProfile {
   readonly roundTripUs: number;
   /** True if the second region is a home, too. */
   readonly hasTwoHomes: boolean;
+  readonly staleMaxMs?: number;
 }
 
 export interface Profile {

@@ -3,6 +3,8 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { describe, expect, it } from 'vitest';
 import { homeOf } from '../../src/core/cluster/regions.ts';
+import { middleCode } from '../../src/core/statemachine/codes/code-space.ts';
+import type { AdminRequest } from '../../src/ports/admin.ts';
 import { shardOfCode } from '../../src/services/shared/find-shard.ts';
 import { Violations } from '../checkers/violations.ts';
 import type { SimNode } from '../process/sim-node.ts';
@@ -62,7 +64,15 @@ async function startRegions(regions: RegionProfile, chunks?: Profile['chunks']) 
   void addRegion(cluster, regions);
   await until(() => isPlaced(cluster, regions));
   await pass(3 * second);
-  return { cluster, violations, finish, pass, until, gatewayOf, timed, visit, cut };
+  const homeOfCode = (code: string) => {
+    const map = defined(cluster.newestMap(), 'map');
+    return homeOf(
+      map,
+      map.shards.find(({ id }) => id === shardOfCode(map, code)),
+    );
+  };
+  const admin = async (request: AdminRequest) => finish(gatewayOf(cluster.founders[0]).admin(request));
+  return { cluster, violations, homeOfCode, admin, finish, pass, until, gatewayOf, timed, visit, cut };
 }
 
 function quantile(results: readonly { readonly ms: number }[], share: number): number {
@@ -127,15 +137,16 @@ describe.each([80, 250, 300])('at a round trip of %i ms', (roundTripMs) => {
 });
 
 it('each of two homes creates links locally, and a retry through the other gets the first result', slow, async () => {
-  const { cluster, finish, gatewayOf, timed } = await startRegions({ roundTripUs: 250_000, hasTwoHomes: true });
-  const map = defined(cluster.newestMap(), 'map');
+  const { cluster, finish, gatewayOf, timed, homeOfCode } = await startRegions({
+    roundTripUs: 250_000,
+    hasTwoHomes: true,
+  });
   for (const [i, node] of cluster.nodes.entries()) {
     const [gateway, other] = [gatewayOf(node), gatewayOf(cluster.nodes[(i + 3) % 6])];
     for (const key of [undefined, `${i}a`, `${i}b`]) {
       const near = key && gateway.routingHint();
       const { value: code, ms } = await finish(timed(async () => gateway.create({ url }, key, near)));
-      const shard = map.shards.find(({ id }) => id === shardOfCode(map, code));
-      expect(homeOf(map, shard)).toBe(i < 3 ? 'eu' : 'us');
+      expect(homeOfCode(code)).toBe(i < 3 ? 'eu' : 'us');
       expect(ms).toBeLessThan(125);
       if (key !== undefined) expect(await finish(other.create({ url }, key, near))).toBe(code);
     }
@@ -169,4 +180,60 @@ it('both homes stay ready and writable during a partition, and serve foreign lin
   for (const node of cluster.nodes)
     for (const code of [eu, us]) expect((await finish(visit(node, code))).value).toBe('found');
   expect(run.violations.found).toEqual([]);
+});
+
+it('a home stays ready when an unreachable one is dropped, which is rejected once that is DOWN', slow, async () => {
+  const { cluster, finish, pass, gatewayOf, cut, admin } = await startRegions({
+    roundTripUs: 80_000,
+    hasTwoHomes: true,
+  });
+  cut();
+  expect(await admin({ type: 'setRegions', homes: ['eu'] })).toMatchObject({ type: 'accepted' });
+  await pass(90 * second);
+  for (const node of cluster.founders) {
+    expect(node.process?.engine.health()).toMatchObject({ ready: true, writable: true });
+    for (let i = 0; i < 5; i++) await finish(gatewayOf(node).create({ url }, undefined));
+  }
+
+  const later = await startRegions({ roundTripUs: 80_000, hasTwoHomes: true });
+  later.cut();
+  await later.pass(90 * second);
+  expect(await later.admin({ type: 'setRegions', homes: ['eu'] })).toMatchObject({
+    type: 'refused',
+    message: expect.stringContaining('salvage'),
+  });
+});
+
+it('a shard of the second home splits under writes at a round trip of 300 ms', slow, async () => {
+  const run = await startRegions({ roundTripUs: 300_000, hasTwoHomes: true });
+  const { cluster, finish, pass, gatewayOf, timed, homeOfCode } = run;
+  const splitLast = async () => {
+    const shard = defined(cluster.newestMap()?.shards.at(-1), 'shard');
+    const plan = { kind: 'split', shard: shard.id, at: defined(middleCode(shard), 'cut') } as const;
+    expect(await run.admin({ type: 'beginSuccession', plan })).toMatchObject({ type: 'successionBegun' });
+    const creates = [];
+    for (let i = 0; i < 400; i++) {
+      creates.push(timed(async () => gatewayOf(cluster.remotes[i % 3]).create({ url }, undefined)));
+      await pass(second / 20);
+    }
+    const created = await finish(Promise.all(creates));
+    expect(new Set(created.map(({ value }) => homeOfCode(value)))).toEqual(new Set(['us']));
+    return quantile(created, 1);
+  };
+  const first = await splitLast();
+  expect(first).toBeLessThan(3000);
+  // Now the home has another shard, which takes the creates meanwhile.
+  expect(await splitLast()).toBeLessThan(150);
+  expect(cluster.newestMap()?.shards.map(({ home }) => home)).toEqual([undefined, 'us', 'us', 'us']);
+  expect(run.violations.found).toEqual([]);
+});
+
+it('a read-only region reports stale redirects until they are too old', slow, async () => {
+  const { cluster, pass, cut } = await startRegions({ roundTripUs: 80_000, hasTwoHomes: false, staleMaxMs: 60_000 });
+  const servesStale = () => cluster.remotes.map(({ process }) => process?.engine.health().servesStale);
+  cut();
+  await pass(40 * second);
+  expect(servesStale()).toEqual([true, true, true]);
+  await pass(60 * second);
+  expect(servesStale()).toEqual([false, false, false]);
 });

@@ -240,8 +240,13 @@ async function play(
   const isFormed = (): boolean => isServing(cluster) && (isUpgraded || hasLeases(cluster));
   if (!faultsFromStart) await reach(run, 'formation', formationUs, isFormed);
   const hasRegions = (): boolean => regions === undefined || isPlaced(cluster, regions);
-  if (regions !== undefined) void addRegion(cluster, regions);
-  if (regions !== undefined) await reach(run, 'second region', formationUs, hasRegions);
+  if (regions !== undefined) {
+    // Progress is required only without faults: a snapshot can be cut a dozen times in a row.
+    cluster.network.isHealed = true;
+    void addRegion(cluster, regions);
+    await reach(run, 'second region', formationUs, hasRegions);
+    cluster.network.isHealed = false;
+  }
   for (const some of users) some.start();
   watchers.start();
   run.splitter.start();
