@@ -69,14 +69,14 @@ const flags = {
     default: 1_000_000,
     min: 1000,
     max: 100_000_000,
-    help: 'Links of chunk, clicks, size, search and split, and of all chunks of cold.',
+    help: 'Links of chunk, clicks, size, search, import and split, and of all chunks of cold.',
   },
   urls: {
     kind: 'string',
     default: '',
     help: 'File with one URL per line, for search. Default: the URLs of load:real.',
   },
-  nodes: { kind: 'int', default: 3, min: 1, max: 7, help: 'Nodes of split.' },
+  nodes: { kind: 'int', default: 3, min: 1, max: 7, help: 'Nodes of import and split.' },
   'round-trip': {
     kind: 'durationMs',
     default: 80,

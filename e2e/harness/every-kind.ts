@@ -10,6 +10,7 @@ const firstCharacters = '09ajrz';
 const streams = ['ticks', '{z}.ticks'];
 const tickKeys = ['0-tick', 'z-tick'];
 const domain = { name: 'brand.example', aliases: [], rootUrl: url };
+const origin = { createdAt: '2020-01-02T00:00:00.000Z', clicks: 41 };
 const patienceMs = 60_000;
 /** Large enough to be stored in parts. */
 const largeText = 'large '.repeat(150_000);
@@ -72,8 +73,12 @@ export class EveryKind {
       assert.deepEqual((await api.getSeries({ series: name })).totals, { views: 7 });
     }
     assert.deepEqual((await api.listDomains()).domains.at(-1), domain);
-    for (const tier of ['cold', 'hot'])
+    for (const tier of ['cold', 'hot']) {
       assert.deepEqual(await collect(client.stream(`{r}.${tier}`).read()), [largeText]);
+      const code = `imported-${tier}`;
+      const [{ createdAt }, { total }] = await Promise.all([api.getLink({ code }), api.getClicks({ code })]);
+      assert.deepEqual({ createdAt, clicks: total }, origin);
+    }
     for (const name of streams) assertCounts(await collect(client.stream(name).read()));
     assert.equal((await api.listStreams()).streams.length, streams.length + 2);
     assert.equal((await api.listApiKeys()).apiKeys[0]?.id, apiKey.id);
@@ -129,6 +134,8 @@ export class EveryKind {
     );
     for (const fields of [{}, { code: `文档-${tier}` }])
       this.#codes.push((await links.create({ ...fields, domain: domain.name, url, creatorId })).code);
+    await api.importLinks({ body: { links: [{ code: `imported-${tier}`, url, creatorId, ...origin }] } });
+    this.#codes.push(`imported-${tier}`);
     for (const name of this.#names(tier)) {
       for (const code of [name, `${name}-deleted`]) {
         await links.create({ code, url, creatorId });

@@ -46,7 +46,12 @@ it('a Unicode code in a domain works through caches, watches, chunks, search and
   expect(await everywhere(domain, path)).toEqual(thrice(`${url}new`));
   expect((await watch.next()).value).toMatchObject({ changes: [{ id: code, value: { url: `${url}new` } }] });
   await watch.return(undefined);
-  await eventually('the clicks', async () => (await client.api.getClicks({ code })).bots >= 6, 60_000);
+  const awaited = client.watch({ links: [`ввоз@${domain}`] });
+  await awaited.next();
+  await client.api.importLinks({ body: { links: [{ code: 'ввоз', domain, url: `${url}imported` }] } });
+  expect((await awaited.next()).value).toMatchObject({ changes: [{ value: { url: `${url}imported` } }] });
+  await awaited.return(undefined);
+  await eventually('the clicks', async () => (await client.api.getClicks({ code })).total >= 6, 60_000);
 
   const generated = await client.links.create({ domain, url: `${url}generated` });
   expect(await cli(cluster, 'shard', 'upload', '--all', '--wait')).toMatchObject({ exitCode: 0 });
@@ -55,9 +60,12 @@ it('a Unicode code in a domain works through caches, watches, chunks, search and
   await expect(client.links.create({ code, url })).rejects.toMatchObject({ status: 409 });
   await expect.poll(async () => everywhere(domain, path), { timeout: 60_000 }).toEqual(thrice(`${url}new`));
   expect(await visit(cluster.node(2), domain, generated.code.slice(0, 8))).toBe(`${url}generated`);
+  const again = await client.api.importLinks({ body: { links: [{ code: 'ввоз', domain, url }] } });
+  expect(again.results).toMatchObject([{ status: 'conflict' }]);
+  expect(await visit(cluster.node(2), domain, encodeURI('ввоз'))).toBe(`${url}imported`);
   expect(await visit(cluster.node(2), domain, 'unknown')).toBe(`${url}missing`);
   const found = async () => (await client.api.searchLinks({ q: domain })).links.map((link) => link.code);
-  await expect.poll(found, { timeout: 60_000 }).toEqual([generated.code, code]);
+  await expect.poll(found, { timeout: 60_000 }).toEqual([generated.code, `ввоз@${domain}`, code]);
   await client.links.delete(code);
   expect(await everywhere(domain, path)).toEqual(thrice(410));
 }, 300_000);

@@ -10,13 +10,16 @@ import { pipeline } from 'node:stream/promises';
 import { assert } from '@shortlink/common/assert.ts';
 import { shortlink } from '../../../e2e/harness/program.ts';
 import { streamsReady } from '../../../e2e/harness/streams-ready.ts';
+import { cpuSeconds } from '../load/cpu-time.ts';
 import type { Processes } from '../machine/processes.ts';
 import { renderTable } from '../report/text.ts';
 import { startCluster } from '../shortlink/start-cluster.ts';
 import type { SplitPlan } from './split.ts';
 
-/** Makes the command report its own peak resident size, in KiB. */
-const peakProbe = `process.on('exit',()=>console.error('peak',process.resourceUsage().maxRSS))`;
+/** Makes the command report its own peak resident size in KiB, and its CPU time in microseconds. */
+const peakProbe = `process.on('exit',()=>{const u=process.resourceUsage();console.error('peak',u.maxRSS,u.userCPUTime+u.systemCPUTime)})`;
+
+const head = ['command', 'rows/s', 'peak MB', 'seconds', 'client CPU s', 'node CPU s', 'load'];
 
 export async function benchImport(plan: SplitPlan, processes: Processes): Promise<{ readonly text: string }> {
   const { folder, basePort, settings, nodes, links } = plan;
@@ -24,23 +27,26 @@ export async function benchImport(plan: SplitPlan, processes: Processes): Promis
   await streamsReady(cluster.nodes.map(({ live }) => live));
   const input = join(folder, 'links.csv');
   await pipeline(csvOf(links), createWriteStream(input));
+  const nodeCpu = (): number => cpuSeconds(cluster.pids()) ?? Number.NaN;
   const measure = async (expected: string, ...args: string[]): Promise<string[]> => {
     const probe = `--import=data:text/javascript,${encodeURIComponent(peakProbe)}`;
     const env = { ...process.env, SHORTLINK_API: cluster.node(0).api, NODE_OPTIONS: probe };
-    const startMs = performance.now();
+    const [startMs, startCpu] = [performance.now(), nodeCpu()];
     const child = spawn(shortlink, args, { env });
     const [out, err] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
     const seconds = (performance.now() - startMs) / 1000;
     assert(`${out}${err}`.includes(expected), `${args[0]} did not report "${expected}": ${out.slice(-500)}${err}`);
     const peakMb = Math.max(...Array.from(err.matchAll(/peak (\d+)/g), ([, kib]) => (Number(kib) * 1024) / 1e6));
-    return [seconds.toFixed(1), (links / seconds).toFixed(0), peakMb.toFixed(0), loadavg()[0]?.toFixed(1) ?? ''];
+    const cpu = Math.max(...Array.from(err.matchAll(/peak \d+ (\d+)/g), ([, micros]) => Number(micros) / 1e6));
+    const decimals = [seconds, cpu, nodeCpu() - startCpu, loadavg()[0] ?? 0].map((value) => value.toFixed(1));
+    return [(links / seconds).toFixed(0), peakMb.toFixed(0), ...decimals];
   };
   const rows = [
     ['import', ...(await measure(`${links} created`, 'import', input))],
     ['export', ...(await measure(`exported ${links} links`, 'export', '--out', join(folder, 'links.ndjson')))],
   ];
   return {
-    text: `${links} rows, ${nodes} nodes\n${renderTable(['command', 'seconds', 'rows/s', 'peak MB', 'load'], rows)}`,
+    text: `${links} rows, ${nodes} nodes\n${renderTable(head, rows)}`,
   };
 }
 

@@ -5,8 +5,13 @@ export function isNull(text = ''): boolean {
   return text === '' || /^(?:-|null|none|n\/a|nan|never|\\n|000[01]-0[01]-0[01].*)$/i.test(text);
 }
 
+/** Spreadsheets write TRUE and FALSE in their user's language. */
 export function isOff(text = ''): boolean {
-  return /^(?:0|0\.0|f|false|n|no|off)$/i.test(text);
+  return /^(?:0|0\.0|f|false|n|no|off|falsch|faux|falso|onwaar|nein|non)$/i.test(text);
+}
+
+export function isOn(text: string): boolean {
+  return /^(?:1|1\.0|t|true|y|yes|on|x|✓|✔|wahr|vrai|verdadero|verdadeiro|vero|waar|ja|oui|s[iíì])$/i.test(text);
 }
 
 /** Any unknown word counts as set, so that a restriction in another language is not lost. */

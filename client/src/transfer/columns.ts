@@ -47,6 +47,13 @@ export function normalizeHeading(heading: string): string {
   return name.replace(/\(.*/s, '').replaceAll(/[^\p{L}\p{N}]/gu, '');
 }
 
+/** Resolves the headings or column numbers that a user gave. */
+export function chosenIn(headings: readonly string[], columns: Readonly<Partial<Record<Field, string>>>): Mapping {
+  const indexOf = (column: string): number =>
+    /^\d*$/.test(column) ? Number(column) - 1 : headings.map(normalizeHeading).indexOf(normalizeHeading(column));
+  return Object.fromEntries(Object.entries(columns).map(([field, column]) => [field, indexOf(column)]));
+}
+
 /** Completes `chosen`, in which -1 ignores a field. A column is used once, for the first field that accepts it. */
 export function mapColumns(headings: readonly string[], chosen: Mapping = {}): Mapping {
   const names = headings.map(normalizeHeading);

@@ -51,7 +51,7 @@ function rowAt(lines: readonly Line[], index: number, separator: string): { row:
 }
 
 /** `isLenient` accepts text after a closing quote, as in `"Tea" time`. Across lines, that is a sign of an unclosed quote. */
-function cellsOf(text: string, separator: string, isLenient: boolean): string[] | 'open' | 'malformed' {
+export function cellsOf(text: string, separator: string, isLenient: boolean): string[] | 'open' | 'malformed' {
   if (!text.includes('"')) return text.split(separator);
   const cells: string[] = [];
   for (let start = 0; start <= text.length;) {
@@ -78,7 +78,7 @@ function closingQuote(text: string, opening: number): number {
 /** An apostrophe keeps a spreadsheet from evaluating a cell. `cellText` removes it again. */
 export function csvLine(values: readonly (string | number | boolean | null | undefined)[]): string {
   const cells = values.map((value) => {
-    const text = String(value ?? '').replace(/^(?='*\s*[=+\-@])|^(?='*[\t\r])/, "'");
+    const text = String(value ?? '').replace(/^(?='*\s*[=+\-@＝＋－＠])|^(?='*[\t\r])/, "'");
     return /[",;\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
   });
   return `${cells.join(',')}\r\n`;
@@ -87,6 +87,6 @@ export function csvLine(values: readonly (string | number | boolean | null | und
 /** Removes the two ways of protecting text from a spreadsheet: `'=text` and `="007"`. */
 export function cellText(cell: string): string {
   const text = cell.trim();
-  if (text.startsWith("'")) return text.replace(/^'(?='*\s*[=+\-@]|'*[\t\r])/, '');
+  if (text.startsWith("'")) return text.replace(/^'(?='*\s*[=+\-@＝＋－＠]|'*[\t\r])/, '');
   return /^="[^"]*"$/.test(text) ? text.slice(2, -1) : text;
 }

@@ -5,7 +5,7 @@ export type DateOrder = 'dmy' | 'mdy';
 
 const months = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
 const clock =
-  /(?:T|,?\s+(?:at\s+)?)(\d{1,2}):(\d\d)(?::(\d\d(?:[.,]\d+)?))?\s*(?:([ap])\.?m\.?)?\s*(?:Z|UTC|GMT)?(?:([+-])(\d\d):?(\d\d)?)?(?: UTC)?$/i;
+  /(?:T|,?\s+(?:at\s+)?)(\d{1,2}):(\d\d)(?::(\d\d(?:[.,]\d+)?))?\s*(?:([ap])\.?m\.?)?\s*(?:Z|UTC|GMT)?(?:([+-])(\d\d):?(\d\d)?)?(?: UTC| \(.*\))?$/i;
 const numeric = /^(\d{1,2})([/.-]) ?(\d{1,2})\2 ?(\d{4}|\d\d)(?!\d)/;
 /** Spreadsheets count days from 1899-12-30. */
 const unixEpochSerial = 25_569;
@@ -19,7 +19,7 @@ export function orderOf(text: string): DateOrder | undefined {
 
 /** Returns milliseconds since 1970, or undefined if the text is not a date. */
 export function parseDate(text: string, order: DateOrder | undefined): number | 'ambiguous' | undefined {
-  if (text.length > 64) return undefined;
+  if (text.length > 100) return undefined;
   if (/^\d{5}(?:[.,]\d+)?$/.test(text))
     return Math.round((Number(text.replace(',', '.')) - unixEpochSerial) * 86_400) * 1000;
   if (/^\d{9,10}(?:\.\d+)?$/.test(text)) return Math.round(Number(text) * 1000);
@@ -50,10 +50,9 @@ function dateParts(
       : [Number(year), Number(first), Number(second)];
   }
   const month = months.findIndex((name) => text.toLowerCase().includes(name)) + 1;
-  const [day, namedYear, extra] = text.match(/\d+/g) ?? [];
-  return month > 0 && namedYear !== undefined && extra === undefined
-    ? [Number(namedYear), month, Number(day)]
-    : undefined;
+  const [one, other, extra] = text.match(/\d+/g) ?? [];
+  const [day, namedYear] = one?.length === 4 ? [other, one] : [one, other];
+  return month > 0 && other !== undefined && extra === undefined ? [Number(namedYear), month, Number(day)] : undefined;
 }
 
 function timeOfDayMs([, hour, minute, second = '0', half, sign, zoneHours = '0', zoneMinutes = '0']: RegExpExecArray):

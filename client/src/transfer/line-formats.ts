@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the formats that have one link per line or statement: JSON lines, `_redirects` and nginx maps.
-import { fieldsOf, mapColumns } from './columns.ts';
+import { chosenIn, fieldsOf, mapColumns } from './columns.ts';
 import type { Mapping } from './columns.ts';
-import type { SourceRow } from './source.ts';
+import type { ReadOptions, SourceRow } from './source.ts';
 
 /** Called with each line that is not blank, in order. */
 export type LineReader = (text: string, line: number) => readonly SourceRow[];
@@ -10,14 +10,14 @@ export type LineReader = (text: string, line: number) => readonly SourceRow[];
 const mappingsMax = 1000;
 
 /** Reads this product's export, golink's, and any other objects with recognizable field names. */
-export function jsonLines(): LineReader {
+export function jsonLines(columns: ReadOptions['columns'] = {}): LineReader {
   const mappings = new Map<string, Mapping>();
   return (text, line) => {
     const object = objectOf(text);
     if (object === undefined) return [{ line, problem: 'the line is not a JSON object' }];
     const keys = Object.keys(object);
     const shape = keys.join(',');
-    const mapping = mappings.get(shape) ?? mapColumns(keys);
+    const mapping = mappings.get(shape) ?? mapColumns(keys, chosenIn(keys, columns));
     if (mappings.size < mappingsMax && shape.length < 1000) mappings.set(shape, mapping);
     const fields = fieldsOf(Object.values(object).map(textOf), mapping);
     if ('Long' in object && fields.url?.includes('{{') === true)

@@ -2,6 +2,7 @@
 // Finds the code and the host of a link in the fields of its row.
 import { percentDecoded, splitCode } from '../codes.ts';
 import { isNull } from './cells.ts';
+import { excerpt } from './source.ts';
 import type { Fields } from './source.ts';
 
 interface LinkName {
@@ -10,7 +11,10 @@ interface LinkName {
 }
 
 /** A Bitly row with a custom link has two names. */
-export function namesOf({ code: cell, shortUrl, customLink = '', domain }: Fields): readonly LinkName[] {
+export function namesOf(
+  { code: cell, shortUrl, customLink = '', domain }: Fields,
+  warn: (message: string) => void,
+): readonly LinkName[] {
   const code = domain !== undefined && cell?.endsWith(`@${domain}`) === true ? splitCode(cell).path : cell;
   const short = shortUrl === undefined ? undefined : splitShortUrl(shortUrl);
   const given =
@@ -19,11 +23,13 @@ export function namesOf({ code: cell, shortUrl, customLink = '', domain }: Field
       : code.includes('://')
         ? splitShortUrl(code)
         : { code: pathCode(code), host: undefined };
-  // A spreadsheet turns the code 007 into 7, but leaves the short URL intact.
-  const isIntact =
-    given !== undefined &&
-    (short === undefined || !/^[\d.,E+]+$/.test(given.code) || `/${short.code}`.endsWith(`/${given.code}`));
-  const main = isIntact ? given : short;
+  // The short URL is what was printed. A spreadsheet leaves it intact, but turns the code 007 into 7, and MAR1 into a date.
+  const differs = given !== undefined && short !== undefined && !`/${short.code}`.endsWith(`/${given.code}`);
+  if (differs && !/^[\d.,E+]+$/.test(given.code))
+    warn(
+      `the short URL was used instead of the code ${excerpt(given.code)}; pass --columns shortUrl= to ignore the column`,
+    );
+  const main = differs ? short : (given ?? short);
   const host =
     short?.host ??
     given?.host ??

@@ -6,6 +6,7 @@ import { countOf, isNull, isOff, isSet, jsonListOf, tagsOf } from './cells.ts';
 import { parseDate } from './dates.ts';
 import type { DateOrder } from './dates.ts';
 import { namesOf } from './link-names.ts';
+import { stateOf } from './link-state.ts';
 import { excerpt } from './source.ts';
 import type { Fields, SourceRow } from './source.ts';
 
@@ -35,15 +36,17 @@ interface Reading extends RowContext {
   readonly reject: (message: string) => undefined;
 }
 
-type LinkFields = { [Name in keyof ImportedLink]?: ImportedLink[Name] | undefined };
+type LinkFields = { -readonly [Name in keyof ImportedLink]?: ImportedLink[Name] | undefined };
 
 const dateOrderHint = 'could be day/month or month/day; pass --date-order dmy or mdy';
 
 export function linksOf({ line, fields = {}, problem, skipped }: SourceRow, context: RowContext): readonly LinkRow[] {
   if (problem !== undefined) return [{ line, status: 'invalid', message: problem }];
-  const reason = skipped ?? reasonToSkip(fields);
-  if (reason !== undefined) return [{ line, status: 'skipped', message: reason }];
+  if (skipped !== undefined) return [{ line, status: 'skipped', message: skipped }];
+  const state = stateOf(removalOf(fields) === undefined ? fields : {});
+  if (state.status !== undefined) return [{ line, ...state }];
   const [warnings, problems]: [string[], string[]] = [[], []];
+  if (state.isBanned) warnings.push('imported as disabled because it is banned; enabling it makes it public');
   const link = linkOf(fields, {
     dateOrder: context.dateOrder,
     baseUrl: context.baseUrl,
@@ -51,7 +54,9 @@ export function linksOf({ line, fields = {}, problem, skipped }: SourceRow, cont
     reject: (message) => void problems.push(message),
   });
   if (problems.length > 0) return [{ line, status: 'invalid', message: problems.join('; ') }];
-  return namesOf(fields).map(({ code, host }, i): LinkRow => {
+  link.disabled = state.isDisabled || undefined;
+  link.hasPassword = state.hasPassword || undefined;
+  return namesOf(fields, (message) => warnings.push(message)).map(({ code, host }, i): LinkRow => {
     if (code === '') return { line, status: 'skipped', message: 'the short URL is the root of its domain' };
     // The total belongs to the row, so it is counted once.
     return {
@@ -66,14 +71,6 @@ export function linksOf({ line, fields = {}, problem, skipped }: SourceRow, cont
 /** Only this product's export says how a link was removed, and that imports its tombstone. */
 function removalOf({ removedAt, removalReason: reason }: Fields): ImportedLink['removalReason'] {
   return removedAt !== undefined && (reason === 'deleted' || reason === 'expired') ? reason : undefined;
-}
-
-function reasonToSkip(fields: Fields): string | undefined {
-  if (removalOf(fields) !== undefined) return undefined;
-  const status = fields.status?.toLowerCase();
-  if (status === 'expired' || isSet(fields.expired)) return 'the link is expired';
-  const isDeleted = status === 'deleted' || status === 'removed' || isSet(fields.deleted) || isSet(fields.removedAt);
-  return isDeleted ? 'the link is deleted' : undefined;
 }
 
 function linkOf(fields: Fields, reading: Reading): LinkFields {
@@ -96,11 +93,9 @@ function linkOf(fields: Fields, reading: Reading): LinkFields {
     createdAt: information(fields.createdAt, 'creation date'),
     updatedAt: information(fields.updatedAt, 'modification date'),
     clicks,
-    disabled: isDisabled(fields, reading) || undefined,
     expiresAt: restriction(fields.expiresAt, 'expiry'),
     validFrom: restriction(fields.validFrom, 'start date'),
     expiredUrl: isSet(fields.expiredUrl) ? destinationOf(fields.expiredUrl, reading) : undefined,
-    hasPassword: isSet(fields.password) || isSet(fields.passwordHash) || undefined,
     // Hashes of other products cannot be verified here. Without one, the cluster disables the link.
     passwordHash: fields.passwordHash?.startsWith('scrypt$14$') === true ? fields.passwordHash : undefined,
     maxVisits,
@@ -136,7 +131,7 @@ function destinationOf(cell: string | undefined, { baseUrl, warn, reject }: Read
 
 function timeIn(text: string | undefined, { dateOrder }: RowContext, fail: Reading['warn']): string | undefined {
   if (text === undefined || isNull(text)) return undefined;
-  const ms = parseDate(text.normalize('NFKC'), dateOrder);
+  const ms = parseDate(text.normalize('NFKC').trim(), dateOrder);
   if (typeof ms === 'number' && ms >= 0) return new Date(ms).toISOString();
   return fail(`${excerpt(text)} ${ms === 'ambiguous' ? dateOrderHint : 'is not a date from 1970 on'}`);
 }
@@ -150,10 +145,4 @@ function countIn(text: string | undefined, fail: Reading['warn']): number | unde
 function listIn(text: string | undefined, name: string, { warn }: Reading): readonly never[] | undefined {
   if (!isSet(text)) return undefined;
   return (jsonListOf(text) as never[] | undefined) ?? warn(`the field ${name} was ignored: it is not a JSON array`);
-}
-
-function isDisabled({ banned, disabled, enabled, status = '' }: Fields, { warn }: Reading): boolean {
-  const isBanned = isSet(banned) || /^(?:banned|blocked|suspended|spam)$/i.test(status);
-  if (isBanned) warn('imported as disabled because it is banned; enabling it makes it public');
-  return isBanned || isSet(disabled) || isOff(enabled) || /^(?:disabled|inactive|paused)$/i.test(status);
 }

@@ -95,6 +95,45 @@ open\tf\t\\N\t2999-01-01 00:00:00+00\t${url}\t5\nbanned\tt\t\\N\t\\N\t${url}\t\\
   });
 
   test.each([
+    [
+      'a MySQL dump that mentions PostgreSQL',
+      String.raw`INSERT INTO t (keyword, url, title) VALUES ('tea', '${url}', 'PostgreSQL\'s');`,
+      "PostgreSQL's",
+    ],
+    ['hexadecimal values', `INSERT INTO t (keyword, url, title) VALUES (0x746561, '${url}', 0xc3a9);`, 'é'],
+    ['CR line ends', `-- dump\rINSERT INTO t (keyword, url, title)\rVALUES ('tea', '${url}', 'a');\r`, 'a'],
+    [
+      'SQLite',
+      String.raw`BEGIN TRANSACTION;INSERT INTO t (address, target, description) VALUES ('tea', '${url}', 'C:\');`,
+      'C:\\',
+    ],
+    [
+      'line breaks from SQLite',
+      String.raw`PRAGMA x;INSERT INTO t (address, target, description) VALUES ('tea', '${url}', replace('a\nb','\n',char(10)));`,
+      'a b',
+    ],
+    [
+      'escapes from SQLite 3.50',
+      String.raw`PRAGMA x;INSERT INTO t (address, target, description) VALUES ('tea', '${url}', unistr('a\u000ab\\'));`,
+      'a b\\',
+    ],
+    [
+      'trailing spaces',
+      `COPY t (address, target, description, password) FROM stdin; \ntea\t${url}\ta\t\\N \n\\. \n`,
+      'a',
+    ],
+  ])('SQL with %s', async (_name, dump, title) => {
+    expect(await read(dump)).toEqual([{ code: 'tea', url, title }]);
+  });
+
+  test.each([
+    ['url,active\nhttps://example.com/,FALSCH', { disabled: true }],
+    ['url,active\nhttps://example.com/,Inactive', { disabled: true }],
+    ['url,active\nhttps://example.com/,hayır', matching('--columns enabled=')],
+    ['url,status\nhttps://example.com/,Trashed', matching('skipped')],
+    ['url,status\nhttps://example.com/,410', matching('skipped')],
+    ['url,status\nhttps://example.com/,Password protected', { hasPassword: true }],
+    ['url,status\nhttps://example.com/,Gesperrt', matching('--columns status=')],
     ['url,Password protected\nhttps://example.com/,Yes', { hasPassword: true }],
     ['url,password_hash\nhttps://example.com/,$2a$12$x', { hasPassword: true }],
     ['url,active\nhttps://example.com/,no', { disabled: true }],
@@ -151,6 +190,8 @@ describe('files as people save them', () => {
       '3/25/2024 12:00 AM',
       '25-Mar-24',
       'Monday, March 25th, 2024',
+      '2024 Mar 25',
+      'Mon Mar 25 2024 01:00:00 GMT+0100 (Central European Standard Time)',
       '45376',
       '1711324800',
       '20240325',
@@ -162,6 +203,21 @@ describe('files as people save them', () => {
   ])('%s', async (_name, content) => {
     expect(await read(content)).toEqual(expected);
     expect(await read(content, {}, 1)).toEqual(expected);
+  });
+
+  test('the short URL decides the code, because that is what was printed', async () => {
+    const sheet = `Short URL,Long URL,Source\nbit.ly/tea,"${url}",newsletter\nbit.ly/MAR1,"${url}",1-Mar`;
+    expect(await read(sheet)).toMatchObject([{ code: 'tea' }, { code: 'MAR1' }]);
+    expect(await read(sheet, { columns: { shortUrl: '' } })).toMatchObject([{ code: 'newsletter' }, { code: '1-Mar' }]);
+  });
+
+  test('a row of totals is skipped', async () => {
+    expect(await read(`${csv()}Total,,,,1234`)).toEqual([...expected, matching('3 skipped')]);
+  });
+
+  test('columns can be chosen in JSON lines', async () => {
+    const line = JSON.stringify({ Ziel: url, Owner: 'ann', status: 'neu' });
+    expect(await read(line, { columns: { url: 'Ziel', creatorId: '', status: '' } })).toEqual([{ url }]);
   });
 
   test('a URL and an optional code need no header', async () => {

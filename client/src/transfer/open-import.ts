@@ -73,15 +73,17 @@ async function parse(file: ImportFile, options: ReadOptions): Promise<Parsed> {
     readLines(readText(source, encoding), rowMaxLength);
   const start = (await first(readText(file, encoding), (text) => text)) ?? '';
   const format = formatOf(options.format, file.name, start);
-  if (format === 'sql') return { format, notices, rows: (source) => readSqlDump(readText(source, encoding)) };
+  if (format === 'sql')
+    return { format, notices, rows: (source) => readSqlDump(readText(source, encoding), options.columns) };
   if (format !== 'csv') {
-    if (format === 'nginx' || /^\s*\{"Short"/.test(start))
-      notices.push('the source matches codes in any letter case, but this cluster matches them exactly as imported');
+    if (format === 'nginx') notices.push('nginx ignores letter case in codes, but this cluster matches them exactly');
+    if (/^\s*\{"Short"/.test(start))
+      notices.push('golink ignores letter case and hyphens in codes, but this cluster matches them exactly');
     const maxLength = format === 'ndjson' ? jsonLineMaxLength : rowMaxLength;
     return {
       format,
       notices,
-      rows: (source) => readByLine(readText(source, encoding), maxLength, lineReaders[format]()),
+      rows: (source) => readByLine(readText(source, encoding), maxLength, lineReaders[format](options.columns)),
     };
   }
   const lines: Line[] = [];

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the links and domains of a YOURLS or Kutt dump from MySQL, PostgreSQL or SQLite. Nothing is executed. Other tables
 // hold users and API keys, so their values never appear in a row or a message.
-import { fieldsOf, mapColumns } from './columns.ts';
+import { percentDecoded } from '../codes.ts';
+import { chosenIn, fieldsOf, mapColumns } from './columns.ts';
 import type { Mapping } from './columns.ts';
 import { ImportError } from './source.ts';
-import type { SourceRow } from './source.ts';
+import type { ReadOptions, SourceRow } from './source.ts';
 
 const tokenMaxLength = 4 * 1024 * 1024;
 const hostsMax = 10_000;
 const yourlsColumns = ['keyword', 'url', 'title', 'timestamp', 'ip', 'clicks'];
+const notMysql = /^(?:-- PostgreSQL |SET standard_conforming_strings|COPY |PRAGMA |BEGIN TRANSACTION)/m;
 const escapes: Readonly<Record<string, string>> = { 0: '\0', b: '\b', n: '\n', r: '\r', t: '\t', Z: '\u001A' };
 const unescaped = (text: string): string => text.replaceAll(/\\(.)/gs, (_, one: string) => escapes[one] ?? one);
 
@@ -20,11 +22,13 @@ const tokens = {
   copy: /[^\n]*\n?/y,
 };
 
-export async function* readSqlDump(chunks: AsyncIterable<string>): AsyncGenerator<readonly SourceRow[]> {
+export async function* readSqlDump(
+  chunks: AsyncIterable<string>,
+  chosen: ReadOptions['columns'] = {},
+): AsyncGenerator<readonly SourceRow[]> {
   let dump: Dump | undefined;
   for await (const chunk of chunks) {
-    // Only MySQL treats a backslash in a string as an escape.
-    dump ??= new Dump(/PostgreSQL|^PRAGMA |^COPY /m.test(chunk) ? 'standard' : 'mysql');
+    dump ??= new Dump(chunk, chosen);
     yield dump.push(chunk, false);
   }
   yield dump?.push('', true) ?? [];
@@ -32,9 +36,11 @@ export async function* readSqlDump(chunks: AsyncIterable<string>): AsyncGenerato
     throw new ImportError('the SQL dump has no YOURLS table (keyword, url) or Kutt table (address, target)');
 }
 
-class Dump {
+export class Dump {
   hasLinkTable = false;
   readonly #dialect: 'mysql' | 'standard';
+  readonly #usesCr: boolean;
+  readonly #chosen: NonNullable<ReadOptions['columns']>;
   readonly #columnsByTable = new Map<string, readonly string[]>();
   /** Kutt's links refer to their domains by ID. Dumps list that table first. */
   readonly #hostsById = new Map<string, string>();
@@ -49,12 +55,16 @@ class Dump {
   #tuple: { readonly line: number; readonly cells: string[] } | undefined;
   #depth = 0;
 
-  constructor(dialect: 'mysql' | 'standard') {
-    this.#dialect = dialect;
+  /** `start` is the beginning of the text, which must also be pushed. */
+  constructor(start: string, chosen: ReadOptions['columns'] = {}) {
+    // Only MySQL treats a backslash in a string as an escape.
+    this.#dialect = notMysql.test(start) ? 'standard' : 'mysql';
+    this.#usesCr = !start.includes('\n') && /\r./.test(start);
+    this.#chosen = chosen;
   }
 
   push(chunk: string, isLast: boolean): readonly SourceRow[] {
-    const buffer = this.#buffer + chunk;
+    const buffer = this.#buffer + (this.#usesCr ? chunk.replaceAll('\r', '\n') : chunk);
     let at = 0;
     while (at < buffer.length) {
       const pattern = tokens[this.#mode === 'copy' ? 'copy' : this.#dialect];
@@ -113,7 +123,9 @@ class Dump {
     const has = (...names: string[]): boolean => names.every((one) => columns.includes(one));
     const hasLinks = has('keyword', 'url') || has('address', 'target');
     const isRead = hasLinks || (name === 'domains' && has('id', 'address'));
-    this.#table = isRead ? { mapping: hasLinks ? mapColumns(columns) : undefined, columns } : undefined;
+    this.#table = isRead
+      ? { mapping: hasLinks ? mapColumns(columns, chosenIn(columns, this.#chosen)) : undefined, columns }
+      : undefined;
     this.hasLinkTable ||= hasLinks;
     this.#mode = mode;
   }
@@ -123,7 +135,7 @@ class Dump {
     else if (line.trim() !== '' && this.#table !== undefined)
       this.#add(
         this.#line,
-        line.split('\t').map((cell) => (cell === '\\N' ? '' : unescaped(cell))),
+        line.split('\t').map((cell) => (cell.trim() === '\\N' ? '' : unescaped(cell))),
       );
   }
 
@@ -137,10 +149,23 @@ class Dump {
       this.#tuple = undefined;
     } else if (this.#depth === 1 && token === ',' && tuple.cells.length <= this.#table.columns.length)
       tuple.cells.push('');
-    else if (this.#depth === 1) tuple.cells[tuple.cells.length - 1] = this.#valueOf(token);
+    else if (this.#depth > 1 || token !== ')') tuple.cells.push(this.#cellWith(tuple.cells.pop() ?? '', token));
+  }
+
+  /** SQLite writes a text with line breaks as the first argument of `replace` or `unistr`. */
+  #cellWith(cell: string, token: string): string {
+    if (this.#depth === 1) return this.#valueOf(token);
+    if (!token.startsWith("'")) return cell;
+    if (cell === 'replace') return this.#valueOf(token).replaceAll(/\\[nr]/g, unescaped);
+    if (cell !== 'unistr') return cell;
+    return this.#valueOf(token).replaceAll(/\\(?:u([\da-f]{4})|\\)/gi, (_, hex = '5c') =>
+      String.fromCodePoint(Number.parseInt(hex as string, 16)),
+    );
   }
 
   #valueOf(token: string): string {
+    // phpMyAdmin can write columns with a binary collation, such as YOURLS's keyword, in hexadecimal.
+    if (/^0x[\da-f]+$/i.test(token)) return percentDecoded(token.slice(2).replaceAll(/../g, '%$&'));
     if (!token.startsWith("'")) return /^null$/i.test(token) ? '' : token.replace(/^"(.*)"$/s, '$1');
     const text = token.slice(1, -1);
     if (this.#dialect === 'standard') return text.replaceAll("''", "'");

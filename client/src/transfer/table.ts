@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the header of a CSV file or worksheet, and turns the rows below it into fields.
-import { fields, fieldsOf, mapColumns, normalizeHeading } from './columns.ts';
+import { chosenIn, fields, fieldsOf, mapColumns } from './columns.ts';
 import type { Field, Mapping } from './columns.ts';
 import { cellText } from './csv.ts';
 import type { TableRow } from './csv.ts';
@@ -54,12 +54,6 @@ function guessWithoutHeader(cells: readonly string[]): Mapping {
   return { url, code: 1 - url };
 }
 
-function chosenIn(headings: readonly string[], columns: NonNullable<ReadOptions['columns']>): Mapping {
-  const indexOf = (column: string): number =>
-    /^\d*$/.test(column) ? Number(column) - 1 : headings.map(normalizeHeading).indexOf(normalizeHeading(column));
-  return Object.fromEntries(Object.entries(columns).map(([field, column]) => [field, indexOf(column)]));
-}
-
 /** @throws ImportError unless the destination and every column that the user named were found */
 export function checkLayout({ headings, mapping }: Layout, columns: ReadOptions['columns'] = {}): void {
   const found = headings.filter((heading) => heading !== '').slice(0, 20);
@@ -86,6 +80,8 @@ export function rowsOfTable(rows: readonly TableRow[], { headings, mapping, firs
           problem: `the row has ${cells.length} cells instead of ${width}; quote values that contain the separator`,
         },
       ];
-    return [{ line, fields: fieldsOf(cells, mapping) }];
+    const values = fieldsOf(cells, mapping);
+    const isTotal = !/[./]/.test(values.url ?? '') && /^(?:grand )?(?:totals?|sum):?$/i.test(cells.find(Boolean) ?? '');
+    return [isTotal ? { line, skipped: 'the row holds totals' } : { line, fields: values }];
   });
 }

@@ -33,7 +33,7 @@ export function DomainsPage(): VNode {
     </div>
   );
   const destination = (url: string | undefined): VNode => (
-    <span class={url ? 'breakable' : 'muted'}>{url ?? '404 page'}</span>
+    <span class={url ? 'breakable' : 'breakable muted'}>{url ?? '404 page'}</span>
   );
   return (
     <>

@@ -163,5 +163,6 @@ function Report({ reports, notices, summary: { counts, isStopped } }: Progress):
 function forConsole(message: string): string {
   const setting = (_: string, flag: string): string =>
     `set the ${flag.replace('-url', ' URL').replace('-', ' ')} above`;
-  return capitalize(message.replaceAll(/(?:pass|check) --(date-order|encoding|base-url)[^;]*/g, setting));
+  const text = message.replaceAll(/pass --columns \w+= to ignore the column/g, 'set the column to None above');
+  return capitalize(text.replaceAll(/(?:pass|check) --(date-order|encoding|base-url)[^;]*/g, setting));
 }

@@ -18,6 +18,9 @@ const labels: Readonly<Partial<Record<Field, string>>> = {
   createdAt: 'Created',
   expiresAt: 'Expires',
   clicks: 'Clicks',
+  creatorId: 'Creator',
+  status: 'Status',
+  enabled: 'Active',
 };
 const encodings = [
   'utf-8',

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { VNode } from 'preact';
 import { useId } from 'preact/hooks';
+import { Icon } from './icon.tsx';
 
 interface SelectProps<Value> {
   readonly label: string;
@@ -26,6 +27,7 @@ export function Select<Value>({ label, value, options, onChange }: SelectProps<V
             </option>
           ))}
         </select>
+        <Icon name="down" />
       </div>
     </div>
   );

@@ -5,6 +5,7 @@ import { mkdtemp, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
+import { setFlagsFromString } from 'node:v8';
 import { openImport } from '@shortlink/client/transfer/open-import.ts';
 import { hostNotices, runImport } from '@shortlink/client/transfer/run-import.ts';
 import type { ImportOptions, ImportSummary, RowReport } from '@shortlink/client/transfer/run-import.ts';
@@ -14,7 +15,7 @@ import { CliError, systemFailure } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { jsonLine, visibleText } from '@shortlink/common/cli/visible-text.ts';
-import { clientOf } from './api-client.ts';
+import { clientOf, isForbidden } from './api-client.ts';
 import type { Api } from './api-client.ts';
 
 interface Importing extends Omit<ReadOptions, 'readWorkbook'>, Pick<ImportOptions, 'onConflict' | 'dryRun' | 'domain'> {
@@ -30,6 +31,9 @@ const hints: Readonly<Partial<Record<keyof ReadOptions, string>>> = {
 /** @throws CliError */
 export async function importFile(io: Io, api: Api, importing: Importing): Promise<void> {
   const { path } = importing;
+  // V8 would grow the young generation to 128 MiB, and the old one to four times its live size, on a large machine.
+  setFlagsFromString('--semi-space-growth-factor=1');
+  setFlagsFromString('--heap-growing-percent=30');
   try {
     const summary = await withFile(path, async (file) => run(io, api, file, importing));
     if (summary.isStopped) throw new CliError('conflict', 'stopped at the first conflict; earlier rows were processed');
@@ -38,6 +42,10 @@ export async function importFile(io: Io, api: Api, importing: Importing): Promis
   } catch (error) {
     if (error instanceof ImportError)
       throw new CliError('usage', `${path}: ${error.message}${hints[error.option ?? 'format'] ?? ''}`, {
+        cause: error,
+      });
+    if (isForbidden(error) && error.message.includes('creatorId='))
+      throw new CliError(error.exit, `${error.message}; pass --columns creatorId= to import the links as your own`, {
         cause: error,
       });
     const reason = error instanceof CliError ? undefined : systemFailure(error);

@@ -100,6 +100,25 @@ test('CSV has no formulas, and the format for Shlink omits links that it cannot 
   ]);
 });
 
+test('descriptive values beyond their limits are reported, but do not block the link', async () => {
+  const { report, get } = await start();
+  const tags = ['x'.repeat(65), ...Array.from({ length: 21 }, (_, i) => `t${i}`)];
+  const link = {
+    code: 'tea',
+    url: 'https://example.com/',
+    title: 'é'.repeat(300),
+    notes: `a\0${'n'.repeat(7000)}`,
+    tags,
+  };
+  expect(await report(JSON.stringify(link))).toMatchObject({
+    created: 1,
+    rows: [
+      { message: expect.stringMatching(/title was shortened.*notes were shortened.*2 tags were ignored/) as string },
+    ],
+  });
+  expect((await get('tea')).body).toMatchObject({ title: 'é'.repeat(256), tags: tags.slice(1, 21) });
+});
+
 test('an export pages through every shard', async () => {
   const { report, exported } = await start();
   const codes = Array.from({ length: 1100 }, (_, i) => `${i < 1050 ? 'a' : 'z'}${i}`);
@@ -122,6 +141,8 @@ test('members import and export only their own links', async () => {
   const early = await send({ url, createdAt: '1969-12-31T23:59:59Z' });
   expect(early.body).toMatchObject({ results: [{ status: 'invalid' }] });
   expect((await send({ url, creatorId: 'bob' })).status).toBe(403);
+  const foreign = await importText(`url,owner\n${url},bob`, '--token', token);
+  expect(foreign.err).toContain('--columns creatorId=');
   expect((await ask('GET', '/api/v1/links:export', { token })).body).toMatchObject({
     links: [{ code: 'mine', creatorId: 'ann' }],
   });

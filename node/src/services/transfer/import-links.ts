@@ -18,7 +18,8 @@ import { currentMap, shardOfCode } from '../shared/find-shard.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { asServiceError } from '../shared/result-errors.ts';
 import { timeLeft } from '../shared/time-left.ts';
-import { candidateOf, truncated } from './imported-link.ts';
+import { truncated } from './fit-descriptions.ts';
+import { candidateOf } from './imported-link.ts';
 import type { Candidate, ImportedLink } from './imported-link.ts';
 import { writeImports } from './write-imports.ts';
 

@@ -3,7 +3,7 @@
 import { defaultDomain, joinCode, splitCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { attributesOf, linkAttributes } from '@shortlink/common/link-attributes.ts';
+import { attributesOf } from '@shortlink/common/link-attributes.ts';
 import type { LinkAttributeChanges } from '@shortlink/common/link-attributes.ts';
 import { encodeOrigin } from '@shortlink/common/link-origin.ts';
 import type { LinkOrigin } from '@shortlink/common/link-origin.ts';
@@ -21,6 +21,7 @@ import type { OwnerRestriction } from '../links/link-fields.ts';
 import type { CreateContext } from '../links/new-links.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { asServiceError } from '../shared/result-errors.ts';
+import { fitDescriptions, truncated } from './fit-descriptions.ts';
 
 /** The fields that differ between the versions of a link. */
 export interface ImportedState extends Omit<LinkAttributeChanges, 'origin'> {
@@ -65,14 +66,17 @@ export function candidateOf(context: CreateContext, row: ImportedLink, caller: C
   const { code, domain } = nameOf(row);
   const creatorId = row.creatorId ?? caller.actor?.creatorId ?? anonymousCreatorId;
   checkCreatorId(creatorId);
-  const link = row.removalReason === undefined ? linkOf(context, row, { ...row, creatorId }) : undefined;
+  const warnings: string[] = [];
+  const whole = { ...row, ...fitDescriptions(row, warnings), creatorId };
+  const link = row.removalReason === undefined ? linkOf(context, whole, whole) : undefined;
   if (link?.expiresAtMs !== undefined && !isExpired) checkExpiry(link.expiresAtMs, nowMs);
-  const warnings = link === undefined ? [] : warningsOf(row);
+  if (link !== undefined && lacksHash(row))
+    warnings.push('the password is unknown, so the link is disabled; set a password and enable it');
   const removal = link && !isExpired ? undefined : removalOf(context, row, link);
   if (removal !== undefined && code === undefined) throw invalid('a removed link needs a code');
   let versions: readonly LinkVersion[] = [];
   try {
-    if (!isExpired) versions = versionsOf(context, { ...row, creatorId }, caller);
+    if (!isExpired) versions = versionsOf(context, whole, caller);
   } catch (error) {
     warnings.push(`the history was ignored: ${asServiceError(error).message}`);
   }
@@ -86,23 +90,6 @@ function nameOf(row: ImportedLink): Pick<Candidate, 'code' | 'domain'> {
   return { code, domain: splitCode(code ?? joinCode('', named)).domain };
 }
 
-function warningsOf(row: ImportedLink): string[] {
-  const warnings: string[] = [];
-  if (lacksHash(row)) warnings.push('the password is unknown, so the link is disabled; set a password and enable it');
-  if (titleOf(row) !== row.title) warnings.push('the title was shortened');
-  return warnings;
-}
-
-export function truncated(text: string, maxBytes: number): string {
-  return text.slice(0, new TextEncoder().encodeInto(text, new Uint8Array(maxBytes)).read);
-}
-
-/** YOURLS stores whole page titles, which must not block their links. */
-function titleOf({ title }: ImportedState): ImportedState['title'] {
-  const { maxBytes } = linkAttributes.title;
-  return typeof title === 'string' && title.length * 3 > maxBytes ? truncated(title, maxBytes) : title;
-}
-
 function lacksHash({ hasPassword, passwordHash }: ImportedState): boolean {
   return hasPassword === true && passwordHash === undefined;
 }
@@ -111,7 +98,7 @@ function linkOf({ policy }: CreateContext, state: ImportedState, row: ImportedLi
   if (state.url === undefined) throw invalid('url is required');
   if ((state.expiresAtMs ?? 0) < 0) throw invalid('a time must not be before 1970');
   const url = checkUrl(state.url, policy.destinations);
-  const given = { ...state, title: titleOf(state), importedVisits: row.importedVisits, origin: encodeOrigin(row) };
+  const given = { ...state, importedVisits: row.importedVisits, origin: encodeOrigin(row) };
   return {
     code: '',
     url,
