@@ -9,4 +9,12 @@ import { targets as peers } from './peers.ts';
 import { targets as storage } from './storage.ts';
 import { targets as texts } from './texts.ts';
 
-export const allTargets: readonly Target[] = [...peers, ...storage, ...caches, ...chunks, ...texts, ...imports, ...engine];
+export const allTargets: readonly Target[] = [
+  ...peers,
+  ...storage,
+  ...caches,
+  ...chunks,
+  ...texts,
+  ...imports,
+  ...engine,
+];

@@ -33,7 +33,11 @@ export const targets: readonly Target[] = [
     `Link,Custom Link,Created,Long URL,Clicks,Tags,Status\nbit.ly/a,b.test/%C3%A9,3/25/2024 1:00 PM,${url},"1,234","['a']",Active`,
     readTable,
   ),
-  importTarget('ndjson', JSON.stringify({ code: 'a', url, tags: ['a'], rules: [{ url }], clicks: 1 }), byLine(jsonLines)),
+  importTarget(
+    'ndjson',
+    JSON.stringify({ code: 'a', url, tags: ['a'], rules: [{ url }], clicks: 1 }),
+    byLine(jsonLines),
+  ),
   importTarget('redirects', `# a\n/a ${url} 302!\n/b /c`, byLine(redirectRules)),
   importTarget('nginx', `map $uri $to {\n"/a" ${url}; # a\n}`, byLine(nginxMap)),
   importTarget(

@@ -135,7 +135,7 @@ export const linkTransferOperations = {
     parameters: { cursor },
     response: {
       status: 200,
-      description: 'A page of links in code order. A page before the last may be empty.',
+      description: 'A page of links, in code order except for a member. A page before the last may be empty.',
       schema: z.object({ links: z.array(exportedLink), nextCursor: z.string().optional() }).meta({ id: 'ExportPage' }),
     },
     errors: ['preconditionFailed'],

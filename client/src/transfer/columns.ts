@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Recognizes the fields of a link by the headings that other shorteners and people give them.
+import { isSet } from './cells.ts';
 
 /** Each list is in order of preference. Case, spaces and punctuation are ignored. */
 const synonyms = {
@@ -55,7 +56,7 @@ export function chosenIn(headings: readonly string[], columns: Readonly<Partial<
 }
 
 /** Completes `chosen`, in which -1 ignores a field. A column is used once, for the first field that accepts it. */
-export function mapColumns(headings: readonly string[], chosen: Mapping = {}): Mapping {
+function mapColumns(headings: readonly string[], chosen: Mapping): Mapping {
   const names = headings.map(normalizeHeading);
   const mapping = { ...chosen };
   for (const field of fields) {
@@ -68,11 +69,63 @@ export function mapColumns(headings: readonly string[], chosen: Mapping = {}): M
   return mapping;
 }
 
-export function fieldsOf(cells: readonly string[], mapping: Mapping): Partial<Record<Field, string>> {
+/** Matches the headings of the fields that restrict access. */
+const restrictions: Readonly<Partial<Record<Field, RegExp>>> = {
+  password: /passw|^(?:is)?protect/,
+  passwordHash: /^passwordhash$/,
+  deleted: /^(?:is)?(?:delet|removed)/,
+  banned: /^(?:is)?(?:banned|blocked|suspended)/,
+  disabled: /^(?:is)?(?:disabled|inactive|deactivated)/,
+  expired: /^(?:is|has)?expired$/,
+  expiresAt: /^(?:link|date)?expir(?!ed$)|^valid(?:until|to|through)/,
+  validFrom: /^valid(?:from|since)/,
+  maxVisits: /^max(?:imum)?(?:click|visit|use)|^(?:click|visit|use)s?limit/,
+  usedVisits: /^usedvisits$/,
+  status: /^(?:link)?status$/,
+  enabled: /^(?:is)?(?:enabled|active)$/,
+};
+
+function isRestriction(field: Field): boolean {
+  return field in restrictions;
+}
+
+/** Further columns of restricting fields, which count if the mapped column is not set. */
+type Fallbacks = readonly (readonly [field: Field, index: number])[];
+
+export interface Columns {
+  readonly mapping: Mapping;
+  readonly fallbacks: Fallbacks;
+}
+
+/** A restriction must not be lost because it is in a second column, or in one with an unusual heading. */
+export function columnsOf(headings: readonly string[], chosen: Mapping): Columns {
+  const mapping = mapColumns(headings, chosen);
+  const used = new Set(Object.values(mapping));
+  const open = fields.filter((field) => isRestriction(field) && chosen[field] === undefined);
+  const fallbacks = headings.map(normalizeHeading).flatMap((name, index): Fallbacks => {
+    if (used.has(index) || /(?:by|id|url|reason)$/.test(name)) return [];
+    const field = open.find((one) => restrictions[one]?.test(name));
+    return field === undefined ? [] : [[field, index]];
+  });
+  return { mapping, fallbacks };
+}
+
+/** Returns the indexes of the columns that restrict access. */
+export function restrictingColumns({ mapping, fallbacks }: Columns): readonly number[] {
+  return [...fields.filter(isRestriction).flatMap((field) => mapping[field] ?? []), ...fallbacks.map(([, i]) => i)];
+}
+
+export function fieldsOf(cells: readonly string[], { mapping, fallbacks }: Columns): Partial<Record<Field, string>> {
   const values: Partial<Record<Field, string>> = {};
   for (const field of fields) {
-    const cell = cells[mapping[field] ?? -1];
+    const index = mapping[field];
+    const cell = index === undefined ? undefined : cells[index];
     if (cell !== undefined && cell !== '') values[field] = cell;
+  }
+  for (const [field, index] of fallbacks) {
+    const cell = cells[index];
+    const isOpen = field === 'enabled' ? values[field] === undefined : !isSet(values[field]);
+    if (cell !== undefined && cell !== '' && isOpen) values[field] = cell;
   }
   return values;
 }

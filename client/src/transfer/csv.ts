@@ -9,9 +9,11 @@ export interface TableRow {
   readonly line: number;
   readonly cells: readonly string[];
   readonly problem?: string;
+  readonly isUnterminated?: boolean | undefined;
 }
 
-const rowMaxLines = 100;
+/** Each cell with line breaks makes the row be parsed again. */
+const multilineCellsMax = 32;
 
 export async function* readCsv(
   batches: AsyncIterable<readonly Line[]> | Iterable<readonly Line[]>,
@@ -21,8 +23,9 @@ export async function* readCsv(
   const take = (isLast: boolean): readonly TableRow[] => {
     const rows: TableRow[] = [];
     let index = 0;
-    while (pending.length - index > (isLast ? 0 : rowMaxLines)) {
-      const { row, lines } = rowAt(pending, index, separator);
+    while (index < pending.length) {
+      const { row, lines, isOpen = false } = rowAt(pending, index, separator);
+      if (isOpen && !isLast) break;
       rows.push(row);
       index += lines;
     }
@@ -31,23 +34,32 @@ export async function* readCsv(
   };
   for await (const lines of batches) {
     pending = pending.concat(lines);
-    yield take(false);
+    if (lines.length > 0) yield take(false);
   }
   yield take(true);
 }
 
-function rowAt(lines: readonly Line[], index: number, separator: string): { row: TableRow; lines: number } {
+/** `isOpen` means that later lines may complete the row. */
+function rowAt(
+  lines: readonly Line[],
+  index: number,
+  separator: string,
+): { row: TableRow; lines: number; isOpen?: boolean } {
   const { number: line = 0, text: first } = lines[index] ?? {};
   if (first === undefined) return { row: { line, cells: [], problem: tooLong(rowMaxLength) }, lines: 1 };
-  let text = first;
-  for (let count = 1; count <= rowMaxLines && text.length <= rowMaxLength; count++) {
-    const cells = cellsOf(text, separator, count === 1);
-    if (Array.isArray(cells)) return { row: { line, cells }, lines: count };
-    const next = lines[index + count]?.text;
-    if (cells === 'malformed' || next === undefined) break;
+  let [text, last, cells] = [first, index, cellsOf(first, separator, true)];
+  for (let parses = 0; cells === 'open' && parses < multilineCellsMax && text.length <= rowMaxLength;) {
+    const next = lines[++last]?.text;
+    if (next === undefined) break;
     text += `\n${next}`;
+    if (closingQuote(next, -1) === -1) continue;
+    cells = cellsOf(text, separator, false);
+    parses++;
   }
-  return { row: { line, cells: [], problem: 'a quoted cell has no closing quote' }, lines: 1 };
+  if (Array.isArray(cells))
+    return { row: { line, cells, isUnterminated: lines[last]?.isUnterminated }, lines: last - index + 1 };
+  const row = { line, cells: [], problem: 'a quoted cell has no closing quote' };
+  return { row, lines: 1, isOpen: last === lines.length };
 }
 
 /** `isLenient` accepts text after a closing quote, as in `"Tea" time`. Across lines, that is a sign of an unclosed quote. */
@@ -75,10 +87,18 @@ function closingQuote(text: string, opening: number): number {
   return at;
 }
 
+/** A spreadsheet in a locale with another separator also starts a cell after a semicolon, tab or line break. */
+const formulaStart = /(?<=^|[;\t\r\n])(?=['" ]*[=+\-@＝＋－＠])|^(?='*[\t\r\n])/g;
+const formulaGuard = /(?<=^|[;\t\r\n])'(?=['" ]*[=+\-@＝＋－＠])|^'(?='*[\t\r\n])/g;
+
 /** An apostrophe keeps a spreadsheet from evaluating a cell. `cellText` removes it again. */
+export function guarded(text: string): string {
+  return text.replaceAll(formulaStart, "'");
+}
+
 export function csvLine(values: readonly (string | number | boolean | null | undefined)[]): string {
   const cells = values.map((value) => {
-    const text = String(value ?? '').replace(/^(?='*\s*[=+\-@＝＋－＠])|^(?='*[\t\r])/, "'");
+    const text = guarded(String(value ?? ''));
     return /[",;\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
   });
   return `${cells.join(',')}\r\n`;
@@ -87,6 +107,6 @@ export function csvLine(values: readonly (string | number | boolean | null | und
 /** Removes the two ways of protecting text from a spreadsheet: `'=text` and `="007"`. */
 export function cellText(cell: string): string {
   const text = cell.trim();
-  if (text.startsWith("'")) return text.replace(/^'(?='*\s*[=+\-@＝＋－＠]|'*[\t\r])/, '');
+  if (text.includes("'")) return text.replaceAll(formulaGuard, '');
   return /^="[^"]*"$/.test(text) ? text.slice(2, -1) : text;
 }

@@ -2,7 +2,7 @@
 // Writes all links as text, one page at a time.
 import type { ExportedLink, Methods } from '../api.gen.ts';
 import { splitCode } from '../codes.ts';
-import { csvLine } from './csv.ts';
+import { csvLine, guarded } from './csv.ts';
 
 export const exportFormats = ['ndjson', 'csv', 'shlink-csv'] as const;
 export type ExportFormat = (typeof exportFormats)[number];
@@ -10,10 +10,12 @@ export type ExportFormat = (typeof exportFormats)[number];
 export interface ExportPage {
   readonly text: string;
   readonly links: number;
-  /** Links that the format cannot restrict, and would turn into public or permanent redirects. */
+  /** Links that the format cannot restrict, and would turn into public or permanent redirects, or would alter. */
   readonly omitted: readonly string[];
   /** Links whose password only an administrator can export. An import disables them. */
   readonly withoutHash: number;
+  /** Links whose rules or query forwarding the format lacks. */
+  readonly simplified: number;
 }
 
 interface Writer {
@@ -68,7 +70,8 @@ const writers: Readonly<Record<ExportFormat, Writer>> = {
   'shlink-csv': {
     header: csvLine(['Long URL', 'Short code', 'Domain', 'Title', 'Tags']),
     line: (link) =>
-      isRestricted(link)
+      // Shlink would keep the apostrophe that guards a formula.
+      isRestricted(link) || [link.code, link.url ?? ''].some((text) => guarded(text) !== text)
         ? undefined
         : csvLine([link.url, splitCode(link.code).path, link.domain, link.title, link.tags?.join('|')]),
   },
@@ -93,11 +96,13 @@ export async function* exportLinks(
     const lines = links.map((link) => writer.line(link));
     const omitted = links.flatMap(({ code }, i) => (lines[i] === undefined ? [code] : []));
     const locked = links.filter((link) => link.hasPassword === true && link.passwordHash === undefined);
+    const routed = links.filter((link, i) => lines[i] !== undefined && (link.rules ?? link.forwardQuery) !== undefined);
     yield {
       text: header + lines.join(''),
       links: links.length - omitted.length,
       omitted,
       withoutHash: format === 'shlink-csv' ? 0 : locked.length,
+      simplified: format === 'shlink-csv' ? routed.length : 0,
     };
   }
 }

@@ -1,25 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the formats that have one link per line or statement: JSON lines, `_redirects` and nginx maps.
-import { chosenIn, fieldsOf, mapColumns } from './columns.ts';
-import type { Mapping } from './columns.ts';
+import { chosenIn, columnsOf, fieldsOf, restrictingColumns } from './columns.ts';
+import type { Columns } from './columns.ts';
 import type { ReadOptions, SourceRow } from './source.ts';
 
 /** Called with each line that is not blank, in order. */
 export type LineReader = (text: string, line: number) => readonly SourceRow[];
 
 const mappingsMax = 1000;
+const pathsMax = 100_000;
 
 /** Reads this product's export, golink's, and any other objects with recognizable field names. */
 export function jsonLines(columns: ReadOptions['columns'] = {}): LineReader {
-  const mappings = new Map<string, Mapping>();
+  const mappings = new Map<string, Columns>();
   return (text, line) => {
     const object = objectOf(text);
     if (object === undefined) return [{ line, problem: 'the line is not a JSON object' }];
     const keys = Object.keys(object);
     const shape = keys.join(',');
-    const mapping = mappings.get(shape) ?? mapColumns(keys, chosenIn(keys, columns));
+    const mapping = mappings.get(shape) ?? columnsOf(keys, chosenIn(keys, columns));
     if (mappings.size < mappingsMax && shape.length < 1000) mappings.set(shape, mapping);
-    const fields = fieldsOf(Object.values(object).map(textOf), mapping);
+    // A restriction of an unknown form must reject its row.
+    const cellOf = (value: unknown, i: number): string =>
+      textOf(value) ?? (restrictingColumns(mapping).includes(i) ? JSON.stringify(value) : '');
+    const fields = fieldsOf(Object.values(object).map(cellOf), mapping);
     if ('Long' in object && fields.url?.includes('{{') === true)
       return [{ line, problem: 'the destination is a golink template, which is not supported' }];
     return [{ line, fields }];
@@ -30,23 +34,27 @@ function objectOf(text: string): object | undefined {
   try {
     const value: unknown = JSON.parse(text);
     if (typeof value !== 'object' || value === null || Array.isArray(value)) return undefined;
-    // Shlink's API nests the restrictions of a link.
-    return 'meta' in value && typeof value.meta === 'object' ? { ...value.meta, ...value } : value;
+    if (!('meta' in value) || typeof value.meta !== 'object') return value;
+    // Shlink's API nests the restrictions and the visits of a link.
+    const { visitsSummary } = value as { visitsSummary?: { total?: unknown } | null };
+    return { visits: visitsSummary?.total, ...value.meta, ...value };
   } catch {
     return undefined;
   }
 }
 
-/** A list of texts ends with a comma, which marks the comma as its only separator. */
-function textOf(value: unknown): string {
+/** A list of texts ends with a comma, which marks the comma as its only separator. Returns undefined for an object. */
+function textOf(value: unknown): string | undefined {
   if (Array.isArray(value) && value.every((item) => typeof item === 'string'))
     return value.map((item) => `${item},`).join('');
   if (Array.isArray(value)) return JSON.stringify(value);
+  if (typeof value === 'object' && value !== null) return undefined;
   return typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean' ? String(value) : '';
 }
 
 /** Reads `FROM TO [STATUS[!]] [CONDITION…]`, as Netlify and Cloudflare Pages do. */
 export function redirectRules(): LineReader {
+  const notRedirected = new Set<string>();
   return (text, line) => {
     const [from = '', to = '', status = '301', ...conditions] = text
       .replace(/(?:^|\s)#.*/s, '')
@@ -56,7 +64,11 @@ export function redirectRules(): LineReader {
     if (/\*|\/:/.test(from)) return [{ line, skipped: 'the rule has a wildcard or a placeholder' }];
     if (/^[\w-]+=/.test(to) || status.includes('=') || conditions.length > 0)
       return [{ line, skipped: 'the rule has a condition' }];
-    if (!/^30[12378]!?$/.test(status)) return [{ line, skipped: 'the status of the rule is not a redirect' }];
+    if (notRedirected.has(from)) return [{ line, skipped: 'an earlier rule for the path is not a redirect' }];
+    if (!/^30[12378]!?$/.test(status)) {
+      if (notRedirected.size < pathsMax && from.length < 1000) notRedirected.add(from);
+      return [{ line, skipped: 'the status of the rule is not a redirect' }];
+    }
     return [{ line, fields: { shortUrl: from, url: to } }];
   };
 }

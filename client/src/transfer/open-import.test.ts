@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { crc32, deflateRawSync } from 'node:zlib';
+import fc from 'fast-check';
 import readXlsxFile from 'read-excel-file/universal';
 import { describe, expect, test } from 'vitest';
+import { csvLine } from './csv.ts';
 import { openImport } from './open-import.ts';
 import type { ReadOptions } from './source.ts';
 
@@ -127,6 +129,14 @@ open\tf\t\\N\t2999-01-01 00:00:00+00\t${url}\t5\nbanned\tt\t\\N\t\\N\t${url}\t\\
   });
 
   test.each([
+    ['url,password,has_password\nhttps://example.com/,,true', { hasPassword: true }],
+    ['url,Link password\nhttps://example.com/,hunter2', { hasPassword: true }],
+    ['url,banned,blocked\nhttps://example.com/,no,yes', { disabled: true }],
+    ['url,Expiration time\nhttps://example.com/,2020-01-01', { expiresAt: '2020-01-01T00:00:00.000Z' }],
+    ['url,title,disabled\nhttps://example.com/,cut of', matching('truncated')],
+    ['{"url": "https://example.com/", "password": null, "hasPassword": true}', { hasPassword: true }],
+    ['{"url": "https://example.com/", "expiresAt": {"$date": "2020-01-01"}}', matching('invalid')],
+    ['{"url": "https://example.com/", "visitsSummary": {"total": 5}, "meta": {"maxVisits": 5}}', { usedVisits: 5 }],
     ['url,active\nhttps://example.com/,FALSCH', { disabled: true }],
     ['url,active\nhttps://example.com/,Inactive', { disabled: true }],
     ['url,active\nhttps://example.com/,hayır', matching('--columns enabled=')],
@@ -156,6 +166,10 @@ open\tf\t\\N\t2999-01-01 00:00:00+00\t${url}\t5\nbanned\tt\t\\N\t\\N\t${url}\t\\
       code: 'about',
       url: 'https://example.com/team',
     });
+  });
+
+  test('a path that _redirects does not redirect stays that way', async () => {
+    expect(await read(`/a /gone 410\n/a ${url} 301`)).toEqual([matching('1 skipped'), matching('2 skipped')]);
   });
 
   test('an nginx map', async () => {
@@ -221,6 +235,8 @@ describe('files as people save them', () => {
   });
 
   test('a URL and an optional code need no header', async () => {
+    expect(await read('https://example.com/b\nhttps://example.com/a;tea')).toMatchObject([{}, { code: 'tea' }]);
+    expect(await read('url,Unknown\nhttps://example.com/,tea')).toEqual([{ url: 'https://example.com/' }]);
     expect(await read('https://example.com/a;tea\nhttps://example.com/b')).toEqual([
       { url: 'https://example.com/a', code: 'tea' },
       { url: 'https://example.com/b' },
@@ -240,6 +256,20 @@ describe('files as people save them', () => {
     expect(await read(row('expires', '03/04/2999'), { dateOrder: 'mdy' })).toMatchObject([
       { expiresAt: matching('2999-03-04') },
     ]);
+  });
+
+  test('any text survives a CSV export, and no separator exposes a formula', async () => {
+    const pieces = fc.constantFrom('\n', '\n'.repeat(300), ';', '\t', ',', '"', "'", ' ', '=', '-', '＝', `a,${url}`);
+    const texts = fc.array(pieces).map((some) => `${some.join('').trimStart()}.`);
+    const property = fc.asyncProperty(texts, async (notes) => {
+      const line = csvLine([url, notes]);
+      expect(line).not.toMatch(/(?:2",|[;\t\n])[" ]*[=\-＝]/);
+      expect(await read(`url,notes\n${line}${line}`, {}, 64)).toEqual([
+        { url, notes },
+        { url, notes },
+      ]);
+    });
+    await fc.assert(property);
   });
 
   test('a bad row does not affect the others', async () => {
@@ -318,7 +348,8 @@ describe('workbooks', () => {
 
   test('a workbook that would exhaust memory is rejected', async () => {
     await expect(read(workbook(`<row r="900000">${text('XFD900000', 'x')}</row>`))).rejects.toThrow('2,000,000 cells');
-    await expect(read(workbook(' '.repeat(51_000_000)))).rejects.toThrow('48 MiB');
+    await expect(read(workbook(' '.repeat(1_000_000)))).rejects.toThrow('a cell');
+    await expect(read(workbook('<a/>'.padEnd(1000).repeat(34_000)))).rejects.toThrow('32 MiB');
     await expect(read(zip({ 'a.txt': 'a' }))).rejects.toThrow('not a readable XLSX');
   });
 });

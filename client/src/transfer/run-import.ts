@@ -2,7 +2,7 @@
 // Sends the links of a file to the cluster in batches and reports what happened to each row. Batches are sent in order,
 // so the first row with a code wins, while the next batch is being parsed.
 import type { ImportedLink, ImportResult, Methods } from '../api.gen.ts';
-import { defaultDomain } from '../codes.ts';
+import { defaultDomain, percentDecoded } from '../codes.ts';
 import { DomainChoice } from './link-domains.ts';
 import type { LinkRow } from './link-rows.ts';
 
@@ -84,27 +84,37 @@ export async function runImport(
   return summary;
 }
 
-/** A malformed rule or version fails the whole request, which is then repeated without that row. */
+/** A malformed rule or a foreign creator fails the whole request, which is then repeated without those rows. */
 async function resultsOf(
   all: readonly ImportedLink[],
   send: (links: readonly ImportedLink[]) => ReturnType<Methods['importLinks']>,
-): Promise<readonly ImportResult[]> {
-  const links = [...all];
-  const rejected: (readonly [place: number, result: ImportResult])[] = [];
+): Promise<readonly (ImportResult | undefined)[]> {
+  const rejected = new Map<ImportedLink, ImportResult>();
   for (;;) {
+    const links = all.filter((link) => !rejected.has(link));
     try {
-      const results = links.length === 0 ? [] : [...(await send(links)).results];
-      for (const [place, result] of rejected) if (place <= results.length) results.splice(place, 0, result);
-      return results;
+      const results = (links.length === 0 ? [] : (await send(links)).results).values();
+      return all.map((link) => rejected.get(link) ?? results.next().value);
     } catch (error) {
-      if (!(error instanceof Error)) throw error;
-      // The errors of the client and of the CLI share only their message. The CLI's repeats the field at the end.
-      const [, place, message = ''] =
-        /^(?:[\w ]+: )?links\[(\d+)\]\.(.*?)(?: \(links\[.*\))?$/s.exec(error.message) ?? [];
-      if (place === undefined || links.splice(Number(place), 1).length === 0) throw error;
-      rejected.unshift([Number(place), { status: 'invalid', message }]);
+      const { culprits, message } = causeOf(error instanceof Error ? error.message : '', links);
+      if (culprits.length === 0) throw error;
+      for (const link of culprits) rejected.set(link, { status: 'invalid', message });
     }
   }
+}
+
+/** The errors of the client and of the CLI share only their message. The CLI's repeats the field at the end. */
+function causeOf(
+  error: string,
+  links: readonly ImportedLink[],
+): { readonly culprits: readonly ImportedLink[]; readonly message: string } {
+  const [, place, message = ''] = /^(?:[\w ]+: )?links\[(\d+)\]\.(.*?)(?: \(links\[.*\))?$/s.exec(error) ?? [];
+  if (place !== undefined) return { culprits: links.slice(Number(place), Number(place) + 1), message };
+  const creator = /lacks the grant "write creatorId=(\S*)"/.exec(error)?.[1];
+  return {
+    culprits: creator === undefined ? [] : links.filter(({ creatorId }) => creatorId === percentDecoded(creator)),
+    message: 'the token may not create links for this creator; pass --columns creatorId= to ignore the column',
+  };
 }
 
 /** Leaves `host` only if it is not configured. */
@@ -162,7 +172,7 @@ function reportOf(
   const isImported = row.link !== undefined && (status === 'created' || status === 'exists' || status === 'renamed');
   const { host, warnings = [] } = isImported ? row : {};
   if (host !== undefined && (hosts.has(host) || hosts.size < hostsMax)) hosts.set(host, (hosts.get(host) ?? 0) + 1);
-  const messages = [message ?? [], warnings].flat();
+  const messages = [message ?? [], status === 'exists' ? [] : warnings].flat();
   return messages.length === 0
     ? []
     : [{ line: row.line, status, code: code ?? row.link?.code, message: messages.join('; ') }];

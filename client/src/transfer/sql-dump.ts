@@ -2,8 +2,8 @@
 // Reads the links and domains of a YOURLS or Kutt dump from MySQL, PostgreSQL or SQLite. Nothing is executed. Other tables
 // hold users and API keys, so their values never appear in a row or a message.
 import { percentDecoded } from '../codes.ts';
-import { chosenIn, fieldsOf, mapColumns } from './columns.ts';
-import type { Mapping } from './columns.ts';
+import { chosenIn, columnsOf, fieldsOf } from './columns.ts';
+import type { Columns } from './columns.ts';
 import { ImportError } from './source.ts';
 import type { ReadOptions, SourceRow } from './source.ts';
 
@@ -51,7 +51,7 @@ export class Dump {
   #head: string[] = [];
   #mode: 'head' | 'values' | 'copy' = 'head';
   /** Undefined for a table without links or domains. Only a table of links has a mapping. */
-  #table: { readonly mapping: Mapping | undefined; readonly columns: readonly string[] } | undefined;
+  #table: { readonly mapping: Columns | undefined; readonly columns: readonly string[] } | undefined;
   #tuple: { readonly line: number; readonly cells: string[] } | undefined;
   #depth = 0;
 
@@ -124,7 +124,7 @@ export class Dump {
     const hasLinks = has('keyword', 'url') || has('address', 'target');
     const isRead = hasLinks || (name === 'domains' && has('id', 'address'));
     this.#table = isRead
-      ? { mapping: hasLinks ? mapColumns(columns, chosenIn(columns, this.#chosen)) : undefined, columns }
+      ? { mapping: hasLinks ? columnsOf(columns, chosenIn(columns, this.#chosen)) : undefined, columns }
       : undefined;
     this.hasLinkTable ||= hasLinks;
     this.#mode = mode;

@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the header of a CSV file or worksheet, and turns the rows below it into fields.
-import { chosenIn, fields, fieldsOf, mapColumns } from './columns.ts';
-import type { Field, Mapping } from './columns.ts';
+import { chosenIn, columnsOf, fields, fieldsOf, restrictingColumns } from './columns.ts';
+import type { Columns, Field, Mapping } from './columns.ts';
 import { cellText } from './csv.ts';
 import type { TableRow } from './csv.ts';
 import { excerpt, ImportError } from './source.ts';
 import type { ReadOptions, SourceRow } from './source.ts';
 
-export interface Layout {
+/** The mapping lacks `url` if the destination was not recognized. */
+export interface Layout extends Columns {
   /** Empty texts if the table has no header. */
   readonly headings: readonly string[];
-  /** Lacks `url` if the destination was not recognized. */
-  readonly mapping: Mapping;
   /** The line on which the links begin. */
   readonly firstLine: number;
 }
@@ -29,7 +28,7 @@ export function findLayout(head: readonly TableRow[], columns: ReadOptions['colu
     .filter(({ line }) => filled.filter((row) => row.line < line && row.cells.some(isUrl)).length <= 2)
     .map(({ line, cells }) => {
       const headings = cells.map(cellText);
-      return { headings, mapping: mapColumns(headings, chosenIn(headings, columns)), firstLine: line + 1 };
+      return { headings, ...columnsOf(headings, chosenIn(headings, columns)), firstLine: line + 1 };
     });
   const [best] = layouts.toSorted((a, b) => score(b) - score(a));
   const first = filled.find(({ cells }) => cells.some(isUrl));
@@ -37,14 +36,17 @@ export function findLayout(head: readonly TableRow[], columns: ReadOptions['colu
   if (best?.mapping.url !== undefined && (isHeader || !Number.isInteger(Number(columns.url)))) return best;
   const above = layouts.findLast(({ firstLine }) => firstLine <= (first?.line ?? Infinity));
   if (first === undefined || (above?.headings.length ?? 0) >= Math.max(2, first.cells.length))
-    return above ?? { headings: [], mapping: {}, firstLine: 1 };
-  const headings = first.cells.map(() => '');
-  const mapping = mapColumns(headings, { ...guessWithoutHeader(first.cells), ...chosenIn(headings, columns) });
-  return { headings, mapping, firstLine: first.line };
+    return above ?? { headings: [], mapping: {}, fallbacks: [], firstLine: 1 };
+  // The first URL may lack the code that others have.
+  const hasCodes = first.cells.length === 1 && filled.some(({ cells }) => cells.length === 2);
+  const headings = hasCodes ? ['', ''] : first.cells.map(() => '');
+  const chosen = { ...guessWithoutHeader(first.cells), ...chosenIn(headings, columns) };
+  return { headings, ...columnsOf(headings, chosen), firstLine: first.line };
 }
 
 export function score({ mapping, headings }: Layout): number {
-  return (mapping.url === undefined ? 0 : 1000) + Object.keys(mapping).length * 10 + Math.min(9, headings.length);
+  const certainty = headings.some((heading) => heading !== '') ? 2000 : 1000;
+  return (mapping.url === undefined ? 0 : certainty) + Object.keys(mapping).length * 10 + Math.min(9, headings.length);
 }
 
 /** Only a URL with at most one other column, its code, is unambiguous. */
@@ -65,9 +67,11 @@ export function checkLayout({ headings, mapping }: Layout, columns: ReadOptions[
     throw new ImportError(`cannot tell which column is the destination; ${list}`, 'columns');
 }
 
-export function rowsOfTable(rows: readonly TableRow[], { headings, mapping, firstLine }: Layout): SourceRow[] {
+export function rowsOfTable(rows: readonly TableRow[], layout: Layout): SourceRow[] {
+  const { headings, mapping, firstLine } = layout;
+  const lastRestriction = Math.max(-1, ...restrictingColumns(layout));
   const width = Math.max(headings.length, ...Object.values(mapping).map((index) => index + 1));
-  return rows.flatMap(({ line, cells: raw, problem }): SourceRow[] => {
+  return rows.flatMap(({ line, cells: raw, problem, isUnterminated }): SourceRow[] => {
     const cells = raw.map(cellText);
     if (line < firstLine) return [];
     if (problem !== undefined) return [{ line, problem }];
@@ -80,8 +84,13 @@ export function rowsOfTable(rows: readonly TableRow[], { headings, mapping, firs
           problem: `the row has ${cells.length} cells instead of ${width}; quote values that contain the separator`,
         },
       ];
-    const values = fieldsOf(cells, mapping);
+    const values = fieldsOf(cells, layout);
     const isTotal = !/[./]/.test(values.url ?? '') && /^(?:grand )?(?:totals?|sum):?$/i.test(cells.find(Boolean) ?? '');
-    return [isTotal ? { line, skipped: 'the row holds totals' } : { line, fields: values }];
+    if (isTotal) return [{ line, skipped: 'the row holds totals' }];
+    if (isUnterminated === true && cells.length <= lastRestriction)
+      return [
+        { line, problem: 'the file ends in the middle of the row and may be truncated; if not, add a line break' },
+      ];
+    return [{ line, fields: values }];
   });
 }

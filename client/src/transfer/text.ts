@@ -7,6 +7,8 @@ export interface Line {
   readonly number: number;
   /** Undefined if the line is too long. */
   readonly text: string | undefined;
+  /** True for a last line without a line break. */
+  readonly isUnterminated?: boolean;
 }
 
 export const tooLong = (maxLength: number): string => `the row is longer than ${maxLength} characters`;
@@ -74,5 +76,5 @@ export async function* readLines(chunks: AsyncIterable<string>, maxLength: numbe
     if (rest.length > maxLength + 1) [rest, isTruncated] = [rest.slice(-1), true];
     yield lines;
   }
-  if (rest !== '') yield [lineOf(rest.replace(/\r$/, ''))];
+  if (rest !== '') yield [{ ...lineOf(rest.replace(/\r$/, '')), isUnterminated: !rest.endsWith('\r') }];
 }

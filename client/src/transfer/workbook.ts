@@ -5,9 +5,11 @@ import { ImportError } from './source.ts';
 import type { ImportFile, ReadWorkbook } from './source.ts';
 
 const fileMaxBytes = 10 * 1024 * 1024;
-const unpackedMaxBytes = 48 * 1024 * 1024;
+const unpackedMaxBytes = 32 * 1024 * 1024;
 /** The library allocates every cell up to the last row and column that are used. */
 const cellsMax = 2_000_000;
+/** The library is slow on long texts. Excel allows 32,767 characters, which XML escapes can lengthen. */
+const textMaxLength = 512 * 1024;
 
 export async function readSheets(file: ImportFile, read: ReadWorkbook): Promise<readonly (readonly TableRow[])[]> {
   if (file.size > fileMaxBytes) throw tooLarge('is larger than 10 MiB');
@@ -36,16 +38,20 @@ async function checkSize(blob: Blob): Promise<void> {
     const stream = blob.slice(start, end).stream();
     const reader = (isCompressed ? stream.pipeThrough(new DecompressionStream('deflate-raw')) : stream).getReader();
     const decoder = new TextDecoder();
-    let [rows, columns, tail] = [0, 0, ''];
+    let [rows, columns, tail, sinceTag] = [0, 0, '', 0];
+    let isXml: boolean | undefined;
     for (let part = await reader.read(); !part.done; part = await reader.read()) {
       const chunk = part.value as Uint8Array;
       bytes += chunk.length;
-      if (bytes > unpackedMaxBytes) throw tooLarge('unpacks to more than 48 MiB');
+      if (bytes > unpackedMaxBytes) throw tooLarge('unpacks to more than 32 MiB');
       const text = tail + decoder.decode(chunk, { stream: true });
       for (const [, letters = '', row] of text.matchAll(/ r=["']([A-Z]{0,7})(\d{1,15})["']/g)) {
         rows = Math.max(rows, Number(row));
         columns = Math.max(columns, 1, columnNumber(letters));
       }
+      isXml ??= text.startsWith('<');
+      sinceTag = text.includes('<', tail.length) ? 0 : sinceTag + text.length;
+      if (isXml && sinceTag > textMaxLength) throw tooLarge('has a cell that is longer than a spreadsheet allows');
       tail = text.slice(-32);
     }
     cells += rows * columns;

@@ -21,17 +21,18 @@ export async function openFile(file: File, settings: FileSettings): Promise<Open
   return openImport({ name: file.name, size: file.size, read }, { ...settings, readWorkbook });
 }
 
-export type ExportCounts = Readonly<Record<'links' | 'omitted' | 'withoutHash', number>>;
+export type ExportCounts = Readonly<Record<'links' | 'omitted' | 'withoutHash' | 'simplified', number>>;
 
 export async function downloadLinks(format: ExportFormat, onProgress: (counts: ExportCounts) => void): Promise<void> {
   const parts: Blob[] = [];
-  let [links, omitted, withoutHash] = [0, 0, 0];
+  let [links, omitted, withoutHash, simplified] = [0, 0, 0, 0];
   for await (const page of exportLinks(api, format)) {
     parts.push(new Blob([page.text]));
     omitted += page.omitted.length;
     links += page.links;
     withoutHash += page.withoutHash;
-    onProgress({ links, omitted, withoutHash });
+    simplified += page.simplified;
+    onProgress({ links, omitted, withoutHash, simplified });
   }
   const anchor = document.createElement('a');
   anchor.href = URL.createObjectURL(new Blob(parts));

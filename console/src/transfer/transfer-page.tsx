@@ -79,10 +79,11 @@ function ExportCard(): VNode {
   );
 }
 
-function exportText({ links, omitted, withoutHash }: ExportCounts): string {
+function exportText({ links, omitted, withoutHash, simplified }: ExportCounts): string {
   return [
     `Exported ${plural(links, 'link')}.`,
-    omitted > 0 ? `Omitted ${plural(omitted, 'restricted link')}, which Shlink would make public.` : '',
+    omitted > 0 ? `Omitted ${plural(omitted, 'link')}, which Shlink would make public or alter.` : '',
+    simplified > 0 ? `The rules or query forwarding of ${plural(simplified, 'link')} were left out.` : '',
     withoutHash > 0
       ? `Only an administrator can export passwords, so an import will disable ${plural(withoutHash, 'link')}.`
       : '',

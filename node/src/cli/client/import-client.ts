@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { setFlagsFromString } from 'node:v8';
+import { restrictingColumns } from '@shortlink/client/transfer/columns.ts';
 import { openImport } from '@shortlink/client/transfer/open-import.ts';
 import { hostNotices, runImport } from '@shortlink/client/transfer/run-import.ts';
 import type { ImportOptions, ImportSummary, RowReport } from '@shortlink/client/transfer/run-import.ts';
@@ -15,7 +16,7 @@ import { CliError, systemFailure } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { jsonLine, visibleText } from '@shortlink/common/cli/visible-text.ts';
-import { clientOf, isForbidden } from './api-client.ts';
+import { clientOf } from './api-client.ts';
 import type { Api } from './api-client.ts';
 
 interface Importing extends Omit<ReadOptions, 'readWorkbook'>, Pick<ImportOptions, 'onConflict' | 'dryRun' | 'domain'> {
@@ -42,10 +43,6 @@ export async function importFile(io: Io, api: Api, importing: Importing): Promis
   } catch (error) {
     if (error instanceof ImportError)
       throw new CliError('usage', `${path}: ${error.message}${hints[error.option ?? 'format'] ?? ''}`, {
-        cause: error,
-      });
-    if (isForbidden(error) && error.message.includes('creatorId='))
-      throw new CliError(error.exit, `${error.message}; pass --columns creatorId= to import the links as your own`, {
         cause: error,
       });
     const reason = error instanceof CliError ? undefined : systemFailure(error);
@@ -102,7 +99,7 @@ async function run(io: Io, api: Api, file: ImportFile, importing: Importing): Pr
     { onConflict, dryRun, domain, onBatch },
   );
   clearProgress(io);
-  const used = Object.values(layout?.mapping ?? {});
+  const used = layout === undefined ? [] : [...Object.values(layout.mapping), ...restrictingColumns(layout)];
   const ignored = layout?.headings.filter((heading, i) => heading !== '' && !used.includes(i)) ?? [];
   const all = [
     ...notices,

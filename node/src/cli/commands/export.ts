@@ -34,17 +34,22 @@ export const exportCommand = command({
   run: async ({ flags, io }) => {
     const { out = '-' } = flags;
     const format = flags.format === 'auto' ? (/\.csv$/i.test(out) ? 'csv' : 'ndjson') : flags.format;
-    let [count, locked] = [0, 0];
+    let [count, locked, plain] = [0, 0, 0];
     async function* texts(): AsyncGenerator<string> {
-      for await (const { text, links, omitted, withoutHash } of exportLinks(clientOf(apiOf(flags)), format)) {
+      for await (const { text, links, omitted, withoutHash, simplified } of exportLinks(
+        clientOf(apiOf(flags)),
+        format,
+      )) {
         clearProgress(io);
         for (const code of omitted)
-          io.err(`shortlink: omitted ${code}, which has a restriction that Shlink would not import`);
+          io.err(`shortlink: omitted ${code}, which Shlink would import without its restriction, or altered`);
         locked += withoutHash;
+        plain += simplified;
         yield text;
         showProgress(io, `${(count += links)} links`, 0, 0);
       }
       clearProgress(io);
+      if (plain > 0) io.err(`shortlink: ${plain} links were exported without their rules or query forwarding`);
       if (locked > 0)
         io.err(
           `shortlink: ${locked} links lack their password and will be imported as disabled; export with an admin token to keep it`,
@@ -67,7 +72,7 @@ async function writeWhole(path: string, texts: AsyncIterable<string>): Promise<v
   const isRegular = (await stat(path).catch(() => undefined))?.isFile() ?? true;
   const part = isRegular ? `${path}.${process.pid}.part` : path;
   try {
-    await pipeline(texts, createWriteStream(part, { flush: isRegular }));
+    await pipeline(texts, createWriteStream(part, { flush: isRegular, mode: 0o600 }));
     if (isRegular) await rename(part, path);
   } catch (error) {
     if (isRegular) await rm(part, { force: true });

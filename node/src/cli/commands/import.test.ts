@@ -92,6 +92,7 @@ test.each(['ndjson', 'csv'])('%s round-trips through another cluster', async (fo
 test('CSV has no formulas, and the format for Shlink omits links that it cannot restrict', async () => {
   const { importText, exported } = await start();
   await importText(csv);
+  await importText('code,url\n-dash,https://example.com/');
   expect(await exported('csv')).toContain(",'=1+1,");
   expect((await exported('shlink-csv')).split('\r\n')).toEqual([
     expect.any(String),
@@ -119,6 +120,18 @@ test('descriptive values beyond their limits are reported, but do not block the 
   expect((await get('tea')).body).toMatchObject({ title: 'é'.repeat(256), tags: tags.slice(1, 21) });
 });
 
+test('a row does not count as imported if the existing link lacks its restriction', async () => {
+  const { report } = await start();
+  await report('code,url\na,https://example.com/');
+  const restricted = 'code,url,banned\na,https://example.com/,yes\nb,https://example.com/,yes\n';
+  await report(restricted);
+  expect(await report(restricted, '--on-conflict', 'rename')).toMatchObject({
+    exists: 1,
+    rows: [{ code: 'a', status: 'conflict', message: expect.stringContaining('lacks a restriction') as string }],
+  });
+  expect(await report('url,notes\nhttps://example.com/,Ann\nhttps://example.com/,Bob')).toMatchObject({ created: 2 });
+});
+
 test('an export pages through every shard', async () => {
   const { report, exported } = await start();
   const codes = Array.from({ length: 1100 }, (_, i) => `${i < 1050 ? 'a' : 'z'}${i}`);
@@ -130,7 +143,7 @@ test('an export pages through every shard', async () => {
 
 test('members import and export only their own links', async () => {
   const { importText, ask } = await start();
-  await importText('code,url\nother,https://example.com/');
+  await importText('code,url\nother,https://example.com/\n0-other,https://example.com/');
   const key = await ask('POST', '/api/v1/api-keys', { token: adminToken, body: { name: 'ann', role: 'member' } });
   const { token } = key.body as { token: string };
   const send = async (...links: object[]) => ask('POST', '/api/v1/links:import', { token, body: { links } });
@@ -141,11 +154,22 @@ test('members import and export only their own links', async () => {
   const early = await send({ url, createdAt: '1969-12-31T23:59:59Z' });
   expect(early.body).toMatchObject({ results: [{ status: 'invalid' }] });
   expect((await send({ url, creatorId: 'bob' })).status).toBe(403);
-  const foreign = await importText(`url,owner\n${url},bob`, '--token', token);
-  expect(foreign.err).toContain('--columns creatorId=');
-  expect((await ask('GET', '/api/v1/links:export', { token })).body).toMatchObject({
-    links: [{ code: 'mine', creatorId: 'ann' }],
-  });
+  const foreign = await importText(`code,url,owner\nb,${url},bob b\nmine,${url},ann`, '--token', token);
+  expect(foreign.out).toMatch(/line 2: invalid b: .*--columns creatorId=[^]*1 exists/);
+  await send({ code: 'trashed', url });
+  await ask('DELETE', '/api/v1/links/trashed');
+  const pages: { links: { code: string }[]; nextCursor?: string }[] = [];
+  for (
+    let query: string | undefined = '';
+    query !== undefined;
+    query = pages.at(-1)?.nextCursor?.replace(/^/, '?cursor=')
+  )
+    pages.push((await ask('GET', `/api/v1/links:export${query}`, { token })).body as (typeof pages)[number]);
+  expect(pages.flatMap(({ links }) => links)).toMatchObject([
+    { code: 'mine' },
+    { code: 'trashed', removalReason: 'deleted' },
+  ]);
+  expect(JSON.stringify(pages)).not.toContain('other');
 });
 
 const url = 'https://example.com/';

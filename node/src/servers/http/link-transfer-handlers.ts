@@ -34,7 +34,11 @@ export function linkTransferHandlers(
     },
     exportLinks: async ({ cursor = '' }, { options, principal }) => {
       const { entries, next } = await transfer.export(cursor, options);
-      const links = entries.flatMap(({ link }) => link ?? []);
+      // Restoring a version brings its limit back, so its visits still matter.
+      const links = entries.flatMap(({ link, versions }) => {
+        const maxVisits = link?.maxVisits ?? versions?.find((one) => one.link.maxVisits !== undefined)?.link.maxVisits;
+        return link === undefined ? [] : [maxVisits === link.maxVisits ? link : { ...link, maxVisits }];
+      });
       const [totals, used] = await Promise.all([clicks.totals(links, options), transfer.usedVisits(links, options)]);
       const counts = new Map(
         links.map(({ code }, i) => [code, { clicks: totals[i], usedVisits: used[i] || undefined }]),

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads all links and tombstones in code order, with their history. The cursor is a code, so it stays valid when shards
-// split or merge.
+// split or merge. A code would reveal other creators' links, so a member's export pages through the member's list and
+// trash instead.
 import { assert } from '@shortlink/common/assert.ts';
 import { compareBytes, keyAfter, utf8 } from '@shortlink/common/bytes.ts';
-import type { ShardId } from '@shortlink/common/ids.ts';
 import { recordLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { ReadResultOf, RemovedCode } from '../../core/statemachine/reads/reads.ts';
@@ -14,8 +14,10 @@ import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { CallOptions, ReadOptions, Shards } from '../../ports/shards.ts';
 import { answerBytes } from '../links/answer-size.ts';
 import type { OwnerRestriction } from '../links/link-fields.ts';
-import type { ServiceDependencies } from '../shared/dependencies.ts';
-import { currentMap, retryMoved } from '../shared/find-shard.ts';
+import { listAcrossShards } from '../links/link-pages.ts';
+import type { CreateContext } from '../links/new-links.ts';
+import { listTrash } from '../links/trash.ts';
+import { currentMap, retryMoved, shardOfCode } from '../shared/find-shard.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { timeLeft } from '../shared/time-left.ts';
 
@@ -39,13 +41,14 @@ const historiesPerRead = 50;
 const pageMaxHistoryBytes = 2 * 1024 * 1024;
 
 export async function exportPage(
-  dependencies: ServiceDependencies,
+  dependencies: CreateContext,
   after: string,
   { timeoutMs, ifCreator }: CallOptions & OwnerRestriction,
 ): Promise<ExportPage> {
   const { shards, clock } = dependencies;
   const left = timeLeft(clock, { timeoutMs, consistency: 'linearizable' } as const);
   await requireLevel(dependencies, { level: recordLevel, feature: 'exports' }, { timeoutMs });
+  if (ifCreator !== undefined) return ownerPage(dependencies, ifCreator, after, left);
   const start = keyAfter(utf8(after));
   return retryMoved(async () => {
     const remaining = currentMap(shards).shards.filter(({ end }) => end === undefined || compareBytes(end, start) > 0);
@@ -54,15 +57,42 @@ export async function exportPage(
       assert(range?.kind === 'linkRange', 'a range read returns a range');
       const all = entriesOf(range);
       if (all.length === 0) continue;
-      const entries = await withHistory(shards, id, all, left);
+      const entries = await withHistory(shards, all, left);
       const isLast = range.next === undefined && end === undefined && entries.length === all.length;
-      return {
-        entries: entries.filter(({ link }) => ifCreator === undefined || ifCreator === link?.creatorId),
-        next: isLast ? undefined : entries.at(-1)?.code,
-      };
+      return { entries, next: isLast ? undefined : entries.at(-1)?.code };
     }
     return { entries: [], next: undefined };
   });
+}
+
+/** The cursor is `links.` or `trash.`, followed by the cursor of that list. */
+async function ownerPage(
+  context: CreateContext,
+  creatorId: string,
+  after: string,
+  left: () => ReadOptions,
+): Promise<ExportPage> {
+  const cursor = after.replace(/^(?:links|trash)\./, '') || undefined;
+  const read = async (limit: number): Promise<ExportPage> => {
+    if (after.startsWith('trash.')) {
+      const page = await listTrash(context, { creatorId, limit, cursor }, left());
+      return {
+        entries: page.removals.map(({ link }) => ({ code: link.code })),
+        next: page.cursor && `trash.${page.cursor}`,
+      };
+    }
+    const page = await listAcrossShards(context, { creatorId, limit, cursor }, left());
+    const entries = page.links.map((link) => ({ code: link.code, link }));
+    return { entries, next: page.cursor === undefined ? 'trash.' : `links.${page.cursor}` };
+  };
+  for (let limit: number = limits.listMaxLinks; ;) {
+    const { entries: all, next } = await read(limit);
+    const entries = await withHistory(context.shards, all, left);
+    if (entries.length === all.length)
+      return { entries: entries.filter(({ link }) => link?.creatorId === creatorId), next };
+    // The cursor of a list cannot point into its page.
+    limit = entries.length;
+  }
 }
 
 function entriesOf({ links, removed }: ReadResultOf<'linkRange'>): readonly ExportEntry[] {
@@ -75,7 +105,6 @@ function entriesOf({ links, removed }: ReadResultOf<'linkRange'>): readonly Expo
 /** Returns the leading entries whose histories fit in a page. */
 async function withHistory(
   shards: Shards,
-  shard: ShardId,
   all: readonly ExportEntry[],
   left: () => ReadOptions,
 ): Promise<readonly ExportEntry[]> {
@@ -86,13 +115,16 @@ async function withHistory(
   for (let bytes = 0; changed[0] !== undefined;) {
     if (bytes > pageMaxHistoryBytes) return entries.slice(0, changed[0][0]);
     const some = changed.splice(0, historiesPerRead);
-    const operations = some.map(([, { code }]) => ({ type: 'linkHistory', code }) as const);
-    const results = await shards.read(shard, operations, left());
-    for (const [i, [place, entry]] of some.entries()) {
-      const result = results[i];
-      if (result?.kind !== 'linkHistory') continue;
-      entries[place] = entryOf(entry, result.versions);
-      for (const { link } of result.versions) bytes += answerBytes(link);
+    const map = currentMap(shards);
+    for (const [shard, own] of Map.groupBy(some, ([, { code }]) => shardOfCode(map, code))) {
+      const operations = own.map(([, { code }]) => ({ type: 'linkHistory', code }) as const);
+      const results = await shards.read(shard, operations, left());
+      for (const [i, [place, entry]] of own.entries()) {
+        const result = results[i];
+        if (result?.kind !== 'linkHistory') continue;
+        entries[place] = entryOf(entry, result.versions);
+        bytes += result.versions.reduce((sum, { link }) => sum + answerBytes(link), 0);
+      }
     }
   }
   return entries;

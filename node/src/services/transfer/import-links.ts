@@ -10,6 +10,7 @@ import { recordLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { ImportLink } from '../../core/statemachine/commands/links/import-link.ts';
 import type { ReadResult } from '../../core/statemachine/reads/reads.ts';
+import type { Link } from '../../core/statemachine/rows/link.ts';
 import { requireDomain } from '../links/link-domains.ts';
 import type { OwnerRestriction } from '../links/link-fields.ts';
 import type { CreateContext } from '../links/new-links.ts';
@@ -42,9 +43,10 @@ interface Plan extends ImportResult {
   readonly create?: Candidate;
 }
 
-/** What a code leads to: a destination, `removed`, or null if it is another creator's. Absent if it is free. */
-type Destinations = Map<string, string | null>;
-const removed = '';
+/** What a code holds: a link, a tombstone, or another creator's link. Absent if it is free. */
+type Holders = Map<string, Link | 'removed' | 'foreign'>;
+
+const restrictions = ['disabled', 'expiresAtMs', 'validFromMs', 'passwordHash', 'maxVisits'] as const;
 
 /** Derived codes that are tried after the first. */
 const alternativesMax = 3;
@@ -115,7 +117,7 @@ async function planImport(
   left: () => ImportOptions,
 ): Promise<readonly Plan[]> {
   const { onConflict = 'skip' } = left();
-  const stored: Destinations = new Map();
+  const stored: Holders = new Map();
   const known = new Set<string>();
   for (;;) {
     const taken = new Map(stored);
@@ -133,16 +135,25 @@ async function planImport(
   }
 }
 
-function planOf(row: Candidate, codes: Iterable<string>, taken: Destinations, tried: string[]): Plan {
-  const url = row.link?.url ?? removed;
+function planOf(row: Candidate, codes: Iterable<string>, taken: Holders, tried: string[]): Plan {
+  const { link } = row;
   for (const code of codes) {
     tried.push(code);
-    const destination = taken.get(code);
-    if (destination !== undefined && destination !== url) continue;
-    const note = row.code === undefined ? `the code for ${url} was generated` : `the code "${row.code}" is in use`;
-    const message = (code === row.code ? row.warnings : [note, ...row.warnings]).join('; ') || undefined;
-    if (destination !== undefined) return { status: 'exists', code, message };
-    taken.set(code, url);
+    const holder = taken.get(code);
+    const isSame = typeof holder === 'object' ? holder.url === link?.url : holder === 'removed' && link === undefined;
+    if (holder !== undefined && !isSame) continue;
+    const note =
+      row.code === undefined ? `the code for ${link?.url} was generated` : `the code "${row.code}" is in use`;
+    const notes = code === row.code ? [] : [note];
+    if (typeof holder === 'object' && restrictions.some((name) => Boolean(link?.[name]) && !holder[name]))
+      return {
+        status: 'conflict',
+        code,
+        message: 'the existing link lacks a restriction of this row, and was not changed',
+      };
+    if (holder !== undefined) return { status: 'exists', code, message: notes[0] };
+    taken.set(code, link ?? 'removed');
+    const message = [...notes, ...row.warnings].join('; ') || undefined;
     return { status: row.code !== undefined && code !== row.code ? 'renamed' : 'created', code, message, create: row };
   }
   return { status: 'conflict', message: 'the code has another destination, or belonged to a deleted link' };
@@ -155,12 +166,23 @@ function* codesOf(
 ): Generator<string> {
   if (code !== undefined) yield code;
   if (link === undefined || (code !== undefined && !mayRename)) return;
-  // A restricted link must not be taken for a public one with the same destination.
-  const restrictions = [link.disabled, link.expiresAtMs, link.validFromMs, link.passwordHash, link.maxVisits];
+  // Only the values that change between two exports, such as clicks, are left out.
+  const { url, title, tags, notes, creatorId, expiredUrl, forwardQuery, rules } = link;
+  const content = [
+    url,
+    title,
+    tags,
+    notes,
+    creatorId,
+    expiredUrl,
+    forwardQuery,
+    rules,
+    restrictions.map((name) => link[name]),
+  ];
   const stemMaxBytes = limits.codeMaxBytes - joinCode('-', domain).length - suffixLength;
   const stem = code && truncated(splitCode(code).path, stemMaxBytes);
   for (let attempt = 0; attempt <= alternativesMax; attempt++) {
-    const hash = sha256(utf8(JSON.stringify([attempt, link.url, link.title, link.tags, link.creatorId, restrictions])));
+    const hash = sha256(utf8(JSON.stringify([attempt, content])));
     const letters = Array.from(hash, (byte) => (byte % 36).toString(36)).join('');
     yield joinCode(
       stem === undefined ? letters.slice(0, policy.codeLength) : `${stem}-${letters.slice(0, suffixLength)}`,
@@ -172,15 +194,15 @@ function* codesOf(
 async function lookUp(
   { shards }: CreateContext,
   codes: readonly string[],
-  into: Destinations,
+  into: Holders,
   options: ImportOptions,
 ): Promise<void> {
   const map = currentMap(shards);
   const note = (code: string, result: ReadResult): void => {
-    if (result.kind === 'gone') into.set(code, removed);
+    if (result.kind === 'gone') into.set(code, 'removed');
     if (result.kind !== 'link') return;
-    const { url, creatorId } = result.link;
-    into.set(code, (options.ifCreator ?? creatorId) === creatorId ? url : null);
+    const { creatorId } = result.link;
+    into.set(code, (options.ifCreator ?? creatorId) === creatorId ? result.link : 'foreign');
   };
   await Promise.all(
     Array.from(

@@ -12,7 +12,7 @@ import type { ImportLinks } from './import-links.ts';
 /** Imports and exports links in bulk. */
 export interface TransferService {
   readonly import: ImportLinks;
-  /** Returns a page of the links whose codes follow `after`. */
+  /** `after` is empty, or the cursor of the previous page. */
   export(after: string, options: CallOptions & OwnerRestriction): Promise<ExportPage>;
   /** Returns the visits of each link that count towards its `maxVisits`. */
   usedVisits(links: readonly Link[], options: CallOptions): Promise<readonly number[]>;
@@ -21,7 +21,7 @@ export interface TransferService {
 export function newTransferService(dependencies: ServiceDependencies, policy: LinkPolicy): TransferService {
   return {
     import: newImportLinks({ ...dependencies, policy }),
-    export: async (after, options) => exportPage(dependencies, after, options),
+    export: async (after, options) => exportPage({ ...dependencies, policy }, after, options),
     usedVisits: async (links, options) => usedVisits(dependencies.shards, links, options),
   };
 }
