@@ -133,7 +133,7 @@ function planPods(observed: Observed, intent: Intent): { readonly progress: Prog
   const progress = podCountProgress(observed);
   if (!isIdle(podCount)) return [{ progress, part: podCount }];
   if (intent.leaves === true && !replacesBrokenPodNext(observed, intent))
-    return [{ progress: 'Scaling', part: planLeave(observed, intent) }];
+    return [{ progress: 'Scaling', part: planLeave(observed) }];
   const update = { progress: 'Upgrading', part: planRollingUpdate(observed, intent) } as const;
   if (replacesBrokenPodNext(observed, intent)) return [update];
   const strays = { progress: 'Scaling', part: planStrayMembers(observed, intent) } as const;

@@ -3,7 +3,6 @@
 import { shardName } from './disruption-check.ts';
 import type { Intent } from './intent.ts';
 import { handoverOf } from './leaving-nodes.ts';
-import { ordinalOf } from './nodes-of-pods.ts';
 import type { Observed, RegionsState } from './observed.ts';
 import type { Part } from './step.ts';
 import { counted } from './texts.ts';
@@ -38,13 +37,11 @@ export function newHomeProblem(
 }
 
 /** Removes all nodes of the region at once. It hosts no voters by then, so no quorum depends on them. */
-export function planLeave({ clusterState, detachment }: Observed, intent: Intent): Part {
+export function planLeave({ clusterState, detachment }: Observed): Part {
   if (detachment?.kind === 'removed' || detachment?.kind === 'rejected') return { steps: [] };
   if (clusterState?.regions === undefined)
     return { steps: [], waitingFor: 'a connection to the first region, so that this region can leave' };
-  const { regions, shards } = clusterState;
-  // Another ShortLinkCluster may have the same region name by mistake.
-  const nodes = clusterState.nodes.filter(({ name }) => ordinalOf(intent.name, name) !== undefined);
+  const { regions, shards, nodes } = clusterState;
   if (regions.homes.includes(regions.own))
     return { steps: [], waitingFor: `${regions.own} to be removed from spec.regions.homes in the first region` };
   const [shard] = shards;

@@ -3,9 +3,8 @@
 import type { ClusterApi } from '../ports/cluster-api.ts';
 
 /**
- * The epochs under which this operator gives orders: one for each cluster and region, taken once per term of leadership. It is
- * never taken again. When another operator takes a later epoch, that one is in charge, and the cluster refuses our
- * orders (K-I10).
+ * The epochs of this operator's admin commands: one for each cluster and region, taken once per term of leadership.
+ * When another operator takes a later epoch, the cluster rejects the commands of this one (K-I10).
  */
 export class Epochs {
   readonly #byScope = new Map<string, number>();

@@ -6,6 +6,7 @@ import { storedCluster } from '../crd/read-cluster.ts';
 import { shortLinkClusterSchema } from '../crd/shortlink-cluster-schema.gen.ts';
 import type { ShortLinkCluster, ShortLinkClusterStatus } from '../crd/shortlink-cluster.gen.ts';
 import { resources } from '../desired/resources.ts';
+import { ordinalOf } from '../plan/nodes-of-pods.ts';
 import type { Plan, Step } from '../plan/step.ts';
 import type { ClusterApi } from '../ports/cluster-api.ts';
 import { ClusterError } from '../ports/cluster-api.ts';
@@ -186,8 +187,13 @@ export class Reconciler {
     signal: AbortSignal,
   ): Promise<ActionContext['orders']> {
     if (address === undefined || state === undefined) return undefined;
+    const joins = spec.region?.join !== undefined;
+    // A new epoch would lock out the operator of the ShortLinkCluster that had this region name first.
+    const foreign = state.nodes.find(({ name }) => ordinalOf(metadata.name, name) === undefined);
+    if (joins && foreign !== undefined)
+      return new ClusterError(`node ${foreign.name} of another ShortLinkCluster is in the same region`, true);
     // Each region has its own epoch, and one operator may manage several regions of a cluster.
-    const scope = spec.region?.join === undefined ? state.clusterId : `${state.clusterId}/${metadata.uid}`;
+    const scope = joins ? `${state.clusterId}/${metadata.uid}` : state.clusterId;
     try {
       const epoch = await this.#options.epochs.of(scope, { clusterApi, address }, signal);
       return { clusterApi, address, epoch };

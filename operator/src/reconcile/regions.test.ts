@@ -178,10 +178,15 @@ describe('a misconfigured region', () => {
     expect(scene.nodes.model.regions?.homes).toEqual(['eu', 'us']);
   });
 
-  it('is named if it has the name of another region', slow, async () => {
+  it('is named if it has the name of another region, whose operator keeps its epoch', slow, async () => {
     const regions = await TwoRegions.start();
+    const { model } = regions.scene.nodes;
+    const before = model.operatorEpoch;
     await regions.wantSecond({ region: { ...secondRegion, name: 'eu' } });
     await regions.settle();
-    expect(conditionOf(await regions.second(), 'RegionsHealthy')?.reason).toBe('DuplicateName');
+    for (const cluster of [await regions.scene.cluster(), await regions.second()])
+      expect(conditionOf(cluster, 'RegionsHealthy')?.reason).toBe('DuplicateName');
+    expect(before).toBeGreaterThan(0);
+    expect(model.operatorEpoch).toBe(before);
   });
 });

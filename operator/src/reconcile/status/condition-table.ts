@@ -302,7 +302,7 @@ export const conditionTable = {
       ),
       DuplicateName: off(
         'Two ShortLinkClusters have the same `metadata.name` or `spec.region.name`.',
-        'Delete the later one and its volume claims, and create it with another name. [Remove](../operations/regions-kubernetes.md#remove-a-lost-region) any nodes that had joined, and restart the operator of that region, which may have lost its epoch.',
+        'First [remove](../operations/regions-kubernetes.md#remove-a-lost-region) any nodes of the later one that have joined, because they may be voters. Then delete it and its volume claims, and create it with another name.',
       ),
       TooFewNodes: off(
         'A region in `spec.regions.homes` does not exist, or has too few nodes for the voters of a shard.',
