@@ -67,6 +67,8 @@ export interface OperatorControl {
   scale(count: number): Promise<void>;
   /** Uninstalls the chart of the operator and installs it again; clusters stay. */
   reinstall(): Promise<void>;
+  /** Replaces the operator with one in each namespace, which has access only to that namespace, until disposal. */
+  onePerNamespace(namespaces: readonly string[]): Promise<AsyncDisposable>;
   /** Returns the logs of all operators. */
   log(): Promise<string>;
 }

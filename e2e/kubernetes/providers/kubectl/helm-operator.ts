@@ -52,6 +52,20 @@ export class HelmOperator implements OperatorControl {
     await this.install();
   }
 
+  async onePerNamespace(namespaces: readonly string[]): Promise<AsyncDisposable> {
+    const { tag } = this.#options;
+    await using undo = new AsyncDisposableStack();
+    await this.stop();
+    undo.defer(async () => this.start());
+    for (const own of namespaces) {
+      const values = [`image.tag=${tag}`, `nodeImage.tag=${tag}`, `watchNamespaces={${own}}`];
+      const flags = [...values, 'crds.create=false', 'rbac.aggregate=false'].flatMap((value) => ['--set', value]);
+      undo.defer(async () => void (await this.#helm('uninstall', own, '--namespace', own, '--ignore-not-found')));
+      await this.#helm('install', own, chart, '--namespace', own, ...flags, '--wait', '--timeout', '3m');
+    }
+    return undo.move();
+  }
+
   async stop(): Promise<void> {
     await this.scale(0);
   }

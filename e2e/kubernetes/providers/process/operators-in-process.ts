@@ -62,6 +62,10 @@ export class OperatorsInProcess implements OperatorControl {
     throw new Error('there are no charts without Kubernetes');
   }
 
+  async onePerNamespace(): Promise<AsyncDisposable> {
+    throw new Error('there are no charts without Kubernetes');
+  }
+
   async scale(count: number): Promise<void> {
     while (this.#living.length > count) await this.#living.pop()?.stop();
     while (this.#living.length < count) this.#begin();

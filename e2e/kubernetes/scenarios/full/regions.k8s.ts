@@ -3,8 +3,11 @@ import { expect } from 'vitest';
 import { nodePki } from '../../../../operator/src/adapters/node-pki.ts';
 import type { KeyedCertificate } from '../../../../operator/src/ports/pki.ts';
 import { secretText } from '../../../../operator/src/reconcile/certificates/secret-states.ts';
-import { createLink, visit } from '../../../harness/links-api.ts';
+import { createLink, follow, visitPatiently } from '../../../harness/links-api.ts';
+import type { LinksTarget } from '../../../harness/links-api.ts';
+import { eventually } from '../../../harness/wait.ts';
 import { asTarget } from '../../contract/provider.ts';
+import { Manual } from '../../world/manual.ts';
 import { kinds } from '../../world/objects.ts';
 import { scenario } from '../../world/scenario.ts';
 import { condition, isWhole } from '../../world/tested-cluster.ts';
@@ -14,6 +17,16 @@ import type { World } from '../../world/world.ts';
 const limitMs = 300_000;
 const tls = { mode: 'Secret', secretRef: { name: 'peers' } };
 const validity = { notBeforeMs: Date.now() - 3_600_000, notAfterMs: Date.now() + 90 * 86_400_000 };
+const peerCIDRs = ['10.0.0.0/8'];
+
+interface Regions {
+  readonly first: World;
+  readonly other: World;
+  readonly eu: TestedCluster;
+  readonly authority: KeyedCertificate;
+  /** The fields that all regions share. */
+  readonly spec: Fields;
+}
 
 /** Differs from the default name, as it would between Kubernetes clusters. */
 const hostOf = (world: World, cluster: string, pod: string): string =>
@@ -39,8 +52,18 @@ async function untilReason(cluster: TestedCluster, reason: string, text = ''): P
   );
 }
 
+async function expectLinks(target: LinksTarget): Promise<void> {
+  for (const code of ['cold', 'far'])
+    expect(await visitPatiently(target, code)).toEqual({ status: 302, location: `https://example.com/${code}` });
+}
+
+async function deleteWithVolumes({ provider, namespace }: World, cluster: TestedCluster): Promise<void> {
+  await cluster.delete();
+  await provider.kubectl('-n', namespace, 'delete', 'pvc', '-l', cluster.selector);
+}
+
 /** Tries a duplicate name with a wrong port, a wrong CA and both corrected, and removes that object again. */
-async function misconfigure(first: World, other: World, authority: KeyedCertificate, spec: Fields): Promise<void> {
+async function misconfigure({ first, other, authority, spec }: Regions): Promise<void> {
   const host = hostOf(first, 'links', 'links-0');
   await issue(other, 'links', nodePki.newAuthority('another CA', validity));
   const twin = await other.request({ ...spec, replicas: 1, region: { name: 'us', join: [`${host}:8099`] } });
@@ -51,14 +74,78 @@ async function misconfigure(first: World, other: World, authority: KeyedCertific
   // The kubelet would take a minute to update the files.
   await twin.deletePod(0);
   await untilReason(twin, 'DuplicateName', 'links-0');
-  await twin.delete();
+  await deleteWithVolumes(other, twin);
+}
+
+async function requestSecond({ first, other, spec }: Regions, fields: Fields): Promise<TestedCluster> {
+  const join = [0, 1, 2].map((i) => `${hostOf(first, 'links', `links-${i}`)}:8083`);
+  const region = { name: 'us', join, peerHost: hostOf(other, 'links-us', '{pod}'), peerCIDRs };
+  return other.request({ ...spec, region, ...fields }, 'links-us');
+}
+
+async function untilReaders(us: TestedCluster, count: number): Promise<void> {
+  await us.until(
+    `${count} readers of every shard`,
+    (seen) => isWhole(seen) && seen.status?.shards?.every(({ readers }) => readers === count) === true,
+    limitMs,
+  );
+}
+
+async function addHome(eu: TestedCluster, us: TestedCluster): Promise<void> {
+  await eu.apply({ regions: { homes: ['eu', 'us'] } });
+  await untilReason(eu, 'TooFewNodes', 'region us has 2 nodes');
+  await us.apply({ replicas: 3 });
+  await us.until(
+    'a shard to be led in the new home',
+    (seen) =>
+      isWhole(seen) &&
+      seen.status?.shards?.some(({ home, leader = '' }) => home === 'us' && leader.startsWith('links-us-')) === true,
+    limitMs,
+  );
+}
+
+async function drop({ other, eu }: Regions, us: TestedCluster): Promise<void> {
+  await us.apply({ region: { leave: true } });
+  await eu.apply({ regions: { homes: ['eu'] } });
+  await untilReason(us, 'Left');
+  await deleteWithVolumes(other, us);
+  await eu.until('one region', (seen) => isWhole(seen) && seen.status?.regions?.length === 1, limitMs);
+}
+
+/** Adds the region again, loses the home, and follows the manual to salvage the cluster from the read replicas. */
+async function loseHome(regions: Regions): Promise<void> {
+  const { first, other, eu, spec } = regions;
+  const us = await requestSecond(regions, { replicas: 1, redirect: { serveWithoutQuorum: true } });
+  await untilReaders(us, 1);
+  const far = asTarget(await other.expose(us), await us.token());
+  await expectLinks(far);
+  const { clusterID } = (await us.read())?.status ?? {};
+
+  await deleteWithVolumes(first, eu);
+  await untilReason(us, 'PeersUnreachable', hostOf(first, 'links', 'links-0'));
+  await eventually('a stale redirect', async () => (await follow(far, 'far')).isStale, limitMs);
+  await expectLinks(far);
+
+  using manual = new Manual(other, 'operations/regions-kubernetes.md');
+  const printed = await manual.run('Recover from a lost home');
+  expect(printed.at(-1)).toContain('without spec.region.join');
+  await us.delete();
+  await eventually('the old pod to end', async () => (await us.pods()).length === 0, limitMs);
+  const bootstrap = { fromObjectStore: { clusterID } };
+  const salvaged = await other.request({ ...spec, replicas: 1, region: { name: 'us' }, bootstrap }, 'links-us');
+  await untilReason(salvaged, 'Connected', '1 region: us.');
+  await salvaged.untilWhole(limitMs);
+  await expectLinks(far);
 }
 
 scenario(
-  'a cluster gains a region in another namespace, makes it a home and drops it, and no request fails',
-  { limitMs: 1_800_000, needs: ['namespaces', 'tls', 'objectStore'] },
+  'a cluster gains a region in another namespace, makes it a home, drops it, and is salvaged from it',
+  { limitMs: 2_400_000, needs: ['namespaces', 'tls', 'objectStore', 'kubectl', 'helm'] },
   async (world) => {
+    const other = await world.sibling('us');
+    await using _operators = await world.provider.operator.onePerNamespace([world.namespace, other.namespace]);
     const { spec: objectStore } = await world.objectStoreSpec();
+    await other.objectStoreSpec();
     const eu = await world.cluster({ objectStore, shards: { initial: 2 } });
     await using load = await world.load(eu);
     const home = asTarget(await world.expose(eu), await eu.token());
@@ -69,70 +156,33 @@ scenario(
     // Both regions use the CA that the operator created, so the nodes trust each other throughout.
     const ca = await world.objects.get(kinds.secrets, { namespace: world.namespace, name: 'links-ca' });
     const authority = { certificate: secretText(ca, 'tls.crt'), key: secretText(ca, 'tls.key') };
+    const regions = { first: world, other, eu, authority, spec: { objectStore, tls } };
     await issue(world, 'links', authority);
     await world.timed('naming the first region', async () => {
-      await eu.apply({
-        tls,
-        region: { name: 'eu', peerHost: hostOf(world, 'links', '{pod}'), peerCIDRs: ['10.0.0.0/8'] },
-      });
+      await eu.apply({ tls, region: { name: 'eu', peerHost: hostOf(world, 'links', '{pod}'), peerCIDRs } });
       await eu.untilWhole(limitMs);
     });
-
-    const other = await world.sibling('us');
-    await other.objectStoreSpec();
-    await misconfigure(world, other, authority, { objectStore, tls });
+    await misconfigure(regions);
 
     await issue(other, 'links-us', authority);
-    const join = [0, 1, 2].map((i) => `${hostOf(world, 'links', `links-${i}`)}:8083`);
-    const region = { name: 'us', join, peerHost: hostOf(other, 'links-us', '{pod}'), peerCIDRs: ['10.0.0.0/8'] };
-    const us = await other.request({ objectStore, tls, region, replicas: 2 }, 'links-us');
-    await world.timed('adding a region', async () =>
-      us.until(
-        'two readers of every shard',
-        (seen) => isWhole(seen) && seen.status?.shards?.every(({ readers }) => readers === 2) === true,
-        limitMs,
-      ),
-    );
+    const us = await requestSecond(regions, { replicas: 2 });
+    await world.timed('adding a region', async () => untilReaders(us, 2));
     const far = asTarget(await other.expose(us), await us.token());
     await createLink(far, { code: 'far', url: 'https://example.com/far' });
-    const expectLinks = async (target: typeof home): Promise<void> => {
-      for (const code of ['cold', 'far'])
-        expect(await visit(target, code)).toMatchObject({ status: 302, location: `https://example.com/${code}` });
-    };
     await expectLinks(far);
-
-    await eu.apply({ regions: { homes: ['eu', 'us'] } });
-    await untilReason(eu, 'TooFewNodes', 'region us has 2 nodes');
-    await world.timed('adding a home', async () => {
-      await us.apply({ replicas: 3 });
-      await us.until(
-        'a shard to be led in the new home',
-        (seen) =>
-          isWhole(seen) &&
-          seen.status?.shards?.some(
-            ({ home: at, leader }) => at === 'us' && leader?.startsWith('links-us-') === true,
-          ) === true,
-        limitMs,
-      );
-    });
-
+    await world.timed('adding a home', async () => addHome(eu, us));
     await world.timed('rolling update of both regions', async () => {
       for (const cluster of [eu, us]) await cluster.apply({ image: world.provider.images.next });
       for (const cluster of [eu, us]) await cluster.untilWhole(limitMs);
     });
     await expectLinks(far);
-
-    await world.timed('dropping the region', async () => {
-      await us.apply({ region: { leave: true } });
-      await eu.apply({ regions: { homes: ['eu'] } });
-      await untilReason(us, 'Left');
-      await us.delete();
-      await eu.until('one region', (seen) => isWhole(seen) && seen.status?.regions?.length === 1, limitMs);
-    });
+    await world.timed('dropping the region', async () => drop(regions, us));
     await expectLinks(home);
     await load.goesOn();
+    world.measure('load', load.summary);
     expect(await load.verdict()).toEqual([]);
     expect(load.failures).toEqual([]);
-    world.measure('load', load.summary);
+
+    await loseHome(regions);
   },
 );
