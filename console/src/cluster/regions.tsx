@@ -29,12 +29,12 @@ export function Regions({ cluster, regions }: RegionsProps): VNode {
         Nodes: ({ nodes, alive }) => (cluster.ring === null ? nodes : `${alive} of ${nodes} alive`),
         'Home shards': ({ shards }) => shards,
         'Read replicas': ({ readers, silent }) => (silent === 0 ? readers : `${readers} (${silent} not responding)`),
-        'Replication lag': ({ maxLagMs }) =>
-          maxLagMs === null ? (
-            '–'
-          ) : (
-            <span class={`badge ${maxLagMs > maxHealthyLagMs ? 'warn' : 'good'}`}>{lagText(maxLagMs)}</span>
-          ),
+        'Replication lag': ({ maxLagMs, silent }) => {
+          if (maxLagMs === null) return '–';
+          // Without writes, even a disconnected replica has no lag.
+          const isHealthy = maxLagMs <= maxHealthyLagMs && silent === 0;
+          return <span class={`badge ${isHealthy ? 'good' : 'warn'}`}>{lagText(maxLagMs)}</span>;
+        },
       }}
     />
   );
