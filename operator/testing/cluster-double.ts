@@ -44,6 +44,8 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
   joinProblem: (pod: Pod) => JoinProblem | undefined = () => undefined;
   /** Regions that cannot reach the first one. */
   readonly isolated = new Set<string>();
+  /** Returns whether the peer address of a pod is wrong. Of two nodes, the one with the smaller ID dials. */
+  isUndialable: (pod: Pod) => boolean = () => false;
   readonly #rejected = new Map<string, JoinProblem>();
   /** Ids of nodes by the uid of the claim that holds their data. */
   readonly #data = new Map<string, string>();
@@ -98,6 +100,11 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
     const isMember = this.#isKnown(running.nodeId) && this.model.shards.length > 0;
     const isRefused = this.#levelOf(pod) < this.model.level.current;
     return { state: 'running', isReady: answer.isReady && isMember && !isRefused };
+  }
+
+  #cannotDial(a: string, b: string): boolean {
+    const dialled = [...this.#running.values()].find(({ nodeId }) => nodeId === (a < b ? b : a));
+    return a !== b && dialled !== undefined && this.isUndialable(dialled.pod);
   }
 
   #isKnown(nodeId: string): boolean {
@@ -164,7 +171,7 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
       region,
       joinProblem: this.#rejected.get(nodeId),
       unreachableNodeIds: model.nodes
-        .filter((node) => isIsolated && model.regionOf(node) !== region)
+        .filter((node) => (isIsolated && model.regionOf(node) !== region) || this.#cannotDial(nodeId, node.id))
         .map(({ id }) => id),
     };
   }

@@ -79,6 +79,11 @@ function nodesProblem({ nodes, brake }: ClusterState, except: ClusterNode | unde
   if (gone !== undefined) return `node ${gone.name} (${gone.id}), which is ${gone.liveness}, to recover`;
   const draining = others.find((node) => node.isDraining);
   if (draining !== undefined) return `node ${draining.name} (${draining.id}) to be drained`;
+  // A wrong spec.region.peerHost breaks only some connections at first, and all nodes may still be alive and ready.
+  for (const node of others) {
+    const peer = others.find(({ id }) => node.disconnectedFrom?.includes(id) === true);
+    if (peer !== undefined) return `node ${node.name} to connect to node ${peer.name}`;
+  }
   return brake === '' ? undefined : `the rebalancing brake to be released (${brake})`;
 }
 

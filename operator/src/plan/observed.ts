@@ -113,6 +113,8 @@ export interface ClusterNode {
   readonly diskFreeBytes: number | undefined;
   /** Why its uploads to the object store fail; undefined when they do not. */
   readonly objectStoreProblem: string | undefined;
+  /** Running nodes of the same region to which it has no connection. Undefined in a cluster without regions. */
+  readonly disconnectedFrom?: readonly string[] | undefined;
 }
 
 export interface ClusterReplica {

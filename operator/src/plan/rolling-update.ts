@@ -10,8 +10,8 @@ import type { Part, Step } from './step.ts';
 /**
  * Plans rolling updates and restarts, in which pods that were made from an older template are replaced one at a time.
  * First come pods that are not ready, which serve no requests and may be the result of a bad template; then those that
- * lead the fewest shards; the leader of the meta group comes last. Fenced pods stay as they are, since they are being
- * examined.
+ * lack peer connections; then those that lead the fewest shards; the leader of the meta group comes last. Fenced pods
+ * stay as they are, since they are being examined.
  */
 export function planRollingUpdate(observed: Observed, intent: Intent): Part {
   const outdated = outdatedPods(observed, intent).filter((pod) => !isFenced(pod, intent));
@@ -71,8 +71,11 @@ function awaitLastPod(observed: Observed, intent: Intent): Part {
 }
 
 function updateOrder(observed: Observed, { name }: Intent, pod: PodState): number {
-  if (!pod.isReady) return isDispensable(observed, pod) ? -2 : -1;
+  if (!pod.isReady) return Number.MIN_SAFE_INTEGER + (isDispensable(observed, pod) ? 0 : 1);
   const node = nodeOf(observed, name, pod.ordinal);
+  // The new template may correct its peer address, and no other pod can restart until then.
+  const broken = node?.disconnectedFrom?.length ?? 0;
+  if (broken > 0) return -broken;
   const led = observed.clusterState?.shards.filter(({ leaderNodeId }) => leaderNodeId === node?.id) ?? [];
   return led.some(({ id }) => id === 0) ? Number.MAX_SAFE_INTEGER : led.length;
 }

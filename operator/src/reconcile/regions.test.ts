@@ -161,6 +161,22 @@ describe('a misconfigured region', () => {
     expect(conditionOf(await regions.second(), 'RegionsHealthy')?.reason).toBe('Connected');
   });
 
+  it.each([1, 2, 3])('stops rolling out a wrong peer host, and recovers (seed %i)', slow, async (seed) => {
+    const { scene } = await TwoRegions.start(undefined, seed);
+    scene.nodes.isUndialable = (pod) => JSON.stringify(pod.spec).includes('.typo.example.com');
+    await scene.want({ region: { name: 'eu', peerHost: '{pod}.typo.example.com' } });
+    for (let round = 0; round < 60; round++) await scene.round();
+    const cluster = await scene.cluster();
+    expect(cluster.status?.plan?.waitingFor).toMatch(/^node links-\d to connect to node links-\d/);
+    expect(conditionOf(cluster, 'RegionsHealthy')).toMatchObject({
+      reason: 'PeersUnreachable',
+      message: expect.stringContaining('{pod}.typo.example.com'),
+    });
+    await scene.want({ region: { name: 'eu', peerHost: '{pod}.eu.example.com' } });
+    await scene.settle();
+    expect(conditionOf(await scene.cluster(), 'RegionsHealthy')?.reason).toBe('Connected');
+  });
+
   it('does not become a home with too few nodes, and a mistyped home removes no other', slow, async () => {
     const regions = await withReaders();
     const { scene } = regions;

@@ -33,7 +33,7 @@ const hostOf = (world: World, cluster: string, pod: string): string =>
   `${pod}.${cluster}-nodes.${world.namespace}.svc.cluster.local`;
 
 async function issue(world: World, cluster: string, authority: KeyedCertificate): Promise<void> {
-  const names = [`*.${cluster}-nodes.${world.namespace}.svc`, hostOf(world, cluster, '*')];
+  const names = [`*.${cluster}-nodes.${world.namespace}.svc`, hostOf(world, cluster, '*'), hostOf(world, 'typo', '*')];
   const { certificate, key } = nodePki.issue(authority, cluster, names, validity);
   const data = { 'ca.crt': btoa(authority.certificate), 'tls.crt': btoa(certificate), 'tls.key': btoa(key) };
   const metadata = { name: tls.secretRef.name, namespace: world.namespace };
@@ -77,16 +77,16 @@ async function misconfigure({ first, other, authority, spec }: Regions): Promise
   await deleteWithVolumes(other, twin);
 }
 
-async function requestSecond({ first, other, spec }: Regions, fields: Fields): Promise<TestedCluster> {
+async function requestSecond({ first, other, spec }: Regions, fields: Fields, host = 'links-us'): Promise<TestedCluster> {
   const join = [0, 1, 2].map((i) => `${hostOf(first, 'links', `links-${i}`)}:8083`);
-  const region = { name: 'us', join, peerHost: hostOf(other, 'links-us', '{pod}'), peerCIDRs };
+  const region = { name: 'us', join, peerHost: hostOf(other, host, '{pod}'), peerCIDRs };
   return other.request({ ...spec, region, ...fields }, 'links-us');
 }
 
-async function untilReaders(us: TestedCluster, count: number): Promise<void> {
+async function untilReaders(us: TestedCluster): Promise<void> {
   await us.until(
-    `${count} readers of every shard`,
-    (seen) => isWhole(seen) && seen.status?.shards?.every(({ readers }) => readers === count) === true,
+    'two readers of every shard',
+    (seen) => isWhole(seen) && seen.status?.shards?.every(({ readers }) => readers === 2) === true,
     limitMs,
   );
 }
@@ -112,11 +112,18 @@ async function drop({ other, eu }: Regions, us: TestedCluster): Promise<void> {
   await eu.until('one region', (seen) => isWhole(seen) && seen.status?.regions?.length === 1, limitMs);
 }
 
-/** Adds the region again, loses the home, and follows the manual to salvage the cluster from the read replicas. */
-async function loseHome(regions: Regions): Promise<void> {
-  const { first, other, eu, spec } = regions;
-  const us = await requestSecond(regions, { replicas: 1, redirect: { serveWithoutQuorum: true } });
-  await untilReaders(us, 1);
+/** Adds the region again, at first with a peer host that has no DNS records. */
+async function rejoin(regions: Regions): Promise<TestedCluster> {
+  const { other } = regions;
+  const us = await requestSecond(regions, { replicas: 2, redirect: { serveWithoutQuorum: true } }, 'typo');
+  await untilReason(us, 'PeersUnreachable', hostOf(other, 'typo', '{pod}'));
+  await us.apply({ region: { peerHost: hostOf(other, 'links-us', '{pod}') } });
+  await untilReaders(us);
+  return us;
+}
+
+/** Follows the manual to salvage the cluster from the read replicas. */
+async function loseHome({ first, other, eu, spec }: Regions, us: TestedCluster): Promise<void> {
   const far = asTarget(await other.expose(us), await us.token());
   await expectLinks(far);
   const { clusterID } = (await us.read())?.status ?? {};
@@ -130,9 +137,9 @@ async function loseHome(regions: Regions): Promise<void> {
   const printed = await manual.run('Recover from a lost home');
   expect(printed.at(-1)).toContain('without spec.region.join');
   await us.delete();
-  await eventually('the old pod to end', async () => (await us.pods()).length === 0, limitMs);
+  await eventually('the old pods to end', async () => (await us.pods()).length === 0, limitMs);
   const bootstrap = { fromObjectStore: { clusterID } };
-  const salvaged = await other.request({ ...spec, replicas: 1, region: { name: 'us' }, bootstrap }, 'links-us');
+  const salvaged = await other.request({ ...spec, replicas: 3, region: { name: 'us' }, bootstrap }, 'links-us');
   await untilReason(salvaged, 'Connected', '1 region: us.');
   await salvaged.untilWhole(limitMs);
   await expectLinks(far);
@@ -166,7 +173,7 @@ scenario(
 
     await issue(other, 'links-us', authority);
     const us = await requestSecond(regions, { replicas: 2 });
-    await world.timed('adding a region', async () => untilReaders(us, 2));
+    await world.timed('adding a region', async () => untilReaders(us));
     const far = asTarget(await other.expose(us), await us.token());
     await createLink(far, { code: 'far', url: 'https://example.com/far' });
     await expectLinks(far);
@@ -183,6 +190,6 @@ scenario(
     expect(await load.verdict()).toEqual([]);
     expect(load.failures).toEqual([]);
 
-    await loseHome(regions);
+    await loseHome(regions, await rejoin(regions));
   },
 );

@@ -40,11 +40,12 @@ export function findDetachment(
       peers: [...peers].filter(({ region }) => region === firstRegion).map(peerText),
     };
   }
-  const alive = state.regions?.all
-    .flatMap(({ name, nodes }) => (name === state.regions?.own ? [] : nodes))
+  const { all = [], own } = state.regions ?? {};
+  const expected = all
+    .flatMap(({ name, nodes }) => nodes.filter((node) => name !== own || (node.disconnectedFrom ?? []).length > 0))
     .filter(({ liveness, isHeld, isDraining }) => liveness === 'alive' && !isHeld && !isDraining);
   for (const { pod, report } of answers) {
-    const peers = unreachable(report).filter((node) => alive?.some(({ id }) => id === node.id) === true);
+    const peers = unreachable(report).filter((node) => expected.some(({ id }) => id === node.id));
     if (peers.length > 0) return { kind: 'partial', pod, peers: peers.map(peerText) };
   }
   return undefined;

@@ -10,6 +10,12 @@ function ownRegion(map: ClusterMapReport, reports: readonly NodeReport[]): strin
   return member?.region ?? reports[0]?.region ?? '';
 }
 
+/** Counts only peers that sent a report too, because a node that has stopped says nothing about the network. */
+function disconnectedFrom(id: string, reports: readonly NodeReport[]): readonly string[] {
+  const unreachable = reports.find(({ nodeId }) => nodeId === id)?.unreachableNodeIds ?? [];
+  return unreachable.filter((peer) => reports.some(({ nodeId }) => nodeId === peer));
+}
+
 /** Reduces the state of the whole cluster to the region of the nodes that sent `reports`. */
 export function inOwnRegion(
   whole: ClusterState,
@@ -23,7 +29,9 @@ export function inOwnRegion(
   const { homes } = map.regions;
   const all = [...new Set([...homes, ...[...regionOf.values()].toSorted()])].map((name): RegionState => {
     const lags = (ring.readers ?? []).filter(({ nodeId }) => regionOf.get(nodeId) === name).map(({ lagMs }) => lagMs);
-    const nodes = whole.nodes.filter(({ id }) => regionOf.get(id) === name);
+    const nodes = whole.nodes
+      .filter(({ id }) => regionOf.get(id) === name)
+      .map((node) => ({ ...node, disconnectedFrom: disconnectedFrom(node.id, reports) }));
     return { name, nodes, lagMs: lags.length === 0 ? undefined : Math.max(...lags) };
   });
   const shards = whole.shards.filter(({ replicas }) => replicas.some(({ nodeId }) => regionOf.get(nodeId) === own));

@@ -290,10 +290,10 @@ export const conditionTable = {
     meaning:
       'All [regions](../operations/regions-kubernetes.md) are connected and correctly configured. This condition is present only in a cluster with regions.',
     reasons: {
-      Connected: on('Every region has a live node, and the pods reach all live nodes of the other regions.', ''),
+      Connected: on('Every region has a live node, and the pods reach all live nodes.', ''),
       NoAnswer: unknown('No node reports the regions. This is normal during startup.', 'See `Ready`.'),
       PeersUnreachable: off(
-        'A pod cannot connect to nodes of another region. The message names their addresses.',
+        'A pod cannot connect to other nodes. The message names their addresses.',
         'Check `join`, `peerHost` and `peerCIDRs` in `spec.region`, DNS, and the routes to port 8083 in both directions.',
       ),
       CertificateRejected: off(

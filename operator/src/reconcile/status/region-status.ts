@@ -12,8 +12,6 @@ import type { Verdict } from './verdict.ts';
 
 const type = 'RegionsHealthy';
 const maxNamedPeers = 3;
-const routeAdvice =
-  'Check spec.region.peerHost, spec.region.peerCIDRs, the certificates, and the routes to port 8083 in both directions.';
 
 export function regionsStatus(regions: RegionsState | undefined): Pick<ShortLinkClusterStatus, 'regions'> {
   if (regions === undefined) return {};
@@ -43,6 +41,8 @@ export function regionsVerdict(cluster: ShortLinkCluster, { clusterState, detach
 }
 
 function detachmentVerdict({ spec }: ShortLinkCluster, detachment: Detachment): Verdict {
+  // Either side of a connection may be the one that dials.
+  const routeAdvice = `Check that spec.region.peerHost (${spec.region?.peerHost ?? 'unset'}) resolves in every region. Also check spec.region.peerCIDRs, the certificates, and the routes to port 8083 in both directions.`;
   switch (detachment.kind) {
     case 'rejected':
       return joinVerdict(detachment.pod, detachment.problem);
