@@ -78,6 +78,11 @@ export class ClusterModel {
 
   /** Deals the shards out to the homes. The meta group stays in the first one. */
   setRegions({ homes, readers }: RegionPolicy): void {
+    const [before = '', first = ''] = [this.regions?.homes[0], homes[0]];
+    if (before !== '' && before !== first) {
+      this.regionEpochs.set(before, this.operatorEpoch);
+      this.operatorEpoch = this.regionEpochs.get(first) ?? 0;
+    }
     this.regions = { homes, readers };
     for (const shard of this.shards) shard.home = homes[shard.id % homes.length];
     this.mapEpoch++;

@@ -78,6 +78,9 @@ spec:
             - rule: quantity(self.spec.storage.size).compareTo(quantity(oldSelf.spec.storage.size)) >= 0 || (has(self.status) && has(self.status.volumeSize) && quantity(self.spec.storage.size).compareTo(quantity(self.status.volumeSize)) >= 0)
               fieldPath: .spec.storage.size
               message: must be at least status.volumeSize, because volumes cannot shrink
+            - rule: has(self.spec.region) || !has(oldSelf.spec.region) || !has(self.status) || !has(self.status.level) || !has(self.status.level.current) || self.status.level.current < 4
+              fieldPath: .spec.region
+              message: cannot be removed at feature level 4, because the cluster has recorded the name
             - rule: self.spec.fencedNodes.all(pod, pod.substring(0, pod.lastIndexOf('-')) == self.metadata.name)
               fieldPath: .spec.fencedNodes
               message: must name pods of this cluster, such as NAME-0

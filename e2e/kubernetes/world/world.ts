@@ -26,7 +26,7 @@ export class World {
   readonly objects: Objects;
   readonly measured = new Map<string, string>();
   readonly siblings: World[] = [];
-  readonly #exposed: Exposed[] = [];
+  readonly #disposables: AsyncDisposable[] = [];
 
   constructor(provider: Provider, namespace: string) {
     this.provider = provider;
@@ -50,6 +50,12 @@ export class World {
     this.siblings.push(other);
     await other.makeNamespace();
     return other;
+  }
+
+  /** Gives this namespace and each sibling an operator of its own, until the scenario ends. */
+  async separateOperators(): Promise<void> {
+    const namespaces = [this, ...this.siblings].map(({ namespace }) => namespace);
+    this.#disposables.push(await this.provider.operator.onePerNamespace(namespaces));
   }
 
   /** Limits what the pods of the namespace may ask for together, instead of the limit before. */
@@ -97,7 +103,7 @@ export class World {
 
   async expose(cluster: TestedCluster): Promise<Exposed> {
     const exposed = await this.provider.expose(cluster);
-    this.#exposed.push(exposed);
+    this.#disposables.push(exposed);
     return exposed;
   }
 
@@ -120,8 +126,8 @@ export class World {
   }
 
   async close(): Promise<void> {
+    for (const disposable of this.#disposables) await disposable[Symbol.asyncDispose]();
     for (const other of this.siblings) await other.close();
-    for (const exposed of this.#exposed) await exposed[Symbol.asyncDispose]();
     if (this.provider.namespace === undefined)
       await this.objects.delete(kinds.namespaces, { namespace: undefined, name: this.namespace });
     else await this.#empty();

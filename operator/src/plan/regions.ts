@@ -14,13 +14,18 @@ import { counted } from './texts.ts';
 export function planRegions({ clusterState }: Observed, { regions: wanted }: Intent): Part {
   const current = clusterState?.regions;
   // The rolling update names the first region.
-  if (wanted === undefined || current === undefined || current.homes[0] !== wanted.homes[0]) return { steps: [] };
+  if (wanted === undefined || current === undefined || current.homes[0] === '') return { steps: [] };
   const { homes, readers } = wanted;
-  const isApplied = readers === current.readers && homes.toSorted().join() === current.homes.toSorted().join();
+  const isApplied = readers === current.readers && homesKey(homes) === homesKey(current.homes);
   if (isApplied || newHomeProblem(current, homes) !== undefined) return { steps: [] };
   if (clusterState?.isResharding === true)
     return { steps: [], waitingFor: 'the running split or merge to finish, before spec.regions is applied' };
   return { steps: [{ action: { kind: 'setRegions', homes, readers }, reason: 'spec.regions has changed' }] };
+}
+
+/** Only the position of the first home matters. */
+function homesKey([first, ...others]: readonly string[]): string {
+  return [first, ...others.toSorted()].join();
 }
 
 /** Describes the first of `homes` that has too few nodes to become a home. */

@@ -61,7 +61,11 @@ describe('one operator in each region (K-I15)', () => {
     await scene.want(next);
     await regions.wantSecond(next);
     let mostHeld = 0;
-    await regions.settle(() => (mostHeld = Math.max(mostHeld, model.nodes.filter(({ isHeld }) => isHeld).length)));
+    await regions.settle(() => {
+      const held = model.nodes.filter(({ isHeld }) => isHeld).map(({ region }) => region);
+      expect(new Set(held).size).toBe(held.length);
+      mostHeld = Math.max(mostHeld, held.length);
+    });
     expect(mostHeld).toBe(2);
     for (const name of names) expect(before).not.toContain(await regions.podUid(name));
     expect(scene.errors).toEqual([]);
@@ -75,6 +79,14 @@ describe('one operator in each region (K-I15)', () => {
     await regions.wantSecond(next);
     await regions.settle();
     expect(regions.scene.errors).toEqual([]);
+  });
+
+  it('restores the first home after it was changed with the CLI', slow, async () => {
+    const regions = await withTwoHomes();
+    const { model } = regions.scene.nodes;
+    model.setRegions({ homes: ['us', 'eu'], readers: 2 });
+    await regions.settle();
+    expect(model.regions?.homes).toEqual(['eu', 'us']);
   });
 
   it('no pod restarts while a shard has voters in both regions', slow, async () => {

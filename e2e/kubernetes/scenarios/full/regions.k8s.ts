@@ -150,7 +150,7 @@ scenario(
   { limitMs: 2_400_000, needs: ['namespaces', 'tls', 'objectStore', 'kubectl', 'helm'] },
   async (world) => {
     const other = await world.sibling('us');
-    await using _operators = await world.provider.operator.onePerNamespace([world.namespace, other.namespace]);
+    await world.separateOperators();
     const { spec: objectStore } = await world.objectStoreSpec();
     await other.objectStoreSpec();
     const eu = await world.cluster({ objectStore, shards: { initial: 2 } });

@@ -8,7 +8,9 @@ import type { ClusterView } from './view-cluster.ts';
 /** Returns the members that are pods of this ShortLinkCluster. */
 export function localMembers({ metadata, spec }: ShortLinkCluster, map: ClusterMapReport): readonly MapNode[] {
   if (map.regions === undefined) return map.nodes;
-  const own = spec.region?.join === undefined ? map.regions.homes[0] : spec.region.name;
+  const [first] = map.regions.homes;
+  // The first region has no name until one of its pods has restarted with spec.region.
+  const own = spec.region === undefined || (first === '' && spec.region.join === undefined) ? first : spec.region.name;
   return map.nodes.filter(({ name, region }) => region === own && ordinalOf(metadata.name, name) !== undefined);
 }
 
