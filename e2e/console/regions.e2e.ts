@@ -10,7 +10,7 @@ test('the cluster screen shows regions, and the lag of a reader that has stopped
   for (const node of [far, await site.cluster.addNode()]) node.start({ SHORTLINK_NODE_REGION: 'us' });
   await site.cluster.ready();
   const page = await site.open('/cluster');
-  const row = page.getByRole('row', { name: /^us Read replicas/ });
+  const row = page.getByRole('row', { name: /^us Read-only/ });
   await expect
     .poll(async () => row.allInnerTexts(), { timeout: 60_000 })
     .toEqual([expect.stringMatching(/2 of 2 alive\s+0\s+4\s+\d+ ms/)]);

@@ -169,7 +169,7 @@ describe.skipIf('why' in found)(`real metrics${'why' in found ? ` (${found.why})
     expect(await prometheus.query(query, time)).toEqual({ series: 1, error: undefined });
   });
 
-  it('the health tiles of a region of readers refer to the home region', async () => {
+  it('the health tiles of a read-only region refer to the home region', async () => {
     const tiles = queriesOf(`${folder}/shortlink-cluster.json`).filter(([, query]) => query.includes('vector(-3)'));
     expect(tiles).toHaveLength(4);
     for (const [title, query] of tiles) {

@@ -23,7 +23,7 @@ export function Regions({ cluster, regions }: RegionsProps): VNode {
       columns={{
         Region: ({ name }) => <strong>{regionName(name)}</strong>,
         Role: ({ name, isHome }) => {
-          if (!isHome) return 'Read replicas';
+          if (!isHome) return 'Read-only';
           return name === regions.homes[0] ? 'First home' : 'Home';
         },
         Nodes: ({ nodes, alive }) => (cluster.ring === null ? nodes : `${alive} of ${nodes} alive`),

@@ -172,7 +172,7 @@ export interface ClusterState {
   readonly ringEpoch: number;
   /** Epoch of the operator that is in charge. */
   readonly operatorEpoch: number;
-  /** Number of nodes that must remain: the voters of a shard, or one in a region of read replicas. */
+  /** Number of nodes that must remain: the voters of a shard, or one in a read-only region. */
   readonly shardReplicas: number;
   /** Undefined in a cluster without regions. */
   readonly regions?: RegionsState | undefined;

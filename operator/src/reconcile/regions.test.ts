@@ -104,7 +104,7 @@ describe('one operator in each region (K-I15)', () => {
     expect(model.nodes.filter(({ isHeld }) => isHeld)).toEqual([]);
   });
 
-  it('the first region finishes an update while a region of readers is unavailable', slow, async () => {
+  it('the first region finishes an update while a read-only region is unavailable', slow, async () => {
     const regions = await withReaders();
     const { scene } = regions;
     const before = await regions.podUid('links-0');
@@ -125,7 +125,7 @@ describe('one operator in each region (K-I15)', () => {
     expect(conditionOf(second, 'Ready')?.reason).not.toBe('QuorumLost');
   });
 
-  it('a region of readers scales down to one node', slow, async () => {
+  it('a read-only region scales down to one node', slow, async () => {
     const regions = await withReaders();
     await regions.wantSecond({ replicas: 1 });
     await regions.settle();

@@ -77,7 +77,11 @@ async function misconfigure({ first, other, authority, spec }: Regions): Promise
   await deleteWithVolumes(other, twin);
 }
 
-async function requestSecond({ first, other, spec }: Regions, fields: Fields, host = 'links-us'): Promise<TestedCluster> {
+async function requestSecond(
+  { first, other, spec }: Regions,
+  fields: Fields,
+  host = 'links-us',
+): Promise<TestedCluster> {
   const join = [0, 1, 2].map((i) => `${hostOf(first, 'links', `links-${i}`)}:8083`);
   const region = { name: 'us', join, peerHost: hostOf(other, host, '{pod}'), peerCIDRs };
   return other.request({ ...spec, region, ...fields }, 'links-us');

@@ -329,7 +329,7 @@ export const conditionTable = {
       Odd: on('An odd number, and at least three.', ''),
       ReadReplicas: on('At least two, in a region that hosts only read replicas.', ''),
       TooFew: off(
-        'The loss of one node stops writes, or redirects in a region of read replicas.',
+        'The loss of one node stops writes, or redirects in a read-only region.',
         'Use at least three nodes in production, or two in such a region.',
       ),
       Even: off(
