@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What lost writes mean for links. Every restore and salvage prints it. */
+/** What lost writes mean for links. Even the latest state in a bucket lacks the writes after its checkpoints. */
 export const linkRollbackWarning =
-  'One-time links that were used after the restored state work again, and so do links that were purged or given a ' +
-  'password after it. Repeat those changes.';
+  'Warning: One-time links that were used after the restored state work again, and so do links that were purged or ' +
+  'given a password after it. Repeat those changes.';

@@ -92,7 +92,7 @@ export function salvageText({ clusterId, dryRun, survivors, shards }: SalvageRep
       ? `dry run: cluster ${clusterId} can be salvaged from ${names}`
       : `cluster ${clusterId} was salvaged from ${names}`,
     renderTable(['shard', 'source', 'term', 'index', 'kept until', 'may be missing'], rows),
-    ...(shards.every(({ isComplete }) => isComplete) ? [] : [`Warning: ${linkRollbackWarning}`]),
+    ...(shards.every(({ isComplete }) => isComplete) ? [] : [linkRollbackWarning]),
     destinations.join('\n'),
     dryRun
       ? 'Without --dry-run, the survivors leave Raft permanently, and the cluster never accepts writes again. Counts and clicks that they have only buffered are lost. If a lost node can still return, bring it back instead.'

@@ -5,6 +5,7 @@ import type { Command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { checkObjectStoreUrl } from '@shortlink/common/object-store-url.ts';
+import { linkRollbackWarning } from '@shortlink/common/salvage/rollback-warning.ts';
 import { options } from '../../config/options.ts';
 import type { Config } from '../../config/options.ts';
 import type { RebuildRequest } from '../../offline/cluster-rebuild.ts';
@@ -83,6 +84,7 @@ export const clusterRebuildVolumeCommand: Command = {
     printProblems(report, io);
     warnOfRollback(choice, io);
     io.out(`${outcomeText(report, flags.copy)} on the volume of ${config.node.name}\n\n${shardTable(report)}`);
+    io.out(`\n${linkRollbackWarning}`);
   },
 };
 

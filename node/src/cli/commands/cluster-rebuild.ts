@@ -7,6 +7,7 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { checkObjectStoreUrl } from '@shortlink/common/object-store-url.ts';
 import { formatProblem } from '@shortlink/common/options.ts';
 import type { RawValues } from '@shortlink/common/options.ts';
+import { linkRollbackWarning } from '@shortlink/common/salvage/rollback-warning.ts';
 import type { RebuildReport } from '../../engine/cold/rebuild/rebuild-cluster.ts';
 import type { RebuildRequest } from '../../offline/cluster-rebuild.ts';
 import { existingNodes, planNodes, writeNode } from '../dev/folders.ts';
@@ -132,6 +133,7 @@ function reportText(report: RebuildReport, nodes: number, { data, at, backup, co
     `${outcomeText(report, copy)} of ${nodes} nodes in ${data}`,
     shardTable(report),
     `${later}${hasAll ? '' : ' Shards without a checkpoint have lost all rows that were in no chunk.'}`,
+    linkRollbackWarning,
     `Start it: npx shortlink dev --data ${data}`,
   ].join('\n\n');
 }

@@ -4,7 +4,6 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
-import { linkRollbackWarning } from '@shortlink/common/salvage/rollback-warning.ts';
 import type { RebuildReport } from '../../engine/cold/rebuild/rebuild-cluster.ts';
 import { RebuildError } from '../../engine/cold/rebuild/rebuild-context.ts';
 import type { RebuildRequest } from '../../offline/cluster-rebuild.ts';
@@ -34,13 +33,11 @@ export function printProblems({ problems, damaged }: RebuildReport, io: Io): voi
 
 /** Warns on standard error about what returns with an earlier state. */
 export function warnOfRollback({ atMs, backup }: Pick<RebuildRequest, 'atMs' | 'backup'>, io: Io): void {
-  // Even the latest state in a bucket lacks the writes after its checkpoints.
-  io.err(`shortlink: warning: ${linkRollbackWarning}`);
   if (atMs === undefined && backup === undefined) return;
   io.err(
     'shortlink: warning: API keys that were revoked after the restored time are valid again; check them with ' +
-      'shortlink api-key list. Links, keys and messages that were deleted later are back, and the codes of later ' +
-      'links are free for reuse.',
+      'shortlink api-key list. Links, keys and messages that were deleted or purged later are back, used one-time ' +
+      'links work again, and the codes of later links are free for reuse.',
   );
 }
 
