@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { connect } from 'node:net';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { newQueuedScrypt } from '../../adapters/system/queued-scrypt.ts';
 import { TrustedProxies } from '../../adapters/visitors/trusted-proxies.ts';
 import type { NewLink } from '../../services/links/link-fields.ts';
@@ -28,6 +28,9 @@ let links: LinksService;
 let server: RedirectServer;
 let port: number;
 let counted: string[];
+let gate: LinkGate;
+/** Password checks wait for it. */
+let hashing: Promise<unknown> | undefined;
 
 beforeEach(async () => {
   shards = new FakeShards();
@@ -38,9 +41,18 @@ beforeEach(async () => {
   links = newLinksService(dependencies, { destinations, codeLength: 8 });
   const visitors = new VisitorClassifier({ countryOf: (_, forwarded) => (forwarded === '' ? undefined : 'CH') });
   const proxies = new TrustedProxies(['127.0.0.1']);
+  gate = new LinkGate({
+    ...dependencies,
+    ...options,
+    visitors,
+    scrypt: async (...input) => {
+      await hashing;
+      return scrypt(...input);
+    },
+  });
   server = new RedirectServer({
     resolver: newRedirectService(shards, { ...options, consistency: 'linearizable' }),
-    gate: new LinkGate({ ...dependencies, ...options, scrypt, visitors }),
+    gate,
     misses: new MissLimiter({
       perMinute: 6,
       clientAddress: (...client) => proxies.clientAddress(...client),
@@ -129,11 +141,20 @@ describe('password', () => {
   it('limits wrong attempts, even concurrent ones, but not right ones', async () => {
     await create({ password: 'p' });
     for (let i = 0; i < 12; i++) expect(outcome(await post('password=p'))).toBe(`303 ${url}`);
-    const guesses = await Promise.all(Array.from({ length: 15 }, async () => outcome(await post('password=q'))));
+    const guesses = await Promise.all(Array.from({ length: 15 }, async (_, i) => outcome(await post(`password=${i}`))));
     expect(guesses.filter((status) => status === '403')).toHaveLength(10);
     expect(await post('password=p')).toMatch(/^HTTP\/1.1 429 .*Retry-After: 6\r/s);
     shards.nowMs += 6001;
     expect(outcome(await post('password=p'))).toBe(`303 ${url}`);
+  });
+
+  it('admits a crowd that submits the right password at once', async () => {
+    await create({ password: 'p' });
+    const passwords = [...Array<string>(50).fill('p'), 'q'];
+    const decide = vi.spyOn(gate, 'decide');
+    hashing = vi.waitUntil(() => decide.mock.calls.length === passwords.length, { timeout: 20_000, interval: 5 });
+    const outcomes = await Promise.all(passwords.map(async (password) => outcome(await post(`password=${password}`))));
+    expect(outcomes).toEqual([...Array(50).fill(`303 ${url}`), '403']);
   });
 
   it('is hashed with the documented scrypt parameters', async () => {

@@ -46,6 +46,8 @@ const unavailable: GateOutcome = { kind: 'unavailable' };
 export class LinkGate {
   readonly #dependencies: GateDependencies;
   readonly #attempts = new RateLimiter(attemptsMaxLinks);
+  /** The running checks by hash and password. Visitors who submit the same password share one check and one attempt. */
+  readonly #checks = new Map<string, Promise<GateOutcome | undefined>>();
   #pending = 0;
 
   constructor(dependencies: GateDependencies) {
@@ -91,6 +93,16 @@ export class LinkGate {
   /** Returns undefined if the password is correct. */
   async #checkPassword(passwordHash: string, code: string, password: string): Promise<GateOutcome | undefined> {
     if (password === '') return { kind: 'askPassword' };
+    const key = passwordHash + password;
+    let check = this.#checks.get(key);
+    if (check === undefined) {
+      check = this.#attempt(passwordHash, code, password).finally(() => this.#checks.delete(key));
+      this.#checks.set(key, check);
+    }
+    return check;
+  }
+
+  async #attempt(passwordHash: string, code: string, password: string): Promise<GateOutcome | undefined> {
     const { scrypt, clock } = this.#dependencies;
     // The attempt is charged in advance, so that concurrent guesses cannot exceed the limit.
     const retryAfterMs = this.#attempts.take(code, attemptRate, clock.monotonicMs());
