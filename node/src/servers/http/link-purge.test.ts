@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { changedLinks } from '../../core/statemachine/changed-links.ts';
+import { additionOf } from '../../core/statemachine/commands/additions.ts';
 import { encodeEntry } from '../../core/statemachine/entry-codec.ts';
 import { countVisits, dayMs } from '../../services/clicks/click-series.ts';
 import type { CountedLink } from '../../services/clicks/click-series.ts';
@@ -77,6 +79,27 @@ it('requires an administrator and an existing code', async () => {
   await api.links.create({ url, code: 'a' }, options);
   expect([(await purge('a', 'api-token')).status, (await purge('b')).status]).toEqual([403, 404]);
   expect((await api.ask('GET', '/api/v1/links/a')).status).toBe(200);
+});
+
+it('says that it is incomplete after a failure midway, and can be repeated', async () => {
+  await api.links.create({ url, code: 'a' }, options);
+  const write = api.shards.write.bind(api.shards);
+  const failing = vi.spyOn(api.shards, 'write').mockImplementation(async (shard, commands, ...rest) => {
+    if (commands[0]?.type === 'purgeLink') throw new ServiceError('unavailable', 'no quorum');
+    return write(shard, commands, ...rest);
+  });
+  const detail = expect.stringMatching(/may be incomplete.*repeat it.*no quorum/);
+  expect(await purge('a')).toMatchObject({ status: 503, body: { detail } });
+  failing.mockRestore();
+  expect([(await purge('a')).status, (await api.ask('GET', '/api/v1/links/a')).status]).toEqual([200, 410]);
+});
+
+it('needs no free disk space', async () => {
+  click(await api.links.create({ url, code: 'a' }, options), 1);
+  await api.counts.close(1000);
+  const write = vi.spyOn(api.shards, 'write');
+  expect((await purge('a')).status).toBe(200);
+  expect(additionOf(write.mock.calls.flatMap(([, commands]) => commands))).toBeUndefined();
 });
 
 it('invalidates cached redirects', () => {

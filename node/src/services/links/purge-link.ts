@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Erases a link with its history, visit count and clicks, and reports how long copies of them remain.
 import { utf8 } from '@shortlink/common/bytes.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
 import { recordLevel } from '@shortlink/common/levels.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { currentMap, shardOfCode } from '../shared/find-shard.ts';
@@ -30,10 +31,16 @@ export async function purgeLink(context: CreateContext, given: string, options: 
   const [found] = await shards.read(shard, [{ type: 'linkHistory', code }], { ...left(), consistency: 'linearizable' });
   if (found?.kind === 'notFound') throw notFound();
   const createRevision = found?.kind === 'linkHistory' ? found.versions[0]?.link.createRevision : undefined;
-  await eraseClicks(context, code, createRevision, left);
-  const dedup = requestDedup(context, undefined, utf8(code));
-  const result = await proposeCommand(shards, { type: 'purgeLink', dedup, code }, left());
-  if (result.kind !== 'deleted') throw failureOf(result);
+  try {
+    await eraseClicks(context, code, createRevision, left);
+    const dedup = requestDedup(context, undefined, utf8(code));
+    const result = await proposeCommand(shards, { type: 'purgeLink', dedup, code }, left());
+    if (result.kind !== 'deleted') throw failureOf(result);
+  } catch (cause) {
+    if (!(cause instanceof ServiceError)) throw cause;
+    const message = `the purge may be incomplete, so repeat it: ${cause.message}`;
+    throw new ServiceError(cause.kind, message, { retryAfterMs: cause.retryAfterMs, cause });
+  }
   const { eraseWithinMs, backupKeepMs } = policy;
   if (eraseWithinMs === undefined) return { objectStoreUntilMs: undefined, backupsUntilMs: undefined };
   const objectStoreUntilMs = clock.nowMs() + eraseWithinMs;

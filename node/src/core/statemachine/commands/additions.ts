@@ -29,8 +29,9 @@ function additionOfOne(command: Command): Addition | undefined {
     case 'inherit':
       return 'rows';
     case 'writeRecord':
-      // Replacing a known version must work on a full disk: that is how an API key is revoked.
-      return command.value === undefined || (command.ifRevision ?? 0) > 0 ? undefined : 'rows';
+      // Replacing a known version must work on a full disk: that is how an API key is revoked. So must an empty
+      // value, with which a purge erases clicks.
+      return (command.value?.length ?? 0) === 0 || (command.ifRevision ?? 0) > 0 ? undefined : 'rows';
     case 'kvBatch':
     case 'kvWrites':
       return command.operations.some(({ value }) => value !== undefined) ? 'rows' : undefined;
