@@ -12,7 +12,8 @@ async function start(outputMaxBytes?: number) {
   const rooms = localRooms();
   const caches = { list: () => [], refresh: async () => true, tryExecute: () => [], execute: async () => [] };
   const apiTokens = testTokens.filter(({ scope }) => scope === 'api');
-  const tokens = [pageEntry('read room=chat.*'), ...apiTokens];
+  let tokens = [pageEntry('read room=chat.*'), ...apiTokens];
+  const setPageGrants = (grants: string): void => void (tokens = [pageEntry(grants), ...apiTokens]);
   const errors: unknown[] = [];
   const server = new RespServer({
     caches,
@@ -32,7 +33,7 @@ async function start(outputMaxBytes?: number) {
     await client.call(['AUTH', token]);
     return client;
   };
-  return { rooms, tokens, server, connect };
+  return { rooms, setPageGrants, server, connect };
 }
 
 it('acknowledges each name in order, and delivers binary data once per matching subscription', async () => {
@@ -114,9 +115,9 @@ it('closes the connections that read slowest when all of them together hold too 
 });
 
 it('closes the connection of a subscriber whose grant is revoked', { tags: ['slow'] }, async () => {
-  const { tokens, connect } = await start();
+  const { setPageGrants, connect } = await start();
   using client = await connect(pageToken);
   await client.call('SUBSCRIBE chat.a');
-  tokens[0] = pageEntry('read room=other');
+  setPageGrants('read room=other');
   await expect.poll(() => client.socket.closed).toBe(true);
 });
