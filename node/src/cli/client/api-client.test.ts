@@ -22,6 +22,13 @@ test("reports a node's reason, such as a full disk, even if another node is unre
   });
 });
 
+test('waits until the rate limit of its key admits the request', async () => {
+  const limited = { status: 429, body: { type: 'https://example.com/rate-limited', title: 'Rate limit exceeded' } };
+  const { url } = await apiWith(limited, { status: 200, body: { code: 'a' } });
+  const client = clientOf({ endpoints: [url], token: undefined, timeoutMs: 60_000 });
+  expect(await client.getLink({ code: 'a' })).toEqual({ code: 'a' });
+});
+
 test.each([200, 404])('does not mistake status %d from another server for a result', async (status) => {
   const client = clientOf({ endpoints: [(await apiWith({ status })).url], token: undefined, timeoutMs: 60_000 });
   await expect(client.deleteLink({ code: 'a' })).rejects.toMatchObject({

@@ -113,12 +113,17 @@ async function attempt(
   const problem = problemText(body);
   const message = problem ?? `${url} responded with status ${status}`;
   const isFromNode = problem !== undefined;
+  if (hasType(body, 'rate-limited')) return { failure: message, isRefused: false, isFromNode, isRejected: true };
   if (retriedStatuses.has(status))
     return { failure: message, isRefused: false, isFromNode, isRejected: isFromNode && status === 503 };
   // A 404 from a proxy, or for an unknown path, says nothing about the link or node that the command names.
-  if (status === 404 && (problem === undefined || textOf(body?.['type'])?.endsWith('/no-such-resource') === true))
+  if (status === 404 && (problem === undefined || hasType(body, 'no-such-resource')))
     throw new CliError('failed', `${message}; check --api and the version of the node`);
   throw new CliError(exitOf(status), message, { cause: { status } });
+}
+
+function hasType(problem: JsonRecord | undefined, name: string): boolean {
+  return textOf(problem?.['type'])?.endsWith(`/${name}`) === true;
 }
 
 function parseObject(text: string): JsonRecord | undefined {

@@ -97,6 +97,8 @@ export class Dispatcher {
     if (!hasArity(entry.arity, args)) return { rejection: { error: wrongArity(entry.name) } };
     const rejection = this.#stateProblem(entry);
     if (rejection !== undefined) return { rejection };
+    const excess = isFree(entry) ? undefined : session.charge(args);
+    if (excess !== undefined) return { rejection: errorReply(excess) };
     if (entry.kind !== 'cache') return { entry, args };
     const cache = findCache(caches, session.database);
     if (cache === undefined) return { rejection: noSuchCache(session.database), lacksCache: true };
@@ -182,6 +184,11 @@ export class Dispatcher {
       replies.push((call.entry.kind === 'cache' ? executed[next++] : await this.#run(call)) ?? null);
     return replies;
   }
+}
+
+/** A client that exceeds its rate limit can still end its transaction, authenticate and quit. */
+function isFree(entry: TableEntry): boolean {
+  return entry.kind === 'transaction' || (entry.kind === 'connection' && entry.spec.beforeAuthentication === true);
 }
 
 function queue(transaction: Transaction, call: Call): Reply {

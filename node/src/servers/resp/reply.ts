@@ -25,6 +25,7 @@ const errorCodes: Partial<Record<ErrorKind, string>> = {
   forbidden: 'NOPERM',
   tooLarge: tooLargeCode,
   unavailable: 'TRYAGAIN',
+  rateLimited: 'TRYAGAIN',
   overloaded: 'TRYAGAIN',
   timeout: 'TIMEOUT',
 };

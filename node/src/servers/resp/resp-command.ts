@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The contract between a RESP connection and the commands that are not executed by a cache.
 import type { Permission } from '@shortlink/api/permissions.ts';
+import type { ServiceError } from '@shortlink/common/errors.ts';
 import type { CacheDefinition } from '../../core/cluster/cluster-map.ts';
 import type { ByteString, CacheBatch, CacheReply } from '../../ports/cache-peers.ts';
 import type { Protocol, Reply } from './reply.ts';
@@ -30,6 +31,8 @@ export interface RespSession {
   authenticate(token: ByteString): Promise<boolean>;
   /** @throws ServiceError forbidden */
   require(permissions: readonly Permission[]): void;
+  /** Counts a command against the rate limit of the API key, at most once. Returns the error if it exceeds the limit. */
+  charge(command: readonly ByteString[]): ServiceError | undefined;
   /** Sends a reply that no command has returned. A client that falls too far behind is disconnected. */
   push(reply: Reply): void;
   /** Closes the connection after the reply to the current command. */

@@ -5,6 +5,7 @@ import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { Permission } from '@shortlink/api/permissions.ts';
 import { cacheLimits } from '@shortlink/common/cache-limits.ts';
+import type { ServiceError } from '@shortlink/common/errors.ts';
 import type { ByteString } from '../../ports/cache-peers.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
 import { missingToken, requirePermissions } from '../auth/authorization.ts';
@@ -52,6 +53,8 @@ export class RespConnection implements RespSession {
   readonly #recheckListeners: (() => void)[] = [];
   /** Commands that were parsed but not executed. They precede those in the reader. */
   readonly #returned: RespRequest[] = [];
+  /** The dispatcher checks a command again if it does not fit into a batch. */
+  readonly #charged = new WeakSet<readonly ByteString[]>();
   #credentials: Credentials;
   #principal: Principal | undefined;
   #output: ByteString = '';
@@ -111,6 +114,13 @@ export class RespConnection implements RespSession {
   require(permissions: readonly Permission[]): void {
     if (this.#principal === undefined) throw missingToken();
     if (this.#principal.scope === undefined) requirePermissions(this.#principal, permissions);
+  }
+
+  charge(command: readonly ByteString[]): ServiceError | undefined {
+    if (this.#principal?.requestsPerMinute === undefined || this.#charged.has(command)) return undefined;
+    const excess = this.#options.authenticator.charge(this.#credentials);
+    if (excess === undefined) this.#charged.add(command);
+    return excess;
   }
 
   /** Closes the connection if its token has expired or was revoked. */

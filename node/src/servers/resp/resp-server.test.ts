@@ -6,20 +6,22 @@ import { RespClient } from '../../../../e2e/harness/resp-client.ts';
 import type { CacheBatch } from '../../ports/cache-peers.ts';
 import { memoryCaches } from '../../services/caches/testing/memory-caches.ts';
 import { newAuthenticator, recheckMs } from '../auth/authenticator.ts';
+import type { Authenticator } from '../auth/authenticator.ts';
 import type { TokenEntry } from '../auth/credentials.ts';
-import { apiToken, pageEntry, pageToken, testTokens } from '../testing/api-fixture.ts';
+import { apiToken, pageEntry, pageToken, startApi, testTokens } from '../testing/api-fixture.ts';
 import { connectionCommands } from './connection-commands.ts';
 import type { RespCaches } from './resp-command.ts';
 import { RespServer } from './resp-server.ts';
 
 interface Setup {
   readonly isOwner?: boolean;
+  readonly authenticator?: Authenticator;
   readonly tokens?: () => readonly TokenEntry[];
   /** Runs before each forwarded batch. */
   readonly onForward?: (batch: CacheBatch) => Promise<void> | void;
 }
 
-async function start({ isOwner = true, tokens, onForward }: Setup = {}) {
+async function start({ isOwner = true, tokens, authenticator = newAuthenticator(tokens), onForward }: Setup = {}) {
   const { meta, executeNow } = memoryCaches();
   for (const [name, database] of [
     ['main', 0],
@@ -42,7 +44,7 @@ async function start({ isOwner = true, tokens, onForward }: Setup = {}) {
   const server = new RespServer({
     caches,
     commands: connectionCommands(caches),
-    authenticator: newAuthenticator(tokens),
+    authenticator,
     authenticationTimeoutMs: 60_000,
     onError: (error) => errors.push(error),
   });
@@ -215,6 +217,19 @@ describe('RESP authentication', () => {
       error(/"write cache=second"/),
       error(/"write cache=second"/),
     ]);
+  });
+
+  it.each([true, false])('counts each command once against the limit of a key (at the owner: %s)', async (isOwner) => {
+    const { server, apiKeys, authenticator } = await startApi();
+    onTestFinished(async () => server.close());
+    const key = { name: 'k', creatorId: 'k', role: 'admin', requestsPerMinute: 4 } as const;
+    const { token } = await apiKeys.create(key, { timeoutMs: 1000 });
+    const { client } = await start({ isOwner, authenticator });
+    await client.call(`AUTH ${token}`);
+    const commands = ['INCR a', 'PING', 'INCR a', 'INCR a', 'INCR a', 'MULTI', 'INCR a', 'EXEC'];
+    const limited = error(/^-TRYAGAIN this API key is limited to 4 requests/);
+    const replies = [':1', '+PONG', ':2', ':3', limited, '+OK', limited, error(/^-EXECABORT/)];
+    expect(await client.pipeline(commands)).toEqual(replies);
   });
 
   it('closes the connection when its token is revoked', async () => {
