@@ -52,6 +52,21 @@ test('sets and removes the options of a link', async () => {
   await expect.poll(async () => site.visit('a?b=c')).toBe(`${url}?b=c`);
 });
 
+test('creates a link that is protected from the start', async () => {
+  const page = await site.open();
+  await signIn(page, adminToken);
+  await field(page, 'Long URL').fill(url);
+  await press(page, 'Options');
+  await field(page, 'Custom code').fill('invite');
+  await page.getByText('Access and routing').click();
+  await field(page, 'Password').fill('sésame');
+  await field(page, 'Visit limit').fill('1');
+  await expectAccessible(page);
+  await press(page, 'Shorten');
+  await expectText(page, 'is copied to your clipboard');
+  expect(await site.api.getLink({ code: 'invite' })).toMatchObject({ hasPassword: true, maxVisits: 1 });
+});
+
 test('a visitor enters a password in the browser', async () => {
   await using web = await destinationSite();
   const { redirect } = site.cluster.node(0);

@@ -25,6 +25,9 @@ export type Edits = Readonly<Partial<Record<DraftField, { readonly from: string;
 
 export const draftFields = Object.keys(fieldLabels) as readonly DraftField[];
 
+export const optionFields = ['validFrom', 'expiredUrl', 'password', 'maxVisits', 'forwardQuery', 'rules'] as const;
+export type OptionField = (typeof optionFields)[number];
+
 /** Stands for a stored password, which the API never returns. It cannot be typed. */
 export const storedPassword = '\n';
 
@@ -80,8 +83,25 @@ export function changesOf({ url, title, tags, expiresAt, notes, ...options }: Ed
     ...(password && { password: password.to || null }),
     ...(maxVisits && { maxVisits: maxVisits.to === '' ? null : Number(maxVisits.to) }),
     ...(forwardQuery && { forwardQuery: forwardQuery.to !== '' }),
-    ...(rules && { rules: parseRules(rules.to).map((rule) => ({ ...rule, url: completeUrl(rule.url) })) }),
+    ...(rules && { rules: rulesOf(rules.to) }),
   };
+}
+
+/** Returns the options that are set in the form for a new link. */
+export function optionsOf(draft: Pick<Draft, OptionField>): Pick<Api.NewLink, OptionField> {
+  const { validFrom, expiredUrl, password, maxVisits, forwardQuery, rules } = draft;
+  return {
+    ...(validFrom && { validFrom: new Date(validFrom).toISOString() }),
+    ...(expiredUrl.trim() && { expiredUrl: completeUrl(expiredUrl) }),
+    ...(password && { password }),
+    ...(maxVisits && { maxVisits: Number(maxVisits) }),
+    ...(forwardQuery && { forwardQuery: true }),
+    ...(rules && { rules: rulesOf(rules) }),
+  };
+}
+
+function rulesOf(text: string): Api.RedirectRule[] {
+  return parseRules(text).map((rule) => ({ ...rule, url: completeUrl(rule.url) }));
 }
 
 export function parseTags(text: string): string[] {

@@ -5,11 +5,12 @@ import { useState } from 'preact/hooks';
 import { Button } from '../ui/button.tsx';
 import { Field } from '../ui/field.tsx';
 import type { FieldProps } from '../ui/field.tsx';
-import { storedPassword } from './draft.ts';
+import { Select } from '../ui/select.tsx';
+import { optionFields, storedPassword } from './draft.ts';
+import type { OptionField } from './draft.ts';
 import { rowsOf, rowsText } from './rule-rows.ts';
 import type { RuleRow } from './rule-rows.ts';
 
-const optionNames = ['validFrom', 'expiredUrl', 'password', 'maxVisits', 'forwardQuery', 'rules'] as const;
 const maxRules = 20;
 const devices = {
   '': 'Any',
@@ -24,8 +25,8 @@ const devices = {
 };
 
 /** Starts expanded if any option is set. */
-export function OptionFields({ bind }: { readonly bind: (name: (typeof optionNames)[number]) => FieldProps }): VNode {
-  const [isOpen, setOpen] = useState(optionNames.some((name) => bind(name).value !== ''));
+export function OptionFields({ bind }: { readonly bind: (name: OptionField) => FieldProps }): VNode {
+  const [isOpen, setOpen] = useState(optionFields.some((name) => bind(name).value !== ''));
   const forward = bind('forwardQuery');
   return (
     <details class="link-options" open={isOpen} onToggle={(event) => setOpen(event.currentTarget.open)}>
@@ -83,7 +84,7 @@ function RuleEditor({ label, value, onChange, readOnly = false }: FieldProps): V
         const choices = row.devices in devices ? devices : { ...devices, [row.devices]: row.devices };
         return (
           <div class="rule" role="group" aria-label={`Rule ${i + 1}`} key={i}>
-            <Field label="Device" choices={choices} {...bind('devices')} />
+            <Select label="Device" options={Object.entries(choices)} {...bind('devices')} />
             <Field label="Languages" placeholder="de, pt-BR" {...bind('languages')} />
             <Field label="Countries" placeholder="AT, CH" {...bind('countries')} />
             <div class="field-with-action">

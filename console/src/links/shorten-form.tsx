@@ -4,7 +4,8 @@ import { defaultDomain } from '@shortlink/client/codes.ts';
 import type { VNode } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import { DomainSelect } from '../domains/domain-select.tsx';
-import { completeUrl, parseTags } from '../link/draft.ts';
+import { completeUrl, draftOf, fieldLabels, optionsOf, parseTags } from '../link/draft.ts';
+import { OptionFields } from '../link/option-fields.tsx';
 import { isBaseGuessed, shortUrl } from '../link/short-url.ts';
 import { api } from '../state/api.ts';
 import { usePageEvent } from '../state/use-page-event.ts';
@@ -17,15 +18,16 @@ import type { FieldProps } from '../ui/field.tsx';
 import { Icon } from '../ui/icon.tsx';
 import { ErrorNotice, Notice } from '../ui/states.tsx';
 
-const blank = { url: '', code: '', title: '', tags: '', expiresAt: '' };
+const blank = { ...draftOf({}), code: '' };
 
-function newLink({ url, code, title, tags, expiresAt }: typeof blank): Api.NewLink {
+function newLink({ url, code, title, tags, expiresAt, ...options }: typeof blank): Api.NewLink {
   return {
     url: completeUrl(url),
     ...(code.trim() && { code: code.trim().replace(/^\//, '') }),
     ...(title.trim() && { title: title.trim() }),
     ...(tags.trim() && { tags: parseTags(tags) }),
     ...(expiresAt && { expiresAt: new Date(expiresAt).toISOString() }),
+    ...optionsOf(options),
   };
 }
 
@@ -90,6 +92,7 @@ export function ShortenForm({ domains }: { readonly domains: readonly Api.Domain
           <Field label="Expires" type="datetime-local" {...bind('expiresAt')} />
         </div>
       )}
+      {isExpanded && <OptionFields bind={(name) => ({ ...bind(name), label: fieldLabels[name] })} />}
       <ErrorNotice error={error} />
       {created && <Result {...created} />}
     </form>

@@ -7,8 +7,6 @@ export interface FieldProps {
   readonly value: string;
   readonly onChange: (value: string) => void;
   readonly type?: 'password' | 'datetime-local' | 'multiline' | 'count';
-  /** Labels by value. With them, the field is a drop-down list. */
-  readonly choices?: Readonly<Record<string, string>>;
   readonly hint?: string;
   readonly placeholder?: string;
   readonly required?: boolean;
@@ -18,7 +16,7 @@ export interface FieldProps {
 }
 
 /** A labeled input with an optional hint. */
-export function Field({ label, onChange, type, choices, hint, isInvalid, ...attributes }: FieldProps): VNode {
+export function Field({ label, onChange, type, hint, isInvalid, ...attributes }: FieldProps): VNode {
   const id = useId();
   const control = {
     ...attributes,
@@ -30,17 +28,8 @@ export function Field({ label, onChange, type, choices, hint, isInvalid, ...attr
   return (
     <div class="field">
       <label for={id}>{label}</label>
-      {choices && (
-        <select {...control} disabled={attributes.readOnly}>
-          {Object.entries(choices).map(([value, text]) => (
-            <option key={value} value={value}>
-              {text}
-            </option>
-          ))}
-        </select>
-      )}
       {type === 'count' && <input type="number" min={1} step={1} {...control} />}
-      {type === undefined && !choices && <input type="text" autocomplete="off" autocapitalize="off" {...control} />}
+      {type === undefined && <input type="text" autocomplete="off" autocapitalize="off" {...control} />}
       {type === 'password' && <input type={type} autocomplete="current-password" {...control} />}
       {type === 'datetime-local' && <input type={type} max="9999-12-30T00:00" {...control} />}
       {type === 'multiline' && <textarea rows={3} {...control} />}

@@ -8,9 +8,10 @@ interface SelectProps<Value> {
   readonly value: Value;
   readonly options: readonly (readonly [value: Value, text: string])[];
   readonly onChange: (value: Value) => void;
+  readonly readOnly?: boolean;
 }
 
-export function Select<Value>({ label, value, options, onChange }: SelectProps<Value>): VNode {
+export function Select<Value>({ label, value, options, onChange, readOnly = false }: SelectProps<Value>): VNode {
   const id = useId();
   return (
     <div class="field">
@@ -18,6 +19,7 @@ export function Select<Value>({ label, value, options, onChange }: SelectProps<V
       <div class="select">
         <select
           id={id}
+          disabled={readOnly}
           value={options.findIndex(([one]) => one === value)}
           onChange={(event) => onChange(options[event.currentTarget.selectedIndex]?.[0] as Value)}
         >
