@@ -12,8 +12,10 @@ import { checkpointed } from '../harness/checkpointed.ts';
 import { cli } from '../harness/command-line.ts';
 import { countryFile } from '../harness/country-file.ts';
 import { follow, visit, visitPatiently } from '../harness/links-api.ts';
+import { metric } from '../harness/metric.ts';
 import { findNginx, startNginx } from '../harness/nginx.ts';
 import { folderStore } from '../harness/object-stores.ts';
+import { freeBasePort } from '../harness/ports.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
 import type { TestNode } from '../harness/test-node.ts';
 import { eventually } from '../harness/wait.ts';
@@ -94,7 +96,56 @@ it('options, visit counts and purges survive chunks, a split, kill -9 and a rest
   expect(await run(lost, ...rebuild, ...set.flatMap((one) => ['--set', one]))).toContain('One-time links');
   await using cluster = await TestCluster.open({ data, basePort, nodes: 3 });
   await expectOptions(cluster);
-});
+}, 240_000);
+
+it('options, visit counts and purges survive a snapshot, a salvage and a backup', async () => {
+  await using store = folderStore();
+  await using backups = folderStore();
+  const buckets = [`objectStore.url=${store.url}`, `backup.url=${backups.url}`, 'backup.intervalMs=0'];
+  await using lost = await TestCluster.start({ nodes: 3, shards: 1, set: [...buckets, 'raft.compactEntries=20'] });
+  const survivor = lost.node(2);
+  const { links, api } = connect({ nodes: [lost.node(0).api], timeoutMs: 60_000 });
+  await links.create({ url, code: 'purged', title: 'confidential' });
+  const matches = async (): Promise<number> => (await api.searchLinks({ q: 'confidential' })).links.length;
+  await eventually('the link to be indexed', async () => (await matches()) === 1);
+  await survivor.kill();
+  await links.create({ url, code: 'locked', password: 'sésame' });
+  await links.create({ url, code: 'early', validFrom: '2090-01-01T00:00:00Z' });
+  await links.create({ url, code: 'ended', maxVisits: 1, expiredUrl });
+  for (const code of ['a-once', 'z-seven']) await links.create({ url, code, maxVisits: 1 });
+  for (const code of ['a-once', 'z-seven', 'ended', 'purged'])
+    expect((await visitPatiently(lost.node(0), code)).location).toBe(url);
+  expect(await run(lost, 'link', 'purge', 'purged')).toMatch(/Backups keep its data until 20/);
+  await eventually('the link to leave the index', async () => (await matches()) === 0);
+  for (let i = 0; i < 200; i++) await links.create({ url });
+  await survivor.startUntilReady();
+  await eventually(
+    'a snapshot',
+    async () => (await metric(survivor, 'shortlink_node_raft_snapshot_received_bytes_total')) > 0,
+  );
+  await expectOptions(lost);
+  await run(lost, 'backup', 'create', 'all', '--wait');
+  await links.create({ url, code: 'late', maxVisits: 1 });
+  expect((await visit(survivor, 'late')).location).toBe(url);
+  expect((await visit(survivor, 'late')).status).toBe(410);
+  for (const node of [lost.node(0), lost.node(1)]) await node.kill();
+
+  const salvage = await run(lost, 'cluster', 'salvage', '--lost', 'node0', 'node1');
+  expect(salvage).toContain('Warning: One-time links');
+  await survivor.kill();
+  const salvaged = /^npx shortlink cluster rebuild (.*)$/m.exec(salvage)?.[1]?.replace(' --data DIR', '').split(' ');
+  for (const [source = [], lateStatus] of [
+    [salvaged, 410],
+    [['--from', backups.url, '--backup', 'all'], 404],
+  ] as const) {
+    const place = { data: join(lost.data, `new-${lateStatus}`), basePort: await freeBasePort(1), nodes: 1 };
+    const flags = ['--data', place.data, '--nodes', '1', '--base-port', `${place.basePort}`];
+    expect(await run(lost, 'cluster', 'rebuild', ...source, ...flags)).toContain('One-time links');
+    await using cluster = await TestCluster.open(place);
+    await expectOptions(cluster);
+    expect((await visit(cluster.node(0), 'late')).status).toBe(lateStatus);
+  }
+}, 240_000);
 
 it('never exceeds a visit limit when the leader is killed, and keeps links protected without a quorum', async () => {
   await using cluster = await TestCluster.start({ nodes: 3, shards: 1 });
