@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import type { LifecycleCommand } from '../../core/statemachine/commands/table.ts';
 import { chunkObject } from '../../core/statemachine/testing/lifecycle.ts';
 import { issuerOf } from '../auth/issue-token.ts';
+import { exhaustedKey, failing } from '../testing/api-failures.ts';
 import { adminToken, forApp, pageToken, startApi } from '../testing/api-fixture.ts';
 import type { ApiFixture, AskOptions } from '../testing/api-fixture.ts';
 import { asArray, asObject, newSchemaChecker } from '../testing/json-schema.ts';
@@ -350,14 +351,15 @@ describe('responses match the OpenAPI document', () => {
       const body = id in bodies ? { body: bodies[id] } : {};
       const query = { listLinks: '?creatorId=x', trimStream: '?before=1' }[id] ?? '';
       await expectAnswer(id, 401, { path, query, ...body, token: undefined });
+      await expectAnswer(id, 429, { path, query, ...body, on: storeless, token: await exhaustedKey(storeless) });
       if ('403' in asObject(operation['responses']) && id !== 'issueToken')
         await expectAnswer(id, 403, { path, query, ...body, token: pageToken });
-      await failing(new ServiceError('unavailable', 'no leader'), async () => {
+      await failing(api, new ServiceError('unavailable', 'no leader'), async () => {
         // Rows of a batch fail one by one: the batch itself is answered.
         const byRow = ['createLinks', 'uploadShards'];
         if (!byRow.includes(id)) await expectAnswer(id, 503, { path, query, ...body });
       });
-      await failing(new TypeError('defect'), () => expectAnswer(id, 500, { path, query, ...body }));
+      await failing(api, new TypeError('defect'), () => expectAnswer(id, 500, { path, query, ...body }));
     }
     api.shards.formed = false;
     await expectAnswer('createLinks', 503, { body: { links: [{ url }] } });
@@ -386,15 +388,4 @@ describe('responses match the OpenAPI document', () => {
     );
     expect(documented.filter((each) => !produced.has(each))).toEqual([]);
   });
-
-  async function failing(error: Error, run: () => Promise<void>): Promise<void> {
-    const spies = (['read', 'write', 'admin'] as const).map((name) =>
-      vi.spyOn(api.shards, name).mockRejectedValue(error),
-    );
-    const signing = vi.spyOn(api.signed.keys, 'sign').mockImplementation(() => {
-      throw error;
-    });
-    await run();
-    for (const spy of [...spies, signing]) spy.mockRestore();
-  }
 });
