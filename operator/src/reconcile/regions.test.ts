@@ -167,6 +167,7 @@ describe('a misconfigured region', () => {
       message,
     });
     expect(conditionOf(await regions.second(), 'Degraded')).toMatchObject({ reason: 'RegionProblem', message });
+    expect((await regions.second()).status?.plan?.waitingFor).toContain('admission to the cluster: the cause');
     regions.scene.nodes.joinProblem = () => undefined;
     await regions.wantSecond({ region: secondRegion });
     await regions.settle();

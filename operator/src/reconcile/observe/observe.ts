@@ -108,7 +108,8 @@ function podState(
   const problems = [podProblem(pod) ?? warning, claim && claimProblem(claim, warnings)];
   const isProbeReady = !isDeleting && isTrue(pod.status?.conditions, 'Ready');
   const report = view.answers.find((answer) => answer.pod === name)?.report;
-  const waitingFor = report?.waitingFor;
+  const waitingFor =
+    report?.joinProblem === undefined ? report?.waitingFor : `admission to the cluster: ${report.joinProblem.message}`;
   const servesWithoutQuorum =
     pod.spec?.containers?.some(({ readinessProbe }) => readinessProbe?.httpGet?.path === staleReadinessPath) === true;
   return {
