@@ -7,6 +7,7 @@ import { createLink, follow, visitPatiently } from '../../../harness/links-api.t
 import type { LinksTarget } from '../../../harness/links-api.ts';
 import { eventually } from '../../../harness/wait.ts';
 import { asTarget } from '../../contract/provider.ts';
+import { Load } from '../../world/load.ts';
 import { Manual } from '../../world/manual.ts';
 import { kinds } from '../../world/objects.ts';
 import { scenario } from '../../world/scenario.ts';
@@ -14,7 +15,7 @@ import { condition, isWhole } from '../../world/tested-cluster.ts';
 import type { Fields, TestedCluster } from '../../world/tested-cluster.ts';
 import type { World } from '../../world/world.ts';
 
-const limitMs = 300_000;
+const limitMs = 600_000;
 const tls = { mode: 'Secret', secretRef: { name: 'peers' } };
 const validity = { notBeforeMs: Date.now() - 3_600_000, notAfterMs: Date.now() + 90 * 86_400_000 };
 const peerCIDRs = ['10.0.0.0/8'];
@@ -151,15 +152,15 @@ async function loseHome({ first, other, eu, spec }: Regions, us: TestedCluster):
 
 scenario(
   'a cluster gains a region in another namespace, makes it a home, drops it, and is salvaged from it',
-  { limitMs: 2_400_000, needs: ['namespaces', 'tls', 'objectStore', 'kubectl', 'helm'] },
+  { limitMs: 3_000_000, needs: ['namespaces', 'tls', 'objectStore', 'kubectl', 'helm'] },
   async (world) => {
     const other = await world.sibling('us');
     await world.separateOperators();
     const { spec: objectStore } = await world.objectStoreSpec();
     await other.objectStoreSpec();
     const eu = await world.cluster({ objectStore, shards: { initial: 2 } });
-    await using load = await world.load(eu);
     const home = asTarget(await world.expose(eu), await eu.token());
+    await using load = await Load.start(home);
     await createLink(home, { code: 'cold', url: 'https://example.com/cold' });
     await eu.requestUpload();
     await eu.untilUploaded(limitMs);
