@@ -69,9 +69,12 @@ it('serves a region of readers, and salvages it after the home is lost', { timeo
 
   const { code: cold } = await apiOf(us).createLink({ body: { url } });
   expect(await cli(cluster, 'shard', 'upload', '--all', '--wait')).toMatchObject({ exitCode: 0 });
-  await expect
-    .poll(async () => (await apiOf(eu).getCluster()).ring?.nodes.every((one) => one.chunksHeld === 1), patiently)
-    .toBe(true);
+  const regionsOfCopies = async () => {
+    const { nodes, ring } = await apiOf(eu).getCluster();
+    const holders = nodes.filter(({ id }) => ring?.nodes.find((one) => one.id === id)?.chunksHeld === 1);
+    return holders.map(({ region }) => region).sort();
+  };
+  await expect.poll(regionsOfCopies, patiently).toEqual(['eu', 'eu', 'us']);
   expect(await follow(us, cold)).toMatchObject({ location: url, isStale: false });
   await apiOf(eu).updateLink({ code: cold, body: { url: `${url}new` } });
   expect(await follow(us, cold)).toMatchObject({ location: `${url}new`, isStale: false });
@@ -147,7 +150,7 @@ it('keeps two homes working through a partition, with authentication', { timeout
   const data = mkdtempSync(join(tmpdir(), 'shortlink-regions-'));
   writeFileSync(join(data, 'token'), token);
   const set = [`auth.adminTokenFile=${data}/token`];
-  await using cluster = await TestCluster.start({ nodes: 6, regions: 'eu:3,us:3', shards: 2, data, set });
+  await using cluster = await TestCluster.start({ nodes: 6, regions: 'eu:3,us:3', shards: 2, data, set, isDetached: true });
   const admin = ['--token', token];
   expect(await cli(cluster, 'region', 'set', '--homes', 'eu,us', '--wait', ...admin)).toMatchObject({ exitCode: 0 });
   const [eu, us] = [apiOf(cluster.node(0), token), apiOf(cluster.node(3), token)];

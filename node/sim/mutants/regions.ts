@@ -8,6 +8,10 @@ const grantor = 'core/lease/lease-grantor.ts';
 
 /** The third node of the second region has no replica, and reads under the leases of the others. */
 const withReaders: Partial<Profile> = { spares: 3, regions: { roundTripUs: 250_000, hasTwoHomes: false } };
+const oftenEdited: Partial<Profile> = {
+  thinkMs: 20_000,
+  popularity: { links: 2, editEveryUs: 700_000, visitEveryUs: 10_000 },
+};
 
 export const regionMutants: readonly Mutant[] = [
   {
@@ -37,20 +41,14 @@ export const regionMutants: readonly Mutant[] = [
         to: 'Math.min(Math.max(since, ...this.#confirmedMs.values()), nowMs) + leaseLengthMs',
       },
     ],
-    mutation: {
-      profile: popularLinks({
-        ...withReaders,
-        faults: ['leader keeps only readers'],
-        thinkMs: 20_000,
-        popularity: { links: 2, editEveryUs: 700_000, visitEveryUs: 10_000 },
-      }),
-    },
+    mutation: { profile: popularLinks({ ...withReaders, ...oftenEdited, faults: ['leader keeps only readers'] }) },
   },
   {
     name: 'a read for another node looks for no changes',
     knownFrom: 'invariant RG-I3: a read under the lease of another node makes the checks of a local one',
     breaks: 'linearizability',
     source: [{ file: 'engine/host/leased-read.ts', from: ' && !leases.isChanging(operation.code)', to: '' }],
-    mutation: { profile: popularLinks({ ...withReaders, faults: [] }) },
+    // The new destination is wrong only while an isolated replica still serves the old one under its lease.
+    mutation: { profile: popularLinks({ ...withReaders, ...oftenEdited, faults: ['cut off'] }) },
   },
 ];
