@@ -150,7 +150,14 @@ it('keeps two homes working through a partition, with authentication', { timeout
   const data = mkdtempSync(join(tmpdir(), 'shortlink-regions-'));
   writeFileSync(join(data, 'token'), token);
   const set = [`auth.adminTokenFile=${data}/token`];
-  await using cluster = await TestCluster.start({ nodes: 6, regions: 'eu:3,us:3', shards: 2, data, set, isDetached: true });
+  await using cluster = await TestCluster.start({
+    nodes: 6,
+    regions: 'eu:3,us:3',
+    shards: 2,
+    data,
+    set,
+    isDetached: true,
+  });
   const admin = ['--token', token];
   expect(await cli(cluster, 'region', 'set', '--homes', 'eu,us', '--wait', ...admin)).toMatchObject({ exitCode: 0 });
   const [eu, us] = [apiOf(cluster.node(0), token), apiOf(cluster.node(3), token)];
@@ -165,9 +172,11 @@ it('keeps two homes working through a partition, with authentication', { timeout
   const keyStatus = async (node: TestNode): Promise<number> =>
     (await createLink(node, { url }, { authorization: `Bearer ${key}` })).status;
   const withKey = [cluster.node(0), cluster.node(3)];
-  for (const node of withKey) expect(await keyStatus(node)).toBe(201);
   await eu.putCache({ cache: 'sessions', body: {} });
-  await clientOf(cluster.node(3)).cache('sessions').set('key', 'value');
+  // A new cache is unavailable until its owner has claimed it.
+  const cache = clientOf(cluster.node(3)).cache('sessions');
+  await expect.poll(async () => cache.set('key', 'value').then(() => true), patiently).toBe(true);
+  for (const node of withKey) expect(await keyStatus(node)).toBe(201);
   await sleep(2000);
 
   network.partition();
