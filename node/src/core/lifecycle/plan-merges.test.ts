@@ -121,6 +121,12 @@ describe('a merge', () => {
     expect(plan({ merge: merged, self: 'n1', ...alone })).toEqual(verify);
   });
 
+  it('is not abandoned while it runs in another region', () => {
+    const merge = { ...merged, node: 'us0', result: undefined };
+    expect(plan({ merge })).toEqual(abandon);
+    expect(plan({ merge, remoteNodes: ['us0'] })).toBeUndefined();
+  });
+
   it('waits no longer than usual when shard time is ahead of the clock', () => {
     const waited = { nowMs: 0, stepForMs: 2 * 24 * 60 * 60_000 };
     const few = { ...placement, nodes: ['n1', 'n2', 'n4'] };

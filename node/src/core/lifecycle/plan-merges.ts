@@ -29,7 +29,9 @@ export interface MergeInput {
   readonly availableBytes: number;
   /** The nodes that take chunks now. */
   readonly placement: Placement;
-  /** All nodes, in the order in which they should verify the merge. Every node computes the same order. */
+  /** The nodes that take chunks in other regions. A repair merges on the node that runs the scrub, wherever that is. */
+  readonly remoteNodes?: readonly NodeId[];
+  /** The nodes of the shard's home, in the order in which they should verify the merge. Each of them computes the same order. */
   readonly verifiers: readonly NodeId[];
   /** Id of the merge that this node has verified without finding a fault. */
   readonly verified: number | undefined;
@@ -115,10 +117,10 @@ function lacksCopies({ outputs }: MergeResult, placement: Placement): boolean {
 
 function isStuck(record: MergeRecord, input: MergeInput): boolean {
   const { node, result } = record;
-  const { self, placement } = input;
+  const { self, placement, remoteNodes = [] } = input;
   if (result !== undefined) return ageOfStep(record, input) >= copyTimeoutMs && lacksCopies(result, placement);
   if (node === self) return false;
-  return !placement.nodes.includes(node) || ageOfStep(record, input) >= mergeTimeoutMs;
+  return ![...placement.nodes, ...remoteNodes].includes(node) || ageOfStep(record, input) >= mergeTimeoutMs;
 }
 
 /** The age of the result, or of the merge while it has none. */

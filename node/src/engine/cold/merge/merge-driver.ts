@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId } from '@shortlink/common/ids.ts';
+import { takesData } from '../../../core/cluster/cluster-map.ts';
+import { isRemote } from '../../../core/cluster/regions.ts';
 import type { MergePolicy } from '../../../core/lifecycle/choose-merge.ts';
 import { runsOf } from '../../../core/lifecycle/chunk-set.ts';
 import { planMerges } from '../../../core/lifecycle/plan-merges.ts';
@@ -88,7 +90,15 @@ export class MergeDriver {
       erases,
       availableBytes: mayBegin ? this.#context.files.availableBytes() : 0,
       placement,
-      verifiers: merge === undefined ? [] : place(ring, `merge ${merge.id} of ${shard}`, placement.nodes.length),
+      remoteNodes: role.map.nodes
+        .filter(takesData)
+        .map(({ id }) => id)
+        .filter((id) => isRemote(role.map, shard, id)),
+      // The verifier counts the copies of the outputs, and those in the home decide.
+      verifiers:
+        merge === undefined || isRemote(role.map, shard, role.self)
+          ? []
+          : place(ring, `merge ${merge.id} of ${shard}`, placement.nodes.length),
       verified: this.#verified.get(shard),
       nowMs: this.#context.clock.nowMs(),
       stepForMs: merge === undefined ? 0 : this.#stepForMs(shard, merge),
