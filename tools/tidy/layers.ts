@@ -106,7 +106,19 @@ export const allowed: Readonly<
   // Checks the promises of releases from outside, as a user would.
   compat: { values: ['e2e', 'common', 'proto'] },
   bench: {
-    values: ['e2e', 'compat', 'core', 'engine', 'services', 'servers', 'telemetry', 'ports', 'adapters', 'common', 'proto'],
+    values: [
+      'e2e',
+      'compat',
+      'core',
+      'engine',
+      'services',
+      'servers',
+      'telemetry',
+      'ports',
+      'adapters',
+      'common',
+      'proto',
+    ],
   },
   // Calls every parser directly; as test code it may import all rings.
   fuzz: { values: [] },

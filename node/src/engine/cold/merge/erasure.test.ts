@@ -138,15 +138,15 @@ it('a purged link and its history leave every object in time, and other links st
   const work = { ...patient.work, checkpointAges: checkpointAgesWithin(110 * minuteMs, 60 * minuteMs) };
   const chunks = await ChunkCluster.start({ nodes: 1, collector: { minAgeMs: minuteMs }, erasures, work });
   await chunks.until('the level of records', () => levelOf(engineAt(chunks.cluster, 0).volume.map) >= recordLevel);
-  const change = async (command: Command) => write(chunks.cluster, engineAt(chunks.cluster, 0), command);
-  await change(create('purged', 'https://example.com/first-to-go'));
-  for (let i = 0; i < 8; i++) await change(create(`link${i}`, `https://example.com/to-stay-${i}`));
+  const commit = async (command: Command) => write(chunks.cluster, engineAt(chunks.cluster, 0), command);
+  await commit(create('purged', 'https://example.com/first-to-go'));
+  for (let i = 0; i < 8; i++) await commit(create(`link${i}`, `https://example.com/to-stay-${i}`));
   await idle(chunks, 40);
-  await change({ ...updateLink('purged', { url: 'https://example.com/second-to-go' }), dedup: dedup() });
+  await commit({ ...updateLink('purged', { url: 'https://example.com/second-to-go' }), dedup: dedup() });
   await idle(chunks, 40);
   for (const text of ['first-to-go', 'second-to-go'])
     expect(mentions(await contents(chunks), text)).toContainEqual(expect.stringContaining('/chunks/'));
-  await change({ type: 'purgeLink', dedup: dedup(), code: 'purged' });
+  await commit({ type: 'purgeLink', dedup: dedup(), code: 'purged' });
   await idleFor(chunks, 4 * 60, 5);
   expect(mentions(await contents(chunks), 'to-go')).toEqual([]);
   expect(await read(chunks.cluster, engineAt(chunks.cluster, 0), 'purged')).toMatchObject({ kind: 'gone' });
