@@ -147,7 +147,8 @@ export function attributeBytes(link: LinkAttributes): number {
   let bytes = link.rules === undefined ? 0 : rulesBytes(link.rules);
   for (const name of linkAttributeNames) {
     const value = name === 'rules' ? undefined : link[name];
-    if (value !== undefined) for (const item of [value].flat()) bytes += utf8(String(item)).length + framingBytes;
+    if (value === undefined) continue;
+    for (const item of typeof value === 'object' ? value : [value]) bytes += utf8(String(item)).length + framingBytes;
   }
   return bytes;
 }
@@ -185,7 +186,7 @@ export function attributeProblem(name: LinkAttributeName, value: AttributeValue)
       : `${apiNameOf(name)} must be between 1 and ${spec.max}`;
   }
   const { kind, maxBytes } = spec;
-  const texts = [value as AttributeValues[typeof kind]].flat();
+  const texts = typeof value === 'string' ? [value] : (value as AttributeValues['labels']);
   if (texts.length > maxLabels) return `a link can have at most ${maxLabels} ${name}, got ${texts.length}`;
   for (const text of texts) {
     if (!fitsUtf8(text, maxBytes))

@@ -49,5 +49,7 @@ function splitShortUrl(text: string): { code: string; host: string | undefined }
 }
 
 function pathCode(path: string): string {
-  return percentDecoded(path.replace(/^\//, '').replace(/\/$/, ''));
+  const code = percentDecoded(path.replace(/^\//, '').replace(/\/$/, ''));
+  // Normalization takes quadratic time, and a longer text cannot be a code.
+  return code.length > 1024 ? code : code.normalize('NFC');
 }

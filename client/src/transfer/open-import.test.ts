@@ -225,6 +225,10 @@ describe('files as people save them', () => {
     expect(await read(sheet, { columns: { shortUrl: '' } })).toMatchObject([{ code: 'newsletter' }, { code: '1-Mar' }]);
   });
 
+  test('codes are decoded once and composed', async () => {
+    expect(await read(`code,url\ncafe%CC%81%2541,"${url}"`)).toEqual([{ code: 'café%41', url }]);
+  });
+
   test('a row of totals is skipped', async () => {
     expect(await read(`${csv()}Total,,,,1234`)).toEqual([...expected, matching('3 skipped')]);
   });

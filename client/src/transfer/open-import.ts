@@ -156,7 +156,7 @@ async function* readByLine(
 }
 
 function datesOf({ fields }: SourceRow): readonly string[] {
-  return [fields?.createdAt ?? [], fields?.expiresAt ?? [], fields?.validFrom ?? []].flat();
+  return [fields?.createdAt, fields?.expiresAt, fields?.validFrom].filter((text) => text !== undefined);
 }
 
 /** One date with a day above 12 decides the order of all. Otherwise only Bitly's is known. */

@@ -172,7 +172,7 @@ function reportOf(
   const isImported = row.link !== undefined && (status === 'created' || status === 'exists' || status === 'renamed');
   const { host, warnings = [] } = isImported ? row : {};
   if (host !== undefined && (hosts.has(host) || hosts.size < hostsMax)) hosts.set(host, (hosts.get(host) ?? 0) + 1);
-  const messages = [message ?? [], status === 'exists' ? [] : warnings].flat();
+  const messages = [...(message === undefined ? [] : [message]), ...(status === 'exists' ? [] : warnings)];
   return messages.length === 0
     ? []
     : [{ line: row.line, status, code: code ?? row.link?.code, message: messages.join('; ') }];
