@@ -5,7 +5,6 @@ import { mkdtemp, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { setFlagsFromString } from 'node:v8';
 import { restrictingColumns } from '@shortlink/client/transfer/columns.ts';
 import { openImport } from '@shortlink/client/transfer/open-import.ts';
 import { hostNotices, runImport } from '@shortlink/client/transfer/run-import.ts';
@@ -18,6 +17,7 @@ import type { Io } from '@shortlink/common/cli/io.ts';
 import { jsonLine, visibleText } from '@shortlink/common/cli/visible-text.ts';
 import { clientOf } from './api-client.ts';
 import type { Api } from './api-client.ts';
+import { keepHeapSmall } from './small-heap.ts';
 
 interface Importing extends Omit<ReadOptions, 'readWorkbook'>, Pick<ImportOptions, 'onConflict' | 'dryRun' | 'domain'> {
   readonly path: string;
@@ -32,9 +32,7 @@ const hints: Readonly<Partial<Record<keyof ReadOptions, string>>> = {
 /** @throws CliError */
 export async function importFile(io: Io, api: Api, importing: Importing): Promise<void> {
   const { path } = importing;
-  // V8 would grow the young generation to 128 MiB, and the old one to four times its live size, on a large machine.
-  setFlagsFromString('--semi-space-growth-factor=1');
-  setFlagsFromString('--heap-growing-percent=30');
+  keepHeapSmall();
   try {
     const summary = await withFile(path, async (file) => run(io, api, file, importing));
     if (summary.isStopped) throw new CliError('conflict', 'stopped at the first conflict; earlier rows were processed');

@@ -10,6 +10,7 @@ import { CliError, systemFailure } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import { clientOf } from '../client/api-client.ts';
 import { apiOf, clientFlags } from '../client/client-flags.ts';
+import { keepHeapSmall } from '../client/small-heap.ts';
 
 export const exportCommand = command({
   path: ['export'],
@@ -32,6 +33,7 @@ export const exportCommand = command({
     timeout: { ...clientFlags.timeout, default: 60_000, help: 'Timeout for each page, including retries.' },
   },
   run: async ({ flags, io }) => {
+    keepHeapSmall();
     const { out = '-' } = flags;
     const format = flags.format === 'auto' ? (/\.csv$/i.test(out) ? 'csv' : 'ndjson') : flags.format;
     let [count, locked, plain] = [0, 0, 0];
