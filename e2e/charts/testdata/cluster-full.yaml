@@ -244,6 +244,18 @@ spec:
     trustedProxies:
       - 10.0.0.0/8
       - fd00::/8
+  region:
+    leave: false
+    name: eu
+    peerCIDRs:
+      - 10.20.0.0/16
+      - fd00:20::/64
+    peerHost: "{pod}.eu.example.com"
+  regions:
+    homes:
+      - eu
+      - us
+    readers: 1
   replicas: 5
   resources:
     limits:
