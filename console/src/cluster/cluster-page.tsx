@@ -51,7 +51,7 @@ export function ClusterPage({ user }: { readonly user: Api.Session }): VNode {
             <Card title="Nodes">
               <Nodes cluster={cluster} />
             </Card>
-            <div class="cluster-columns">
+            <div class={cluster.regions === null ? 'cluster-columns' : 'cluster-columns with-regions'}>
               <Card title="Hash ring">
                 <HashRing cluster={cluster} chunks={chunks.data?.flatMap((shard) => shard.chunks) ?? []} />
                 {chunks.error !== undefined && <Notice tone="warn">Could not list the chunks.</Notice>}
