@@ -38,7 +38,7 @@ export const publicAttributes = {
     flag: 'tag',
     description: 'Labels for filtering, stored in lower case.',
   },
-  notes: { tag: 3, level: recordLevel, kind: 'text', maxBytes: 6496, flag: 'notes', description: 'Free-form notes.' },
+  notes: { tag: 3, level: recordLevel, kind: 'text', maxBytes: 4096, flag: 'notes', description: 'Free-form notes.' },
 } as const satisfies Record<string, AttributeSpec>;
 
 type StoredSpec = Pick<AttributeSpec, 'tag' | 'level'> &
