@@ -19,6 +19,7 @@ const mib = 2 ** 20;
 const value = Buffer.alloc(200, 'message ');
 const streamCount = 1000;
 const messagesPerSecond = 10_000;
+const messagesPerAppend = 10;
 const uploadBytes = 100 * mib;
 const createsPerSecond = 200;
 
@@ -50,8 +51,8 @@ async function manyConsumers(plan: BenchPlan & { readonly consumers: number }, c
   } = await measureFollowers(cluster, {
     streams: Array.from({ length: streamCount }, (_, i) => `many-${i}`),
     followers: plan.consumers,
-    batchesPerSecond: messagesPerSecond,
-    values: [value],
+    batchesPerSecond: messagesPerSecond / messagesPerAppend,
+    values: Array.from({ length: messagesPerAppend }, () => value),
     warmUpMs: plan.firstWarmUpMs,
     measureMs: plan.measureMs,
   }).finally(() => clearInterval(timer));
@@ -67,7 +68,7 @@ async function manyConsumers(plan: BenchPlan & { readonly consumers: number }, c
     'load cores',
   ];
   const table = renderTable(head, [[...whole, serverCores.toFixed(2), loadCores.toFixed(2)]]);
-  return `${plan.consumers} consumers of ${streamCount} streams, ${messagesPerSecond} appends/s\n${table}`;
+  return `${plan.consumers} consumers of ${streamCount} streams, ${messagesPerSecond} messages/s in appends of ${messagesPerAppend}\n${table}`;
 }
 
 async function createsDuringUploads(plan: BenchPlan, cluster: TestCluster): Promise<string> {
