@@ -3,12 +3,14 @@ import { levelRefusal } from '@shortlink/common/levels.ts';
 import { regionObjection } from '../../core/cluster/apply-nodes.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { NodeDescription } from '../../core/cluster/cluster-map.ts';
+import { regionNames } from '../../core/cluster/regions.ts';
 import type { Peers } from '../../ports/peers.ts';
 import type { FormationAnswer } from './formation-messages.ts';
 import type { MembershipDriver } from './membership-driver.ts';
 import type { Volume } from './volume.ts';
 
 export interface AdmissionParts {
+  readonly config: { readonly region?: string | undefined };
   readonly volume: Volume;
   readonly peers: Pick<Peers, 'isConnected'>;
   readonly driver: Pick<MembershipDriver, 'propose'>;
@@ -21,7 +23,7 @@ export interface AdmissionParts {
 export async function admitNode(
   node: NodeDescription,
   supportedLevel: number,
-  { volume, peers, driver }: AdmissionParts,
+  { config, volume, peers, driver }: AdmissionParts,
 ): Promise<FormationAnswer> {
   const tooOld = levelRefusal(levelOf(volume.map), supportedLevel);
   if (tooOld !== undefined) return { kind: 'refused', message: tooOld };
@@ -32,6 +34,11 @@ export async function admitNode(
   // Replicas of older releases would apply the command without the check above.
   if (volume.map === undefined && node.region !== undefined)
     return { kind: 'refused', message: 'the cluster has not formed yet' };
+  // Founders and rebuilt nodes report their region only after they start. A node that joined earlier would take that name
+  // for a second region.
+  const { region } = config;
+  if (region !== undefined && node.region === region && volume.map && !regionNames(volume.map).includes(region))
+    return { kind: 'refused', message: `the members have not registered region ${region} yet` };
   const result = await driver.propose({ type: 'putNode', node, supportedLevel });
   const map = volume.map;
   if (result?.ok !== true || map === undefined)
