@@ -102,7 +102,7 @@ function Nodes({ cluster }: ClusterProps): VNode {
   const rows = cluster.nodes.map((node) => ({ ...node, usage: cluster.ring?.nodes.find(({ id }) => id === node.id) }));
   const size = (bytes: number | null | undefined): string => (typeof bytes === 'number' ? formatBytes(bytes) : '–');
   return (
-    <Table
+    <Table<(typeof rows)[number]>
       rows={rows}
       columns={{
         Node: ({ id }) => (
@@ -141,9 +141,10 @@ function Shards({ cluster }: ClusterProps): VNode {
     const state = lag && (lag.isResponding ? lagText(lag.lagMs) : 'not responding');
     return nodeName(cluster, nodeId) + (state === undefined ? '' : ` (${state})`);
   };
+  const rows = [meta, ...cluster.shards];
   return (
-    <Table
-      rows={[meta, ...cluster.shards]}
+    <Table<(typeof rows)[number]>
+      rows={rows}
       columns={{
         Shard: ({ id }) => <strong>{id}</strong>,
         ...(cluster.regions !== null && { Home: ({ home }) => regionName(home) }),
