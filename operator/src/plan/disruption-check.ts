@@ -84,6 +84,8 @@ function nodesProblem({ nodes, brake }: ClusterState, except: ClusterNode | unde
     const peer = others.find(({ id }) => node.disconnectedFrom?.includes(id) === true);
     if (peer !== undefined) return `node ${node.name} to connect to node ${peer.name}`;
   }
+  // Only the excepted node can have engaged the brake, and it may need a new pod to become reachable.
+  if (except?.liveness === 'down') return undefined;
   return brake === '' ? undefined : `the rebalancing brake to be released (${brake})`;
 }
 

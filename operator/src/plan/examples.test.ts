@@ -154,6 +154,12 @@ describe('a rolling update', () => {
     expect(made.waitingFor).toContain(waitingFor);
   });
 
+  it('first replaces a ready pod whose node is down, although that node has engaged the brake', () => {
+    const nodes = [node(0, { liveness: 'down' }), node(1), node(2)];
+    const made = plan(observe(3, { pods: outdated }, { nodes, brake: 'links-0 is down' }));
+    expect(actions(made)).toContainEqual(expect.stringContaining('links-0'));
+  });
+
   it('stops at a pod that does not start, with the words of the kubelet', () => {
     const problem = 'ImagePullBackOff: shortlink/node:bad';
     const pods = [

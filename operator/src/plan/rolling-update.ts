@@ -74,6 +74,7 @@ function updateOrder(observed: Observed, { name }: Intent, pod: PodState): numbe
   if (!pod.isReady) return Number.MIN_SAFE_INTEGER + (isDispensable(observed, pod) ? 0 : 1);
   const node = nodeOf(observed, name, pod.ordinal);
   // The new template may correct its peer address, and no other pod can restart until then.
+  if (node?.liveness === 'down') return Number.MIN_SAFE_INTEGER + 2;
   const broken = node?.disconnectedFrom?.length ?? 0;
   if (broken > 0) return -broken;
   const led = observed.clusterState?.shards.filter(({ leaderNodeId }) => leaderNodeId === node?.id) ?? [];
