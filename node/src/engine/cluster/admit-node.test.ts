@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { regionLevel } from '@shortlink/common/levels.ts';
 import { expect, it, vi } from 'vitest';
-import type { NodeDescription } from '../../core/cluster/cluster-map.ts';
+import { formed, mapOf, nodeInfo } from '../../core/cluster/testing/maps.ts';
 import { admitNode } from './admit-node.ts';
 import type { AdmissionParts } from './admit-node.ts';
 
@@ -12,12 +12,14 @@ it.each([
   { homes: undefined, own: undefined, joining: 'us', isAdmitted: true },
   { homes: undefined, own: undefined, joining: undefined, isAdmitted: true },
 ])('a node joins the first home only after a member has named it: %j', async ({ homes, own, joining, isAdmitted }) => {
-  const map = { level: regionLevel, nodes: [{ id: 'a', name: 'a' }], regions: homes && { homes, readers: 2 } };
-  const propose = vi.fn<() => Promise<unknown>>(async () => ({ ok: true }));
-  const parts = { volume: { map, nodeId: 'a' }, driver: { propose }, config: { region: own } };
-  const node = { id: 'b', name: 'b', region: joining } as NodeDescription;
+  const founded = mapOf(formed({ nodes: 1, shards: 1 }));
+  const map = { ...founded, level: regionLevel, ...(homes && { regions: { homes, readers: 2 } }) };
+  const propose = vi.fn<AdmissionParts['driver']['propose']>(async () => ({ ok: true, epoch: 1 }));
+  const peers = { isConnected: () => true };
+  const parts = { volume: { map, nodeId: 'n0' }, peers, driver: { propose }, config: { region: own } };
+  const node = { ...nodeInfo('b'), ...(joining && { region: joining }) };
 
-  const response = await admitNode(node, regionLevel, parts as unknown as AdmissionParts);
+  const response = await admitNode(node, regionLevel, parts);
 
   expect(response.kind).toBe(isAdmitted ? 'joined' : 'refused');
   expect(propose).toHaveBeenCalledTimes(isAdmitted ? 1 : 0);

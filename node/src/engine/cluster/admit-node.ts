@@ -11,7 +11,7 @@ import type { Volume } from './volume.ts';
 
 export interface AdmissionParts {
   readonly config: { readonly region?: string | undefined };
-  readonly volume: Volume;
+  readonly volume: Pick<Volume, 'map' | 'nodeId'>;
   readonly peers: Pick<Peers, 'isConnected'>;
   readonly driver: Pick<MembershipDriver, 'propose'>;
 }
@@ -51,7 +51,7 @@ export async function admitNode(
 
 function nameRefusal(
   { id, name }: NodeDescription,
-  { map, nodeId }: Volume,
+  { map, nodeId }: AdmissionParts['volume'],
   peers: AdmissionParts['peers'],
 ): string | undefined {
   const holder = map?.nodes.find((node) => node.name === name && node.id !== id);
