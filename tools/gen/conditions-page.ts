@@ -8,8 +8,8 @@ const intro = `The operator reports a cluster's state through conditions and eve
 \`kubectl describe slc NAME\` or \`kubectl shortlink status NAME\`. Condition types and reasons are stable, as are event reasons.
 Messages may change between releases.
 
-Alert on \`Ready\`, \`Degraded\`, \`UploadsHealthy\` and \`CertificatesValid\`. All conditions are exported in the metric
-\`shortlink_operator_cluster_condition\`. \`status.plan\` shows the current operation and what it is waiting for.`;
+Alert on \`Ready\`, \`Degraded\`, \`UploadsHealthy\`, \`BackupsCurrent\`, \`RegionsHealthy\` and \`CertificatesValid\`.
+All conditions are exported in the metric \`shortlink_operator_cluster_condition\`. \`status.plan\` shows the current operation and what it is waiting for.`;
 
 const conditionsIntro = `Each condition has a status, a machine-readable reason, a message, the observed generation and the time of its last transition.`;
 
