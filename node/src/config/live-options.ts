@@ -33,7 +33,7 @@ export const liveOptions = {
     unit: 'host:port',
     check: checkOptionalAddress,
     help:
-      'Listen address for watches and streams (the live port). Disabled if unset, except that shortlink dev uses ' +
+      'Listen address for watches, streams and rooms (the live port). Disabled if unset, except that shortlink dev uses ' +
       'the port of api.address plus 400 if it is free.',
   },
   'live.tlsAddress': {
@@ -41,7 +41,7 @@ export const liveOptions = {
     default: '',
     unit: 'host:port',
     check: checkOptionalAddress,
-    help: 'Additional listen address for watches and streams over TLS, using tls.api.certFile. Disabled if empty.',
+    help: 'Additional listen address for watches, streams and rooms over TLS, using tls.api.certFile. Disabled if empty.',
   },
   'live.publicUrl': {
     kind: 'string',

@@ -102,7 +102,7 @@ export const options = {
     default: 5000,
     min: 100,
     max: 10 * minuteMs,
-    help: 'Time without a heartbeat before a node is marked SUSPECT. This state is informational.',
+    help: 'Time without a heartbeat before a node is marked SUSPECT. Its caches then move to other nodes and start empty.',
   },
   'ring.downAfterMs': {
     kind: 'durationMs',

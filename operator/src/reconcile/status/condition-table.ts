@@ -165,7 +165,7 @@ export const conditionTable = {
       ),
       NoAnswer: unknown('No node reports its upload status.', 'See `Ready`.'),
       Behind: off(
-        'A shard has four or more generations pending. Writes are rejected at 16, or above `spec.chunks.maxHotSize`.',
+        'A shard has four or more generations pending. Writes are rejected once 16 are pending and they exceed `spec.chunks.maxHotSize`.',
         'Check whether the object store is [unavailable](../operations/tiered-storage.md#object-store-outages) or too slow.',
       ),
       Late: off(
