@@ -93,7 +93,7 @@ LABEL org.opencontainers.image.title="shortlink node" \
       org.opencontainers.image.version="${VERSION}" \
       org.opencontainers.image.revision="${REVISION}" \
       dev.shortlink.build="${BUILD}"
-ENV NODE_COMPILE_CACHE=/opt/shortlink/.compile-cache SHORTLINK_API=http://127.0.0.1:8081
+ENV NODE_COMPILE_CACHE=/opt/shortlink/.compile-cache SHORTLINK_API=http://127.0.0.1:8081 MALLOC_ARENA_MAX=2
 COPY --from=node-modules /opt/shortlink/node_modules node_modules
 COPY LICENSE package.json tools/image/end-on-signal.ts ./
 COPY api api

@@ -2,7 +2,6 @@
 // Lists all commands of `shortlink`.
 import { fileURLToPath } from 'node:url';
 import type { Program } from '@shortlink/common/cli/program-description.ts';
-import { version } from '../telemetry/version.ts';
 import { addNodeCommand } from './commands/add-node.ts';
 import {
   apiKeyCreate,
@@ -49,14 +48,13 @@ import { streamRead } from './commands/stream-read.ts';
 import { streamAppend, streamConfigure, streamDelete, streamGet, streamList, streamTrim } from './commands/stream.ts';
 import { topicAppend, topicCreate, topicDelete, topicList } from './commands/topic.ts';
 import { watchCommand } from './commands/watch.ts';
+import { programHeader } from './program-header.ts';
 
 const main = fileURLToPath(new URL('./main.ts', import.meta.url));
 
 /** The command line of the nodes. */
 export const shortlink: Program = {
-  name: 'shortlink',
-  version,
-  headline: 'shortlink — a self-hosted, highly available URL shortener.',
+  ...programHeader,
   commands: [
     linkCreate,
     linkGet,

@@ -2,10 +2,11 @@
 // Runs the command line `shortlink`.
 import { exitCodes } from '@shortlink/common/cli/exit-codes.ts';
 import { ioOf } from '@shortlink/common/cli/io.ts';
+import type { Program } from '@shortlink/common/cli/program-description.ts';
 import { runProgram } from '@shortlink/common/cli/run.ts';
-import { shortlink } from './commands.ts';
 import { reachLoopbackDirectly } from './loopback.ts';
 import { hasPipedInput } from './piped-input.ts';
+import { programHeader } from './program-header.ts';
 import { unreadableArgument } from './unreadable-argument.ts';
 
 // The npm package runs client commands on the Node.js of its user, and Node.js 20 lacks this function.
@@ -21,10 +22,17 @@ const io = {
 };
 const wrong = unreadableArgument(argv);
 if (wrong === undefined) {
-  process.exitCode = await runProgram(shortlink, argv, io);
+  process.exitCode = await runProgram(await loadProgram(), argv, io);
 } else {
   io.err(`shortlink: ${wrong}`);
   process.exitCode = exitCodes.usage.code;
+}
+
+/** A node loads only its own command, because the others would stay in memory for as long as it runs. */
+async function loadProgram(): Promise<Program> {
+  if (argv[0] !== 'node') return (await import('./commands.ts')).shortlink;
+  const { nodeCommand } = await import('./commands/node.ts');
+  return { ...programHeader, commands: [nodeCommand] };
 }
 
 /** See https://tc39.es/ecma262/#sec-promise.withResolvers */

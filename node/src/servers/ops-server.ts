@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Serves /startupz, /livez, /readyz and /metrics on `ops.address`, and decides when a node counts as ready.
-import { createServer } from 'node:http';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { HostPort } from '@shortlink/common/host-port.ts';
 import { endResponse } from './shared/end-response.ts';
 import { boundAddress, listen } from './shared/listen.ts';
+import { createServer } from './shared/node-http.ts';
 import { requestTarget } from './shared/request-target.ts';
 
 export interface Readiness {

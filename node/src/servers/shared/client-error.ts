@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { STATUS_CODES } from 'node:http';
+import { STATUS_CODES } from './node-http.ts';
 
 /** Returns the raw response to a request that Node.js could not parse: its default status, plus a problem body. */
 export function clientErrorResponse({ code = '', message }: NodeJS.ErrnoException, headMaxBytes: number): string {

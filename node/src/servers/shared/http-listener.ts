@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Opens a port for HTTP, with or without TLS, and closes it at a shutdown.
-import { createServer } from 'node:http';
 import type { IncomingMessage, RequestListener, Server, ServerOptions, ServerResponse } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import type { Server as TlsServer } from 'node:https';
@@ -10,6 +9,7 @@ import type { HostPort } from '@shortlink/common/host-port.ts';
 import { clientErrorResponse } from './client-error.ts';
 import { firstRequestGraceMs, untilNoneConnects } from './late-clients.ts';
 import { boundAddress, handshakeTimeoutMs, listen, openConnections } from './listen.ts';
+import { createServer } from './node-http.ts';
 
 export interface HttpListenerOptions {
   /** Bytes of the head of a request. */

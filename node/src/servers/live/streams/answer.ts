@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds the success and error responses of the Durable Streams protocol.
-import { STATUS_CODES } from 'node:http';
 import { formatPlace } from '../../../services/streams/stream-offset.ts';
 import { problemResponse } from '../../http/error-body.ts';
+import { STATUS_CODES } from '../../shared/node-http.ts';
 import type { LongBody } from './body.ts';
 
 export type Headers = Readonly<Record<string, string>>;
