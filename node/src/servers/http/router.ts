@@ -22,8 +22,12 @@ export function newRouter(operations: Operations): Router {
   const resources = [...Map.groupBy(Object.entries(operations), ([, { path }]) => path)]
     .toSorted(([a], [b]) => b.length - a.length)
     .map(([template, entries]) => ({ pattern: patternOf(template), entries }));
+  const search = (path: string): (typeof resources)[number] | undefined =>
+    resources.find(({ pattern }) => pattern.test(path));
+  // Paths without parameters are the shortest, so the search would reach them last.
+  const literals = new Map(Object.values(operations).map(({ path }) => [path, search(path)]));
   return (method, path) => {
-    const resource = resources.find(({ pattern }) => pattern.test(path));
+    const resource = literals.get(path) ?? search(path);
     if (resource === undefined) throw unknownPath(path);
     const entry = resource.entries.find(([, one]) => one.method === (method === 'HEAD' ? 'GET' : method));
     if (entry === undefined) {
