@@ -23,8 +23,11 @@ export interface PartsTools extends ServiceDependencies {
 }
 
 export const partBytes = 256 * 1024;
-/** An upload buffers at most this many parts, plus one. */
-const inFlightMax = 8;
+/**
+ * An upload buffers at most this many parts, plus one. Other writes to the shard queue behind the parts in flight, and more than two
+ * do not speed up an upload within a region.
+ */
+const inFlightMax = 2;
 
 /** Writes all parts. On failure, the caller must free the parts already written. */
 export async function writeParts(
