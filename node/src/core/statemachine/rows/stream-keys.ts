@@ -41,7 +41,7 @@ interface Place {
 
 /** Cached because each append needs the key several times and the hash is slow. */
 const recentPlaces = new Map<string, Place>();
-const recentPlacesMax = 256;
+const recentPlacesMax = 4096;
 
 function placeOf(name: string): Place {
   let place = recentPlaces.get(name);
