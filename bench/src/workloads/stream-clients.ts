@@ -31,8 +31,9 @@ export async function benchStreamClients(
   const cluster = await startCluster(processes, { folder, nodes: 3, basePort: plan.basePort, settings: [] });
   await putLeaderFirst(cluster);
   await untilStreamsWork(appendTarget(cluster, 'first', value));
-  const uploading = await createsDuringUploads(plan, cluster);
-  return { text: `${await manyConsumers(plan, cluster)}\n\n${uploading}` };
+  // Uploads come last, because RocksDB keeps compacting after them.
+  const consumers = await manyConsumers(plan, cluster);
+  return { text: `${consumers}\n\n${await createsDuringUploads(plan, cluster)}` };
 }
 
 async function manyConsumers(plan: BenchPlan & { readonly consumers: number }, cluster: TestCluster): Promise<string> {
