@@ -49,9 +49,11 @@ export function typicalRound(rounds: readonly Round[]): Round {
   };
 }
 
-/** Returns our median rate divided by that of the other system. */
-export function ratioOf(comparison: Comparison): number | undefined {
-  if (comparison.peer === undefined) return undefined;
-  const peer = typicalRound(comparison.peer.rounds).opsPerSecond;
-  return peer === 0 ? undefined : typicalRound(comparison.ours.rounds).opsPerSecond / peer;
+/** Returns the median of the ratios within each round, which is insensitive to changes in the machine's speed between rounds. */
+export function ratioOf({ ours, peer }: Comparison): number | undefined {
+  const ratios = ours.rounds.flatMap(({ opsPerSecond }, i) => {
+    const peerRate = peer?.rounds[i]?.opsPerSecond ?? 0;
+    return peerRate === 0 ? [] : [opsPerSecond / peerRate];
+  });
+  return ratios.length === 0 ? undefined : median(ratios);
 }

@@ -25,7 +25,7 @@ const comparison: Comparison = {
 const machine = { cpus: 2, cpuModel: 'cpu', system: 'Linux', node: '24', fileSystem: 'ext4', loadAverage: 0.25 };
 
 describe('the report', () => {
-  test('takes medians of rounds, all failures, and the ratio of the medians', () => {
+  test('takes medians of rounds and sums their failures', () => {
     const rounds = [round(1, { failures: 2, serverCores: 0.5 }), round(5, { failures: 1 }), round(3)];
     expect(typicalRound(rounds)).toMatchObject({
       opsPerSecond: 3,
@@ -33,7 +33,12 @@ describe('the report', () => {
       serverCores: 0.5,
       loadCores: undefined,
     });
-    expect(ratioOf(comparison)).toBe(3);
+  });
+
+  test('compares the rates of the same round, so that a slowdown of the machine cancels out', () => {
+    const ours = contender('shortlink', [round(9000), round(4500), round(4000)]);
+    const peer = contender('etcd 3', [round(3000), round(1500), round(3000)]);
+    expect(ratioOf({ ...comparison, ours, peer })).toBe(3);
   });
 
   test('shows both systems, the ratio beside ours, and the guarantees of their answers', () => {

@@ -23,13 +23,32 @@ const seed = 38;
 const visitedLinks = 10_000;
 /** With search and click counting off, no workload should be more than 5 % slower. */
 const aim = 0.95;
+const featuresOff = 'search and clicks off';
 const portsPerCluster = 20;
 
-const workloads: readonly (readonly [name: string, clients: number, (cluster: TestCluster) => Promise<Target>])[] = [
-  ['redirect', 64, redirectTarget],
-  ['create, gRPC stream', 256, async (cluster) => createTarget(cluster, seed)],
-  ['create, HTTP', 256, async (cluster) => httpCreateTarget(cluster, seed)],
-  ['create, HTTP', 1, async (cluster) => httpCreateTarget(cluster, seed)],
+/** Short rounds sit close to their counterparts, so that changes in the machine's speed cancel out in the ratio. */
+const shortRoundMs = 300;
+
+interface Workload {
+  readonly workload: string;
+  readonly clients: number;
+  readonly targetOf: (cluster: TestCluster) => Promise<Target>;
+  /** Indexes of the setups to compare. The first is the peer. */
+  readonly compared: readonly number[];
+  readonly hasLongRounds?: boolean;
+}
+
+const streamTarget = async (cluster: TestCluster): Promise<Target> => createTarget(cluster, seed);
+const httpTarget = async (cluster: TestCluster): Promise<Target> => httpCreateTarget(cluster, seed);
+
+const workloads: readonly Workload[] = [
+  { workload: 'redirect', clients: 64, targetOf: redirectTarget, compared: [0, 1] },
+  // Before the bulk loads, which leave more background work to the faster cluster.
+  { workload: 'create, HTTP', clients: 1, targetOf: httpTarget, compared: [0, 1, 2] },
+  { workload: 'create, gRPC stream', clients: 256, targetOf: streamTarget, compared: [0, 1, 2] },
+  { workload: 'create, HTTP', clients: 256, targetOf: httpTarget, compared: [0, 1, 2] },
+  // Clicks are committed seconds later, so a short round would charge them to the next cluster.
+  { workload: 'redirect', clients: 64, targetOf: redirectTarget, compared: [0, 2], hasLongRounds: true },
 ];
 
 export async function benchRelease(plan: BenchPlan, processes: Processes): Promise<Comparison[]> {
@@ -37,7 +56,7 @@ export async function benchRelease(plan: BenchPlan, processes: Processes): Promi
   if ('missing' in tree) throw new Error(tree.missing);
   const setups = [
     { name: `release ${release}`, settings: [], program: join(tree.path, 'node', 'bin', 'shortlink') },
-    { name: 'search and clicks off', settings: ['search.enabled=false'] },
+    { name: featuresOff, settings: ['search.enabled=false'] },
     // The search index starts with the first search, and has a benchmark of its own.
     { name: 'defaults', settings: ['clicks.enabled=true'] },
   ];
@@ -48,22 +67,22 @@ export async function benchRelease(plan: BenchPlan, processes: Processes): Promi
   }
   await Promise.all(clusters.map(putLeaderFirst));
   const comparisons: Comparison[] = [];
-  for (const [workload, clients, targetOf] of workloads) {
+  for (const { workload, clients, targetOf, compared, hasLongRounds = false } of workloads) {
     plan.progress(`${workload}, ${clients} clients`);
-    const targets = await Promise.all(clusters.map(targetOf));
-    for (const target of targets)
-      await measure(target, { clients, warmUpMs: plan.firstWarmUpMs, measureMs: plan.warmUpMs });
-    const load = { clients, warmUpMs: plan.warmUpMs, measureMs: plan.measureMs };
+    const targets = await Promise.all(compared.map(async (i) => targetOf(defined(clusters[i], 'a cluster'))));
+    for (const target of targets) await measure(target, { clients, warmUpMs: plan.firstWarmUpMs, measureMs: shortRoundMs });
+    const { warmUpMs, measureMs } = hasLongRounds ? plan : { warmUpMs: 0, measureMs: shortRoundMs };
     const rounds = await interleave(
-      targets.map((target) => async () => measure(target, load)),
-      plan.rounds,
+      targets.map((target) => async () => measure(target, { clients, warmUpMs, measureMs })),
+      Math.ceil((plan.rounds * plan.measureMs) / measureMs),
     );
-    const [peer, ...ours] = setups.map(({ name }, i) => ({
-      ...defined(targets[i], name),
-      name,
+    const [peer, ...ours] = targets.map((target, i) => ({
+      ...target,
+      name: defined(setups[compared[i] ?? 0], 'a setup').name,
       rounds: rounds[i] ?? [],
     }));
-    comparisons.push(...ours.map((one, i) => ({ workload, clients, ours: one, peer, aim: i === 0 ? aim : undefined })));
+    for (const one of ours)
+      comparisons.push({ workload, clients, ours: one, peer, aim: one.name === featuresOff ? aim : undefined });
   }
   return comparisons;
 }
