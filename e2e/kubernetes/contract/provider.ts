@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { ReleasedVersion } from '../../../compat/tools/releases.ts';
 import type { KubeApi } from '../../../operator/src/ports/kube-api.ts';
 import type { LinksTarget } from '../../harness/links-api.ts';
 
@@ -25,6 +26,8 @@ export type Ability =
   | 'tls'
   /** A second image of the operator. */
   | 'operatorUpgrade'
+  /** The images and the chart of an earlier release. */
+  | 'release'
   /** Several operators at once. */
   | 'twoOperators';
 
@@ -73,6 +76,12 @@ export interface OperatorControl {
   log(): Promise<string>;
 }
 
+/** The operator of an earlier release. Disposal reinstalls that of this checkout. */
+export interface ReleasedOperator extends AsyncDisposable {
+  /** Upgrades the Helm release to this checkout. */
+  upgrade(): Promise<void>;
+}
+
 /** The chart of a cluster. Each method throws with Helm's output when Helm fails. */
 export interface ClusterChart {
   /** Installs or upgrades the release, which has the name of the cluster. `flags` are those of `helm upgrade`. */
@@ -106,6 +115,8 @@ export interface Provider extends AsyncDisposable {
   readonly operator: OperatorControl;
   /** Runs kubectl as users do and returns its output. @throws with its error output, or when there is no `kubectl`. */
   kubectl(...args: readonly string[]): Promise<string>;
+  /** Replaces the operator and its CRD with those of a release. @throws where `release` is missing. */
+  installRelease(version: ReleasedVersion): Promise<ReleasedOperator>;
   /** @throws where `helm` is missing. */
   clusterChart(): ClusterChart;
   readonly machines: Machines;

@@ -39,6 +39,7 @@ function whyNot(
     case 'partition':
     case 'apiServer':
     case 'objectStoreAway':
+    case 'release':
       return untouched;
     case 'objectStore':
       return objectStore === undefined ? 'E2E_S3_ENDPOINT is not set' : undefined;

@@ -6,6 +6,7 @@ import type { Place } from '../kubectl/kubectl-provider.ts';
 import { run } from '../kubectl/run.ts';
 import { docker, inspect } from './docker.ts';
 import { addressFormat, kindApiServer, kindMachines } from './kind-machines.ts';
+import { loadRelease } from './released-images.ts';
 import { s3Container } from './s3-container.ts';
 
 /** Opens the kind cluster that the global setup made or found. */
@@ -25,6 +26,7 @@ function kindPlace(installed: Installed, objects: Objects): Place {
       await forgetConnections(controlPlane, nodePort);
       return routeTo(controlPlane, nodePort);
     },
+    loadRelease: async (version) => loadRelease(kindCluster, version),
     whyNot: (ability) =>
       ability === 'namespaces' && namespace !== undefined
         ? `all scenarios share the namespace ${namespace}`

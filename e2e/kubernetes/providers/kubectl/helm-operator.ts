@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { join } from 'node:path';
 import { eventually } from '../../../harness/wait.ts';
-import type { OperatorControl } from '../../contract/provider.ts';
+import type { OperatorControl, ReleasedOperator } from '../../contract/provider.ts';
 import { run } from './run.ts';
 
 const namespace = 'shortlink-system';
@@ -21,6 +21,14 @@ export interface HelmOperatorOptions {
   readonly watchNamespace?: string | undefined;
   /** The CRD exists already and does not belong to the chart. */
   readonly ownCrd?: boolean | undefined;
+  /** The checkout whose chart and CRD are installed. Defaults to this one. */
+  readonly source?: string;
+}
+
+/** A release's checkout, and the tag under which its images are loaded on the machines. */
+export interface ReleasedImages {
+  readonly path: string;
+  readonly tag: string;
 }
 
 /** Installs the operator by its chart and controls its Deployment, as users do. */
@@ -32,11 +40,8 @@ export class HelmOperator implements OperatorControl {
   }
 
   async install(): Promise<void> {
-    const { tag, watchNamespace, ownCrd = false } = this.#options;
-    if (ownCrd) {
-      const file = join('crds', 'shortlink.dev_shortlinkclusters.yaml');
-      await this.#kubectl('apply', '--server-side', '--force-conflicts', '-f', file);
-    }
+    const { tag, watchNamespace, ownCrd = false, source = '.' } = this.#options;
+    await this.#applyOwnCrd();
     const values = [
       `image.tag=${tag}`,
       `nodeImage.tag=${tag}`,
@@ -44,7 +49,8 @@ export class HelmOperator implements OperatorControl {
       ...(watchNamespace === undefined ? [] : [`watchNamespaces={${watchNamespace}}`]),
     ].flatMap((value) => ['--set', value]);
     const where = ['--namespace', namespace, '--create-namespace'];
-    await this.#helm('upgrade', '--install', release, chart, ...where, ...values, '--wait', '--timeout', '3m');
+    const flags = [...where, ...values, '--wait', '--timeout', '3m'];
+    await this.#helm('upgrade', '--install', release, join(source, chart), ...flags);
   }
 
   async reinstall(): Promise<void> {
@@ -95,11 +101,17 @@ export class HelmOperator implements OperatorControl {
     await this.#kubectl('-n', namespace, 'rollout', 'status', 'deployment', '-l', selector, '--timeout=180s');
   }
 
-  /** Follows docs/operations/upgrade.md, but keeps the default node image, which other scenarios rely on. */
+  /** Keeps the default node image, which other scenarios rely on. */
   async upgrade(): Promise<void> {
-    const values = ['--reuse-values', '--set', `image.tag=${this.#options.nextTag}`];
-    await this.#helm('upgrade', release, chart, '--namespace', namespace, ...values, '--wait', '--timeout', '3m');
-    await this.#helm('test', release, '--namespace', namespace);
+    await this.#upgrade(`image.tag=${this.#options.nextTag}`);
+  }
+
+  async installRelease({ path, tag }: ReleasedImages): Promise<ReleasedOperator> {
+    const own = this.#options.tag;
+    await using undo = new AsyncDisposableStack();
+    undo.defer(async () => this.reinstall());
+    await new HelmOperator({ ...this.#options, source: path, tag }).reinstall();
+    return Object.assign(undo.move(), { upgrade: async () => this.#upgrade(`image.tag=${own},nodeImage.tag=${own}`) });
   }
 
   async scale(count: number): Promise<void> {
@@ -110,6 +122,20 @@ export class HelmOperator implements OperatorControl {
 
   async log(): Promise<string> {
     return this.#kubectl('-n', namespace, 'logs', '-l', selector, '--prefix', `--tail=${logLines}`);
+  }
+
+  /** Follows docs/operations/upgrade.md. */
+  async #upgrade(tags: string): Promise<void> {
+    await this.#applyOwnCrd();
+    const values = ['--reuse-values', '--set', tags];
+    await this.#helm('upgrade', release, chart, '--namespace', namespace, ...values, '--wait', '--timeout', '3m');
+    await this.#helm('test', release, '--namespace', namespace);
+  }
+
+  async #applyOwnCrd(): Promise<void> {
+    const { ownCrd = false, source = '.' } = this.#options;
+    const file = join(source, 'crds', 'shortlink.dev_shortlinkclusters.yaml');
+    if (ownCrd) await this.#kubectl('apply', '--server-side', '--force-conflicts', '-f', file);
   }
 
   async #podNames(): Promise<readonly string[]> {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { delimiter, join } from 'node:path';
 import { KubeConfig } from '@kubernetes/client-node';
+import type { ReleasedVersion } from '../../../../compat/tools/releases.ts';
 import { connectKube } from '../../../../operator/src/adapters/kube/connect.ts';
 import type { Kube } from '../../../../operator/src/adapters/kube/connect.ts';
 import { systemClock } from '../../../../operator/src/adapters/system-clock.ts';
@@ -8,10 +9,11 @@ import type { KubeApi } from '../../../../operator/src/ports/kube-api.ts';
 import { RecordingMetrics } from '../../../../operator/src/runtime/testing/recorders.ts';
 import { root } from '../../../harness/program.ts';
 import type { Installed } from '../../contract/installed.ts';
-import type { Ability, ClusterName, Exposed, Machines, ObjectStore, Provider } from '../../contract/provider.ts';
+import type { Ability, ClusterName, Exposed, Machines, ObjectStore, Provider, ReleasedOperator } from '../../contract/provider.ts';
 import { Objects } from '../../world/objects.ts';
 import { HelmCluster } from './helm-cluster.ts';
 import { HelmOperator } from './helm-operator.ts';
+import type { ReleasedImages } from './helm-operator.ts';
 import { exposeNodePorts } from './node-ports.ts';
 import type { Route } from './node-ports.ts';
 import { run } from './run.ts';
@@ -26,6 +28,7 @@ export interface Place {
   readonly apiServer: Provider['apiServer'];
   readonly objectStore: ObjectStore | undefined;
   readonly route: Route;
+  readonly loadRelease?: (version: ReleasedVersion) => Promise<ReleasedImages>;
   readonly whyNot: (ability: Ability) => string | undefined;
   readonly versions: () => Promise<Readonly<Record<string, string>>>;
 }
@@ -87,6 +90,11 @@ export class KubectlProvider implements Provider {
     const PATH = [join(root, 'node_modules', '.bin'), process.env['PATH'] ?? ''].join(delimiter);
     const env = { KUBECONFIG: this.#installed.kubeconfig, PATH };
     return run('kubectl', args, { env, limitMs: kubectlLimitMs });
+  }
+
+  async installRelease(version: ReleasedVersion): Promise<ReleasedOperator> {
+    if (this.#place.loadRelease === undefined) throw new Error(this.whyNot('release'));
+    return this.operator.installRelease(await this.#place.loadRelease(version));
   }
 
   clusterChart(): HelmCluster {

@@ -103,6 +103,7 @@ export class ProcessProvider implements Provider {
       case 'kubectl':
       case 'rules':
       case 'operatorUpgrade':
+      case 'release':
         return 'there is only a test double of the Kubernetes API server';
       case 'tls':
         return 'tls' in this.specs ? 'pods have addresses here, but no names' : undefined;
@@ -117,6 +118,10 @@ export class ProcessProvider implements Provider {
 
   async kubectl(): Promise<never> {
     throw new Error(this.whyNot('kubectl'));
+  }
+
+  async installRelease(): Promise<never> {
+    throw new Error(this.whyNot('release'));
   }
 
   clusterChart(): never {

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+import { isDeepStrictEqual } from 'node:util';
+import { newestLevel } from '@shortlink/common/levels.ts';
+import { expect } from 'vitest';
+import { staysTrueFor } from '../../../harness/wait.ts';
+import { scenario } from '../../world/scenario.ts';
+
+const release = '0.2.0';
+const releasedLevel = 3;
+/** The new operator reconciles the cluster several times in this time. */
+const watchedMs = 20_000;
+const stepMs = 300_000;
+
+scenario(
+  'a cluster of the latest release upgrades under load, without a failed request or a lost link',
+  { limitMs: 1_800_000, needs: ['release', 'objectStore'] },
+  async (world) => {
+    await using operator = await world.provider.installRelease(release);
+    const cluster = await world.cluster({ objectStore: (await world.objectStoreSpec()).spec });
+    await cluster.until('the level of the release', ({ status }) => status?.level?.current === releasedLevel, stepMs);
+    const images = async () => (await cluster.pods()).map(({ spec }) => spec.containers[0]?.image);
+    expect(await images()).toEqual(Array(3).fill(`shortlink/node:${release}`));
+    await using load = await world.load(cluster);
+    await cluster.requestUpload();
+    await cluster.untilUploaded(stepMs);
+
+    const uids = await cluster.podUids();
+    await world.timed('upgrade of the operator', async () => operator.upgrade());
+    await staysTrueFor(watchedMs, 'the pods are the same', async () =>
+      isDeepStrictEqual(await cluster.podUids(), uids),
+    );
+
+    await world.timed('upgrade of the nodes', async () => {
+      await cluster.apply({ image: world.provider.images.node });
+      await cluster.untilWhole(stepMs);
+    });
+    expect(await images()).toEqual(Array(3).fill(world.provider.images.node));
+    expect((await cluster.read())?.status?.level?.current).toBe(releasedLevel);
+
+    await cluster.apply({ level: newestLevel });
+    await cluster.until('the new level', ({ status }) => status?.level?.current === newestLevel, stepMs);
+    await cluster.untilWhole(stepMs);
+    await load.goesOn();
+    await cluster.requestUpload();
+    await cluster.untilUploaded(stepMs);
+
+    expect(await load.verdict()).toEqual([]);
+    expect(load.failures).toEqual([]);
+    world.measure('load', load.summary);
+  },
+);
