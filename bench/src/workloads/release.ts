@@ -70,7 +70,8 @@ export async function benchRelease(plan: BenchPlan, processes: Processes): Promi
   for (const { workload, clients, targetOf, compared, hasLongRounds = false } of workloads) {
     plan.progress(`${workload}, ${clients} clients`);
     const targets = await Promise.all(compared.map(async (i) => targetOf(defined(clusters[i], 'a cluster'))));
-    for (const target of targets) await measure(target, { clients, warmUpMs: plan.firstWarmUpMs, measureMs: shortRoundMs });
+    for (const target of targets)
+      await measure(target, { clients, warmUpMs: plan.firstWarmUpMs, measureMs: shortRoundMs });
     const { warmUpMs, measureMs } = hasLongRounds ? plan : { warmUpMs: 0, measureMs: shortRoundMs };
     const rounds = await interleave(
       targets.map((target) => async () => measure(target, { clients, warmUpMs, measureMs })),

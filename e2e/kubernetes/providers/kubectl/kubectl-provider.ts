@@ -9,7 +9,15 @@ import type { KubeApi } from '../../../../operator/src/ports/kube-api.ts';
 import { RecordingMetrics } from '../../../../operator/src/runtime/testing/recorders.ts';
 import { root } from '../../../harness/program.ts';
 import type { Installed } from '../../contract/installed.ts';
-import type { Ability, ClusterName, Exposed, Machines, ObjectStore, Provider, ReleasedOperator } from '../../contract/provider.ts';
+import type {
+  Ability,
+  ClusterName,
+  Exposed,
+  Machines,
+  ObjectStore,
+  Provider,
+  ReleasedOperator,
+} from '../../contract/provider.ts';
 import { Objects } from '../../world/objects.ts';
 import { HelmCluster } from './helm-cluster.ts';
 import { HelmOperator } from './helm-operator.ts';
