@@ -26,8 +26,11 @@ const aim = 0.95;
 const featuresOff = 'search and clicks off';
 const portsPerCluster = 20;
 
-/** Short rounds sit close to their counterparts, so that changes in the machine's speed cancel out in the ratio. */
-const shortRoundMs = 300;
+/**
+ * Short rounds sit close to their counterparts, so that changes in the machine's speed cancel out in the ratio.
+ * The warm-up opens the connections.
+ */
+const shortRound = { warmUpMs: 200, measureMs: 300 };
 
 interface Workload {
   readonly workload: string;
@@ -43,12 +46,12 @@ const httpTarget = async (cluster: TestCluster): Promise<Target> => httpCreateTa
 
 const workloads: readonly Workload[] = [
   { workload: 'redirect', clients: 64, targetOf: redirectTarget, compared: [0, 1] },
-  // Before the bulk loads, which leave more background work to the faster cluster.
-  { workload: 'create, HTTP', clients: 1, targetOf: httpTarget, compared: [0, 1, 2] },
-  { workload: 'create, gRPC stream', clients: 256, targetOf: streamTarget, compared: [0, 1, 2] },
-  { workload: 'create, HTTP', clients: 256, targetOf: httpTarget, compared: [0, 1, 2] },
   // Clicks are committed seconds later, so a short round would charge them to the next cluster.
   { workload: 'redirect', clients: 64, targetOf: redirectTarget, compared: [0, 2], hasLongRounds: true },
+  { workload: 'create, HTTP', clients: 1, targetOf: httpTarget, compared: [0, 1, 2] },
+  // Bulk loads come last, because they leave background work.
+  { workload: 'create, gRPC stream', clients: 256, targetOf: streamTarget, compared: [0, 1, 2] },
+  { workload: 'create, HTTP', clients: 256, targetOf: httpTarget, compared: [0, 1, 2] },
 ];
 
 export async function benchRelease(plan: BenchPlan, processes: Processes): Promise<Comparison[]> {
@@ -71,8 +74,8 @@ export async function benchRelease(plan: BenchPlan, processes: Processes): Promi
     plan.progress(`${workload}, ${clients} clients`);
     const targets = await Promise.all(compared.map(async (i) => targetOf(defined(clusters[i], 'a cluster'))));
     for (const target of targets)
-      await measure(target, { clients, warmUpMs: plan.firstWarmUpMs, measureMs: shortRoundMs });
-    const { warmUpMs, measureMs } = hasLongRounds ? plan : { warmUpMs: 0, measureMs: shortRoundMs };
+      await measure(target, { clients, warmUpMs: plan.firstWarmUpMs, measureMs: shortRound.measureMs });
+    const { warmUpMs, measureMs } = hasLongRounds ? plan : shortRound;
     const rounds = await interleave(
       targets.map((target) => async () => measure(target, { clients, warmUpMs, measureMs })),
       Math.ceil((plan.rounds * plan.measureMs) / measureMs),
