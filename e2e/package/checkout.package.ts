@@ -14,7 +14,7 @@ test('in a checkout npx runs the sources as they are, even if they were compiled
     symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'));
     mkdirSync(join(copy, 'lib/node/src/cli'), { recursive: true });
     writeFileSync(join(copy, 'lib/node/src/cli/main.js'), `console.log('compiled');`);
-    const source = join(copy, 'node/src/cli/commands.ts');
+    const source = join(copy, 'node/src/cli/program-header.ts');
     writeFileSync(source, readFileSync(source, 'utf8').replace(/(?<=headline: ')[^']+/, 'changed a moment ago'));
     const help = execFileSync('npx', ['shortlink', '--help'], { cwd: copy, encoding: 'utf8' });
     expect(help).toMatch(/^changed a moment ago\n/);
