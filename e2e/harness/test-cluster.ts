@@ -49,6 +49,7 @@ export class TestCluster implements AsyncDisposable {
   readonly #launch: Launch;
   #dev: ChildProcess | undefined;
   #output = '';
+  #hasStarted = false;
   readonly #killNow = (): void => {
     for (const node of this.nodes) node.stopIfRunning();
     // `shortlink dev` also stops nodes that have not written their pid file yet.
@@ -104,7 +105,8 @@ export class TestCluster implements AsyncDisposable {
   /** Waits until these nodes accept writes. @throws Error with the end of their logs */
   async ready(nodes: readonly TestNode[] = this.nodes, timeoutMs = startTimeoutMs): Promise<void> {
     const areWritable = async (): Promise<boolean> => {
-      if ((this.#dev?.exitCode ?? 0) !== 0) throw new Error('shortlink dev failed');
+      // `shortlink dev` also fails if a test kills all nodes before its own readiness check has passed.
+      if (!this.#hasStarted && (this.#dev?.exitCode ?? 0) !== 0) throw new Error('shortlink dev failed');
       return (await Promise.all(nodes.map(async (node) => node.isWritable()))).every(Boolean);
     };
     try {
@@ -180,6 +182,7 @@ export class TestCluster implements AsyncDisposable {
   async #awaitStart(): Promise<this> {
     try {
       await this.ready();
+      this.#hasStarted = true;
       return this;
     } catch (error) {
       await this[Symbol.asyncDispose]();
