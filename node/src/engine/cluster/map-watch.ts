@@ -51,9 +51,10 @@ export class MapWatch {
   }
 
   fetch(node: NodeId): void {
-    if (this.#isFetching) return;
+    const { maps, replicas, forwarder, peers } = this.#options;
+    // Without a connection the request would be dropped, and would block other fetches until its timeout.
+    if (this.#isFetching || !peers.isConnected(node)) return;
     this.#isFetching = true;
-    const { maps, replicas, forwarder } = this.#options;
     const request = {
       kind: 'map',
       shard: metaShardId,
