@@ -61,7 +61,8 @@ test('a member sees only their own links and tags', async () => {
   await expectCodes(page, ['own']);
   await expectText(page, 'personal 1');
   expect(await page.content()).not.toContain('confidential');
-  expect(await page.getByRole('navigation').getByRole('link').allInnerTexts()).toEqual(['Links', 'Trash']);
+  const screens = await page.getByRole('navigation').getByRole('link').allInnerTexts();
+  expect(screens).toEqual(['Links', 'Overview', 'Import', 'Trash']);
   await page.goto('console/#/links/foreign');
   await expectText(page, 'Link not found');
 });

@@ -139,6 +139,10 @@ describe.skipIf('why' in found)(`real metrics${'why' in found ? ` (${found.why})
       const { series } = await prometheus.query('shortlink_node_chunk_scrub_seconds > 0');
       return series > 0;
     });
+    await eventually('all copies of the uploaded chunks', async () => {
+      const { series } = await prometheus.query('max(max_over_time(shortlink_node_chunks_under_replicated[10s])) == 0');
+      return series > 0;
+    });
     // Ratios have no series without recent visits. All visits together stay below the 100 at which slow ones raise alerts.
     let count = 0;
     time = await prometheus.wellScrapedInstant(targets.length, async () => {

@@ -16,10 +16,12 @@ async function create(cluster: TestCluster, ...codes: readonly string[]): Promis
   }
 }
 
+/** Counted visits would add hot rows between the uploads. */
+const set = ['clicks.enabled=false'];
 const codesOf = (prefix: string): string[] => Array.from({ length: 30 }, (_, i) => `${prefix}${i}`);
 
 it('returns when no row is hot any more, and the links work as before', async () => {
-  await using cluster = await TestCluster.start({ nodes: 3, shards: 2 });
+  await using cluster = await TestCluster.start({ nodes: 3, shards: 2, set });
   const codes = [...codesOf('0'), ...codesOf('z')];
   await create(cluster, ...codes);
   const uploaded = await cli(cluster, 'shard', 'upload', '--all', '--wait', '--output', 'json');
@@ -46,7 +48,7 @@ it('returns when no row is hot any more, and the links work as before', async ()
 });
 
 it('says what it waits for while the object store is away, and completes when it is back', async () => {
-  await using cluster = await TestCluster.start({ nodes: 3 });
+  await using cluster = await TestCluster.start({ nodes: 3, set });
   await create(cluster, 'a');
   const folder = join(cluster.data, 'objects');
   renameSync(folder, `${folder}.away`);
