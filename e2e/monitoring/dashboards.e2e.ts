@@ -112,7 +112,7 @@ describe.skipIf('why' in found)(`real metrics${'why' in found ? ` (${found.why})
   beforeAll(async () => {
     if ('why' in found) return;
     const cluster = stack.use(await TestCluster.start({ nodes: 3, shards: 2, set: ['node.region=eu'] }));
-    (await cluster.addNode()).start({ SHORTLINK_NODE_REGION: 'us' });
+    (await cluster.addNode()).start({ SHORTLINK_NODE_REGION: 'us', SHORTLINK_CHUNKS_REDUNDANCY: '1' });
     await cluster.ready();
     const operator = stack.use(await startOperator());
     const targets = targetsOf(cluster, operator);
