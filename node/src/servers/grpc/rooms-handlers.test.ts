@@ -16,7 +16,8 @@ import { pageEntry, pageToken } from '../testing/api-fixture.ts';
 import { startGrpc, withToken } from './testing/grpc-fixture.ts';
 
 async function start() {
-  const tokens = [pageEntry('read room=chat.*, write room=chat.é')];
+  let tokens = [pageEntry('read room=chat.*, write room=chat.é')];
+  const setGrants = (grants: string): void => void (tokens = [pageEntry(grants)]);
   const fixture = await startGrpc({ authenticator: newAuthenticator(() => tokens) });
   onTestFinished(async () => fixture.close());
   const client = serviceClient(RoomService, fixture.client);
@@ -33,7 +34,7 @@ async function start() {
       options,
     );
   const members = async (room: string) => client.listMembers(create(ListMembersRequestSchema, { room }), options);
-  return { fixture, tokens, subscribe, publish, members };
+  return { fixture, setGrants, subscribe, publish, members };
 }
 
 it('publishes, lists members, and unsubscribes when the call is cancelled', async () => {
@@ -56,10 +57,10 @@ it('requires a grant for every room and pattern', async () => {
 });
 
 it('removes the member whose token is revoked', { tags: ['slow'] }, async () => {
-  const { fixture, tokens, subscribe } = await start();
+  const { fixture, setGrants, subscribe } = await start();
   const { events, ended } = subscribe({ rooms: ['chat.a'], member: 'ann' });
   await expect.poll(() => events).toHaveLength(1);
-  tokens[0] = pageEntry('read room=other');
+  setGrants('read room=other');
   expect(await ended).toMatchObject({ code: status.PERMISSION_DENIED });
   await expect.poll(async () => (await fixture.rooms.members('chat.a', 1000)).members).toEqual([]);
 });

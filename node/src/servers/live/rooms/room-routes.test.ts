@@ -12,7 +12,8 @@ import { roomRoutes } from './room-routes.ts';
 
 async function start() {
   const rooms = localRooms();
-  const tokens = [pageEntry('read room=chat.*, write room=chat.*')];
+  let tokens = [pageEntry('read room=chat.*, write room=chat.*')];
+  const setGrants = (grants: string): void => void (tokens = [pageEntry(grants)]);
   const limits = { maxSubscribers: 2, stuckAfterMs: 60_000, timeoutMs: 5000 };
   const routes = roomRoutes({
     ...limits,
@@ -41,7 +42,7 @@ async function start() {
     return { status: response.status, body: await response.json() };
   };
   const open = async (query: string, headers = {}) => EventReader.open(urlOf(`events?${query}`), headers);
-  return { rooms, routes, tokens, ask, open };
+  return { rooms, routes, setGrants, ask, open };
 }
 
 it('delivers text unchanged and other bytes in Base64, and announces members', async () => {
@@ -101,10 +102,10 @@ it('rejects subscribers beyond the limit, in a form that an EventSource retries'
 });
 
 it('removes the member whose token is revoked', { tags: ['slow'] }, async () => {
-  const { rooms, tokens, open } = await start();
+  const { rooms, setGrants, open } = await start();
   using reader = await open('room=chat.a&member=ann');
   await reader.next();
-  tokens[0] = pageEntry('read room=other');
+  setGrants('read room=other');
   expect(await reader.next()).toBeUndefined();
   await expect.poll(async () => (await rooms.members('chat.a', 1000)).members).toEqual([]);
 });
