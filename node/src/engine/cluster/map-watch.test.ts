@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { engineAt, formedCluster } from '../testing/engine-client.ts';
 
-it('fetches a newer map although a node that it cannot reach keeps announcing one', async () => {
+it('fetches a newer map although a node that it cannot reach announced one first', async () => {
   const cluster = await formedCluster(3);
   const follower = cluster.start(3);
   const nodesKnownTo = (i: number) => engineAt(cluster, i).volume.map?.nodes.length;
