@@ -1171,7 +1171,7 @@ export interface ClickStats {
   readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "retention" | "linksOmitted" | "topLinksIncomplete">;
   /** Whether this node counts clicks; see the clicks.enabled option. */
   readonly counting: boolean;
-  /** True if the shard has no quorum, so that recent clicks may be missing. */
+  /** True if a node is unreachable, so that recent clicks may be missing. */
   readonly partial: boolean;
 }
 

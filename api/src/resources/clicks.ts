@@ -66,7 +66,7 @@ const clickStats = z
       .optional()
       .describe(`Why the statistics are not exact. ${caveatList.join(' ')}`),
     counting: z.boolean().describe('Whether this node counts clicks; see the clicks.enabled option.'),
-    partial: z.boolean().describe('True if the shard has no quorum, so that recent clicks may be missing.'),
+    partial: z.boolean().describe('True if a node is unreachable, so that recent clicks may be missing.'),
   })
   .meta({ id: 'ClickStats' });
 

@@ -183,7 +183,7 @@ export const options = {
     max: 24 * 60 * minuteMs,
     help:
       'How long to wait for an unresponsive shard before serving redirects from local data, with an Age header. ' +
-      'Requires an earlier read lease and the link cache.',
+      'Requires redirect.leases and the link cache.',
   },
   'redirect.staleMaxMs': {
     kind: 'durationMs',

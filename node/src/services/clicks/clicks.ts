@@ -54,7 +54,7 @@ export interface ClickStats {
   readonly caveats: readonly Caveat[];
   /** Whether this node counts its redirects. */
   readonly counting: boolean;
-  /** True if a shard had no quorum, so that recent clicks may be missing. */
+  /** True if a node was unreachable, so that recent clicks may be missing. */
   readonly partial: boolean;
 }
 
