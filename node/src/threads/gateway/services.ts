@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Creates the services behind the APIs, and connects them to the other threads.
-import { createHash, hash } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import type { MessagePort } from 'node:worker_threads';
 import { hostsOf } from '@shortlink/common/domains.ts';
 import { attachReader } from '../../adapters/rocksdb/rocks-kv-engine.ts';
 import { newQueuedScrypt } from '../../adapters/system/queued-scrypt.ts';
+import { sha256 } from '../../adapters/system/sha256.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { SystemRandom } from '../../adapters/system/system-random.ts';
 import { systemTimers } from '../../adapters/system/system-timers.ts';
@@ -163,7 +164,7 @@ function systemDependencies(config: Config, shards: Services['shards']) {
     shards,
     clock: systemClock,
     random: new SystemRandom(),
-    sha256: (bytes: Uint8Array): Uint8Array => hash('sha256', bytes, 'buffer'),
+    sha256,
     scrypt: newQueuedScrypt(),
     streamMaxBytes: config.streams.maxBytes,
     region: config.node.region === '' ? undefined : config.node.region,

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-import { compareBytes, utf8 } from '@shortlink/common/bytes.ts';
+import { compareBytes, fromUtf8, toHex, utf8 } from '@shortlink/common/bytes.ts';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { codeAtFraction, codeSpace, drawCode, inRange } from './code-space.ts';
+import { codeSpace, drawCode, inRange } from './code-space.ts';
 import type { RandomBytes } from './code-space.ts';
+import { routingPoint } from './routing-point.ts';
 
 const digits = '0123456789abcdefghijklmnopqrstuvwxyz';
 const allOfTwo = [...digits].flatMap((a) => [...digits].map((b) => a + b));
@@ -78,15 +79,24 @@ describe('the codes of a range', () => {
   });
 });
 
-describe('codeAtFraction', () => {
+describe('routingPoint', () => {
+  it('is the exact product of the fraction and the number of codes, as in every release', () => {
+    fc.assert(
+      fc.property(fc.uint8Array({ minLength: 1, maxLength: 16 }), fc.integer({ min: 1, max: 64 }), (hash, length) => {
+        const product = (BigInt(`0x${toHex(hash)}`) * 36n ** BigInt(length)) >> BigInt(hash.length * 8);
+        expect(fromUtf8(routingPoint(hash, length))).toBe(product.toString(36).padStart(length, '0'));
+      }),
+    );
+  });
+
   it('spans all codes and preserves the order of hashes', () => {
-    expect(codeAtFraction(new Uint8Array(16), 8)).toBe('00000000');
-    expect(codeAtFraction(new Uint8Array(16).fill(255), 8)).toBe('zzzzzzzz');
-    expect(codeAtFraction(Uint8Array.of(0x80), 4)).toBe('i000');
+    expect(routingPoint(new Uint8Array(16), 8)).toEqual(utf8('00000000'));
+    expect(routingPoint(new Uint8Array(16).fill(255), 8)).toEqual(utf8('zzzzzzzz'));
+    expect(routingPoint(Uint8Array.of(0x80), 4)).toEqual(utf8('i000'));
     const hash = fc.uint8Array({ minLength: 16, maxLength: 16 });
     fc.assert(
       fc.property(hash, hash, fc.integer({ min: 4, max: 64 }), (a, b, length) => {
-        const codes = [a, b].map((one) => utf8(codeAtFraction(one, length)));
+        const codes = [a, b].map((one) => routingPoint(one, length));
         const order = compareBytes(codes[0] ?? a, codes[1] ?? b);
         expect(order === 0 || Math.sign(order) === Math.sign(compareBytes(a, b))).toBe(true);
       }),

@@ -118,11 +118,3 @@ function drawBelow(bound: number, random: RandomBytes): number {
     if (draw < fair) return draw % bound;
   }
 }
-
-/**
- * Interprets the hash as a fraction in [0, 1), and returns the code at that relative position in the sorted list of all
- * codes of `length` digits.
- */
-export function codeAtFraction(hash: Uint8Array, length: number): string {
-  return codeOf(length, (bytesToBigInt(hash) * radix ** BigInt(length)) >> BigInt(hash.length * 8));
-}

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert } from '@shortlink/common/assert.ts';
-import { utf8 } from '@shortlink/common/bytes.ts';
-import { codeAtFraction } from './code-space.ts';
+import { newBytes } from '@shortlink/common/bytes.ts';
+
+const digits = '0123456789abcdefghijklmnopqrstuvwxyz';
 
 /**
  * Returns the routing key for a new link whose code has not been generated yet. The hash is mapped uniformly onto the
@@ -10,5 +11,17 @@ import { codeAtFraction } from './code-space.ts';
  */
 export function routingPoint(hash: Uint8Array, length: number): Uint8Array {
   assert(hash.length > 0 && length > 0, `routing point of ${length} digits from ${hash.length} bytes`);
-  return utf8(codeAtFraction(hash, length));
+  // The hash is a fraction in [0, 1) with base-256 digits. Each multiplication by 36 carries out the next code digit.
+  const fraction = new Uint8Array(hash);
+  const point = newBytes(length);
+  for (let digit = 0; digit < length; digit++) {
+    let carry = 0;
+    for (let i = fraction.length - 1; i >= 0; i--) {
+      const product = (fraction[i] ?? 0) * digits.length + carry;
+      fraction[i] = product & 0xff;
+      carry = product >> 8;
+    }
+    point[digit] = digits.charCodeAt(carry);
+  }
+  return point;
 }
