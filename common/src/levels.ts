@@ -93,6 +93,9 @@ export const backupLockLevel = 5;
 /** From this level on, every search index can count matches, rank exact codes, and filter by status and domain. */
 export const searchFilterLevel = 5;
 
+/** From this level on, a `createLinks` command may have an idempotency key for each link. */
+export const keyedBatchLevel = 5;
+
 /**
  * A cluster that was created less than this long ago has no earlier release to roll back to, so its feature level is
  * raised immediately.
@@ -114,7 +117,7 @@ export const levels: Readonly<Record<number, { readonly release: string; readonl
     release: '0.4',
     adds:
       'single sign-on; teams; link transfers and blocks; the audit log; webhooks; go links; confirmation pages for links; ' +
-      'search by status and domain; Object Lock for backups',
+      'search by status and domain; Object Lock for backups; faster creates with idempotency keys',
   },
 };
 

@@ -6,14 +6,14 @@
 import { assert, InvariantError } from '@shortlink/common/assert.ts';
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { ApplyContext } from './commands/base/apply-context.ts';
-import { isMaintenance, specOf } from './commands/table.ts';
+import { dedupKeysOf, isMaintenance, specOf } from './commands/table.ts';
 import type { Command } from './commands/table.ts';
 import { decodeEntry } from './entry-codec.ts';
 import type { EntryContent } from './entry-codec.ts';
-import { dedupKeys, findStoredResult, storeResult, rotateEpochs } from './idempotency.ts';
+import { findStoredResult, storeResult, rotateEpochs } from './idempotency.ts';
 import { recordingEvents } from './link-events.ts';
 import type { CommandResult } from './results/command-result.ts';
-import { generationKey } from './rows/keys.ts';
+import { generationKey, idempotencyKey } from './rows/keys.ts';
 import { servingStateOf } from './state/resharding-state.ts';
 import type { ShardState } from './state/shard-state.ts';
 import { recordStateHash } from './state/state-hash-marks.ts';
@@ -106,7 +106,8 @@ function keysOf(state: ShardState, commands: readonly Command[], { scope }: Stat
   for (const command of commands) {
     // Events are only written, never read.
     if (command.type === 'recordEvents') continue;
-    if ('dedup' in command) keys.push(...dedupKeys(state, scope, command));
+    for (const key of dedupKeysOf(command))
+      for (const epoch of state.idempotencyEpochs) keys.push(idempotencyKey(scope, epoch, key));
     for (const { namespace, suffix } of specOf(command).rows(command))
       for (const { id } of state.generations) keys.push(generationKey(namespace, scope, id, suffix));
   }

@@ -65,6 +65,16 @@ const commands: readonly (readonly [command: Command, hex: string])[] = [
     `0211${dedupHex}080107000361646101750000`,
   ],
   [
+    createLinks(['aaaa1111'], {
+      dedup,
+      rows: newLinkRows([{ url: 'u' }]),
+      codes: undefined,
+      coldVersion: undefined,
+      linkDedups: [{ key: new Uint8Array(16).fill(1), fingerprint: new Uint8Array(8).fill(2) }],
+    }),
+    `0291${dedupHex}080107000361646101750000${'01'.repeat(16)}${'02'.repeat(8)}`,
+  ],
+  [
     updateLink('ab', { dedup, url: 'u', expiresAtMs: 300, disabled: true, ifRevision: 5, cold }),
     `0202${dedupHex}0261620101750101ac020101010501030103726f77`,
   ],

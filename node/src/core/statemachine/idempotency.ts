@@ -3,14 +3,12 @@
 // of the request. Every replica stores the command's result under that key, atomically with the command's effects. A
 // retry returns the stored result, and a request with the same key but a different fingerprint is rejected. Results are
 // grouped into epochs of `idempotency.windowMs`, so that one range delete expires a whole epoch.
-import { defined } from '@shortlink/common/assert.ts';
-import { putEffect } from './commands/base/apply-context.ts';
 import type { ApplyContext } from './commands/base/apply-context.ts';
+import { findDedupRow, putDedupRow } from './commands/base/dedup-rows.ts';
 import { resultFromDedupRow, encodeDedupRow } from './dedup-row.ts';
 import type { DedupCommand } from './dedup-row.ts';
 import type { CommandResult } from './results/command-result.ts';
-import { idempotencyKey, idempotencyRangeBefore } from './rows/keys.ts';
-import type { ShardScope } from './rows/keys.ts';
+import { idempotencyRangeBefore } from './rows/keys.ts';
 import type { ShardState } from './state/shard-state.ts';
 import type { StateTx } from './state/state-tx.ts';
 
@@ -31,18 +29,10 @@ export function rotateEpochs(state: ShardState, windowMs: number, tx: StateTx): 
   }
 }
 
-/** Returns the keys of the rows that may store the command's result. There are at most two. */
-export function dedupKeys(state: ShardState, scope: ShardScope, command: DedupCommand): Uint8Array[] {
-  return state.idempotencyEpochs.map((epoch) => idempotencyKey(scope, epoch, command.dedup.key));
-}
-
 /** Returns the stored result for a retry, or undefined if the shard has none. */
 export function findStoredResult(context: ApplyContext, command: DedupCommand): CommandResult | undefined {
-  for (const key of dedupKeys(context.state, context.tx.scope, command)) {
-    const row = context.tx.get(key);
-    if (row !== undefined) return resultFromDedupRow(row, command);
-  }
-  return undefined;
+  const row = findDedupRow(context, command.dedup);
+  return row && resultFromDedupRow(row, command);
 }
 
 /**
@@ -52,6 +42,5 @@ export function findStoredResult(context: ApplyContext, command: DedupCommand): 
  */
 export function storeResult(context: ApplyContext, command: DedupCommand, result: CommandResult): void {
   if (result.kind === 'redraw' || result.kind === 'lookAgain') return;
-  const epoch = defined(context.state.idempotencyEpochs[0], 'current idempotency epoch');
-  putEffect(context, idempotencyKey(context.tx.scope, epoch, command.dedup.key), encodeDedupRow(command, result));
+  putDedupRow(context, command.dedup, encodeDedupRow(command, result));
 }

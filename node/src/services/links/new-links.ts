@@ -5,13 +5,14 @@ import { defaultDomain, joinCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { attributesOf } from '@shortlink/common/link-attributes.ts';
 import type { LinkAttributeName, LinkAttributes } from '@shortlink/common/link-attributes.ts';
+import type { Dedup } from '../../core/statemachine/commands/base/dedup.ts';
 import type { CreateLink } from '../../core/statemachine/commands/links/create-link.ts';
 import type { CreateLinks } from '../../core/statemachine/commands/links/create-links.ts';
 import { encodeAttributes } from '../../core/statemachine/rows/attribute-block.ts';
 import { writeNewLink } from '../../core/statemachine/rows/new-link-rows.ts';
 import type { Caller, ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap } from '../shared/find-shard.ts';
-import { requestKey, rowDedup, writeOptionalNumber, writeOptionalText } from '../shared/idempotency-keys.ts';
+import { ownDedup, requestKey, rowDedup, writeOptionalNumber, writeOptionalText } from '../shared/idempotency-keys.ts';
 import type { RequestKey } from '../shared/idempotency-keys.ts';
 import { checkUrl } from './allowed-urls.ts';
 import { checkAttributes, checkValidity } from './check-attributes.ts';
@@ -95,17 +96,22 @@ export function createLinkCommand(
 
 /**
  * Builds one command for many links with generated codes of the same length. The links share one generated idempotency
- * key.
+ * key. `linkDedups` adds the client's key for each link.
  */
 export function createLinksCommand(
-  { random, sha256 }: CreateContext,
+  context: CreateContext,
   links: readonly CheckedLink[],
   codeLength: number,
+  linkDedups?: readonly Dedup[],
 ): CreateLinks {
   const writer = new ByteWriter();
   for (const { url, creatorId = anonymousCreatorId, expiresAtMs } of links)
     writeNewLink(writer, { url, creatorId, expiresAtMs });
   const rows = writer.finish();
-  const dedup = rowDedup(sha256, requestKey(undefined, random), 0, rows);
-  return { type: 'createLinks', dedup, codeLength, count: links.length, rows, codes: undefined };
+  // Without keys for the links, the shared key selects the shard, so it must be uniformly distributed.
+  const dedup =
+    linkDedups === undefined
+      ? rowDedup(context.sha256, requestKey(undefined, context.random), 0, rows)
+      : ownDedup(context);
+  return { type: 'createLinks', dedup, codeLength, count: links.length, rows, codes: undefined, linkDedups };
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test, vi } from 'vitest';
 import { actorAt } from '../../core/statemachine/commands/base/actors.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
 import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
@@ -111,10 +111,64 @@ test('proposes each code length separately, so an exhausted length fails no othe
   });
   const codes = await settled(rows);
   expect(codes.map((code) => code.length)).toEqual(rows.map(({ link }) => link.codeLength ?? 8));
-  // The 20 rows with idempotency keys need a command each, in one proposal per shard and length. The other rows share
-  // one command per length.
-  expect(shards.calls.reduce((sum, { count }) => sum + count, 0)).toBe(22);
-  expect(shards.calls).toHaveLength(6);
+  // The rows with idempotency keys share one command per shard and length, and the other rows one per length.
+  expect(shards.calls.map(({ count }) => count)).toEqual([1, 1, 1, 1, 1, 1]);
+});
+
+const keyedRows = Array.from({ length: 12 }, (_, i) => row(undefined, `k${i}`));
+
+async function outcomesOf(rows: readonly CreateRequest[]): Promise<readonly CreateOutcome[]> {
+  const outcomes: CreateOutcome[] = [];
+  await createMany(rows, options, (index, outcome) => void (outcomes[index] = outcome));
+  return outcomes;
+}
+
+test.each([
+  { level: 4, commands: 12 },
+  { level: 5, commands: 2 },
+])('12 creates with keys take $commands commands at level $level, and can be retried in any grouping', async (one) => {
+  shards.level = one.level;
+  const first = await outcomesOf(keyedRows);
+  expect(new Set(first.map(wordOf)).size).toBe(12);
+  expect(shards.calls.reduce((sum, { count }) => sum + count, 0)).toBe(one.commands);
+  shards.level = 5;
+  shards.nowMs += 1000;
+  expect(await outcomesOf(keyedRows.slice(3, 4))).toEqual(first.slice(3, 4));
+  const retried = await outcomesOf([row(undefined, 'new'), ...keyedRows.toReversed()]);
+  expect(retried).toEqual([expect.objectContaining({ ok: true }), ...first.toReversed()]);
+});
+
+test('a key that occurs several times in one batch creates one link', async () => {
+  const other = { link: { url: 'https://example.org/b' }, idempotencyKey: 'k' };
+  const [code, ...rest] = await settled([row(undefined, 'k'), other, row(undefined, 'k')]);
+  expect(code).toMatch(/^[0-9a-z]{8}$/);
+  expect(rest).toEqual(['idempotencyMismatch', code]);
+});
+
+test('creates with keys keep their attributes, actors and routing hints', async () => {
+  const write = vi.spyOn(shards, 'write');
+  const rows = keyedRows.map((one, i) => ({ ...one, near: 'ff000000', actor: { name: `actor ${i}` } }));
+  const titled = ['t', 'u'].map((title) => ({ link: { url, title }, idempotencyKey: title, near: 'ff000000' }));
+  expect((await outcomesOf([...rows, ...titled])).slice(12)).toMatchObject([
+    { link: { title: 't' } },
+    { link: { title: 'u' } },
+  ]);
+  expect(shards.calls.map(({ shard }) => shard)).toEqual([2, 2]);
+  const batch = write.mock.calls.flatMap(([, commands]) => commands).find(({ type }) => type === 'createLinks');
+  expect(rows.map((_, i) => batch && actorAt(batch, i))).toEqual(rows.map(({ actor }) => actor.name));
+});
+
+test('creates with keys are routed again if a split separates the keys of their batch', async () => {
+  const [map, write] = [shards.map.bind(shards), shards.write.bind(shards)];
+  shards.map = () => new FakeShards().map();
+  shards.write = async () => {
+    Object.assign(shards, { map, write });
+    throw new ServiceError('unavailable', 'moved', { isMoved: true });
+  };
+  const codes = await settled(keyedRows);
+  expect(new Set(codes).size).toBe(12);
+  expect(new Set(shards.calls.map(({ shard }) => shard)).size).toBe(2);
+  expect(await settled(keyedRows)).toEqual(codes);
 });
 
 test('creates without keys share commands of at most 256 rows, with separate outcomes', async () => {

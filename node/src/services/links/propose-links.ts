@@ -2,12 +2,17 @@
 // Groups new links into a few Raft proposals, and retries if a generated code is already taken.
 //
 // Plain links with generated codes share one `createLinks` command. A link with its own code, domain, attributes or
-// idempotency key gets its own `createLink` command, and those commands are grouped by shard.
+// idempotency key gets its own `createLink` command, and those commands are grouped by shard. If several plain links
+// of a shard have keys, one `createLinks` command with all of their keys is proposed first. Only the links that it
+// skips, such as retries, then need their own commands (ADR 0017).
 import { assert, defined, InvariantError } from '@shortlink/common/assert.ts';
 import { fromUtf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { keyedBatchLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { attributeBytes } from '@shortlink/common/link-attributes.ts';
+import { levelOf } from '../../core/cluster/cluster-map.ts';
+import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { codeAt } from '../../core/statemachine/codes/code-list.ts';
 import { actorsOf } from '../../core/statemachine/commands/base/actors.ts';
 import type { WithActors } from '../../core/statemachine/commands/base/actors.ts';
@@ -124,7 +129,7 @@ interface LinkWithCommand extends IndexedLink {
 /** A command and the links that it creates. */
 interface Unit {
   readonly command: (CreateLink | CreateLinks) & WithActors;
-  readonly links: readonly IndexedLink[];
+  readonly links: readonly CheckedRequest[];
 }
 
 /** A link without its own command shares a `createLinks` command with others. */
@@ -138,7 +143,7 @@ function checkRequests(context: CreateContext, requests: IndexedRequests, settle
       // Throws if the cluster has not formed yet.
       currentMap(context.shards);
       const link = checkNewLink(context, requested, actor);
-      if ((link.code ?? link.domain ?? link.attributes ?? idempotencyKey) === undefined) {
+      if (isPlain(link) && idempotencyKey === undefined) {
         checked.push({ index, link, actor });
       } else {
         const key = requestKey({ idempotencyKey, actor }, context.random);
@@ -199,7 +204,21 @@ async function keepPermitted(
 function groupLinks(context: CreateContext, links: readonly CheckedRequest[]): Unit[][] {
   const combinable = links.filter((link) => !('command' in link));
   const individual = links.filter((link) => 'command' in link);
-  return [...groupCombined(context, combinable), ...groupIndividual(context, individual)];
+  if (individual.length === 0) return groupCombined(context, combinable);
+  const map = currentMap(context.shards);
+  const canBatch = levelOf(map) >= keyedBatchLevel;
+  const { keyed = [], other = [] } = Object.groupBy(individual, ({ link }) =>
+    canBatch && isPlain(link) ? 'keyed' : 'other',
+  );
+  return [
+    ...groupCombined(context, combinable),
+    ...groupByShard(map, keyed).map((same) => (same.length > 1 ? [keyedUnitOf(context, same)] : separateUnits(same))),
+    ...groupByShard(map, other).map(separateUnits),
+  ];
+}
+
+function isPlain({ code, domain, attributes }: CheckedLink): boolean {
+  return (code ?? domain ?? attributes) === undefined;
 }
 
 /** Combines links with the same code length into one `createLinks` command per proposal. */
@@ -214,14 +233,29 @@ function groupCombined(context: CreateContext, links: readonly IndexedLink[]): U
  * Groups the links that have their own commands, by shard and by code length. Different code lengths go into separate
  * proposals, because a shard that has no free codes of one length rejects the whole proposal.
  */
-function groupIndividual({ shards }: CreateContext, links: readonly LinkWithCommand[]): Unit[][] {
-  const groups = Map.groupBy(links, ({ command }) => {
-    const shard = shardOfCommand(currentMap(shards), command);
-    return shard * codeLengthSpan + (command.generated ? command.codeLength : 0);
-  });
-  return [...groups.values()]
-    .flatMap(splitToFit)
-    .map((part) => part.map(({ command, ...link }) => ({ command, links: [link] })));
+function groupByShard(map: ClusterMap, links: readonly LinkWithCommand[]): LinkWithCommand[][] {
+  const groups = Map.groupBy(
+    links,
+    ({ command }) => shardOfCommand(map, command) * codeLengthSpan + (command.generated ? command.codeLength : 0),
+  );
+  return [...groups.values()].flatMap(splitToFit);
+}
+
+/** Replaces the commands of plain links with one `createLinks` command that has their keys. */
+function keyedUnitOf(context: CreateContext, links: readonly LinkWithCommand[]): Unit {
+  const { codeLength } = defined(links[0], 'link of a group').command;
+  const [all, dedups] = [links.map(({ link }) => link), links.map(({ command }) => command.dedup)];
+  const actors = actorsOf(links.map(({ actor }) => actor?.name));
+  return { command: { ...createLinksCommand(context, all, codeLength, dedups), actors }, links };
+}
+
+/** Returns a unit for each link that has its own command. */
+function separateUnits(links: readonly CheckedRequest[]): Unit[] {
+  return links.filter((link) => 'command' in link).map((link) => ({ command: link.command, links: [link] }));
+}
+
+function isKeyedBatch({ command }: Unit): boolean {
+  return command.type === 'createLinks' && command.linkDedups !== undefined;
 }
 
 /** Splits the links into groups that each fit the size and count limits of a proposal. */
@@ -270,8 +304,12 @@ async function propose(context: CreateContext, proposal: Proposal, settle: Settl
     results = await context.shards.write(shard, commands, left());
   } catch (thrown) {
     const error = asServiceError(thrown);
+    const keyed = units.find(isKeyedBatch);
+    // A split can move the keys of a batch to different shards, and one invalid link invalidates the batch.
+    if (keyed !== undefined && (error.isMoved || error.kind === 'invalid'))
+      await proposeAgain(context, { ...proposal, units: separateUnits(keyed.links) }, settle);
     // One invalid command makes the shard reject the whole proposal, so retry each command separately.
-    if (error.kind === 'invalid' && units.length > 1)
+    else if (error.kind === 'invalid' && units.length > 1)
       await Promise.all(units.map(async (unit) => propose(context, { ...proposal, units: [unit] }, settle)));
     else settleAll(units, { ok: false, error }, settle);
     return;
@@ -282,19 +320,25 @@ async function propose(context: CreateContext, proposal: Proposal, settle: Settl
     settleAll(retries, { ok: false, error: failureOf({ kind: 'redraw' }) }, settle);
     return;
   }
-  const byShard = Map.groupBy(retries, ({ command }) => shardOfCommand(currentMap(context.shards), command));
-  for (const open of byShard.values()) await propose(context, { units: open, left, redraws: redraws + 1 }, settle);
+  await proposeAgain(context, { units: retries, left, redraws: redraws + 1 }, settle);
+}
+
+/** Like `propose`, for units that may belong to different shards. */
+async function proposeAgain(context: CreateContext, proposal: Proposal, settle: Settle): Promise<void> {
+  const byShard = Map.groupBy(proposal.units, ({ command }) => shardOfCommand(currentMap(context.shards), command));
+  await Promise.all(Array.from(byShard.values(), async (units) => propose(context, { ...proposal, units }, settle)));
 }
 
 function settleAll(units: readonly Unit[], outcome: CreateOutcome, settle: Settle): void {
   for (const { links } of units) for (const { index } of links) settle(index, outcome);
 }
 
-/** Settles the links that have a final result. Returns a unit for the links that need a new code. */
+/** Settles the links that have a final result. Returns units for the links that must be proposed again. */
 function settleUnit(context: CreateContext, unit: Unit, result: CommandResult, settle: Settle): Unit[] {
   const { command, links } = unit;
   if (command.type === 'createLinks' && result.kind === 'linksCreated') {
     const redraw = settleLinks(links, result.created, settle);
+    if (isKeyedBatch(unit)) return separateUnits(redraw);
     // The shard has stored this failure under the old idempotency key. The retry therefore uses a new key, which may
     // select another shard.
     return redraw.length === 0 ? [] : [unitOf(context, redraw, command.codeLength)];
@@ -308,9 +352,9 @@ function settleUnit(context: CreateContext, unit: Unit, result: CommandResult, s
   return [];
 }
 
-/** Settles the links of a `createLinks` result, and returns those whose codes were taken concurrently. */
-function settleLinks(links: readonly IndexedLink[], created: CreatedLinks, settle: Settle): IndexedLink[] {
-  const redraw: IndexedLink[] = [];
+/** Settles the links of a `createLinks` result, and returns those that must be proposed again. */
+function settleLinks(links: readonly CheckedRequest[], created: CreatedLinks, settle: Settle): CheckedRequest[] {
+  const redraw: CheckedRequest[] = [];
   const failed = created.notCreated.values();
   let failure = failed.next().value;
   let revision = created.firstRevision;
@@ -320,7 +364,7 @@ function settleLinks(links: readonly IndexedLink[], created: CreatedLinks, settl
       settle(index, { ok: true, link: createdLink(requested.link, created, { position, revision: revision++ }) });
       continue;
     }
-    if (failure.reason === 'redraw') redraw.push(requested);
+    if (failure.reason !== 'exhausted') redraw.push(requested);
     else settle(index, { ok: false, error: codesExhausted() });
     failure = failed.next().value;
   }

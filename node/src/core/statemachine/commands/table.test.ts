@@ -9,7 +9,7 @@ import { history } from '../testing/histories.ts';
 import { retireOldest } from '../testing/lifecycle.ts';
 import { TestShard } from '../testing/test-shard.ts';
 import { actorsOf } from './base/actors.ts';
-import { specOf, specOfNumber } from './table.ts';
+import { dedupKeysOf, specOf, specOfNumber } from './table.ts';
 import type { Command } from './table.ts';
 
 /** Returns the link, key and idempotency rows by key. The epoch is removed from idempotency keys. */
@@ -44,7 +44,7 @@ it('declares the row of every link and key that a command changes', () => {
             ...specOf(command)
               .rows(command)
               .map(({ namespace, suffix }) => `${namespace} ${toHex(suffix)}`),
-            ...('dedup' in command ? [`${namespaces.idempotency} ${toHex(command.dedup.key)}`] : []),
+            ...dedupKeysOf(command).map((key) => `${namespaces.idempotency} ${toHex(key)}`),
           ]),
         );
         for (const [name, value] of rowsOf(shard)) {

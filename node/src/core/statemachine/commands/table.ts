@@ -135,6 +135,13 @@ export function isHeavy(command: Command): boolean {
   return specOf(command).isHeavy?.(command) ?? false;
 }
 
+/** Returns the keys of all idempotency rows that the command may read or write. */
+export function dedupKeysOf(command: Command): readonly Uint8Array[] {
+  if (!('dedup' in command)) return [];
+  const linkDedups = command.type === 'createLinks' ? command.linkDedups : undefined;
+  return linkDedups === undefined ? [command.dedup.key] : [command.dedup, ...linkDedups].map(({ key }) => key);
+}
+
 /** Returns undefined if this release has no command with that number. */
 export function specOfNumber(number: number): CommandSpec<Command> | undefined {
   return specsByNumber.get(number);

@@ -4,7 +4,7 @@ import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { reshardingLevel } from '@shortlink/common/levels.ts';
-import { specOf } from '../commands/table.ts';
+import { dedupKeysOf, specOf } from '../commands/table.ts';
 import { readCopiedRow, readRowName, writeCopiedRow, writeRowName } from '../rows/copied-row.ts';
 import type { RowName } from '../rows/copied-row.ts';
 import { namespaces, shardStateKey } from '../rows/keys.ts';
@@ -62,7 +62,7 @@ function touchedAfter(after: number, applied: number, entries: ReadContext['entr
         bytes += row.suffix.length;
       }
       for (const { name } of spec.appends?.(command) ?? []) streams.add(name);
-      if ('dedup' in command) rows.push({ namespace: namespaces.idempotency, suffix: command.dedup.key });
+      for (const suffix of dedupKeysOf(command)) rows.push({ namespace: namespaces.idempotency, suffix });
     }
     index++;
   }

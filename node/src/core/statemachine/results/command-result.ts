@@ -16,13 +16,13 @@ export interface CreatedLinks {
   readonly notCreated: readonly LinkNotCreated[];
 }
 
-export const notCreatedReasons = ['redraw', 'exhausted'] as const;
+export const notCreatedReasons = ['redraw', 'exhausted', 'keyUsed'] as const;
 
 export interface LinkNotCreated {
   readonly row: number;
   /**
    * `redraw`: the code was taken after the leader generated it, but another code may be free. `exhausted`: the leader
-   * found no free code.
+   * found no free code. `keyUsed`: the shard already stores a result under the link's own idempotency key.
    */
   readonly reason: (typeof notCreatedReasons)[number];
 }

@@ -54,8 +54,9 @@ const creates = fc
     }),
     drawn: fc.array(fc.boolean(), { minLength: 4, maxLength: 4 }),
     coldVersion: orUndefined(number),
+    linkDedups: orUndefined(fc.array(dedup, { minLength: 4, maxLength: 4 })),
   })
-  .map(({ dedup: asked, codeLength, links, drawn, coldVersion }) => ({
+  .map(({ dedup: asked, codeLength, links, drawn, coldVersion, linkDedups }) => ({
     type: 'createLinks' as const,
     dedup: asked,
     codeLength,
@@ -66,6 +67,7 @@ const creates = fc
       codeLength,
     ),
     coldVersion,
+    ...(linkDedups && { linkDedups: linkDedups.slice(0, links.length) }),
   }));
 
 const actors = fc

@@ -2,7 +2,7 @@
 import { utf8 } from '@shortlink/common/bytes.ts';
 import fc from 'fast-check';
 import type { Command } from '../commands/table.ts';
-import { newLinkRows, packCodes } from './commands.ts';
+import { dedup, newLinkRows, packCodes } from './commands.ts';
 
 // Generates histories whose commands often conflict: they use few codes, few keys, low revisions, and expiry times
 // close to the entry timestamps.
@@ -66,11 +66,13 @@ const createTogether = fc
       url,
       creatorId: fc.constantFrom('ada', 'bob'),
       expiresAtMs: orUndefined(expiresAtMs),
+      key: fc.constantFrom('link 1', 'link 2', undefined),
     }),
     { minLength: 1, maxLength: 3 },
   )
   .map((links) => ({
     type: 'createLinks' as const,
+    ...(links[0]?.key !== undefined && { linkDedups: links.map((link) => dedup(link.key ?? 'link 3')) }),
     codeLength: 8,
     count: links.length,
     rows: newLinkRows(links),

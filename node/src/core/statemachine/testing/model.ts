@@ -118,19 +118,24 @@ export class Model {
     return { kind: 'link', link: this.#put(code, command) };
   }
 
-  #createTogether({ codes = new Uint8Array(0), codeLength, count, rows }: CreateLinks): CommandResult {
+  #createTogether({ codes = new Uint8Array(0), codeLength, count, rows, linkDedups }: CreateLinks): CommandResult {
     const notCreated: LinkNotCreated[] = [];
     const firstRevision = this.revision + 1;
     const links = new NewLinkReader(rows);
     for (let row = 0; row < count; row++) {
       const { url, creatorId, expiresAtMs } = links.next();
       const code = fromUtf8(codes.subarray(row * codeLength, (row + 1) * codeLength));
-      if (code.startsWith('\0')) {
+      const dedup = linkDedups?.[row];
+      if (dedup !== undefined && this.#answers.has(toHex(dedup.key))) {
+        notCreated.push({ row, reason: 'keyUsed' });
+      } else if (code.startsWith('\0')) {
         notCreated.push({ row, reason: 'exhausted' });
       } else if (this.link(code) !== undefined) {
         notCreated.push({ row, reason: 'redraw' });
       } else {
-        this.#put(code, { url: fromUtf8(url), creatorId: fromUtf8(creatorId), expiresAtMs });
+        const link = this.#put(code, { url: fromUtf8(url), creatorId: fromUtf8(creatorId), expiresAtMs });
+        const result = { kind: 'link', link } as const;
+        if (dedup !== undefined) this.#answers.set(toHex(dedup.key), { fingerprint: toHex(dedup.fingerprint), result });
       }
     }
     return {

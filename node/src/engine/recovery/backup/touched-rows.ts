@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the links and keys that log entries may have changed since the last checkpoint.
 import { copyBytes } from '@shortlink/common/bytes.ts';
-import { specOf } from '../../../core/statemachine/commands/table.ts';
+import { dedupKeysOf, specOf } from '../../../core/statemachine/commands/table.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
 import type { PointRow } from '../../../core/statemachine/rows/keys.ts';
 import { latin1, pointId } from '../../../core/statemachine/rows/point-id.ts';
@@ -67,7 +67,7 @@ class TouchedSet implements TouchedRows {
         this.#points.set(pointId(point), { ...point, suffix: copyBytes(point.suffix) });
       for (const { name, count } of specOf(command).appends?.(command) ?? [])
         this.appended.set(name, (this.appended.get(name) ?? 0) + count);
-      if ('dedup' in command) this.#dedupKeys.set(latin1(command.dedup.key), copyBytes(command.dedup.key));
+      for (const key of dedupKeysOf(command)) this.#dedupKeys.set(latin1(key), copyBytes(key));
     }
   }
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
-import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 
 /** Identifies a write by its idempotency key, so that a retry returns the original result. */
 export interface Dedup {
@@ -22,6 +22,18 @@ export function writeDedup(writer: ByteWriter, dedup: Dedup): void {
 /** @throws DecodeError */
 export function readDedup(reader: ByteReader): Dedup {
   return { key: reader.raw(keyBytes), fingerprint: reader.raw(fingerprintBytes) };
+}
+
+export const dedupRowVersion = 1;
+/**
+ * How an idempotency row stores its result. A compact result omits the fields that can be taken from the retried
+ * command, which account for most of a result's size.
+ */
+export const resultForms = { whole: 0, compact: 1 } as const;
+
+/** Returns a writer with the header of an idempotency row. The caller appends the result. */
+export function startDedupRow({ fingerprint }: Dedup, form: keyof typeof resultForms): ByteWriter {
+  return new ByteWriter().uint8(dedupRowVersion).raw(fingerprint).uint8(resultForms[form]);
 }
 
 export function dedupProblem({ key, fingerprint }: Dedup): string | undefined {

@@ -2,6 +2,7 @@
 // Creates a link with a chosen or generated code, and decides whether the code of a deleted or expired link may be used
 // again (`links.reuseDeadCodes`).
 import { assert, defined } from '@shortlink/common/assert.ts';
+import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { isHostName } from '../../codes/link-code.ts';
@@ -11,6 +12,7 @@ import { withAttributeChanges } from '../../rows/attribute-block.ts';
 import { linkIndexes } from '../../rows/indexes.ts';
 import { isBlocked } from '../../rows/link-row.ts';
 import { freshLink } from '../../rows/link.ts';
+import type { Link } from '../../rows/link.ts';
 import {
   readFlag,
   readOptional,
@@ -72,14 +74,21 @@ const codes: CodesSpec<CreateLink> = {
   },
 };
 
+/** Writes the compact result of a create. `generatedCode` is undefined if the client chose the code. */
+export function writeCreated(
+  writer: ByteWriter,
+  { revision, createdAtMs, expiresAtMs }: Pick<Link, 'revision' | 'createdAtMs' | 'expiresAtMs'>,
+  generatedCode: Uint8Array | undefined,
+): void {
+  writer.varint(revision).varint(createdAtMs);
+  writeOptionalNumber(writer, expiresAtMs);
+  writeOptional(writer, generatedCode, (code) => writer.bytes(code));
+}
+
 /** A matching fingerprint implies the same request, so the URL, creator and attributes can be taken from the retry. */
 const compactResult: CompactResult<CreateLink, Extract<CommandResult, { readonly kind: 'link' }>> = {
   kind: 'link',
-  write(writer, { generated }, { link }) {
-    writer.varint(link.revision).varint(link.createdAtMs);
-    writeOptionalNumber(writer, link.expiresAtMs);
-    writeOptional(writer, generated ? link.code : undefined, (code) => writer.text(code));
-  },
+  write: (writer, { generated }, { link }) => writeCreated(writer, link, generated ? utf8(link.code) : undefined),
   read(reader, retry) {
     const revision = reader.varint();
     const createdAtMs = reader.varint();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { toHex } from '@shortlink/common/bytes.ts';
 import { describe, expect, it } from 'vitest';
+import { routingPoint } from '../../codes/routing-point.ts';
 import { namespaces } from '../../rows/keys.ts';
 import {
   createdCodes,
@@ -13,11 +14,65 @@ import {
 } from '../../testing/commands.ts';
 import { retireOldest } from '../../testing/lifecycle.ts';
 import { TestShard, testWindowMs } from '../../testing/test-shard.ts';
+import { commandProblem, specOf } from '../table.ts';
 
 function rowsOf(shard: TestShard, ...of: readonly number[]): string[] {
   const rows = shard.memory.rows().filter(({ key }) => of.includes(key[0] ?? 0));
   return rows.map(({ key, value }) => `${toHex(key)} ${toHex(value)}`);
 }
+
+describe('creating links in a batch with a key for each link', () => {
+  const links = [
+    { url: 'https://example.com/1', creatorId: 'ada' },
+    { url: 'https://example.com/2', creatorId: 'böb', expiresAtMs: 5000 },
+  ];
+  const single = (code: string, i: number) => createLink(code, { ...links[i], generated: true, dedup: dedup(`k${i}`) });
+  const batch = (codes: readonly (string | undefined)[], keys = ['k0', 'k1']) =>
+    createLinks(codes, { rows: newLinkRows(links), linkDedups: keys.map((key) => dedup(key)) });
+
+  it('writes the idempotency rows of single creates, so that either command can retry the other', () => {
+    const [together, apart] = [new TestShard(), new TestShard()];
+    together.apply(batch(['aaaa1111', 'bbbb2222']));
+    const results = apart.applyAll(single('aaaa1111', 0), single('bbbb2222', 1));
+    expect(rowsOf(together, namespaces.idempotency).slice(0, 2)).toEqual(rowsOf(apart, namespaces.idempotency));
+    expect(together.applyAll(single('cccc3333', 0), single('dddd4444', 1))).toEqual(results);
+  });
+
+  it('skips links whose keys are stored in either epoch, with any fingerprint', () => {
+    const shard = new TestShard();
+    shard.apply(single('aaaa1111', 0));
+    shard.timeMs += testWindowMs;
+    shard.apply(kvPut('k', 'v', { dedup: dedup('k1', 'other') }));
+    const notCreated = [0, 1].map((row) => ({ row, reason: 'keyUsed' }));
+    expect(shard.apply(batch(['cccc3333', undefined]))).toMatchObject({ created: { notCreated } });
+    expect(shard.state.revision).toBe(2);
+  });
+
+  it('creates one link for a key that occurs twice', () => {
+    expect(new TestShard().apply(batch(['aaaa1111', 'bbbb2222'], ['k0', 'k0']))).toMatchObject({
+      created: { notCreated: [{ row: 1, reason: 'keyUsed' }] },
+    });
+  });
+
+  it('leaves the key of a link that gets no code unused', () => {
+    const shard = new TestShard();
+    shard.applyAll(createLink('aaaa1111'), batch(['aaaa1111', undefined]));
+    expect(shard.apply(batch(['cccc3333', 'dddd4444']))).toMatchObject({ created: { notCreated: [] } });
+  });
+
+  it('is routed by the key of every link', () => {
+    expect(specOf(batch([])).routingKeys(batch([undefined, undefined], ['0', 'z']))).toEqual(
+      ['0', 'z'].map((key) => routingPoint(dedup(key).key, 8)),
+    );
+  });
+
+  it('requires a valid key for every link', () => {
+    const codes = ['aaaa1111', 'bbbb2222'];
+    expect(commandProblem(batch(codes, ['k0']))).toBe('1 idempotency keys for 2 links');
+    const linkDedups = [dedup(), { ...dedup(), key: new Uint8Array(15) }];
+    expect(commandProblem({ ...batch(codes), linkDedups })).toMatch('15 bytes');
+  });
+});
 
 describe('creating links in a batch', () => {
   it('writes the same rows as creating them one by one', () => {

@@ -13,9 +13,11 @@ import { readOptional, readOptionalNumber, writeOptional, writeOptionalNumber } 
 import { findRow, isColdCheckValid, NewRows, nextRevision } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
 import type { CodesSpec, ColdCheckSpec, CommandSpec } from '../base/command-spec.ts';
-import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
+import { findDedupRow, putDedupRow } from '../base/dedup-rows.ts';
+import { dedupProblem, readDedup, startDedupRow, writeDedup } from '../base/dedup.ts';
 import type { Dedup } from '../base/dedup.ts';
 import { codeLengthProblem, numberProblem } from '../base/field-problems.ts';
+import { writeCreated } from './create-link.ts';
 
 /**
  * Creates many links with generated codes of one length. The links share one gateway-generated idempotency key, so a
@@ -35,6 +37,11 @@ export interface CreateLinks {
    * checked.
    */
   readonly coldVersion?: number | undefined;
+  /**
+   * The client's idempotency key for each link, from `keyedBatchLevel` on. Each created link then also gets the
+   * idempotency row that `createLink` writes. A link whose key already has a row is skipped.
+   */
+  readonly linkDedups?: readonly Dedup[] | undefined;
 }
 
 const coldCheck: ColdCheckSpec<CreateLinks> = {
@@ -93,24 +100,47 @@ export const createLinks: CommandSpec<CreateLinks> = {
     codes: readOptional(reader, () => reader.bytes()),
     coldVersion: readOptionalNumber(reader),
   }),
-  problem: ({ dedup, codeLength, count, codes: drawn, coldVersion }) =>
+  extension: {
+    isUsed: ({ linkDedups }) => linkDedups !== undefined,
+    write(writer, { linkDedups = [] }) {
+      for (const dedup of linkDedups) writeDedup(writer, dedup);
+    },
+    read(reader, command) {
+      const linkDedups: Dedup[] = [];
+      while (linkDedups.length < command.count) linkDedups.push(readDedup(reader));
+      return { ...command, linkDedups };
+    },
+  },
+  problem: ({ dedup, codeLength, count, codes: drawn, coldVersion, linkDedups }) =>
     dedupProblem(dedup) ??
     codeLengthProblem(codeLength) ??
     linkCountProblem(count) ??
+    (linkDedups && linkDedupsProblem(linkDedups, count)) ??
     (drawn === undefined ? undefined : codesProblem(drawn, codeLength, count)) ??
     numberProblem('coldVersion', coldVersion),
   expensiveProblem: ({ rows, count }) => newLinkRowsProblem(rows, count),
   rows: (command) => drawnCodes(command).map((suffix) => ({ namespace: namespaces.link, suffix })),
-  /** The idempotency key selects the shard, so that a retry reaches the shard with the stored result. */
-  routingKeys: (command) => [routingPoint(command.dedup.key, command.codeLength), ...drawnCodes(command)],
+  /** The idempotency keys select the shard, so that a retry reaches the shard with the stored result. */
+  routingKeys: (command) => [
+    ...(command.linkDedups ?? [command.dedup]).map(({ key }) => routingPoint(key, command.codeLength)),
+    ...drawnCodes(command),
+  ],
   coldCheck,
   codes,
   apply,
 };
 
-/** Skips any link whose code was taken after the leader generated it. The other links are still created. */
+function linkDedupsProblem(linkDedups: readonly Dedup[], count: number): string | undefined {
+  if (linkDedups.length !== count) return `${linkDedups.length} idempotency keys for ${count} links`;
+  return linkDedups.map(dedupProblem).find((problem) => problem !== undefined);
+}
+
+/**
+ * Skips any link whose key is already used, or whose code was taken after the leader generated it. The other links are
+ * still created.
+ */
 function apply(context: ApplyContext, command: CreateLinks): CommandResult {
-  const { codes: drawn, codeLength, count, coldVersion } = command;
+  const { codes: drawn, codeLength, count, coldVersion, linkDedups } = command;
   assert(drawn !== undefined, 'createLinks was applied without codes');
   const cold = coldVersion === undefined ? undefined : { version: coldVersion, prior: undefined };
   if (!isColdCheckValid(context.state, cold)) return { kind: 'lookAgain' };
@@ -121,6 +151,11 @@ function apply(context: ApplyContext, command: CreateLinks): CommandResult {
   const rows = new NewRows(context);
   for (let row = 0; row < count; row++) {
     const link = links.next();
+    const dedup = linkDedups?.[row];
+    if (dedup !== undefined && findDedupRow(context, dedup) !== undefined) {
+      notCreated.push({ row, reason: 'keyUsed' });
+      continue;
+    }
     const code = codeAt(drawn, codeLength, row);
     if (code === undefined) {
       notCreated.push({ row, reason: 'exhausted' });
@@ -138,6 +173,10 @@ function apply(context: ApplyContext, command: CreateLinks): CommandResult {
     rows.put(namespaces.linkByCreator, creatorEntryKey(context.state, link.creatorId, position), indexRow);
     if (link.expiresAtMs !== undefined)
       rows.put(namespaces.linkByExpiry, expiryIndexSuffix(link.expiresAtMs, code), indexRow);
+    if (dedup === undefined) continue;
+    const dedupRow = startDedupRow(dedup, 'compact');
+    writeCreated(dedupRow, { revision, createdAtMs: timeMs, expiresAtMs: link.expiresAtMs }, code);
+    putDedupRow(context, dedup, dedupRow.finish());
   }
   links.end();
   rows.count();

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, it } from 'vitest';
+import { decodeCommand } from '../../core/statemachine/command-codec.ts';
+import { newLinksService } from '../../services/links/links.ts';
+import { decodeList } from '../wire/shard-payload.ts';
+import { ReshardingCluster, splitAt, timeout } from './testing/resharding-cluster.ts';
+
+const policy = { codeLength: 8, destinations: { schemes: new Set(['https']), ownHosts: new Set<string>() } };
+const rows = Array.from({ length: 8 }, (_, i) => ({ url: `https://example.com/${i}` }));
+
+it('recognizes retries of batched creates that were applied during a split, or were delayed by it', async () => {
+  const cluster = await ReshardingCluster.start();
+  const links = newLinksService(cluster.dependencies, policy);
+  const create = async (idempotencyKey: string) => links.createBatch(rows, { ...timeout, idempotencyKey });
+  // Hold back `close`, so that the targets learn of the first batch only from the log.
+  const { router } = cluster.node.engine;
+  const route = router.route.bind(router);
+  const held: (() => void)[] = [];
+  router.route = (request, respond) => {
+    const isWrite = request.kind === 'write' && request.shard === 1;
+    if (isWrite && decodeList(request.payload, decodeCommand)[0]?.type === 'close')
+      held.push(() => route(request, respond));
+    else route(request, respond);
+  };
+  await cluster.begin(splitAt(1, 'i'));
+  await cluster.chunks.untilAtRest('the scan', () => held.length > 0);
+  const applied = await cluster.chunks.atRest(create('applied'));
+  router.route = route;
+  for (const release of held) release();
+  const delayed = await cluster.chunks.atRest(create('delayed'));
+  await cluster.untilEnded();
+
+  expect(cluster.ids).toEqual([2, 3]);
+  expect([...applied, ...delayed].filter(({ ok }) => !ok)).toEqual([]);
+  expect(await cluster.chunks.atRest(create('applied'))).toEqual(applied);
+  expect(await cluster.chunks.atRest(create('delayed'))).toEqual(delayed);
+});
